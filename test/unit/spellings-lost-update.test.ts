@@ -80,7 +80,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
   'an agent that is given module and function': {
     bad: 'n = Agent.get(Stock, Map, :get, [key, 0])\nAgent.update(Stock, Map, :put, [key, n + amount])',
     fixed: 'Agent.update(Stock, Map, :update, [key, amount, &(&1 + amount)])',
-    offers: ':global.trans({Stock, self()}',
+    offers: 'Agent.update(Stock, fn state ->',
   },
   'put_in on an agent': {
     bad: 'n = Agent.get(Stock, & &1[key])\nAgent.update(Stock, &put_in(&1[key], n + amount))',
@@ -113,7 +113,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
         {:error, :sold_out}
       end`,
     fixed: 'limit = Agent.get(Stock, & &1.limit)\nAgent.update(Stock, &Map.put(&1, key, limit - amount))',
-    offers: '{{:error, :sold_out}, state}',
+    offers: '{{:ok, left - amount}, Map.put(stock, key, left - amount)}',
   },
   'the whole state of an agent': {
     bad: 'stock = Agent.get(Stock, & &1)\nAgent.update(Stock, fn _ -> Map.put(stock, key, amount) end)',
@@ -380,10 +380,8 @@ function offered(body: string, other?: string) {
   return finding.suggestions?.() ?? [];
 }
 
-test('a lost update on an external store without a cluster gets the lock last', () => {
-  const [first, second] = offered(bump, redis);
-  assert.match(first?.title ?? '', /compare-and-set.*you must implement it/);
-  assert.match(second?.title ?? '', /needs connected nodes/);
+test('a lost update on an external store without a cluster gets no lock, and no call of a function that is missing', () => {
+  assert.deepEqual(offered(bump, redis), []);
 });
 
 test('the lock for a lost update has the whole key, and is withheld for an asynchronous write', () => {
@@ -398,6 +396,6 @@ test('a lost update in the steps of a with gets INCRBY', () => {
   const sum = 'used = String.to_integer(raw || "0") + amount';
   const set = 'Redix.command(:r, ["SET", key, used])';
   for (const body of [`${get}, ${sum}, {:ok, _} <- ${set}, do: {:ok, used}`, `${get} do\n  ${sum}\n  ${set}\nend`]) {
-    assert.equal(offered(body)[0]?.title, 'Use `INCRBY`');
+    assert.equal(offered(body)[0]?.title, 'Use INCRBY');
   }
 });

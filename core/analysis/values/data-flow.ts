@@ -74,6 +74,13 @@ export function branchEndsOf(e: Expr): readonly Expr[] | undefined {
   return results[0] === e ? undefined : results;
 }
 
+/** The bodies that give a branching expression its value; none for any other. */
+export function branchesOf(e: Expr): readonly Expr[] {
+  if (e.kind === 'if') return [e.consequent, e.alternative].flatMap((branch) => branch ?? []);
+  if (e.kind === 'with') return [e.body, ...e.otherwise.map(({ body }) => body)];
+  return e.kind === 'case' || e.kind === 'cond' ? e.clauses.map(({ body }) => body) : [];
+}
+
 /** What its clauses return. */
 export const resultsOfFunction = (def: FunctionDef | undefined): readonly Expr[] =>
   def?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];

@@ -2,10 +2,11 @@ import { spotOf } from '../../analysis/calls/call-graph';
 import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import type { FileFacts } from '../../elixir/facts';
+import { type FileFacts, moduleOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAlone, rowUpdates } from './analysis/mnesia';
+import { claims } from './analysis/mnesia-claims';
 import { helperUpdates } from './analysis/mnesia-helper-updates';
 import { transactionSuggestions } from './edits/mnesia-transaction';
 
@@ -18,21 +19,26 @@ export default {
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {
+    const code = codeAround(file, project);
     const updates = [...rowUpdates(file), ...helperUpdates(file)];
-    for (const update of updates) {
+    const claimed = claims(code, file).filter(({ read }) => !updates.some((update) => update.read === read));
+    for (const update of [...updates, ...claimed]) {
       const { read, write, kind } = update;
       const race = { read, write, value: write.args.at(write.args.length === 1 ? 0 : 1) };
       yield ranked(file, project, race, {
         range: write.range,
-        ...((isAlone(file, update, updates) || !mayRunConcurrently(codeAround(file, project), file, write)) && {
+        ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && {
           severity: 'info' as const,
         }),
-        message:
-          kind === 'outside'
+        ...(update.isClaim && { about: `claim ${read.id}` }),
+        cause: moduleOf(file, write)?.name ?? '',
+        message: update.isClaim
+          ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
+          : kind === 'outside'
             ? 'Lost update: the row was read before this transaction, so concurrent writes are overwritten. Read it inside, with `:mnesia.read(table, key, :write)`.'
             : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
         related: [{ message: 'The row is read here.', range: read.range }],
-        suggestions: () => transactionSuggestions(file, update),
+        suggestions: () => transactionSuggestions(code, file, update),
       });
     }
   },

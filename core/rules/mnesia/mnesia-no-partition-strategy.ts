@@ -6,7 +6,7 @@ import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
 import type { Range } from '../../text/positions';
-import { isOn, type MnesiaTable, tablesIn } from './analysis/mnesia';
+import { isOn, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
 import { changeMajoritySuggestions, majoritySuggestions } from './edits/mnesia-setup';
 
 /** Atoms, keys and modules of which one shows that somebody thought of partitions. */
@@ -29,16 +29,19 @@ export default {
     const first = firstReplicated(file, project);
     if (!first) return;
     const tables = unprotectedTables(file);
+    const isGrowing = keepsDeadCopies(project.code);
     yield {
       range: first.range,
       ...(!first.kept && { severity: 'info' as const }),
       // Replicas on nodes that are named are their own sign of a cluster.
       ...(tables.some(({ copies }) => copies.some(({ value }) => definitionOf(file, value).kind === 'list')) && { onlyInCluster: false }),
-      message:
-        tables.length > 0
+      message: isGrowing
+        ? 'Mnesia split-brain: both sides of a partition can write, with no automatic merge. Subscribe to system events, and handle `:inconsistent_database`.'
+        : tables.length > 0
           ? 'Mnesia split-brain: both sides of a partition can write to this table, with no automatic merge. Pass `majority: true`, and write in transactions.'
           : 'Mnesia split-brain: both sides of a partition can write, with no automatic merge. Call `:mnesia.change_table_majority(table, true)` and write in transactions.',
-      suggestions: () => (tables.length > 0 ? majoritySuggestions(file, project, tables) : changeMajoritySuggestions(file, first.range)),
+      suggestions: () =>
+        isGrowing ? [] : tables.length > 0 ? majoritySuggestions(file, project, tables) : changeMajoritySuggestions(file, first.range),
     };
   },
 } satisfies Rule;

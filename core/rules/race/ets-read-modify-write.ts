@@ -1,12 +1,14 @@
 import { ranked } from '../../analysis/ranking';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { groupBy } from '../../elixir/facts';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
+import { groupBy, moduleOf } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
+import { helperReads } from './analysis/ets-columns';
 import { isCounter, isRate } from './analysis/ets-counters';
 import { etsApi, isWritableByMany } from './analysis/stores';
 import { lostUpdateSuggestions } from './edits/lost-update';
-import { useUpdateCounter } from './edits/update-counter';
+import { updateCounter } from './edits/update-counter';
 
 export default {
   id: 'ets-read-modify-write',
@@ -18,24 +20,27 @@ export default {
   triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
   *check(file, { project }) {
-    const updates = lostUpdates(file, etsApi(file));
+    const [code, direct] = [codeAround(file, project), etsApi(file)];
+    const updates = lostUpdates(file, [...direct, ...helperReads(code, file, direct)]);
     const shared = updates.filter(({ write }) => write.store && isWritableByMany(file, write.store));
     for (const ofRead of groupBy(shared, ({ read }) => read.call).values()) {
       const counter = ofRead.some((each) => isRate(file, each)) ? undefined : ofRead.find((each) => isCounter(file, each));
       const sum = counter ?? ofRead.find(({ read, write }) => isSumOf(file, write.value, read.call));
       const update = sum ?? (ofRead[0] as LostUpdate);
       const { read, write } = update;
-      const fix = useUpdateCounter(file, update);
+      const counting = updateCounter(code, file, update);
+      const fix = counting?.isPlain && { title: counting.title, edits: counting.edits };
       const remedy = counter ? '`:ets.update_counter/4`' : '`:ets.select_replace/2` with a retry';
       const race = { ...write, read: read.call, write: write.call, isApproximate: isRate(file, update) };
       yield ranked(file, project, race, {
         range: write.call.range,
         about: `write ${write.call.id}`,
+        cause: `${moduleOf(file, write.call)?.name} ${constantOf(file, write.store) ?? write.call.id}`,
         message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}, or let one process write.`,
         ...(!counter && { severity: 'info' }),
         ...(!sum && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
-        ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(codeAround(file, project), file, update, updates, project) }),
+        ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(code, file, update, updates, project) }),
       });
     }
   },

@@ -14,7 +14,7 @@ import { stakeOfInsert } from './analysis/repeated-steps';
 import { holdsRowLock } from './analysis/repo';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
 import { schemasDefinedIn } from './analysis/schemas';
-import { upsertSuggestions } from './edits/upsert';
+import { firstRowSuggestions } from './edits/upsert';
 
 export default {
   id: 'repo-check-then-insert',
@@ -46,7 +46,7 @@ export default {
         suggestions: () =>
           index && index.kind !== 'unique' && index.kind !== 'none'
             ? []
-            : upsertSuggestions(file, project, insert, index?.columns ?? found.columns, isSafe !== false),
+            : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }, isSafe !== false),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
         ...(project && { unless: spotsIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       });

@@ -2,7 +2,7 @@
 
 import { protectionOf } from '../../../analysis/processes/mutual-exclusion';
 import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
-import { codeAround } from '../../../analysis/summaries/project-code';
+import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -52,12 +52,23 @@ export function isOn(file: FileFacts, table: MnesiaTable, option: string): boole
   return value !== undefined && !/^:(?:false|nil)$/.test(constantOf(file, value) ?? '');
 }
 
+/** Nodes add copies as they appear, and nothing removes one. Once node names change, the dead copies outvote the living. */
+export function keepsDeadCopies(code: Code): boolean {
+  return code.gatherCalling(':mnesia.add_table_copy', copiesAddedIn).length > 0 && !code.mayCall(':mnesia.del_table_copy');
+}
+
+/** Those for a node that the code does not name. */
+const copiesAddedIn = (file: FileFacts) =>
+  callsTo(file, [':mnesia.add_table_copy/3']).flatMap(({ args: [, node], range }) => (constantOf(file, node) ? [] : range));
+
 /** A row that is read, changed and written back, while another process or node may write it. */
 export interface RowUpdate {
   readonly read: Call;
   readonly write: Call;
   /** `dirty`: nothing guards either; `outside`: the write is in a transaction, and what it depends on was read before. */
   readonly kind: 'dirty' | 'outside';
+  /** The row is not computed from the one that was read: it is written because that was missing or free. */
+  readonly isClaim?: true;
   readonly table: Expr | undefined;
   readonly sets: Columns | undefined;
   /** Where `read` or `write` calls a helper: the operations of Mnesia in it. */
@@ -161,7 +172,7 @@ export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
 }
 
 /** One process, or a lock, or a transaction of something else around the call. */
-function isGuarded(file: FileFacts, call: Call): boolean {
+export function isGuarded(file: FileFacts, call: Call): boolean {
   const protection = protectionOf(file, call);
   if (protection?.kind === 'process') return !isWrittenByEveryNode(codeAround(file, undefined), file, call);
   return protection !== undefined && !(protection.kind === 'transaction' && /^(?::mnesia|Memento)\./.test(protection.by ?? ''));
@@ -178,7 +189,7 @@ export function dirtyActivityAround(file: FileFacts, e: Expr): Call | undefined 
   return undefined;
 }
 
-function readsAgain(file: FileFacts, transaction: Call): boolean {
+export function readsAgain(file: FileFacts, transaction: Call): boolean {
   const clause = functionClauseOf(file, transaction);
   return clause !== undefined && readingTransactions(clause, file).has(transaction);
 }

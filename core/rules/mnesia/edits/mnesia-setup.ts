@@ -21,8 +21,10 @@ function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, 
   return visible && replace(visible.range, configuredNodes(file, project, 'mnesia_nodes'));
 }
 
+const sameList = 'Set the same list on every node.';
+
 export function configuredNodesSuggestions(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): readonly Suggestion[] {
-  return suggest('Take the nodes from the configuration (set the same list on every node)', useConfiguredNodes(file, project, nodes));
+  return suggest({ title: 'Take the nodes from the configuration', caveat: sameList }, useConfiguredNodes(file, project, nodes));
 }
 
 /** For all of the tables at once, because only the first of a project is reported. */
@@ -46,14 +48,15 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
       return (nodes?.kind === 'list' && nodes.items.length === 2 && appendItem(file, nodes, tabStop(':third@host'))) || [];
     }),
   );
-  if (third.length > 0) return [{ title: 'Add a third replica and require a majority (name the node)', edits: [...third, ...majority] }];
+  if (third.length > 0)
+    return [{ title: 'Add a third replica and require a majority', caveat: 'Name the third node.', edits: [...third, ...majority] }];
   const caveat = project.code.mayCall(':mnesia.dirty_write')
-    ? 'dirty writes skip the check'
-    : 'an existing table needs `change_table_majority/2`';
-  const alone = { title: `Pass \`majority: true\` (${caveat})`, edits: majority };
+    ? 'Dirty writes skip the check.'
+    : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
   const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
-  const title = 'Require a majority of the configured nodes (set the same list on every node)';
-  return configured.length > 0 ? [{ title, edits: [...configured, ...majority] }, alone] : [alone];
+  // A node that boots alone is a majority of the nodes that it sees.
+  if (configured.length === 0) return [{ title: 'Pass majority: true', caveat, edits: majority }];
+  return [{ title: 'Require a majority of the configured nodes', caveat: `${sameList} ${caveat}`, edits: [...configured, ...majority] }];
 }
 
 /** For the replica that the `add_table_copy/3` at `callee` adds: that function takes no options. */
@@ -62,7 +65,10 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
   const [table] = call?.args ?? [];
   if (!call || !table) return [];
   const code = `{:atomic, :ok} = :mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
-  return suggest('Require a majority for writes to the table (needs three replicas to survive a failure)', insertBefore(file, call, code));
+  return suggest(
+    { title: 'Require a majority for writes to the table', caveat: 'It takes three replicas to survive a failure.' },
+    insertBefore(file, call, code),
+  );
 }
 
 /** Tables may share their options or their nodes. */

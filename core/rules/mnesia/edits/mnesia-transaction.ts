@@ -1,39 +1,73 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
-import { bindingsUsedOutside } from '../../../analysis/values/bindings';
-import { callSitesOf, everyCallSeen } from '../../../analysis/values/data-flow';
+import { findIn, searchFor } from '../../../analysis/calls/call-graph';
+import { hasEffect } from '../../../analysis/calls/external-effects';
+import { isPureCall } from '../../../analysis/stores/backing';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
+import { calledFunction, callSitesOf, everyCallSeen, precedes } from '../../../analysis/values/data-flow';
+import { clockOf } from '../../../analysis/values/known-functions';
 import { statementOf } from '../../../analysis/values/result-branches';
+import { asOperand, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, callsBelow, descendants, type Expr, soleStatementOf } from '../../../elixir/ir';
 import { clients, doesAny } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { codeOf, elixir, endOfLastLine, renameCall, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, endOfLastLine, renameCall, replaceCode } from '../../../lint/edits/code';
+import { deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { dirtyActivityAround, type RowUpdate, transactionAround } from '../analysis/mnesia';
 
-export function transactionSuggestions(file: FileFacts, update: RowUpdate): readonly Suggestion[] {
-  const edits = update.helped ? editsWithHelpers(file, update, update.helped) : transactionEdits(file, update);
-  return edits ? [{ title: 'Read and write in one transaction, with a write lock', edits }] : [];
+export function transactionSuggestions(code: Code, file: FileFacts, update: RowUpdate): readonly Suggestion[] {
+  const inHelpers = (update.helped ?? []).map((call) => helperEdits(file, update, call));
+  const all = inHelpers.flatMap((edits) => edits ?? []);
+  const isInlined = ({ range }: TextEdit): boolean => contains(functionClauseOf(file, update.read)?.clause.range ?? range, range);
+  const edits = inHelpers.includes(undefined) ? undefined : transactionEdits(code, file, update, all.filter(isInlined));
+  return edits
+    ? [{ title: 'Read and write in one transaction, with a write lock', edits: [...edits, ...all.filter((edit) => !isInlined(edit))] }]
+    : [];
 }
 
-/** Withheld where a helper has other callers, which would then run it outside of a transaction. */
-function editsWithHelpers(file: FileFacts, update: RowUpdate, helped: readonly Call[]): readonly TextEdit[] | undefined {
-  const inHelpers = helped.map((call) => {
-    const def = functionClauseOf(file, call)?.def;
-    if (!def || !everyCallSeen(file, def) || callSitesOf(file, def).length > 1) return undefined;
-    return lockingEdits(
-      def.clauses.map(({ clause }) => clause.body),
-      call,
-    );
-  });
-  const around = inHelpers.includes(undefined) ? undefined : transactionEdits(file, update);
-  return around && [...around, ...inHelpers.flatMap((edits) => edits ?? [])];
+/** A helper with other callers must keep working outside of a transaction, so its code takes the place of the call. */
+function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Call): readonly TextEdit[] | undefined {
+  const own = functionClauseOf(file, operation);
+  const edits = own && lockingEdits([own.clause.body], operation);
+  if (!own || !edits || (everyCallSeen(file, own.def) && callSitesOf(file, own.def).length === 1)) return edits;
+  const site = [read, write].find((call) => calledFunction(file, call) === own.def);
+  const body = soleStatementOf(own.clause.body);
+  const isNested = contains(write.range, read.range) && site === write;
+  if (!site || !body || isNested || own.defaults.size > 0 || own.clause.patterns.some(({ kind }) => kind !== 'variable')) return undefined;
+  const inlined = filled(
+    templateOf(file, body, parameterSlots(file), edits),
+    (at) => site.args[+at] && codeOf(file, (site.args[+at] as Expr).range),
+  );
+  const parent = parentOf(file, site);
+  if (!inlined || parent?.kind === 'match' || statementOf(file, site) === site)
+    return inlined ? [replaceCode(file, site.range, inlined)] : undefined;
+  if (inlined.includes('\n')) {
+    const [name, { range }] = [freshName(file, site, 'found'), statementOf(file, site)];
+    if (site !== read || usesVariableBoundIn(file, site, range)) return undefined;
+    return [
+      replaceCode(
+        file,
+        { start: range.start, end: site.range.end },
+        `${assigned(name, inlined)}\n\n${codeOf(file, { start: range.start, end: site.range.start })}${name}`,
+      ),
+    ];
+  }
+  return [replace(site.range, /^(?:binary|unary|field)$/.test(parent?.kind ?? '') ? asOperand(inlined) : inlined)];
 }
 
-function transactionEdits(file: FileFacts, { read, write }: RowUpdate): readonly TextEdit[] | undefined {
+function transactionEdits(
+  code: Code,
+  file: FileFacts,
+  { read, write, isClaim }: RowUpdate,
+  inlined: readonly TextEdit[],
+): readonly TextEdit[] | undefined {
   const [transaction, activity] = [transactionAround(file, write), dirtyActivityAround(file, write)];
+  if (inlined.length > 0 && (transaction || activity)) return undefined;
   if (transaction && contains(transaction.range, read.range)) return lockingEdits([transaction], read, false);
   if (activity && contains(activity.range, read.range)) {
     const edits = lockingEdits([activity], read);
@@ -41,7 +75,9 @@ function transactionEdits(file: FileFacts, { read, write }: RowUpdate): readonly
   }
   const statements = activity ? undefined : statementsFrom(file, read, write);
   if (!statements) return undefined;
-  return transaction ? moveIntoTransaction(file, statements, read, transaction) : wrapInTransaction(file, statements, read, write);
+  const wrapped = () => wrapInTransaction(code, file, statements, read, write, inlined);
+  // A transaction in one branch becomes a nested one, which returns what it did before.
+  return transaction ? (moveIntoTransaction(file, statements, read, transaction) ?? (isClaim && wrapped())) : wrapped();
 }
 
 /** The statements of one block from the one that holds the read to the one that holds the write. */
@@ -62,21 +98,40 @@ const rangeOf = (file: FileFacts, statements: readonly Expr[]): Range => ({
 });
 
 /** What follows the write stays outside, because Mnesia may run a transaction several times. */
-function wrapInTransaction(file: FileFacts, statements: readonly Expr[], read: Call, write: Call): readonly TextEdit[] | undefined {
-  const edits = lockingEdits(statements, read);
-  if (!edits) return undefined;
+function wrapInTransaction(
+  code: Code,
+  file: FileFacts,
+  statements: readonly Expr[],
+  read: Call,
+  write: Call,
+  inlined: readonly TextEdit[],
+): readonly TextEdit[] | undefined {
+  const operations = [read, write, ...statements.flatMap(callsBelow).filter(({ module }) => module === ':mnesia')];
+  const isEffect = (e: Expr): boolean => {
+    if (e.kind !== 'call' || operations.includes(e)) return isUnsafeToRetry(e);
+    if (isUnsafeToRetry(e) || findIn(effectsBehind, code, file, e)) return !contains(e.range, write.range) || isUnsafeToRetry(e);
+    const isInTail = !operations.some((each) => contains(e.range, each.range) || precedes(file, e, each));
+    return isInTail && (e.name === 'raise' || !(isPureCall(code, e) || clockOf(e)));
+  };
+  const deferral = deferEffects(file, statements, operations, write, isEffect);
+  const edits = lockingEdits(statements, read, false);
   const [range, last] = [rangeOf(file, statements), statements.at(-1) as Expr];
-  const block = parentOf(file, last);
-  const result = block?.kind !== 'block' || block.body.at(-1) === last ? freshName(file, write, 'result') : undefined;
   const names = bindingsUsedOutside(file, statements, range).map(({ name }) => name);
+  if (!edits || !deferral || (deferral.tails.length > 0 && names.length > 0)) return undefined;
+  const block = parentOf(file, last);
+  const isUsed = block?.kind !== 'block' || block.body.at(-1) === last || deferral.tails.length > 0;
+  const result = isUsed ? freshName(file, write, 'result') : undefined;
   const returned = names.length > 1 ? `{${names.join(', ')}}` : names[0];
-  const code = elixir`
+  const markers = deferral.tails.map((tail) => replace(tail.range, tail.marker));
+  const transaction = elixir`
     {:atomic, ${result ?? returned ?? (last === write && write.module === ':mnesia' ? ':ok' : '_')}} =
       :mnesia.transaction(fn ->
-        ${codeOf(file, range, edits) + (returned ? `\n${returned}` : '')}
+        ${codeOf(file, range, [...edits, ...inlined, ...markers]) + (returned ? `\n${returned}` : '')}
       end)`;
-  return [replaceCode(file, range, result ? `${code}\n\n${result}` : code)];
+  return [replaceCode(file, range, result ? `${transaction}\n\n${deferral.after(result, result)}` : transaction)];
 }
+
+const effectsBehind = searchFor(/./, (_, step) => hasEffect(step));
 
 function moveIntoTransaction(file: FileFacts, statements: readonly Expr[], read: Call, transaction: Call): readonly TextEdit[] | undefined {
   const [before, last] = [statements.slice(0, -1), statements.at(-1) as Expr];

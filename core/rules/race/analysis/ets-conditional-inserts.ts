@@ -108,7 +108,7 @@ export function harmOf(
   );
   if (update) return update.name === 'update_counter' ? 'counts lost' : undefined;
   const [won, lost] = [resultsOf(branch.absent), resultsOf(branch.present)];
-  return won.every(isYes) && lost.every(isNo) ? 'two winners' : undefined;
+  return won.every((e) => e === insert || isYes(e)) && lost.every(isNo) ? 'two winners' : undefined;
 }
 
 function isYes(e: Expr): boolean {

@@ -31,7 +31,7 @@ export function widerKey(
   });
   const added = [...new Set(missing)];
   const parts = (key.kind === 'tuple' ? key.items : [key]).map(({ range }) => codeOf(file, range));
-  const title = `Add \`${added.join('`, `')}\` to the key (also where the entry is evicted)`;
+  const title = { title: 'Add the missing arguments to the key', caveat: 'Change the key also where the entry is evicted.' };
   return takesKey || added.length === 0 ? [] : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
 }
 
@@ -48,5 +48,8 @@ export function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestio
   if (!isRepeatable || /fetch|store/.test(call.name) || !isWholeOf(statement, call)) return [];
   const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');
   const remote = `:erpc.multicast(Node.list(), ${writtenModuleOf(file, call)}, :${call.name}, [${args}])`;
-  return suggest('Make the same change on the other nodes (one that is disconnected misses it)', insertBefore(file, call, remote));
+  return suggest(
+    { title: 'Make the same change on the other nodes', caveat: 'A node that is disconnected misses it.' },
+    insertBefore(file, call, remote),
+  );
 }

@@ -32,7 +32,6 @@ export function compareAndSetSuggestion(
   file: FileFacts,
   update: NamedUpdate,
   defined: string | undefined,
-  isMissing: boolean,
 ): Suggestion | undefined {
   const { read, write, reading, writing, place } = update;
   const clause = functionClauseOf(file, write.call);
@@ -90,11 +89,9 @@ export function compareAndSetSuggestion(
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
   const rewritten = () => (reads === statement ? written : codeOf(file, whole, [inner, ...hoisted]));
   const edits = [bound ? inner : replaceCode(file, whole, binding + rewritten())];
-  const supplier = writing.via === 'message' ? 'server' : writing.via === 'raft' ? 'state machine' : 'store';
-  const title = defined
-    ? `Write with \`${defined}\` and retry on a conflict (check what it returns for one)`
-    : `Write with a compare-and-set and retry on a conflict (${isMissing ? `the ${supplier} has none yet: you must implement it` : `the ${supplier} must supply it`})`;
-  return { title, edits };
+  const supplier = writing.via === 'raft' ? 'state machine' : 'store';
+  const caveat = defined ? `Check what \`${defined}\` returns for a conflict.` : `The ${supplier} must supply the compare-and-set.`;
+  return { title: 'Write with a compare-and-set, and retry on a conflict', caveat, edits };
 }
 
 /** `value |> then(&Store.put(key, &1))`. */

@@ -5,11 +5,12 @@ import { hasEffect } from '../../../analysis/calls/external-effects';
 import { isInTask } from '../../../analysis/processes/entry-points';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedIn, bindingsUsedOutside } from '../../../analysis/values/bindings';
-import { calledFunction } from '../../../analysis/values/data-flow';
+import { calledFunction, callSitesOf, everyCallSeen } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, hasPart } from '../../../elixir/ir';
 import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
@@ -55,6 +56,15 @@ export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: S
       contains(e.range, at.range) ||
       (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr)),
   );
+
+/** Removes the private functions that only these calls use. */
+export function withoutHelpers(file: FileFacts, calls: readonly Call[]): readonly TextEdit[] {
+  const defs = new Set(calls.flatMap((call) => calledFunction(file, call) ?? []));
+  const unused = [...defs].filter((def) => everyCallSeen(file, def) && callSitesOf(file, def).every((call) => calls.includes(call)));
+  const isOfOne = ({ range }: TextEdit): boolean =>
+    unused.some(({ clauses }) => clauses.some(({ nameRange }) => contains(range, nameRange)));
+  return unused.length > 0 ? withoutLeftovers(file, calls).filter(isOfOne) : [];
+}
 
 /** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */
 export function wrap(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
@@ -115,11 +125,8 @@ export function lockSuggestion(
       [node()]
     )`;
   return {
-    title: isLocal
-      ? 'Read and write under a lock on this node (every writer must take it)'
-      : mayBeApart
-        ? 'Read and write under a `:global.trans` lock (needs connected nodes, and no cluster was found; every writer must take it)'
-        : 'Read and write under a `:global.trans` lock (every writer must take it; it does not hold across a partition)',
+    title: isLocal ? 'Read and write under a lock on this node' : 'Read and write under a :global.trans lock',
+    caveat: `Every writer must take the lock.${isLocal ? '' : mayBeApart ? ' It needs connected nodes, and no cluster was found.' : ' It does not hold across a partition.'}`,
     edits: [wrap(file, section, isLocal ? onNode : inCluster, lastStep)],
   };
 }

@@ -43,7 +43,7 @@ export function ownRowsOnly(file: FileFacts, call: Call): readonly Suggestion[] 
   const from = queryMacro(file, call, 'from');
   const query = `${from.name}(r in ${codeOf(file, schema.range)}, where: r.${tabStop('node')} == ^to_string(node()))`;
   return suggest(
-    'Delete only the rows of this node (needs a column that names the node)',
+    { title: 'Delete only the rows of this node', caveat: 'It needs a column that names the node.' },
     ...from.edits,
     replaceCode(file, schema.range, query),
   );

@@ -1,11 +1,12 @@
 /** ETS: a refill that never leaves the table empty, and an insert that only one process wins. */
 
 import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { precedes, sameValue } from '../../../analysis/values/data-flow';
 import { endsFunction, isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, isAtom } from '../../../elixir/ir';
-import { assigned, codeOf, elixir, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
+import { type Call, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { assigned, codeOf, codeRangeOf, elixir, losesComment, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -14,6 +15,7 @@ import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
 import { hasTableOption } from '../analysis/stores';
 import { effectsIn, retryOf } from './compare-and-set';
 import { isKnownBefore, lockSuggestion, sectionOf } from './critical-section';
+import { isPlain } from './insert-new';
 
 /** `call` or `true = call`. */
 const isStatement = (statement: Expr, call: Call): boolean =>
@@ -70,14 +72,35 @@ const isEachOf = (e: Expr, body: Call): boolean =>
 export function firstInsertSuggestions(
   code: Code,
   file: FileFacts,
-  { asked, insert, table, key }: ConditionalInsert,
+  { asked, insert, table, key, branch }: ConditionalInsert,
 ): readonly Suggestion[] {
+  const [first] = statementsOf(branch.absent);
+  const isSelfContained = (e: Expr) =>
+    !bindingsUsedIn(file, e).some(({ at }) => contains(branch.at.range, at.range) && !contains(e.range, at.range));
+  const isTwoWay = branch.kind === 'case' && branch.clauses.length === 2 && !branch.clauses.some(({ guard }) => guard);
+  if (
+    isTwoWay &&
+    branch.present &&
+    first &&
+    isStatement(first, insert) &&
+    [insert, branch.present].every(isSelfContained) &&
+    insert.args.every(isPlain)
+  ) {
+    const choice = elixir`
+      if ${codeOf(file, insert.range, [renameCall(insert, 'insert_new')])} do
+        ${restOfBlock(file, first).code || 'true'}
+      else
+        ${codeOf(file, codeRangeOf(branch.present))}
+      end`;
+    if (!losesComment(file, branch.at.range, [restOfBlock(file, first).range, codeRangeOf(branch.present)]))
+      return suggest('Check and insert atomically with :ets.insert_new', replaceCode(file, branch.at.range, choice));
+  }
   const clause = functionClauseOf(file, insert);
   const statement = statementOf(file, insert);
   const retry = clause && retryOf(file, clause);
   const rest = restOfBlock(file, statement);
   const rename = renameCall(insert, 'insert_new');
-  if (rest.code === retry) return suggest('Use `:ets.insert_new/2`', rename);
+  if (rest.code === retry) return suggest('Use :ets.insert_new', rename);
   const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
   if (retry && isStatement(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
     const attempt = elixir`
@@ -87,7 +110,7 @@ export function firstInsertSuggestions(
         # Another process inserted the row first.
         ${retry}
       end`;
-    return suggest('Use `:ets.insert_new/2`, and retry if another process inserted first', replaceCode(file, rest.range, attempt));
+    return suggest('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
   }
   const section = sectionOf(file, [asked, insert]);
   const resource = `{${codeOf(file, table.range)}, ${codeOf(file, key.range)}}`;

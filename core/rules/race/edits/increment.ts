@@ -1,6 +1,6 @@
 /** Replaces a read, a sum and a write with the store's own increment. */
 
-import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import { bindingsUsedOutside } from '../../../analysis/values/bindings';
 import { dependenciesOf, dependsOn, inputsOf } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
@@ -8,6 +8,7 @@ import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, statementsOf, stringValue } from '../../../elixir/ir';
 import { codeOf, losesComment, replaceCode } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
+import { type Label, labelOf } from '../../../text/labels';
 import { contains } from '../../../text/positions';
 import type { Section } from './critical-section';
 
@@ -16,8 +17,6 @@ export interface Increment {
   /** Code for the amount, and for the amount with its sign. */
   readonly amount: string;
   readonly signed: string;
-  /** A missing key counts as zero. */
-  readonly hasDefault: boolean;
   /** The variable in which later code expects the new value. */
   readonly sum: string | undefined;
   /** Whether anything looks at what the write returns. */
@@ -29,37 +28,31 @@ export function incrementSuggestion(
   file: FileFacts,
   update: LostUpdate,
   { statements, range, exports }: Section,
-  build: (increment: Increment) => { readonly title: string; readonly code: string } | undefined,
+  build: (increment: Increment) => (Label & { readonly code: string }) | undefined,
 ): Suggestion | undefined {
   const addition = additionOf(file, update);
   if (!addition) return undefined;
   const { read, write } = update;
-  const { sum, by, subtracts, amount, signed, hasDefault } = addition;
+  const { sum, subtracts, amount, signed } = addition;
   const inputs = dependenciesOf(file, write.value);
   const last = statements.at(-1);
-  const startsAtAmount = sum.operator === '+' && last !== undefined && insertsAmountIfMissing(file, last, write, by);
   const isStep = (e: Expr): boolean =>
     e.kind === 'match' && (inputs.has(e.value) || e.value.kind === 'case') && dependsOn(file, e.value, read.call);
   const bindsSum = statements.find((e) => e.kind === 'match' && e.value === sum);
   const name = bindsSum?.kind === 'match' && bindsSum.pattern.kind === 'variable' ? bindsSum.pattern.name : undefined;
   const isAsserted = last?.kind === 'match' && last.value === write.call && last.pattern.kind !== 'variable';
-  if (
-    (last !== write.call && !isAsserted && !startsAtAmount) ||
-    !statements.slice(0, -1).every(isStep) ||
-    exports.some((each) => each !== name)
-  )
+  if ((last !== write.call && !isAsserted) || !statements.slice(0, -1).every(isStep) || exports.some((each) => each !== name))
     return undefined;
 
   const built = build({
     subtracts,
     amount,
     signed,
-    hasDefault: hasDefault || startsAtAmount,
     sum: exports[0],
     isResultUsed: isResultUsed(file, last as Expr),
   });
   const comments = file.comments.flatMap((comment) => (contains(range, comment.range) ? `${comment.text}\n` : []));
-  return built && { title: built.title, edits: [replaceCode(file, range, comments.join('') + built.code)] };
+  return built && { ...labelOf(built), edits: [replaceCode(file, range, comments.join('') + built.code)] };
 }
 
 /** The same where the read and the write are steps of a `with`, or the write is its body. `command` returns `{:ok, sum}`. */
@@ -103,7 +96,6 @@ function additionOf(file: FileFacts, { read, write }: LostUpdate) {
     const [inner, other] = e.kind === 'variable' || (e.kind === 'call' && conversions.test(e.name)) ? inputsOf(file, e) : [];
     return inner && !other ? through(inner, conversions) : e;
   };
-  let hasDefault = false;
   const isStored = (given: Expr | undefined): boolean => {
     const e = given && through(given, /^to_integer$/);
     const [value, otherwise, ...more] =
@@ -113,7 +105,6 @@ function additionOf(file: FileFacts, { read, write }: LostUpdate) {
           ? [e.left, e.right]
           : [];
     if (!otherwise) return e === read.call;
-    hasDefault = true;
     return more.length === 0 && isZero(otherwise) && isStored(value);
   };
   const sum = through(write.value, /^to_string$/);
@@ -124,16 +115,7 @@ function additionOf(file: FileFacts, { read, write }: LostUpdate) {
   const subtracts = sum.operator === '-';
   const amount = codeOf(file, by.range);
   const signed = !subtracts ? amount : by.kind === 'binary' || by.kind === 'unary' ? `-(${amount})` : `-${amount}`;
-  return { sum, by, subtracts, amount, signed, hasDefault };
-}
-
-/** `case lookup do [{_, n}] -> insert(n + amount); [] -> insert(amount) end`. */
-function insertsAmountIfMissing(file: FileFacts, e: Expr, { call, key }: LostUpdate['write'], amount: Expr): boolean {
-  if (e.kind !== 'case' || e.clauses.length !== 2 || e.clauses.some(({ guard }) => guard)) return false;
-  const [other, more] = e.clauses.filter(({ body }) => body !== call).map(({ body }) => body);
-  const row =
-    !more && other?.kind === 'call' && other.name === call.name && sameOrAbsent(file, other.args[0], call.args[0]) && other.args[1];
-  return !!row && row.kind === 'tuple' && sameOrAbsent(file, row.items[0], key) && sameOrAbsent(file, row.items[1], amount);
+  return { sum, subtracts, amount, signed };
 }
 
 const isZero = (e: Expr): boolean => (e.kind === 'integer' && e.value === 0) || stringValue(e) === '0';

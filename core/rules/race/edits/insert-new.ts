@@ -23,11 +23,11 @@ export function insertFirst(file: FileFacts, { asked, insert, branch }: Conditio
     branch.kind === 'if'
       ? ifQuestion(file, branch.at, absent, insertNew, replace(line, ''))
       : caseQuestion(branch.clauses, asked, insertNew, replace(line, ''));
-  return question && { title: 'Check and insert atomically with `:ets.insert_new/2`', edits: question };
+  return question && { title: 'Check and insert atomically with :ets.insert_new', edits: question };
 }
 
 /** Whether it does no harm to make the value also when the row is there. */
-function isPlain(value: Expr): boolean {
+export function isPlain(value: Expr): boolean {
   return [...descendants(value)].every(
     (e) => e.kind !== 'call' || clockOf(e) !== undefined || (e.module === 'Kernel' && e.name === 'self'),
   );

@@ -1,12 +1,11 @@
 /** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set and a lock. */
 
-import { findIn, searchFor, spotOf } from '../../../analysis/calls/call-graph';
+import { findIn, libraryOf, searchFor, spotOf } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
 import { backingOf, isExternal } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -15,12 +14,15 @@ import type { Suggestion } from '../../../lint/rule';
 import { evidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
 import { isRate } from '../analysis/ets-counters';
+import { hasOtherWriter } from '../analysis/other-writers';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
 import { exprsOf, isKnownBefore, lockSuggestion, type Section, sectionOf, wrap } from './critical-section';
 import { type Increment, incrementInWith, incrementSuggestion } from './increment';
+import { oneRequestSuggestion } from './one-request';
 import { selectReplaceSuggestion } from './select-replace';
-import { agentFunctions, updateFunctionSuggestion } from './update-function';
+import { updateCounter } from './update-counter';
+import { updateFunctionSuggestion } from './update-function';
 
 interface Subject {
   readonly code: Code;
@@ -47,32 +49,52 @@ export function lostUpdateSuggestions(
   const subject = { code, file, update, section };
   const isAlone = together.length === 1;
   const isWrapped = isNamed(update) && (update.reading.isWrapped || update.writing.isWrapped);
-  const atomic = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
-  if (atomic && !atomic.title.endsWith(')')) return [atomic];
+  const own = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
+  if (own && !own.caveat) return [own];
+  const counted = updateCounter(code, file, update);
+  const atomic = [
+    own,
+    counted && { title: counted.title, caveat: counted.caveat, edits: counted.edits },
+    counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update),
+    oneRequestSuggestion(code, file, [update, ...together.filter((each) => each !== update)], section),
+  ].flatMap((each) => each ?? []);
+  if (atomic.length > 0 || readsCache(subject)) return atomic;
+
   const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
-  if (update.write.call.module === ':ets') {
-    const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, update.write.call);
-    return [atomic, selectReplaceSuggestion(code, file, update), isHot ? undefined : lockFor(subject, isOneKey)].flatMap(
-      (each) => each ?? [],
-    );
+  const { call } = update.write;
+  if (call.module === ':ets') {
+    const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, call);
+    return [isHot ? undefined : lockFor(subject, isOneKey)].flatMap((each) => each ?? []);
   }
   // Nodes that are not connected each get the lock. A store that the project does not define may be external too.
-  const isOutside = isExternal(code, spotOf(file, update.write.call));
-  const isUnknown =
-    isNamed(update) && update.writing.via === 'function' && !update.write.call.local && !code.defines(update.writing.module);
+  const isOutside = isExternal(code, spotOf(file, call));
+  const isUnknown = isNamed(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
   const mayBeApart = (isOutside || isUnknown) && (!project || evidenceOf(project) !== 'signs');
-  const lock = lockFor(subject, isOneKey, mayBeApart);
-  const lockLast = (...others: readonly (Suggestion | undefined)[]): readonly Suggestion[] =>
-    mayBeApart && isOutside && !others.some(Boolean) ? [] : [...others, lock].flatMap((each) => each ?? []);
-  if (!isAlone || !isNamed(update) || isWrapped || /^(?::(?:counters|atomics|dets)|Application)$/.test(update.writing.module)) {
-    return lockLast(atomic);
-  }
-  const { module, via } = update.writing;
+  const optimistic = isAlone && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
+  const lock = mayBeApart && isOutside && !optimistic ? undefined : lockFor(subject, isOneKey, mayBeApart);
+  return [optimistic, lock].flatMap((each) => each ?? []);
+}
+
+/** Withheld where the project shows that the store has no compare-and-set. */
+function optimisticSuggestion({ code, file }: Subject, update: NamedUpdate): Suggestion | undefined {
+  const { module, via, call } = update.writing;
+  if (/^(?::(?:counters|atomics|dets)|Application)$/.test(module)) return undefined;
   const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
-  // Where the project shows that the store has no such function yet, what works at once comes first.
-  const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || update.write.call.local));
-  const optimistic = compareAndSetSuggestion(code, file, update, defined?.name, isMissing);
-  return isMissing && !mayBeApart ? [atomic, lock, optimistic].flatMap((each) => each ?? []) : lockLast(atomic, optimistic);
+  const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || call.local));
+  return isMissing ? undefined : compareAndSetSuggestion(code, file, update, defined?.name);
+}
+
+const caching = searchFor(
+  /./,
+  (code, step) => /^(?:reads|fills) cache$/.test(libraryOf(code, step)?.does ?? '') || step.calls === ':persistent_term.get',
+);
+const storing = searchFor(/./, (code, step) => /rows$|^(?:writes store|asks another system)$/.test(libraryOf(code, step)?.does ?? ''));
+
+/** The read is answered from a copy on this node, and the write goes elsewhere: under a lock the copy is as stale as before. */
+function readsCache({ code, file, update: { read, write } }: Subject): boolean {
+  const [reading, writing] = [spotOf(file, read.call), spotOf(file, write.call)];
+  if (!reading || !writing || !caching(code, reading)) return false;
+  return [reading, writing].some((spot) => storing(code, spot) !== undefined || isExternal(code, spot));
 }
 
 /** The arguments that say which value is written. */
@@ -94,7 +116,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
   if (findIn(asynchronous, code, file, call)) return undefined;
   // A migration races with the application's writers, which would not take its lock.
-  if (isOneOff(file, call)) return undefined;
+  if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
   const isFunction = isNamed(update) && update.writing.via === 'function';
   const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
   const owner = isFunction && !call.local ? writtenModuleOf(file, call) : '__MODULE__';
@@ -117,27 +139,25 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   return lockSuggestion(code, file, section, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
 }
 
-/** A title that ends in a parenthesis asks the user to check something. */
+/** The store's own operation. One with a caveat asks the user to check something. */
 function atomicSuggestion(subject: Subject): Suggestion | undefined {
   const { code, file, update, section } = subject;
   const { read, write } = update;
   const { call } = write;
   const [store, key] = [write.store, write.key].map((e) => e && codeOf(file, e.range));
-  if ([write.store, write.key].some((e) => e && call.module !== 'Agent' && !isKnownBefore(file, e, section))) return undefined;
+  if ([write.store, write.key].some((e) => e && !isKnownBefore(file, e, section))) return undefined;
   const increment = (build: Parameters<typeof incrementSuggestion>[3]) => incrementSuggestion(file, update, section, build);
   const within = (name: string, head: string, tail = ')'): Suggestion => ({
-    title: `Read and write in one \`${name}\``,
+    title: `Read and write in ${name === 'ConCache.isolated' ? name : 'one transaction of the cache'}`,
     edits: [wrap(file, section, (body) => `${name}(${head} ->\n  ${body.replace(/\n(?=.)/g, '\n  ')}\nend${tail}`)],
   });
   switch (call.module) {
-    case 'Agent':
-      return updateFunctionSuggestion(code, file, update, section, agentFunctions(file, update));
     case 'Cachex':
       return (
         increment(({ subtracts, amount, sum, isResultUsed }) => {
           const name = `Cachex.${subtracts ? 'decr' : 'incr'}`;
           if (isResultUsed || call.args.length > 3) return undefined;
-          return { title: `Use \`${name}\``, code: `{:ok, ${sum ?? '_'}} = ${name}(${store}, ${key}, ${amount})` };
+          return { title: `Use ${name}`, code: `{:ok, ${sum ?? '_'}} = ${name}(${store}, ${key}, ${amount})` };
         }) ??
         // Another process runs the transaction.
         (exprsOf(section).some((e) => e.kind === 'call' && e.name === 'self')
@@ -150,7 +170,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
       const fallback = read.call.args[2] && codeOf(file, read.call.args[2].range);
       if (code.versions?.('cubdb', '2.0.0') || read.call.name !== 'get') return undefined;
       return updateFunctionSuggestion(code, file, update, section, {
-        ...plainValue(file, update, call.args.slice(0, 2)),
+        place: call.args.slice(0, 2),
         getAndUpdate: 'CubDB.get_and_update',
         ...(fallback && { read: (current) => `if(is_nil(${current}), do: ${fallback}, else: ${current})` }),
       });
@@ -160,15 +180,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
       return increment(({ subtracts, amount, sum }) => {
         const name = `${call.module}.${subtracts ? 'sub' : 'add'}${sum ? '_get' : ''}`;
         if (sum && call.module === ':counters') return undefined;
-        return { title: `Use \`${name}\``, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
-      });
-    case ':ets':
-      return increment(({ signed, hasDefault, sum, isResultUsed }) => {
-        const row = call.args[1] && definitionOf(file, call.args[1]);
-        if (row?.kind !== 'tuple' || row.items.length !== 2) return undefined;
-        const counted = `:ets.update_counter(${store}, ${key}, {2, ${signed}}${hasDefault || read.call.args[3] ? `, {${key}, 0}` : ''})`;
-        const title = `Use \`:ets.update_counter\`${/^-?\d+$/.test(signed) ? '' : ' (integers only)'}`;
-        return { title, code: `${sum ? `${sum} = ` : ''}${counted}${isResultUsed ? '\ntrue' : ''}` };
+        return { title: `Use ${name}`, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
       });
   }
   if (!isNamed(update)) {
@@ -190,28 +202,21 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
            ) do
       result
     end`;
-  return { title: `Read and write in one \`${prefix}transaction\``, edits: [wrap(file, section, transaction)] };
+  return { title: 'Read and write in one transaction of the cache', edits: [wrap(file, section, transaction)] };
 }
-
-const plainValue = (file: FileFacts, { write }: LostUpdate, place: readonly Expr[]) => ({
-  place,
-  argument: 'current',
-  read: (current: string) => current,
-  written: () => codeOf(file, write.value.range),
-});
 
 function redisIncrement(file: FileFacts, call: Call, { subtracts, amount, signed, sum, isResultUsed }: Increment) {
   const { verb, words = [] } = redisCommandOf(file, call) ?? {};
   const list = call.args.find(({ kind }) => kind === 'list');
   // More words are an expiry or a condition.
-  if (!list || call.name.startsWith('noreply') || words.length !== (verb === 'SET' ? 3 : verb === 'HSET' && !isResultUsed ? 4 : 0))
+  if (!list || !verb || call.name.startsWith('noreply') || words.length !== (verb === 'SET' ? 3 : verb === 'HSET' && !isResultUsed ? 4 : 0))
     return undefined;
   const [name, by] = verb === 'HSET' ? ['HINCRBY', signed] : [subtracts ? 'DECRBY' : 'INCRBY', amount];
   const place = words.slice(1, -1).map(({ range }) => codeOf(file, range));
   const command = codeOf(file, call.range, [replace(list.range, `["${name}", ${place.join(', ')}, ${by}]`)]);
   const raising = `${sum ? `${sum} = ` : ''}${command}${isResultUsed ? '\n"OK"' : ''}`;
   const returning = isResultUsed ? `with {:ok, _count} <- ${command} do\n  {:ok, "OK"}\nend` : `{:ok, ${sum ?? '_count'}} = ${command}`;
-  return { title: `Use \`${name}\``, command, code: call.name.endsWith('!') ? raising : returning };
+  return { title: `Use ${name}`, command, code: call.name.endsWith('!') ? raising : returning };
 }
 
 /** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
@@ -231,7 +236,7 @@ function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Sug
     });
     return found && prefixOf(file, writing.call) + found.name;
   };
-  const note = ' (check that it is atomic, and what it returns)';
+  const caveat = 'Check that this function is atomic, and what it returns.';
   const takesFunction = code.gatherAt(writing.module, functionsTakingFunction);
   const [plain, returning] = ['update', 'get_and_update'].map((name) =>
     takesFunction.includes(name) ? defined(new RegExp(`^${name}$`)) : undefined,
@@ -242,13 +247,15 @@ function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Sug
       const [byOne, byAmount] = [amount === '1' ? defined(exact, 0) : undefined, defined(exact)];
       const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
       const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
-      return name && !sum ? { title: `Use \`${name}\`${note}`, code: `${name}(${args.join(', ')})` } : undefined;
+      return name && !sum
+        ? { title: `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`, caveat, code: `${name}(${args.join(', ')})` }
+        : undefined;
     }) ??
     updateFunctionSuggestion(code, file, update, section, {
-      ...plainValue(file, update, place),
+      place,
       update: plain,
       getAndUpdate: returning,
-      note,
+      caveat,
     })
   );
 }

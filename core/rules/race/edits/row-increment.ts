@@ -57,6 +57,6 @@ export function rowIncrementSuggestions(
       |> ${prefixOf(file, update)}update_all(inc: [${field}: ${signed}])`;
   const updated = `%{${name} | ${field}: ${fresh}}`;
   const code = isUsed ? `${counted}\n\n${update.name === 'update' ? `{:ok, ${updated}}` : updated}` : counted;
-  const title = 'Increment in the database with `update_all` and `inc:` (it does not set `updated_at`)';
+  const title = { title: 'Increment in the database with update_all and inc:', caveat: 'It does not set `updated_at`.' };
   return suggest(title, ...macro.edits, replaceCode(file, update.range, code));
 }

@@ -54,11 +54,11 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const reload = read ? '' : `${name} = ${prefix}get!(${macro.name}(${schemaOfRow(file, row)}, "${lock}"), ${name}.id)\n`;
   const edits = locking ? [locking.edit] : [];
   const directives = locking?.needsMacro === false ? [] : macro.edits;
-  const title = read
-    ? `Lock the row with \`${lock}\` in a transaction`
-    : `Reload the row with \`${lock}\` in a transaction (preload its associations again)`;
+  const label = read
+    ? { title: `Lock the row with ${lock} in a transaction` }
+    : { title: `Reload the row with ${lock} in a transaction`, caveat: 'Preload its associations again.' };
   if ([...ancestorsOf(file, read ?? update)].some((e) => e.kind === 'call' && transactionOf(file, e).length > 0)) {
-    return [{ title, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
+    return [{ ...label, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
   }
   if (
     exprsOf(section).some(
@@ -66,7 +66,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
     )
   )
     return [];
-  return [{ title, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits))] }];
+  return [{ ...label, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits))] }];
 }
 
 function lockedRead(file: FileFacts, read: Call, macro: string, lock: string): { readonly edit: TextEdit; readonly needsMacro: boolean } {

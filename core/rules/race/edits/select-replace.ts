@@ -1,62 +1,89 @@
 /** ETS: a compare-and-swap of the row that was looked up, with a retry. */
 
-import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { definitionOf, precedes } from '../../../analysis/values/data-flow';
-import { endsFunction, statementOf } from '../../../analysis/values/result-branches';
-import { callsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { insertAt } from '../../../lint/edits/basic';
+import { dependenciesOf, precedes } from '../../../analysis/values/data-flow';
+import { endsFunction, isWholeOf, statementOf } from '../../../analysis/values/result-branches';
+import { callsIn, type FileFacts, findFunction, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
+import { columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy } from '../analysis/ets-columns';
 import { effectsIn, retryOf } from './compare-and-set';
+import { isKnownBefore, sectionOf, withoutHelpers } from './critical-section';
+
+/** The guard is for maps, which as patterns also match larger maps. */
+const swapRow = elixir`
+  # Writes the row, unless another process has changed it since the lookup.
+  defp swap_row(table, [], row), do: :ets.insert_new(table, row)
+
+  defp swap_row(table, [old], row) do
+    :ets.select_replace(table, [{old, [{:"=:=", :"$_", {:const, old}}], [{:const, row}]}]) == 1
+  end`;
 
 /** Every insert after the lookup becomes conditional. Withheld where one cannot, or where a retry would repeat a side effect. */
-export function selectReplaceSuggestion(code: Code, file: FileFacts, { read }: LostUpdate): Suggestion | undefined {
-  const clause = functionClauseOf(file, read.call);
+export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { call: read }, write }: LostUpdate): Suggestion | undefined {
+  const [clause, own] = [functionClauseOf(file, read), rowWrittenBy(code, file, write.call)];
   const retry = clause && retryOf(file, clause);
-  const parent = parentOf(file, read.call);
-  if (!retry || read.call.name !== 'lookup') return undefined;
-  const patternFor = (insert: Call): Expr | undefined =>
-    parent?.kind === 'case'
-      ? parent.clauses.find(({ body }) => contains(body.range, insert.range))?.patterns[0]
-      : parent?.kind === 'match'
-        ? parent.pattern
-        : undefined;
-  const inserts = callsIn(file, clause).filter((call) => call.module === ':ets' && /^(?:insert|update_element)$/.test(call.name));
-  const effects = effectsIn(clause, code, file).filter((call) => call !== read.call && !call.name.startsWith('ensure_'));
-  const old = freshName(file, read.call, 'old_row');
-  const rows = new Set<Expr>();
+  if (!retry || !own) return undefined;
+  const inserts = callsIn(file, clause).filter(
+    (call) => call.name === write.call.name || /^:ets\.(?:insert|update_\w+)$/.test(calledName(call)),
+  );
+  const effects = effectsIn(clause, code, file).filter((call) => call !== read && !call.name.startsWith('ensure_'));
+  const isLookup = calledName(read) === ':ets.lookup';
+  const [reads, parent] = [statementOf(file, read), parentOf(file, read)];
+  const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent.pattern.name : undefined;
+  const found = bound ?? freshName(file, read, 'found');
   const edits: TextEdit[] = [];
   for (const insert of inserts) {
-    const [table, given] = insert.args;
-    const row = given && definitionOf(file, given);
-    const pattern = patternFor(insert);
-    if (!table || !given || row?.kind !== 'tuple' || insert.name !== 'insert' || pattern?.kind !== 'list' || pattern.tail) return undefined;
-    if (!sameOrAbsent(file, table, read.store) || !sameOrAbsent(file, row.items[0], read.key)) return undefined;
-    if (statementOf(file, insert) !== insert || !endsFunction(file, insert)) return undefined;
+    const [row, statement] = [rowWrittenBy(code, file, insert), statementOf(file, insert)];
+    if (!row?.inserts || row.table !== own.table || row.key !== own.key || !precedes(file, read, insert)) return undefined;
+    if (!isWholeOf(statement, insert) || !endsFunction(file, statement) || contains(insert.range, read.range)) return undefined;
     if (effects.some((call) => call !== insert && (precedes(file, call, insert) || contains(insert.range, call.range)))) return undefined;
-    const [found] = pattern.items;
-    if (found) rows.add(found);
-    const [name, written] = [table, given].map(({ range }) => codeOf(file, range));
-    const result = freshName(file, insert, 'new_row');
-    const attempt = found
-      ? `:ets.select_replace(${name}, [{${old}, [], [{:const, ${result}}]}]) == 1`
-      : `:ets.insert_new(${name}, ${written})`;
-    const rest = restOfBlock(file, insert);
+    const [expected, before] = isLookup ? [found] : expectedRows({ code, file, read }, insert, row);
+    if (!expected) return undefined;
+    const rest = restOfBlock(file, statement);
+    const given = insert.module === ':ets' && insert.args[1];
+    const written = given ? codeOf(file, given.range) : `{${row.key}, ${codeOf(file, (row.columns.get(1) as Expr).range)}}`;
     const conditional = elixir`
-      if ${attempt} do
-        ${rest.code || 'true'}
+      if swap_row(${row.table}, ${expected}, ${written}) do
+        ${rest.code || row.result}
       else
         ${retry}
       end`;
-    edits.push(replaceCode(file, rest.range, found ? `${result} = ${written}\n\n${conditional}` : conditional));
+    edits.push(replaceCode(file, rest.range, before ? `${before}\n\n${conditional}` : conditional));
   }
+  const section = sectionOf(file, [reads]);
+  if (isLookup && !bound) {
+    if (!section || !isKnownBefore(file, read, section)) return undefined;
+    const inner = edits.filter(({ range }) => contains(reads.range, range));
+    const hoisted = `${found} = ${codeOf(file, read.range)}\n${codeOf(file, reads.range, [replace(read.range, found), ...inner])}`;
+    edits.splice(0, edits.length, ...edits.filter((edit) => !inner.includes(edit)), replaceCode(file, reads.range, hoisted));
+  }
+  const helper = findFunction(clause.def.module, 'swap_row', 3) ? undefined : addFunction(file, read, `${swapRow}`);
   return {
-    title: 'Swap the row with `:ets.select_replace/2` and retry on a conflict',
-    edits: [...[...rows].map(({ range }) => insertAt(range.end, ` = ${old}`)), ...edits],
+    title: 'Swap the row with :ets.select_replace, and retry',
+    edits: [...edits, ...withoutHelpers(file, inserts), ...(helper ? [helper] : [])],
   };
+}
+
+/** Where only the value of the row was read: what a lookup would have returned, and the insert that makes a default that row. */
+function expectedRows(reading: Reading, insert: Call, { table, key, columns }: Row): readonly (string | undefined)[] {
+  const { file, read } = reading;
+  const parent = parentOf(file, read);
+  const missing = parent?.kind === 'case' ? missingClauseOf(parent.clauses) : undefined;
+  if (missing && contains(missing.range, insert.range)) return ['[]'];
+  const [value, other] = columns.values();
+  for (const e of value && !other ? dependenciesOf(file, value) : []) {
+    const column = e.kind === 'variable' ? columnOf(reading, e) : undefined;
+    if (e.kind !== 'variable' || column?.at !== 1 || column.step) continue;
+    const isDefault = column.missing !== undefined && !(missing && contains(parent?.range ?? read.range, insert.range));
+    return [`[{${key}, ${e.name}}]`, isDefault ? `:ets.insert_new(${table}, {${key}, ${column.missing}})` : undefined];
+  }
+  return [];
 }

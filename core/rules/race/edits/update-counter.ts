@@ -1,64 +1,368 @@
-/** ETS: the fix that makes a lookup, a sum and an insert one `:ets.update_counter`. */
+/** ETS: makes a lookup, a sum and an insert one `:ets.update_counter`. */
 
+import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
-import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
-import { isResultUsed } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Expr, tupleItems } from '../../../elixir/ir';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { type Binding, bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { branchesAround, dependenciesOf, dependsOn, ingredientsOf, sameValue } from '../../../analysis/values/data-flow';
+import { isResultUsed, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { asOperand } from '../../../analysis/values/templates';
+import { type FileFacts, parentOf } from '../../../elixir/facts';
+import {
+  bothOrders,
+  type Call,
+  type Case,
+  type Clause,
+  callsBelow,
+  descendants,
+  type Expr,
+  isAtom,
+  statementsOf,
+} from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { wholeLines } from '../../../lint/edits/lists';
-import type { Fix } from '../../../lint/rule';
-import type { TextEdit } from '../../../text/positions';
+import { clauseOf, codeOf, codeRangeOf, indented, losesComment, removeWithSpaceAfter, replaceCode } from '../../../lint/edits/code';
+import { freshName } from '../../../lint/edits/names';
+import type { Suggestion } from '../../../lint/rule';
+import { contains, type TextEdit } from '../../../text/positions';
+import { beforeStep, columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy, type Step } from '../analysis/ets-columns';
+import { isKnownBefore, type Section, sectionOf, withoutHelpers } from './critical-section';
 
-/** `count + n` or `count - n` of a looked up column becomes one `:ets.update_counter`. */
-export function useUpdateCounter(file: FileFacts, { read, write }: LostUpdate): Fix | undefined {
-  const row = write.call.args[1];
-  if (!write.store || !write.key || row?.kind !== 'tuple' || row.items.length !== 2 || row.items[1] !== write.value) return undefined;
-  const step = additionOf(write.value);
-  const binding = step && bindingOf(file, step.counter);
-  const column = binding?.source.from === 'value' && binding.source.expr === read.call ? binding.source.path[1] : undefined;
-  if (!binding || !step || column?.step !== 'tuple' || column.index !== 1 || column.size !== 2 || usesOf(file, binding).length !== 1)
+export interface CounterEdit extends Suggestion {
+  /** It adds a constant, and nothing uses what was read. */
+  readonly isPlain: boolean;
+}
+
+interface Counter extends Reading {
+  readonly code: Code;
+  readonly write: Call;
+  readonly row: Row;
+  readonly section: Section;
+  /** The columns that are added to, and those that get a value of their own. */
+  readonly sums: readonly [Sum, ...Sum[]];
+  readonly sets: readonly (readonly [at: number, value: Expr])[];
+  /** The `case` on the lookup that holds the write, and its clause that inserts the first row. */
+  readonly lookup: Case | undefined;
+  readonly first: Clause | undefined;
+  /** The arguments of `update_counter` after the operation: the default row, or none. */
+  readonly ifMissing: readonly string[];
+  /** Code for the number that the first sum starts from. */
+  readonly start: string | undefined;
+}
+
+interface Sum extends Step {
+  readonly at: number;
+}
+
+export function updateCounter(code: Code, file: FileFacts, update: LostUpdate): CounterEdit | undefined {
+  const counter = counterOf(code, file, update);
+  const tests = counter && testsBefore(counter);
+  if (!counter || !tests || tests.length > 1) return undefined;
+  const edits = tests[0] ? countUpTo(counter, tests[0]) : (countAtWrite(counter) ?? countInCase(counter));
+  if (!edits) return undefined;
+  const isConstant = counter.sums.every(({ by }) => by.kind === 'integer');
+  const helpers = withoutHelpers(file, [counter.read, ...callsBelow(counter.first?.body ?? counter.write).slice(0, 1), counter.write]);
+  return {
+    title: 'Use :ets.update_counter',
+    ...(!isConstant && { caveat: 'The amount must be an integer.' }),
+    edits: [...edits, ...helpers],
+    isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
+  };
+}
+
+function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: { call: write } }: LostUpdate): Counter | undefined {
+  const [row, section, reading] = [rowWrittenBy(code, file, write), sectionOf(file, [read, write]), { code, file, read }];
+  if (!row || !section || !isWholeOf(statementOf(file, write), write)) return undefined;
+  const columns = [...row.columns].map(([at, value]) => ({ at, value, old: columnOf(reading, value) }));
+  if (columns.some(({ at, value, old }) => (old ? old.at !== at : dependsOn(file, value, read)))) return undefined;
+  const [sum, ...more] = columns.flatMap(({ at, old }) => (old?.step ? { at, ...old.step } : []));
+  if (!sum || [sum, ...more].some(({ by }) => ingredientsOf(file, by).some(isFractional))) return undefined;
+
+  const parent = parentOf(file, read);
+  const lookup = parent?.kind === 'case' && contains(parent.range, write.range) ? parent : undefined;
+  const missing = lookup && missingClauseOf(lookup.clauses);
+  const [opening] = missing ? statementsOf(missing.body) : [];
+  const initial = opening?.kind === 'call' ? rowWrittenBy(code, file, opening) : undefined;
+  const isFirst = initial?.table === row.table && initial.key === row.key && initial.columns.size >= row.columns.size;
+  // Any other write would stay a race.
+  const writes = section.statements.flatMap(callsBelow).filter((call) => call.name === write.name || call.module === ':ets');
+  if (writes.some((call) => call !== read && call !== write && !(isFirst && call === opening))) return undefined;
+
+  const defaults = isFirst
+    ? [...initial.columns].map(([at, value]) => {
+        const step = [sum, ...more].find((each) => each.at === at);
+        return step ? beforeStep(file, value, step) : codeOf(file, value.range);
+      })
+    : columns.map(({ value, old }) => (old ? old.missing : codeOf(file, value.range)));
+  const start = defaults[sum.at - 1];
+  const hasDefault = isFirst || (!lookup && columns.some(({ old }) => old?.missing !== undefined));
+  if (hasDefault && (defaults.includes(undefined) || !(isFirst || row.inserts) || /^nil$|\d\.\d/.test(start ?? ''))) return undefined;
+  const sets = columns.flatMap(({ at, value, old }) => (old ? [] : [[at, value] as const]));
+  const ifMissing = hasDefault ? [`{${[row.key, ...defaults].join(', ')}}`] : [];
+  return { ...reading, write, row, section, sums: [sum, ...more], sets, lookup, first: isFirst ? missing : undefined, ifMissing, start };
+}
+
+const isFractional = (e: Expr): boolean => e.kind === 'float' || (e.kind === 'binary' && e.operator === '/');
+
+/** A condition, and whether it holds on the way to the write. */
+type Test = readonly [condition: Expr, holds: boolean];
+
+/** Undefined where a pattern decides whether the write happens. */
+function testsBefore({ file, write, section, lookup }: Counter): readonly Test[] | undefined {
+  const tests: Test[] = [];
+  for (const { branch, within } of branchesAround(file, write)) {
+    if (!contains(section.range, branch.range)) break;
+    if (branch.kind === 'if') tests.push([branch.condition, within === branch.consequent]);
+    else if (branch.kind === 'cond' || branch === lookup) {
+      for (const clause of branch.clauses.filter(({ id, range }) => id === within.id || range.start < within.range.start)) {
+        const condition = branch.kind === 'cond' ? clause.patterns[0] : clause.guard;
+        if (branch === lookup && clause !== missingClauseOf(branch.clauses) && !takesAnyRow(clause.patterns[0])) return undefined;
+        if (condition && !isAtom(condition, 'true')) tests.push([condition, clause === within]);
+      }
+    } else return undefined;
+  }
+  return tests;
+}
+
+const takesAnyRow = (pattern: Expr | undefined): boolean =>
+  pattern !== undefined &&
+  ![...descendants(pattern)].some((e) => /^(?:integer|string|map)$/.test(e.kind) || (e.kind === 'atom' && e.value !== 'ok'));
+
+const amountOf = (file: FileFacts, { by, subtracts }: Step): string =>
+  subtracts ? `-${asOperand(codeOf(file, by.range))}` : codeOf(file, by.range);
+
+const undone = (file: FileFacts, sum: string, { by, subtracts }: Step): string =>
+  `${sum} ${subtracts ? '+' : '-'} ${asOperand(codeOf(file, by.range))}`;
+
+const counting = ({ row, ifMissing }: Counter, operation: string): string =>
+  `:ets.update_counter(${[row.table, row.key, operation, ...ifMissing].join(', ')})`;
+
+const listed = (items: readonly string[]): string => (items.length === 1 ? items.join() : `[${items.join(', ')}]`);
+
+const adding = (counter: Counter): string =>
+  counting(counter, listed(counter.sums.map((sum) => `{${sum.at + 1}, ${amountOf(counter.file, sum)}}`)));
+
+/** What is left of the write: the columns that it sets, and its result. */
+function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
+  const changes = sets.map(([at, value]) => `{${at + 1}, ${codeOf(file, value.range)}}`);
+  const setting = changes.length > 0 ? [`:ets.update_element(${row.table}, ${row.key}, ${listed(changes)})`] : [];
+  const isReturned = isResultUsed(file, write) && statementOf(file, write) === write;
+  return isReturned && (setting.length === 0 || row.result !== 'true') ? [...setting, row.result] : setting;
+}
+
+/** The count takes the place of the write, and binds what later code uses. The statements that led up to the sum go. */
+function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
+  const { file, read, write, row, section, sums, lookup, first } = counter;
+  const own = lookup?.clauses.find(({ body }) => contains(body.range, write.range));
+  const statements = own ? statementsOf(own.body) : section.statements;
+  const written = statementOf(file, write);
+  const inputs = new Set(write.args.flatMap((arg) => [...dependenciesOf(file, arg)]));
+  const feeds = (e: Expr): boolean =>
+    e.kind === 'match' && e !== written && (contains(e.range, read.range) || (inputs.has(e.value) && dependsOn(file, e.value, read)));
+  const steps = statements.filter(feeds);
+  if (!statements.includes(written) || steps.some(({ range }) => losesComment(file, range))) return undefined;
+  if (!own && ![...steps, written].some(({ range }) => contains(range, read.range))) return undefined;
+
+  const remaining = (binding: Binding) =>
+    usesOf(file, binding).filter(({ range }) => ![...steps, written].some((e) => contains(e.range, range)));
+  const bindings = [...steps, ...(own?.patterns ?? [])].flatMap((e) => [...descendants(e)].flatMap((part) => bindingAt(file, part) ?? []));
+  const uses = bindings.flatMap(remaining);
+  const [sum, second] = sums;
+  const isSum = (e: Expr | undefined): boolean => isSumOf(counter, e);
+  if (uses.some((use) => second || use.range.start < written.range.start || columnOf(counter, use)?.at !== sum.at)) return undefined;
+  const repeated = uses.map((use) => parentOf(file, use)).filter((e): e is Expr => e?.kind === 'binary' && isSum(e));
+  const olds = uses.filter((use) => !isSum(use) && !repeated.includes(parentOf(file, use) as Expr));
+  const named = uses.find(isSum)?.name;
+  const [old] = olds;
+  if (olds.some((use) => use.name !== old?.name || columnOf(counter, use)?.step) || uses.some((use) => isSum(use) && use.name !== named))
     return undefined;
-  const place = `${textOf(file, write.store.range)}, ${textOf(file, write.key.range)}, {2, ${step.by}}`;
-  const edits = matchedShape(file, binding, read.call, write.call, place) ?? caseShape(file, read.call, write, step.by, place);
-  return edits && { title: 'Use `:ets.update_counter`', edits };
+
+  const total = named ?? (repeated[0] && freshName(file, write, `new_${uses[0]?.name}`));
+  const [result, later] = statementsAfter(file, written);
+  // `total = count; total` is the count.
+  const isResult =
+    !later &&
+    uses.length === 1 &&
+    (isSum(result) || result === old) &&
+    counter.sets.length === 0 &&
+    result !== undefined &&
+    !losesComment(file, { start: written.range.end, end: result.range.start });
+  const [sumTo, oldTo] = isResult ? [] : [total && `${total} = `, old && `${old.name} = `];
+  const lines = [
+    old && !total ? [] : (sumTo ?? '') + adding(counter),
+    old ? (oldTo ?? '') + undone(file, total ?? adding(counter), sum) : [],
+    restOfWrite(counter),
+  ].flat();
+  const edits = [
+    ...steps.map(({ range }) => removeWithSpaceAfter(file, range)),
+    replaceCode(file, { start: written.range.start, end: (isResult ? result : written).range.end }, lines.join('\n')),
+    ...(isResult ? [] : repeated.map(({ range }) => replace(range, total ?? ''))),
+  ];
+  if (!lookup || !own) return edits;
+  // The lookup stays, to tell whether there is a row.
+  if (!first) return [...edits, ...existenceCheck(counter, own, bindings)];
+
+  const isKeyBound = bindings.some((binding) => binding.name === row.key);
+  const body = codeOf(file, codeRangeOf(own.body), edits);
+  if (lookup.clauses.length > 2 || (isKeyBound && !isKnownKey(counter)) || losesComment(file, lookup.range, [codeRangeOf(own.body)]))
+    return undefined;
+  const isInline = statementOf(file, lookup) === lookup || !body.includes('\n');
+  return isInline && endsAlike(counter) ? [replaceCode(file, lookup.range, body)] : undefined;
 }
 
-function additionOf(value: Expr): { readonly counter: Extract<Expr, { kind: 'variable' }>; readonly by: number } | undefined {
-  if (value.kind !== 'binary' || (value.operator !== '+' && value.operator !== '-')) return undefined;
-  const { left, right } = value;
-  if (left.kind === 'variable' && right.kind === 'integer')
-    return { counter: left, by: value.operator === '+' ? right.value : -right.value };
-  return right.kind === 'variable' && left.kind === 'integer' && value.operator === '+' ? { counter: right, by: left.value } : undefined;
+const isKnownKey = ({ file, read, row }: Counter): boolean => read.args.some(({ range }) => codeOf(file, range) === row.key);
+
+/** The pattern of the found row without the variables that nothing uses any more. */
+function existenceCheck({ row }: Counter, { patterns: [pattern] }: Clause, bindings: readonly Binding[]): readonly TextEdit[] {
+  const gone = bindings.filter(({ at, name }) => pattern && contains(pattern.range, at.range) && !name.startsWith('_') && name !== row.key);
+  return gone.map(({ at, name }) => replace(at.range, `_${name}`));
 }
 
-/** `[{_, n}] = :ets.lookup(…)` on a line of its own, then the insert. */
-function matchedShape(file: FileFacts, binding: Binding, read: Expr, insert: Expr, place: string): readonly TextEdit[] | undefined {
-  const match = parentOf(file, read);
-  if (isResultUsed(file, insert)) return undefined;
-  if (match?.kind !== 'match' || match.value !== read || parentOf(file, match)?.kind !== 'block' || binding.clause) return undefined;
-  const lines = wholeLines(file.text, match.range);
-  return lines && [replace(lines, ''), replace(insert.range, `:ets.update_counter(${place})`)];
+/** Whether the same code follows the first insert and the write, once the sum has its first value there. */
+function endsAlike(counter: Counter): boolean {
+  const {
+    code,
+    file,
+    write,
+    sums: [sum],
+    first,
+  } = counter;
+  const [opening] = first ? statementsOf(first.body) : [];
+  const initial = opening?.kind === 'call' ? rowWrittenBy(code, file, opening)?.columns.get(sum.at) : undefined;
+  const after = (statement: Expr | undefined): string => {
+    const block = statement && parentOf(file, statement);
+    const rest = block?.kind === 'block' && statement ? block.body.slice(block.body.indexOf(statement) + 1) : [];
+    const firstValues = (e: Expr) =>
+      [...descendants(e)].flatMap((part) => (initial && isSumOf(counter, part) ? replace(part.range, codeOf(file, initial.range)) : []));
+    return rest.map((e) => codeOf(file, e.range, firstValues(e))).join('\n');
+  };
+  return after(opening) === after(statementOf(file, write));
 }
 
-/** `case :ets.lookup(…) do [{_, n}] -> insert n + 1; [] -> insert 1 end`. */
-function caseShape(file: FileFacts, read: Expr, write: LostUpdate['write'], by: number, place: string): readonly TextEdit[] | undefined {
-  const branch = parentOf(file, read);
-  if (branch?.kind !== 'case' || branch.subject !== read || branch.clauses.length !== 2 || isResultUsed(file, branch)) return undefined;
-  const other = branch.clauses.find((c) => c.body !== write.call);
-  const first = other?.body;
-  const [pattern] = other?.patterns ?? [];
+/** Whether `e` is the new value of the first sum. */
+function isSumOf(counter: Counter, e: Expr | undefined): boolean {
+  const [{ at, step } = { at: 0, step: undefined }, [sum]] = [columnOf(counter, e), counter.sums];
+  return at === sum.at && step?.subtracts === sum.subtracts && sameValue(counter.file, step.by, sum.by);
+}
+
+/** Where the first call does something of its own, the `case` stays and matches on the old number. */
+function countInCase(counter: Counter): readonly TextEdit[] | undefined {
+  const [sum, second] = counter.sums;
+  if (second || sum.by.kind !== 'integer') return undefined;
+  return caseOnOld(counter, undone(counter.file, adding(counter), sum), (old) => old);
+}
+
+/** A step of one towards a limit. `update_counter` stops at that limit itself, and returns the old number for the check that follows. */
+function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefined {
+  const { code, file, read, write, section, sums, sets, lookup, start } = counter;
+  const [sum, second] = sums;
+  const limit = !second && sets.length === 0 && sum.by.kind === 'integer' && sum.by.value === 1 ? limitOf(counter, test) : undefined;
+  // A missing row that is refused would be inserted.
+  if (limit === undefined || limit === start) return undefined;
+  const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${amountOf(file, sum)}, ${limit}, ${limit}}]`;
+  if (lookup) return caseOnOld(counter, counting(counter, operation), (old) => (old === '_' ? old : `[${old}, _]`));
+  const [reads, ...later] = section.statements;
+  const [old, other] = reads?.kind === 'match' ? usedBindingsOf(file, reads) : [];
+  const use = old && usesOf(file, old)[0];
+  const mayFail = later.slice(0, -1).some((e) => callsBelow(e).some((call) => call.name === 'raise' || !isPureCall(code, call)));
+  if (!reads || !old || other || columnOf(counter, use)?.at !== sum.at || columnOf(counter, use)?.step || mayFail) return undefined;
+  if (!contains(reads.range, read.range) || losesComment(file, reads.range)) return undefined;
+  return [replaceCode(file, reads.range, `[${old.name}, _] = ${counting(counter, operation)}`), ...withoutWrite(counter, write)];
+}
+
+/** The variables of a match or of a pattern that code outside of it uses. */
+const usedBindingsOf = (file: FileFacts, e: Expr): readonly Binding[] =>
+  [...descendants(e)]
+    .flatMap((part) => bindingAt(file, part) ?? [])
+    .filter((each) => usesOf(file, each).some(({ range }) => !contains(e.range, range)));
+
+const negated: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<' };
+const mirrored: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=' };
+
+/** Code for the last number that the check lets the counter reach. */
+function limitOf(counter: Counter, [condition, holds]: Test): string | undefined {
+  const {
+    file,
+    read,
+    section,
+    sums: [sum],
+  } = counter;
+  if (condition.kind !== 'binary') return undefined;
+  for (const [value, limit] of bothOrders(condition)) {
+    const [column, given] = [columnOf(counter, value), value === condition.left ? condition.operator : mirrored[condition.operator]];
+    const operator = holds ? given : negated[given ?? ''];
+    if (column?.at !== sum.at || !operator?.startsWith(sum.subtracts ? '>' : '<') || !negated[operator]) continue;
+    if (dependsOn(file, limit, read) || !isKnownBefore(file, limit, section) || ingredientsOf(file, limit).some(isFractional)) continue;
+    if (column.step && !sameValue(file, column.step.by, sum.by)) continue;
+    const beyond = (Number(operator.endsWith('=')) - Number(column.step !== undefined)) * (sum.subtracts ? -1 : 1);
+    if (beyond === 0) return codeOf(file, limit.range);
+    return limit.kind === 'integer' ? String(limit.value + beyond) : `${codeOf(file, limit.range)} ${beyond > 0 ? '+' : '-'} 1`;
+  }
+  return undefined;
+}
+
+/** Removes a write whose work the count has done, with the sum that only it used. */
+function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
+  const { file, row } = counter;
+  const statement = statementOf(file, write);
+  const parent = parentOf(file, statement);
+  const sums = [...descendants(write)].flatMap((e) => {
+    const binding = bindingOf(file, e);
+    const match = binding && usesOf(file, binding).length === 1 ? parentOf(file, binding.at) : undefined;
+    return match?.kind === 'match' && columnOf(counter, e)?.step ? removeWithSpaceAfter(file, match.range) : [];
+  });
+  const isLone = parent?.kind === 'if' && !(parent.consequent && parent.alternative) && !isResultUsed(file, parent);
+  const gone = isLone ? parent : statement;
+  const block = parentOf(file, gone);
+  const isLast = block?.kind !== 'block' || block.body.at(-1) === gone;
+  return [...sums, isLast ? replace(gone.range, row.result) : removeWithSpaceAfter(file, gone.range)];
+}
+
+/** The clauses of the lookup, with patterns for the old number in place of those for the row. */
+function caseOnOld(counter: Counter, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
+  const {
+    file,
+    write,
+    sums: [sum],
+    sets,
+    lookup,
+    first,
+    start,
+  } = counter;
+  const opening = first && statementsOf(first.body)[0];
+  if (!lookup || !first || opening?.kind !== 'call' || !start || sets.length > 0) return undefined;
+  const found = lookup.clauses.filter((clause) => clause !== first);
   if (
-    pattern?.kind !== 'list' ||
-    pattern.items.length > 0 ||
-    other?.guard ||
-    !branch.clauses.some((c) => c.body === write.call && !c.guard)
+    losesComment(
+      file,
+      lookup.range,
+      lookup.clauses.map(({ body }) => codeRangeOf(body)),
+    )
   )
     return undefined;
-  if (first?.kind !== 'call' || `${first.module}.${first.name}` !== ':ets.insert') return undefined;
-  const row = first.args[1];
-  const initial = tupleItems(row, 2)[1];
-  if (initial?.kind !== 'integer' || !write.key || functionClauseOf(file, branch) === undefined) return undefined;
-  const key = textOf(file, write.key.range);
-  return [replace(branch.range, `:ets.update_counter(${place}, {${key}, ${initial.value - by}})`)];
+  const edits = [...withoutWrite(counter, write), ...withoutWrite(counter, opening)];
+  const bodyOf = ({ body }: Clause): string =>
+    codeOf(
+      file,
+      codeRangeOf(body),
+      edits.filter(({ range }) => contains(body.range, range) || contains(body.range, { start: range.start, end: range.start })),
+    );
+  const heads = found.map((clause) => {
+    const used = clause.patterns.flatMap((pattern) => usedBindingsOf(file, pattern));
+    const left = used.filter((each) => usesOf(file, each).some((use) => !edits.some(({ range }) => contains(range, use.range))));
+    const isOld = (each: Binding): boolean => columnOf(counter, usesOf(file, each)[0])?.at === sum.at;
+    const guard = clause.guard ? ` when ${codeOf(file, clause.guard.range)}` : '';
+    return left.every(isOld) ? patternFor(left[0]?.name ?? '_') + guard : undefined;
+  });
+  if (heads.includes(undefined) || found.at(-1)?.guard) return undefined;
+  const isAlike = endsAlike(counter);
+  if (!isAlike && !/^-?\d+$|^@\w+$/.test(start)) return undefined;
+  const clauses = [
+    ...(isAlike ? [] : [clauseOf(patternFor(start), bodyOf(first))]),
+    ...found.map((clause, at) => clauseOf(heads[at] ?? '', bodyOf(clause))),
+  ];
+  const [only, other] = found;
+  if (isAlike && only && !other && statementOf(file, lookup) === lookup)
+    return [replaceCode(file, lookup.range, `${heads[0]} = ${subject}\n${bodyOf(only)}`)];
+  const gap = clauses.some((clause) => clause.includes('\n')) ? '\n\n' : '\n';
+  return [replaceCode(file, lookup.range, `case ${subject} do\n  ${indented(clauses.join(gap), '  ')}\nend`)];
 }

@@ -1,13 +1,11 @@
 /** Moves a read, a computation and a write into the function that an atomic `update` or `get_and_update` runs. */
 
-import { isArgumentOf } from '../../../analysis/stores/agent-updates';
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingAt } from '../../../analysis/values/bindings';
 import type { FileFacts } from '../../../elixir/facts';
-import { descendants, type Expr, isAtom, isVariable, onlyClauseOf, statementsOf } from '../../../elixir/ir';
-import { replace } from '../../../lint/edits/basic';
+import { type Expr, isAtom, isVariable, statementsOf } from '../../../elixir/ir';
 import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -15,19 +13,14 @@ import { contains, type TextEdit } from '../../../text/positions';
 import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
 
 export interface UpdateFunctions {
-  /** Both return what the write returns, or else what their function does: `Agent.update`, `Agent.get_and_update`. */
+  /** Both return what the write returns, or else what their function does. */
   readonly update?: string | undefined;
   readonly getAndUpdate?: string | undefined;
-  /** The arguments before the function, and after it. */
+  /** The arguments before the function. */
   readonly place: readonly Expr[];
-  readonly options?: readonly Expr[];
-  /** A name for the function's argument. */
-  readonly argument: string;
-  /** The code for what was read and for what is stored, given the argument. */
-  read(argument: string): string | undefined;
-  written(argument: string): string | undefined;
-  /** What the title adds. */
-  readonly note?: string;
+  /** The code for what was read, given the function's argument, where that is not the argument itself. */
+  read?(argument: string): string;
+  readonly caveat?: string;
 }
 
 /** Withheld where the code would block or crash the process that then runs it. */
@@ -46,14 +39,12 @@ export function updateFunctionSuggestion(
     e.kind === 'call' && e !== read.call && e !== write.call && (!isPureCall(code, e) || /^(?:raise|throw|exit|self)$/.test(e.name));
   if (exprs.some(isForeign) || !how.place.every((e) => isKnownBefore(file, e, section))) return undefined;
 
-  // `n = Agent.get(agent, & &1)` names the argument.
+  // `n = Store.get(key)` names the argument.
   const named = first.kind === 'match' && first.value === read.call && first.pattern.kind === 'variable' ? first.pattern.name : undefined;
   const isBoundOnce = exprs.filter((e) => isVariable(e, named) && bindingAt(file, e)).length === 1;
-  const next = named && isBoundOnce && how.read(named) === named ? statements[1] : undefined;
-  const argument = next && named ? named : freshName(file, read.call, how.argument);
-  const [current, written] = [how.read(argument), how.written(argument)];
-  if (!current || !written || contains(write.call.range, read.call.range) !== written.includes(codeOf(file, read.call.range)))
-    return undefined;
+  const next = named && isBoundOnce && !how.read ? statements[1] : undefined;
+  const argument = next && named ? named : freshName(file, read.call, 'current');
+  const [current, written] = [how.read?.(argument) ?? argument, codeOf(file, write.value.range)];
   const stored = written.replace(codeOf(file, read.call.range), () => current);
 
   const isWrite = (e: Expr): boolean => e === write.call || (e.kind === 'match' && e.value === write.call && isAtom(e.pattern, 'ok'));
@@ -96,33 +87,8 @@ export function updateFunctionSuggestion(
         ${body}
       end`
     : `fn ${argument} -> ${body} end`;
-  const args = [...how.place.map((e) => codeOf(file, e.range)), fun, ...(how.options ?? []).map((e) => codeOf(file, e.range))];
+  const args = [...how.place.map((e) => codeOf(file, e.range)), fun];
   const call = `${name}(${args.join(', ')})`;
   const bound = section.exports.length === 0 ? call : assigned(exportsOf(section), call);
-  return { title: `Read and write in one \`${name}\`${how.note ?? ''}`, edits: [replaceCode(file, range, bound)] };
-}
-
-export function agentFunctions(file: FileFacts, { read, write }: LostUpdate): UpdateFunctions {
-  return {
-    update: 'Agent.update',
-    getAndUpdate: 'Agent.get_and_update',
-    place: write.call.args.slice(0, 1),
-    options: write.call.args.slice(2),
-    argument: 'state',
-    read: (state) => inlined(file, read.call.args[1], state),
-    written: (state) => inlined(file, write.call.args[1], state, true),
-  };
-}
-
-/** The body of an anonymous function, with `argument` in place of its own. */
-function inlined(file: FileFacts, fun: Expr | undefined, argument: string, standsAlone = false): string | undefined {
-  const clause = onlyClauseOf(fun);
-  if (!clause || clause.patterns.some(({ kind }) => kind !== 'variable') || clause.body.kind === 'block') return undefined;
-  const uses = [...descendants(clause.body)].filter((e) => isArgumentOf(file, e, clause));
-  const body = codeOf(
-    file,
-    clause.body.range,
-    uses.map(({ range }) => replace(range, argument)),
-  );
-  return clause.body.kind === 'binary' && !standsAlone ? `(${body})` : body;
+  return { title: `Read and write in one ${name.replace(/.*\./, '')}`, caveat: how.caveat, edits: [replaceCode(file, range, bound)] };
 }

@@ -1,16 +1,23 @@
 /** Ecto: inserts that leave a conflict to the database, and still return the row that is stored. */
 
-import { calledFunction, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
-import { type FileFacts, parentOf } from '../../../elixir/facts';
-import { type Call, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
+import { isRunBy, spotOf } from '../../../analysis/calls/call-graph';
+import { isPureCall } from '../../../analysis/stores/backing';
+import { codeAround } from '../../../analysis/summaries/project-code';
+import { branchesOf, calledFunction, definitionOf, precedes, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { clockOf } from '../../../analysis/values/known-functions';
+import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+import { contains } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
+import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
+import { effectsIn, retryOf } from './compare-and-set';
 
 /** Replacing a column with itself changes nothing, and makes the database return the row. MySQL has neither a conflict target nor `RETURNING`. */
 export function upsertSuggestions(
@@ -40,12 +47,68 @@ export function upsertSuggestions(
     `conflict_target: ${written ? codeOf(file, written.range) : `[${names.join(', ')}]`}`,
     'returning: true',
   ];
-  const needs = !named?.length
-    ? ' (name the columns of the unique index)'
-    : written
-      ? ''
-      : ` (${hasIndex ? 'check for' : 'add'} a unique index on exactly \`${named.join('`, `')}\`)`;
-  return suggest(`Upsert, and return the stored row${needs}`, spliceArguments(file, insert, 1, 1, [added.join(', ')]));
+  const caveat = named?.length ? (written ? undefined : indexCaveat(named, hasIndex)) : 'Name the columns of the unique index.';
+  return suggest({ title: 'Upsert, and return the stored row', caveat }, spliceArguments(file, insert, 1, 1, [added.join(', ')]));
+}
+
+const indexCaveat = (columns: readonly string[], hasIndex: boolean): string =>
+  `${hasIndex ? 'Check that there is' : 'Add'} a unique index on exactly \`${columns.join('`, `')}\`.`;
+
+/** An upsert lets the loser of the race go on as if it had inserted the row. Where the two branches do different things, it starts over instead. */
+export function firstRowSuggestions(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  found: ConditionalInsert,
+  hasIndex: boolean,
+): readonly Suggestion[] {
+  const [code, { asked, insert, columns }] = [codeAround(file, project), found];
+  const branch = [...ancestorsOf(file, insert)]
+    .filter((e) => branchesOf(e).length > 0 && (contains(e.range, asked.range) || e.range.start > asked.range.start))
+    .at(-1);
+  const others = branch ? branchesOf(branch).filter(({ range }) => !contains(range, insert.range)) : [];
+  const acts = (call: Call): boolean => !isPureCall(code, call) && !/^(?:preload|reload!?)$/.test(call.name) && !clockOf(call);
+  const later = branch ? callsBelow(branch).filter((call) => precedes(file, insert, call)) : [];
+  const refuses = others.flatMap(resultsOf).some((e) => /^(?:error|false)$/.test(atomOrTagOf(e) ?? '') || calledName(e) === 'Kernel.raise');
+  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, insert, columns, hasIndex);
+
+  const clause = functionClauseOf(file, insert);
+  const [retry, [row, options], spot] = [clause && retryOf(file, clause), insert.args, spotOf(file, insert)];
+  if (!clause || !retry || !row || options || !spot || !columns?.[0] || !isRepo(insert)) return [];
+  // A failed insert aborts the transaction around it.
+  if (
+    statementOf(file, insert) !== insert ||
+    later[0] ||
+    !endsFunction(file, insert) ||
+    statementsAfter(file, insert)[0] ||
+    isRunBy(code, spot, 'transaction')
+  )
+    return [];
+  if (
+    effectsIn(clause, code, file).some(
+      (call) => call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepo(call),
+    )
+  )
+    return [];
+  const name = freshName(file, insert, 'inserted');
+  const steps = [
+    codeOf(file, row.range),
+    ...(definitionOf(file, row).kind === 'map' ? ['Ecto.Changeset.change()'] : []),
+    `Ecto.Changeset.unique_constraint([${columns.map((column) => `:${column}`).join(', ')}])`,
+    `${prefixOf(file, insert)}insert()`,
+  ];
+  const unwrapped = '{:ok, row} -> row\n{:error, changeset} -> raise Ecto.InvalidChangesetError, action: :insert, changeset: changeset';
+  const retrying = elixir`
+    ${assigned(name, steps.join('\n|> '))}
+
+    case ${name} do
+      # Another request inserted the row first.
+      {:error, %{errors: [${columns[0]}: {_, [{:constraint, :unique} | _]}]}} -> ${retry}
+      ${insert.name === 'insert' ? 'result -> result' : unwrapped}
+    end`;
+  return suggest(
+    { title: 'Start over if another request inserted the row first', caveat: indexCaveat(columns, hasIndex) },
+    replaceCode(file, insert.range, retrying),
+  );
 }
 
 /** Makes the key `nil` after a conflict, as the code that follows expects. */

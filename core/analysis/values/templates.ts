@@ -1,0 +1,73 @@
+/** Code as plain data, with slots for its variables: to compare it with code elsewhere, or to write it there. */
+
+import { type FileFacts, type FunctionClause, parentOf, textOf } from '../../elixir/facts';
+import { type Call, descendants, type Expr } from '../../elixir/ir';
+import { applyEdits, contains, indentationAt, type Range, type TextEdit } from '../../text/positions';
+import { parameterOf } from './bindings';
+
+/** The name of the slot that a variable becomes; undefined keeps the variable. */
+export type Slots = (variable: Expr) => string | number | undefined;
+
+export const parameterSlots =
+  (file: FileFacts): Slots =>
+  (variable) =>
+    parameterOf(file, variable);
+
+/** A slot is its name between two noncharacters. `(` marks an operand, and `^` a pinned variable. */
+const slots = /\uFDE0([(^]?)([^\uFDE1]*)\uFDE1/g;
+
+/** The code of `e` after `edits`, as if it began at column 0. */
+export function templateOf(file: FileFacts, e: Expr, slotOf: Slots, edits: readonly TextEdit[] = []): string {
+  const marks = [...descendants(e)].flatMap((part): TextEdit[] => {
+    const name = part.kind === 'variable' && !edits.some(({ range }) => contains(range, part.range)) ? slotOf(part) : undefined;
+    return name === undefined ? [] : [{ range: part.range, newText: `\uFDE0${placeOf(file, part)}${name}\uFDE1` }];
+  });
+  const [first = e, last = first] = e.kind === 'block' ? [e.body[0], e.body.at(-1)] : [];
+  const { start } = first.range;
+  const moved = ({ range, newText }: TextEdit): TextEdit => ({ range: shifted(range, start), newText });
+  const code = applyEdits(file.text.slice(start, last.range.end), [...marks, ...edits].map(moved));
+  return code.replace(new RegExp(`\\r?\\n[ \\t]{0,${indentationAt(file.text, start).length}}`, 'g'), '\n');
+}
+
+const shifted = ({ start, end }: Range, by: number): Range => ({ start: start - by, end: end - by });
+
+function placeOf(file: FileFacts, variable: Expr): string {
+  const parent = parentOf(file, variable);
+  if (parent?.kind === 'unary' && parent.operator === '^') return '^';
+  const isPiped = parent?.kind === 'call' && parent.piped && parent.args[0] === variable;
+  return isPiped || /^(?:binary|unary|field)$/.test(parent?.kind ?? '') ? '(' : '';
+}
+
+export const slot = (name: string | number): string => `\uFDE0${name}\uFDE1`;
+
+/** For each parameter the argument of a call; undefined where its default applies. Elixir fills the last defaults first. */
+export function argumentsFor({ args }: Call, defaults: readonly (string | undefined)[]): readonly (Expr | undefined)[] {
+  const optional = defaults.flatMap((each, at) => (each === undefined ? [] : at));
+  const [omitted, given] = [optional.slice(optional.length - (defaults.length - args.length)), [...args]];
+  return defaults.map((_, at) => (omitted.includes(at) ? undefined : given.shift()));
+}
+
+/** The code of each parameter's default. */
+export const defaultsOf = (file: FileFacts, { clause, defaults }: FunctionClause): readonly (string | undefined)[] =>
+  clause.patterns.map((_, at) => defaults.get(at)).map((e) => e && textOf(file, e.range));
+
+/** The name of each slot, as often as it occurs. */
+export const slotsIn = (template: string): readonly string[] => [...template.matchAll(slots)].map(([, , name = '']) => name);
+
+/** Undefined where a slot has no value, or where something other than a variable would be pinned. */
+export function filled(template: string, codeFor: (slot: string) => string | undefined): string | undefined {
+  let isWhole = true;
+  const code = template.replace(slots, (_, place: string, name: string) => {
+    const value = codeFor(name) ?? '';
+    if (value === '' || (place === '^' && !/^[a-z]\w*$/.test(value))) isWhole = false;
+    return place === '(' ? asOperand(value) : value;
+  });
+  return isWhole ? code : undefined;
+}
+
+/** In parentheses, if it has an operator outside of brackets. */
+export function asOperand(code: string): string {
+  let outside = code.replace(/"[^"]*"/g, '');
+  for (let before = ''; before !== outside; ) [before, outside] = [outside, outside.replace(/[([{][^()[\]{}]*[)\]}]/g, '')];
+  return /\s|^-/.test(outside) ? `(${code})` : code;
+}

@@ -1,0 +1,74 @@
+/** Keeps side effects out of code that moves into a transaction or into another process: that code tells which branch it took, and the caller does the rest. */
+
+import { bindingsUsedIn } from '../../analysis/values/bindings';
+import { branchesOf, resultsOf } from '../../analysis/values/data-flow';
+import type { FileFacts } from '../../elixir/facts';
+import { atomOrTagOf, descendants, type Expr, statementsOf } from '../../elixir/ir';
+import { contains, type Range } from '../../text/positions';
+import { assigned, clauseOf, codeOf, indented } from './code';
+
+/** The statements at the end of a branch, and the term that stands in their place. */
+export interface Tail {
+  readonly statements: readonly Expr[];
+  readonly range: Range;
+  readonly marker: string;
+}
+
+export interface Deferral {
+  readonly tails: readonly Tail[];
+  /** Runs the tails after the code that returns their markers. `name` is free for a variable. */
+  after(result: string, name: string): string;
+}
+
+/** `operations` must stay inside. Undefined where an effect comes before one of them. */
+export function deferEffects(
+  file: FileFacts,
+  statements: readonly Expr[],
+  operations: readonly Expr[],
+  write: Expr,
+  isEffect: (e: Expr) => boolean,
+): Deferral | undefined {
+  const holds = (e: Expr, part: Expr): boolean => contains(e.range, part.range);
+  const effectsIn = (all: readonly Expr[]): readonly Expr[] => all.flatMap((e) => [...descendants(e)].filter(isEffect));
+  const ends = (block: readonly Expr[]): readonly (readonly Expr[])[] => {
+    const rest = block.slice(block.map((e) => operations.some((each) => holds(e, each))).lastIndexOf(true) + 1);
+    return rest.length > 0 ? [rest] : branchesOf(block.at(-1) as Expr).flatMap((branch) => ends(statementsOf(branch)));
+  };
+  const found = ends(statements).filter((each) => effectsIn(each).length > 0);
+  if (effectsIn(statements).length > effectsIn(found.flat()).length) return undefined;
+
+  const last = statements.at(-1) as Expr;
+  const passed = resultsOf(last).filter((result) => !found.flat().some((e) => holds(e, result)));
+  const fallsThrough = [...descendants(last)].some((e) => (e.kind === 'with' && !e.otherwise[0]) || (e.kind === 'if' && !branchesOf(e)[1]));
+  const isOkFree = !fallsThrough && passed.every((e) => !/^(?:ok)?$/.test(atomOrTagOf(e) ?? ''));
+  let refusals = 0;
+  const tails = found.map((each): Tail => {
+    const range = { start: each[0]?.range.start ?? 0, end: each.at(-1)?.range.end ?? 0 };
+    const bound = each
+      .flatMap((e) => bindingsUsedIn(file, e))
+      .filter(({ at }) => !contains(range, at.range) && statements.some((e) => holds(e, at)));
+    const isWritten = write.id < (each[0]?.id ?? 0) && branchHolding(statements, range).some((e) => holds(e, write));
+    const tag = isWritten ? (isOkFree ? ':ok' : ':written') : `:unchanged${++refusals > 1 ? refusals : ''}`;
+    const names = [...new Set(bound.map(({ name }) => name))];
+    return { statements: each, range, marker: names.length > 0 ? `{${[tag, ...names].join(', ')}}` : tag };
+  });
+  const after = (result: string, name: string): string => {
+    const [only, other] = tails;
+    if (!only) return result;
+    if (result.includes('\n')) return `${assigned(name, result)}\n\n${after(name, name)}`;
+    if (!other && !only.marker.includes(':unchanged'))
+      return `with ${only.marker} <- ${result} do\n  ${indented(codeOf(file, only.range), '  ')}\nend`;
+    const clauses = [
+      ...tails.map(({ marker, range }) => clauseOf(marker, codeOf(file, range))),
+      ...(passed[0] || fallsThrough ? [`${name} -> ${name}`] : []),
+    ];
+    return `case ${result} do\n  ${indented(clauses.join('\n'), '  ')}\nend`;
+  };
+  return new Set(tails.map(({ marker }) => marker)).size === tails.length ? { tails, after } : undefined;
+}
+
+/** The innermost list of statements that holds the range. */
+function branchHolding(statements: readonly Expr[], range: Range): readonly Expr[] {
+  const inner = statements.flatMap(branchesOf).find((branch) => contains(branch.range, range));
+  return inner ? branchHolding(statementsOf(inner), range) : statements;
+}

@@ -1,0 +1,186 @@
+/** Claims: a row is written because a dirty read found it missing or free, and whoever finds it taken is refused. */
+
+import { isPureCall } from '../../../analysis/stores/backing';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { boundTo, parameterBehind } from '../../../analysis/values/bindings';
+import { branchesOf, callSitesOf, definitionOf, dependenciesOf, dependsOn, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { clockOf } from '../../../analysis/values/known-functions';
+import { isResultUsed } from '../../../analysis/values/result-branches';
+import { callsTo, type FileFacts, functionClauseOf, groupBy, stepsUpFrom } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Clause, calledName, callsBelow, type Expr, isEmptyList, tupleItems } from '../../../elixir/ir';
+import { dirtyActivityAround, isGuarded, type RowUpdate, readsAgain, rowReads, sameTerm, transactionAround } from './mnesia';
+
+/** An operation of Mnesia, and the call that runs it: itself, or one of the function that it stands in. */
+interface Site {
+  readonly operation: Call;
+  readonly call: Call;
+}
+
+export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
+  const isDirty = (call: Call): boolean => call.name.startsWith('dirty_') || dirtyActivityAround(file, call) !== undefined;
+  const reads = rowReads(file)
+    .filter(({ call }) => isDirty(call))
+    .flatMap((read) => sitesOf(file, read.call).map((site) => ({ ...read, ...site })));
+  const readsOf = groupBy(reads, ({ call }) => functionClauseOf(file, call));
+  const writes = reads.length > 0 ? callsTo(file, [':mnesia.dirty_write', ':mnesia.write']) : [];
+  return writes.flatMap((operation) =>
+    sitesOf(file, operation).flatMap((write): readonly RowUpdate[] => {
+      const record = operation.args[operation.args.length === 1 ? 0 : 1];
+      const row = record && definitionOf(file, given(file, write, record));
+      const transaction = isDirty(operation) ? undefined : transactionAround(file, operation);
+      if (!row || (!isDirty(operation) && (!transaction || readsAgain(file, transaction)))) return [];
+      const read = readsOf.get(functionClauseOf(file, write.call))?.find((each) => {
+        const [table, key] = [each.table, each.key ?? each.operation.args[1]].map((e) => e && given(file, each, e));
+        const items = tupleItems(row).map((item) => given(file, write, item));
+        const holders = items.length === 0 ? [...dependenciesOf(file, row)] : each.key ? items.slice(1, 2) : items;
+        const isSameRow =
+          table && key && (!items[0] || sameTerm(file, items[0], table)) && holders.some((item) => sameTerm(file, item, key));
+        return isSameRow && each.call !== write.call && precedes(file, each.call, write.call) && isClaim(code, file, each, write, items);
+      });
+      if (!read || [read.call, read.operation, write.call, operation].some((call) => isGuarded(file, call))) return [];
+      const helped = [read, write].flatMap((site) => (site.call === site.operation ? [] : site.operation));
+      const kind = transaction ? 'outside' : 'dirty';
+      return [
+        { read: read.call, write: write.call, kind, isClaim: true, table: read.table, sets: undefined, ...(helped[0] && { helped }) },
+      ];
+    }),
+  );
+}
+
+function sitesOf(file: FileFacts, operation: Call): readonly Site[] {
+  const def = functionClauseOf(file, operation)?.def;
+  return [operation, ...(def?.clauses.length === 1 ? callSitesOf(file, def) : [])].map((call) => ({ operation, call }));
+}
+
+/** What the caller passes for an expression of the helper. */
+function given(file: FileFacts, { operation, call }: Site, e: Expr): Expr {
+  const parameter = call === operation ? undefined : parameterBehind(file, e);
+  return (parameter?.clause === functionClauseOf(file, operation) && parameter && call.args[parameter.index]) || e;
+}
+
+function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: readonly Expr[]): boolean {
+  const writes = (e: Expr): boolean => callsBelow(e).some(({ name }) => name === write.call.name);
+  for (const [branch, within] of stepsUpFrom(file, write.call)) {
+    const [ifMissing, ifFound] = ['[]', '[_]'].map((rows) => isTaken(branch, within, (e) => knownOf(file, read, rows, e)));
+    const needsMissing = ifFound === false ? ifMissing !== false : ifMissing === true && ifFound === undefined;
+    if (!needsMissing && !takesFreeRow(file, read, branch, within, items)) continue;
+    const body = within.kind === 'clause' ? within.body : branch.kind === 'with' ? branch.body : within;
+    const others = branchesOf(branch).filter((each) => each !== body);
+    const [won, lost] = [resultsOf(body), others.filter((each) => !writes(each)).flatMap(resultsOf)];
+    const row = new Set(write.call.args.flatMap((arg) => [...dependenciesOf(file, arg)]));
+    const isWork = (call: Call): boolean => call !== write.call && call.module !== ':mnesia' && !isPureCall(code, call) && !clockOf(call);
+    // Memoisation: the loser returns what is stored, and the winner what it has computed.
+    const isMemo =
+      lost.some((e) => atomOrTagOf(e) !== 'error' && dependsOn(file, e, read.call)) &&
+      won.some((e) => e !== write.call && [...dependenciesOf(file, e)].some((each) => row.has(each) && each.kind !== 'variable'));
+    if (isMemo || (others.length > 0 && lost.length === 0)) return false;
+    if (
+      callsBelow(body).some(
+        (call) => isWork(call) && !row.has(call) && !dependsOn(file, call, write.call) && transactionAround(file, write.call) !== call,
+      )
+    )
+      return true;
+    const refuses = (e: Expr): boolean => {
+      const tag = atomOrTagOf(e);
+      if (tag === undefined) return calledName(e) === 'Kernel.raise';
+      return isResultUsed(file, branch) && !shrugs.test(tag) && !won.some((each) => atomOrTagOf(each) === tag);
+    };
+    // Seeding: every caller writes the same row.
+    return (
+      lost.some(refuses) &&
+      [...row].some((e) => (e.kind === 'variable' && !boundTo(file, e)) || /^Kernel\.(?:self|node)$/.test(calledName(e)))
+    );
+  }
+  return false;
+}
+
+/** Results that say only that there was nothing to do. */
+const shrugs = /^(?:ok|nil|noop|skip(?:ped)?|ignored?|exists|unchanged)$/;
+
+/** `[{:seat, id, nil}] -> write({:seat, id, user})`. */
+function takesFreeRow(file: FileFacts, read: Site, branch: Expr, within: Expr, items: readonly Expr[]): boolean {
+  const isOnRead = branch.kind === 'case' && (boundTo(file, branch.subject) ?? branch.subject) === read.operation;
+  const [pattern] = isOnRead && within.kind === 'clause' ? within.patterns : [];
+  const columns = tupleItems(pattern?.kind === 'list' ? pattern.items[0] : undefined);
+  return columns.some((column, at) => at > 1 && column.kind === 'atom' && !sameTerm(file, column, items[at] ?? column));
+}
+
+/** `[]`, `[_]` for some rows, an atom, `{tag`, a number, or `?` for a value that is neither `nil` nor `false`. */
+type Known = string | undefined;
+
+const truthOf = (value: Known): boolean | undefined => (value === undefined ? undefined : value !== 'nil' && value !== 'false');
+
+const knownFrom = (truth: boolean | undefined): Known => (truth === undefined ? undefined : String(truth));
+
+function literalOf(e: Expr): Known {
+  if (e.kind === 'atom' || e.kind === 'integer') return String(e.value);
+  if (e.kind === 'list') return isEmptyList(e) ? '[]' : '[_]';
+  return e.kind === 'tuple' ? `{${atomOrTagOf(e)}` : undefined;
+}
+
+/** The value of an expression when the read returns `rows`. */
+function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined): Known {
+  const of = (part: Expr | undefined): Known => knownOf(file, read, rows, part);
+  if (e === read.operation) return rows;
+  if (e === read.call) return of(functionClauseOf(file, read.operation)?.clause.body);
+  switch (e?.kind) {
+    case undefined:
+      return undefined;
+    case 'variable':
+      return boundTo(file, e) ? of(boundTo(file, e)) : dependsOn(file, e, read.operation) ? '?' : undefined;
+    case 'block':
+      return of(e.body.at(-1));
+    case 'unary':
+      return /^(?:not|!)$/.test(e.operator) ? knownFrom(negation(truthOf(of(e.operand)))) : undefined;
+    case 'case':
+      return of(e.clauses.find((clause) => matches(clause, of(e.subject)) !== false && of(e.subject) !== undefined)?.body);
+    case 'binary': {
+      const [left, right] = [of(e.left), of(e.right)];
+      if (/^(?:and|&&)$/.test(e.operator)) return [left, right].map(truthOf).includes(false) ? 'false' : left && right;
+      if (/^(?:or|\|\|)$/.test(e.operator)) return [left, right].map(truthOf).includes(true) ? 'true' : left && right;
+      return left && right && /^(?:[!=]==?|>)$/.test(e.operator) ? knownFrom((left === right) === e.operator.startsWith('=')) : undefined;
+    }
+    case 'call': {
+      const [first, second] = e.args;
+      if (e.name === 'match?') return first && knownFrom(matches({ patterns: [first] }, of(second)));
+      const [ifEmpty, otherwise] = questions[calledName(e)] ?? [];
+      const value = ifEmpty && !second ? of(first) : undefined;
+      return value && (value === '[]' || value === 'nil' ? ifEmpty : otherwise);
+    }
+    default:
+      return literalOf(e);
+  }
+}
+
+/** What functions return for no rows or `nil`, and for anything else. */
+const questions: Readonly<Record<string, readonly [string, string]>> = {
+  'Enum.empty?': ['true', 'false'],
+  'Enum.any?': ['false', 'true'],
+  'Kernel.is_nil': ['true', 'false'],
+  'Kernel.length': ['0', '1'],
+  'List.first': ['nil', '?'],
+};
+
+const negation = (truth: boolean | undefined): boolean | undefined => (truth === undefined ? undefined : !truth);
+
+function matches({ patterns: [pattern], guard }: Pick<Clause, 'patterns' | 'guard'>, value: Known): boolean | undefined {
+  if (!pattern || value === undefined) return undefined;
+  if (pattern.kind !== 'variable' && literalOf(pattern) !== value) return literalOf(pattern) === undefined ? undefined : false;
+  return guard ? undefined : true;
+}
+
+/** Whether this branch runs. */
+function isTaken(branch: Expr, within: Expr, of: (e: Expr | undefined) => Known): boolean | undefined {
+  if (branch.kind === 'if' && within !== branch.condition)
+    return within === branch.consequent ? truthOf(of(branch.condition)) : negation(truthOf(of(branch.condition)));
+  if (branch.kind === 'with' && within.kind !== 'clause') {
+    const steps = branch.steps
+      .filter(({ range }) => range.end <= within.range.start)
+      .map((step) => step.kind !== 'arrow' || matches({ patterns: [step.pattern], guard: step.guard }, of(step.value)));
+    return steps.includes(false) ? false : undefined;
+  }
+  if ((branch.kind !== 'case' && branch.kind !== 'cond') || within.kind !== 'clause') return undefined;
+  const holds = (clause: Clause) => (branch.kind === 'case' ? matches(clause, of(branch.subject)) : truthOf(of(clause.patterns[0])));
+  const earlier = branch.clauses.slice(0, branch.clauses.indexOf(within)).map(holds);
+  return earlier.includes(true) ? false : holds(within) && (earlier.includes(undefined) ? undefined : true);
+}

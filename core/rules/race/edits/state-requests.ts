@@ -1,0 +1,287 @@
+/** What a call asks of a GenServer or an Agent of the project, and what that process then does with its state, as templates. */
+
+import { calleeOf, described, perFunction, perModule } from '../../../analysis/summaries/descriptions';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { plain } from '../../../analysis/summaries/summary';
+import { bindingAt, bindingOf, boundTo, parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
+import { ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { argumentsFor, defaultsOf, filled, type Slots, slot, templateOf } from '../../../analysis/values/templates';
+import {
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+} from '../../../elixir/facts';
+import {
+  atomOrTagOf,
+  type Call,
+  type Clause,
+  calledName,
+  callsBelow,
+  descendants,
+  type Expr,
+  isAtom,
+  onlyClauseOf,
+  statementsOf,
+  tupleItems,
+} from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
+import { endOfLastLine } from '../../../lint/edits/code';
+import { requireLogger } from '../../../lint/edits/definitions';
+import { contains, indentationAt, type Range } from '../../../text/positions';
+
+/** Its slots are the arguments by their index, `state` with the keys that lead into it, `from`, and `=name` for each variable of its own. */
+export interface Handling {
+  readonly before: readonly string[];
+  readonly reply: string;
+  /** Absent where the state stays as it is. */
+  readonly state?: string | undefined;
+  /** What the process calls its state, and the arguments. */
+  readonly stateName?: string | undefined;
+  readonly names?: readonly (string | undefined)[];
+}
+
+/** Where code can be added to a file. */
+export interface Opening {
+  readonly path: string;
+  readonly at: number;
+  readonly indentation: string;
+}
+
+const openingAfter = (file: FileFacts, range: Range): Opening => ({
+  path: file.path,
+  at: endOfLastLine(file, range),
+  indentation: indentationAt(file.text, range.start),
+});
+
+export interface Request {
+  readonly call: Call;
+  readonly kind: 'GenServer' | 'Agent';
+  /** The module whose code names the process, and the one whose code that process runs. */
+  readonly front: string;
+  readonly home: string;
+  /** The values for the slots of `target`, `timeout`, `args` and `result`. */
+  readonly given: readonly (Expr | string | undefined)[];
+  readonly target: string;
+  readonly timeout: string | undefined;
+  /** The arguments of `handling`. */
+  readonly args: readonly string[];
+  /** What the call returns, with the slot `reply`. */
+  readonly result: string;
+  readonly handling: Handling;
+  /** Behind the client function that makes the request, and behind the clauses that answer it with a reply. */
+  readonly afterClient: Opening | undefined;
+  readonly afterHandler: Opening | undefined;
+  readonly parameters: readonly (string | undefined)[];
+}
+
+const isRequest = (call: Call): boolean => /^(?:GenServer\.(?:call|cast)|Agent\.(?:get|update|cast))$/.test(calledName(call));
+
+/** A request that the call makes itself, or through a client function that does nothing else. */
+export function requestOf(code: Code, file: FileFacts, call: Call): Request | undefined {
+  const isWorthReading = !isRequest(call) && (call.local || code.mayReach(`${call.module}.${call.name}`, /GenServer|Agent/, 0));
+  const client = isWorthReading ? described(file, code, calleeOf(call), clientsIn) : undefined;
+  const sent = isRequest(call) ? sentBy(file, call, () => undefined) : client?.sent;
+  const front = client ? call.module : functionClauseOf(file, call)?.def.module.name;
+  if (!sent || front === undefined) return undefined;
+  const items = client ? [] : messageOf(file, call).slice(1);
+  const given = client ? argumentsFor(call, client.defaults).map((arg, at) => arg ?? client.defaults[at]) : items;
+  const shared = {
+    ...sent,
+    call,
+    front,
+    given,
+    result: client?.result ?? slot('reply'),
+    afterClient: client?.after,
+    parameters: client?.names ?? [],
+  };
+  if (sent.handling) {
+    const args = given.map((_, at) => slot(at));
+    return { ...shared, kind: 'Agent', home: front, args, handling: sent.handling, afterHandler: undefined };
+  }
+  for (const home of [...sent.named, front]) {
+    const handler = serverOf(code, file, home)?.handlers.find(({ message }) => message === sent.message);
+    const args = client ? sent.args : items.map((_, at) => slot(at));
+    if (handler)
+      return handler.handling && { ...shared, kind: 'GenServer', home, args, handling: handler.handling, afterHandler: handler.after };
+  }
+  return undefined;
+}
+
+function messageOf(file: FileFacts, { module, args: [, given] }: Call): readonly Expr[] {
+  const message = module === 'GenServer' ? (boundTo(file, given) ?? given) : undefined;
+  return message?.kind === 'atom' ? [message] : tupleItems(message);
+}
+
+function sentBy(file: FileFacts, call: Call, outer: Slots) {
+  const [[target, fun, name, list], [tag, ...items]] = [call.args, messageOf(file, call)];
+  const handling = call.module === 'Agent' ? agentHandling(file, call, outer) : undefined;
+  if (!target || !fun || !(handling || tag?.kind === 'atom')) return undefined;
+  const timeout = list ? call.args[4] : name;
+  return {
+    target: templateOf(file, target, outer),
+    timeout: timeout && templateOf(file, timeout, outer),
+    named: ingredientsOf(file, target).flatMap((e) => (e.kind === 'alias' ? e.name : [])),
+    message: `handle_${call.name} ${atomOrTagOf(tag)} ${items.length}`,
+    args: items.map((item) => templateOf(file, item, outer)),
+    handling,
+  };
+}
+
+/** A guard that only checks types may be left out. */
+const checksTypes = ({ guard }: Clause): boolean =>
+  !guard ||
+  [...descendants(guard)].every(
+    (e) => e.kind === 'variable' || (e.kind === 'call' ? e.name.startsWith('is_') : e.kind === 'binary' && e.operator === 'and'),
+  );
+
+function describeClient(file: FileFacts, { clauses: [own, other] }: FunctionDef) {
+  if (!own || other || !checksTypes(own.clause)) return undefined;
+  const [first, last, more] = statementsOf(own.clause.body);
+  const [call, second] = first ? callsBelow(first).filter(isRequest) : [];
+  if (!first || !call || second || more || (last && (last.kind !== 'atom' || first !== call))) return undefined;
+  if (callsBelow(first).some((each) => !contains(call.range, each.range) && !plain.has(each.module ?? ''))) return undefined;
+  const slots: Slots = (variable) =>
+    parameterOf(file, variable) ?? (bindingOf(file, variable)?.source.from === 'parameter' ? 'unknown' : undefined);
+  return {
+    sent: sentBy(file, call, slots),
+    result: templateOf(file, last ?? first, slots, last ? [] : [replace(call.range, slot('reply'))]),
+    defaults: defaultsOf(file, own),
+    names: own.clause.patterns.map((pattern) => (pattern.kind === 'variable' ? pattern.name : undefined)),
+    after: openingAfter(file, own.clause.range),
+  };
+}
+
+const clientsIn = (file: FileFacts) => perFunction(file, (def) => describeClient(file, def));
+
+/** The slots of a clause that takes the state in this pattern. */
+function slotsOf(file: FileFacts, clause: Clause, isState: (variable: Expr) => boolean, outer: Slots): Slots {
+  return (variable) => {
+    const binding = bindingOf(file, variable) ?? bindingAt(file, variable);
+    if (!binding || !isState(variable)) {
+      const isOwn = binding && contains(clause.body.range, binding.at.range) && !/^[_&]/.test(binding.name);
+      return isOwn ? `=${binding.name}` : outer(variable);
+    }
+    const path = 'path' in binding.source ? binding.source.path : [];
+    const isNamed = path.every((step) => step.step === 'key' && !file.text.includes(`"${step.key}" =>`));
+    return isNamed ? ['state', ...path.map((step) => (step.step === 'key' ? step.key : ''))].join('.') : 'unknown';
+  };
+}
+
+const nameIn = (pattern: Expr | undefined): string | undefined =>
+  (pattern?.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).flatMap((e) =>
+    e?.kind === 'variable' && /^[a-z]/.test(e.name) ? e.name : [],
+  )[0];
+
+function agentHandling(file: FileFacts, { name, args: [, fun, called, list] }: Call, outer: Slots): Handling | undefined {
+  const clause = onlyClauseOf(fun);
+  const done = (before: readonly string[], value: string): Handling => ({
+    before,
+    stateName: nameIn(clause?.patterns[0]),
+    ...(name === 'get' ? { reply: value } : { reply: ':ok', state: value }),
+  });
+  if (fun?.kind === 'alias' && called?.kind === 'atom' && list?.kind === 'list')
+    return done([], `${fun.name}.${called.value}(${[slot('state'), ...list.items.map((e) => templateOf(file, e, outer))].join(', ')})`);
+  if (!clause) return undefined;
+  const isState = (variable: Expr): boolean => {
+    const source = bindingOf(file, variable)?.source;
+    return source?.from === 'argument' && source.fn === fun;
+  };
+  const statements = statementsOf(clause.body).map((e) => templateOf(file, e, slotsOf(file, clause, isState, outer)));
+  return done(statements.slice(0, -1), statements.at(-1) ?? 'nil');
+}
+
+export const serverOf = (code: Code, file: FileFacts, module: string) => described(file, code, module, serversIn);
+
+const serversIn = (file: FileFacts) => perModule(file, (module) => describeServer(file, module));
+
+function describeServer(file: FileFacts, module: ModuleDef) {
+  const clauses = [findFunction(module, 'handle_call', 3), findFunction(module, 'handle_cast', 2)].flatMap((def) => def?.clauses ?? []);
+  const messageOfClause = ({
+    def,
+    clause: {
+      patterns: [pattern],
+    },
+  }: FunctionClause): string => `${def.name} ${atomOrTagOf(pattern)} ${Math.max(tupleItems(pattern).length - 1, 0)}`;
+  const handlers = [...new Set(clauses.map(messageOfClause))].map((message) => {
+    const own = clauses.filter((clause) => messageOfClause(clause) === message);
+    const last = own.at(-1) as FunctionClause;
+    const handling = (own.length === 1 ? inlined(file, last) : undefined) ?? delegated(own);
+    return { message, handling, after: last.def.name === 'handle_call' ? openingAfter(file, last.clause.range) : undefined };
+  });
+  return { handlers, functions: module.functions.map(({ name }) => name), logging: requireLogger(file, module) };
+}
+
+/** The reply and the new state of each way out; undefined if one is anything else, such as a reply that is sent later. */
+function outcomesOf({ def, clause }: FunctionClause): readonly { at: Expr; reply: Expr | undefined; state: Expr }[] | undefined {
+  const outcomes = resultsOf(clause.body).flatMap((at) => {
+    const items = tupleItems(at, def.arity);
+    return isAtom(items[0], def.arity === 3 ? 'reply' : 'noreply') ? { at, reply: items.slice(1, -1)[0], state: items.at(-1) as Expr } : [];
+  });
+  return outcomes.length === resultsOf(clause.body).length ? outcomes : undefined;
+}
+
+/** The body of the clause, to stand in another one. */
+function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
+  const { clause, def } = own;
+  const [outcomes, items, statements] = [outcomesOf(own), tupleItems(clause.patterns[0]).slice(1), statementsOf(clause.body)];
+  const last = statements.at(-1);
+  if (!outcomes || !last || !checksTypes(clause) || items.some(({ kind }) => kind !== 'variable')) return undefined;
+  const parameter = (variable: Expr) => {
+    const source = bindingOf(file, variable)?.source;
+    return source?.from === 'parameter' ? source : undefined;
+  };
+  const slots = slotsOf(
+    file,
+    clause,
+    (variable) => parameter(variable)?.index === def.arity - 1,
+    (variable) => {
+      const [source, at] = [parameter(variable), items.indexOf(bindingOf(file, variable)?.at as Expr)];
+      return source && (at >= 0 ? at : 'unknown');
+    },
+  );
+  // `value = …` just before `{:reply, value, state}` needs no name.
+  const step = statements.at(-2);
+  const [use, other] = step?.kind === 'match' ? usesOfPattern(file, step.pattern) : [];
+  const isFolded = use !== undefined && !other && tupleItems(last).includes(use);
+  const template = (e: Expr): string => templateOf(file, isFolded && e === use && step?.kind === 'match' ? step.value : e, slots);
+  const shared = {
+    before: statements.slice(0, isFolded ? -2 : -1).map(template),
+    stateName: nameIn(clause.patterns.at(-1)),
+    names: items.map(nameIn),
+  };
+  const isKept = outcomes.every(({ state }) => parameterOf(file, state) === def.arity - 1);
+  const replies = outcomes.map(({ at, reply }) => replace(at.range, reply ? template(reply) : ':ok'));
+  const [only] = outcomes;
+  if (!isKept && only?.at !== last) return undefined;
+  const handling = { ...shared, reply: templateOf(file, last, slots, replies), state: isKept || !only ? undefined : template(only.state) };
+  const isKnown = (name: string): string | undefined => (name === 'unknown' ? undefined : 'name');
+  return [...handling.before, handling.reply, handling.state ?? ''].every((each) => filled(each, isKnown) !== undefined)
+    ? handling
+    : undefined;
+}
+
+/** A call of the callback itself, where it has several clauses, guards or patterns. */
+function delegated(clauses: readonly FunctionClause[]): Handling | undefined {
+  const { def, clause } = clauses[0] as FunctionClause;
+  if (clauses.some((each) => !outcomesOf(each))) return undefined;
+  const items = [
+    `:${atomOrTagOf(clause.patterns[0])}`,
+    ...tupleItems(clause.patterns[0])
+      .slice(1)
+      .map((_, at) => slot(at)),
+  ];
+  const [message, state] = [items.length > 1 ? `{${items.join(', ')}}` : items.join(), slot('state')];
+  const isCall = def.arity === 3;
+  return {
+    before: [
+      isCall
+        ? `{:reply, ${slot('=reply')}, ${state}} = handle_call(${message}, ${slot('from')}, ${state})`
+        : `{:noreply, ${state}} = handle_cast(${message}, ${state})`,
+    ],
+    reply: isCall ? slot('=reply') : ':ok',
+    stateName: nameIn(clause.patterns.at(-1)),
+  };
+}
