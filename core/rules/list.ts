@@ -84,6 +84,7 @@ export { default as electionByNodeOrder } from './quorum/election-by-node-order'
 export { default as electionWithoutQuorum } from './quorum/election-without-quorum';
 export { default as hordeQuorumNotEnforced } from './quorum/horde-quorum-not-enforced';
 export { default as hordeQuorumWithAutoMembers } from './quorum/horde-quorum-with-auto-members';
+export { default as leaderNeverStepsDown } from './quorum/leader-never-steps-down';
 export { default as quorumEvenOrTwoNode } from './quorum/quorum-even-or-two-node';
 export { default as quorumForgetsSelf } from './quorum/quorum-forgets-self';
 export { default as quorumFromVisibleNodes } from './quorum/quorum-from-visible-nodes';

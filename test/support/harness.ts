@@ -316,7 +316,11 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
         const after = (Object.keys(others).length > 0 ? lintAmong(others) : lintWithAll)(text);
         if (after.own.length >= before.length) yield `“${title}” does not clear its finding:\n${text}`;
         const brought = more(countsOf(after.findings), countsOf(lintWithAll(bad).findings));
-        if (brought.length > 0) yield `“${title}” brings findings of ${brought.join(', ')}:\n${text}`;
+        const unexpected = brought.filter((id) => id !== example.remaining);
+        if (unexpected.length > 0) yield `“${title}” brings findings of ${unexpected.join(', ')}:\n${text}`;
+        // The last suggestion does the least.
+        if (example.remaining && title === results.at(-1)?.title && !brought.includes(example.remaining))
+          yield `“${title}” leaves no finding of ${example.remaining}:\n${text}`;
       }
       if (index > 0 || example.suggested === undefined) continue;
       const shown = (all: readonly Readonly<Record<string, string>>[]) =>

@@ -23,7 +23,7 @@ function findingsIn(text: string) {
     levelOf: (rule) => levelOf(emptyConfiguration, rule, path),
   });
   assert.deepEqual(failures, []);
-  return findings.filter(({ rule }) => /^(?:quorum|election)-/.test(rule.id));
+  return findings.filter(({ rule }) => /^(?:quorum|election|leader)-/.test(rule.id));
 }
 
 /** `«bug¦twin»` marks what differs between the two. */
@@ -344,7 +344,8 @@ for (const [id, cases] of Object.entries(spellings)) {
       assert.ok(results.length > 0 && results.every(Boolean), 'it has an edit');
       for (const fixed of [...results, moduleOf(code, '$2')]) {
         assert.deepEqual(
-          findingsIn(fixed).map(({ rule }) => rule.id),
+          // These excerpts do not show how a leader resigns.
+          findingsIn(fixed).flatMap(({ rule }) => (rule.id === 'leader-never-steps-down' ? [] : rule.id)),
           [],
           fixed,
         );
@@ -353,18 +354,18 @@ for (const [id, cases] of Object.entries(spellings)) {
   }
 }
 
-/** The titles of the suggestions for the only finding of a module. */
+/** The titles and caveats of the suggestions for the only finding of a module. */
 function titlesFor(text: string): readonly string[] {
   const [finding, ...others] = findingsIn(dedent(text));
   assert.deepEqual(others, []);
-  return finding?.suggestions?.().map(({ title }) => title) ?? [];
+  return finding?.suggestions?.().map(({ title, caveat }) => `${title} ${caveat}`) ?? [];
 }
 
-test('a cluster size that is guessed from a name is a tab stop, and the title says so', () => {
+test('a cluster size that is guessed from a name is a tab stop, and the caveat says so', () => {
   const suggestionWith = (attribute: string) =>
     findingsIn(moduleOf(`${attribute}\ndef leader?, do: node() == Enum.min([node() | Node.list()])`, ''))[0]?.suggestions?.()[0];
   const guessed = suggestionWith('@members [:ann, :bob]');
-  assert.match(guessed?.title ?? '', /\(check that members covers all nodes\)$/);
+  assert.match(guessed?.caveat ?? '', /^Check that `members` covers all nodes/);
   assert.ok(guessed?.edits.some(({ newText }) => newText.includes(tabStop('length(@members)'))));
   assert.equal(suggestionWith('@cluster_size 3')?.title, 'Lead only while a majority is visible');
 });
@@ -384,7 +385,7 @@ test('an election that answers a call asks for callers that wait', () => {
       def handle_call(:elect, _from, state), do: {:reply, elect(state.nodes), state}
       defp elect(nodes), do: if(Enum.all?(nodes, &(&1 <= node())), do: become_leader())
     end`);
-  assert.match(title ?? '', /callers must wait for a leader/);
+  assert.match(title ?? '', /Callers must wait for a leader/);
 });
 
 test('a named half stays half where other code adds one to it', () => {
@@ -399,29 +400,52 @@ test('a quorum of the peers and this node keeps this node', () => {
   assert.equal(applyEdits(text, fix?.edits ?? []), text.replace('+ 1, 2)', '+ 1, 2) + 1'));
 });
 
-test('a leader that a helper sets steps down: on :nodedown, or else on the timer that runs the election', () => {
-  const election = (tick: string, more = '') => `defmodule Shop.Leader do
-  def handle_info(:tick, state) do
-    ${tick}
-  end
-${more}
-  defp elect(state), do: if(leader_dead?(), do: become_leader(state), else: state)
-  defp become_leader(state), do: %{state | role: :leader}
-end
-`;
-  const stepsDownOn = (text: string) => {
-    const [suggestion] =
-      findingsIn(text)
-        .find(({ rule }) => rule.id === 'election-without-quorum')
-        ?.suggestions?.() ?? [];
-    const fixed = applyEdits(text, suggestion?.edits ?? []);
-    assert.match(fixed, /may_lead\?/);
-    return [...fixed.matchAll(/handle_info\((.*), state\)[, ]+do:?\s+state = step_down_without_quorum\(state\)/g)].map(([, on]) => on);
-  };
-  const polls = 'Process.send_after(self(), :tick, 500)\n    {:noreply, elect(state)}';
-  const nodedown = '  def handle_info({:nodedown, _}, state) do\n    {:noreply, state}\n  end\n';
-  assert.deepEqual(stepsDownOn(election(polls)), [':tick']);
-  assert.deepEqual(stepsDownOn(election(polls, nodedown)), ['{:nodedown, _}']);
-  const followersOnly = 'if state.role != :leader, do: Process.send_after(self(), :tick, 500)\n    {:noreply, elect(state)}';
-  assert.deepEqual(stepsDownOn(election(followersOnly)), []);
+/** The first suggestion for a server with this state at boot and these clauses, and what is reported after it. */
+function cured(initial: string, clauses: string): { readonly text: string; readonly left: readonly string[] } {
+  const before = moduleOf(`use GenServer\ndef init(first), do: {:ok, ${initial}}\n${dedent(clauses)}`, '');
+  const [finding] = findingsIn(before);
+  const text = (finding && resultsOfSuggestions(finding, {}, before)[0]?.files?.[path]) ?? assert.fail(before);
+  return { text, left: findingsIn(text).map(({ rule }) => rule.id) };
+}
+
+const onLoss = (state: string, body: string): string => `def handle_info(:leader_down, ${state}) do\n${body}\nend`;
+
+for (const [what, initial, clauses, opposite] of [
+  ['a role in a map', '%{role: :standby}', onLoss('s', '{:noreply, %{s | role: :primary}}'), '%{state | role: :standby}'],
+  ['a flag', '%{leader?: false}', onLoss('s', '{:noreply, Map.put(s, :leader?, true)}'), '%{state | leader?: false}'],
+  ['a pid', '%{leader: nil}', onLoss('s', '{:noreply, %{s | leader: self()}}'), '%{state | leader: nil}'],
+  ['a bare role', ':follower', onLoss('_role', '{:noreply, :leader}'), '{:noreply, :follower}'],
+  ['a bare name', 'first', onLoss('_leader', '{:noreply, node()}'), '{:noreply, leader}'],
+  ['a bare flag', 'false', onLoss('_leader?', '{:noreply, true}'), '{:noreply, false}'],
+  ['a tuple', '{:backup, 0}', onLoss('{_, term}', '{:noreply, {:primary, term + 1}}'), 'put_elem(state, 0, :backup)'],
+  ['a table', 'first', onLoss('s', ':ets.insert(:roles, {:leader, node()})\n{:noreply, s}'), ':ets.insert(:roles, {:leader, leader})'],
+  [
+    'all that a helper sets',
+    '%{leader: first, writable: false}',
+    `${onLoss('s', '{:noreply, promote(s)}')}\ndefp promote(s), do: %{s | leader: node(), writable: true}`,
+    '%{state | leader: leader, writable: false}',
+  ],
+] as const) {
+  test(`a leader steps down from ${what}`, () => {
+    const { text, left } = cured(initial, clauses);
+    assert.ok(text.slice(text.indexOf('def handle_info(:check_leader')).includes(opposite), text);
+    assert.deepEqual(left, []);
+  });
+}
+
+test('each takeover of a module gets the quorum', () => {
+  const promote = '{:noreply, %{s | role: :leader}}';
+  const { text } = cured('%{role: :follower}', `${onLoss('s', promote)}\ndef handle_info({:nodedown, _}, s), do: ${promote}`);
+  assert.equal(text.match(/if elected_node\(\) == node\(\) do/g)?.length, 2, text);
+});
+
+test('a takeover that starts work leaves a finding for the step-down', () => {
+  const { left } = cured('%{role: :follower}', onLoss('s', 'Jobs.start()\n{:noreply, %{s | role: :leader}}'));
+  assert.deepEqual(left, ['leader-never-steps-down']);
+});
+
+test('a former leader stops the timer that its takeover started', () => {
+  const beat = 'def handle_info(:beat, s) do\nProcess.send_after(self(), :beat, 100)\n{:noreply, s}\nend';
+  const { text } = cured('%{role: :follower}', `${onLoss('s', 'send(self(), :beat)\n{:noreply, %{s | role: :leader}}')}\n${beat}`);
+  assert.match(text, /def handle_info\(:beat, state\) when state\.role != :leader, do: \{:noreply, state\}/);
 });

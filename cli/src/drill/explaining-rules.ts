@@ -3,6 +3,7 @@
 const splitBrain = [
   'election-without-quorum',
   'election-by-node-order',
+  'leader-never-steps-down',
   'quorum-from-visible-nodes',
   'quorum-half-is-not-majority',
   'horde-quorum-with-auto-members',

@@ -1,4 +1,5 @@
 import type { FileFacts } from '../../elixir/facts';
+import { formationOf } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
 import { tabStop } from '../suggestion';
 
@@ -9,10 +10,27 @@ export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): s
   return app ? `:${app.name}` : tabStop(':my_app');
 }
 
-/** Code that reads the nodes of the cluster from the configuration: the project's own setting, or `key`, which the user has to set. */
-export function configuredNodes(file: FileFacts, project: ProjectFacts | undefined, key: string): string {
+/** Whether an edit may ask for the number of nodes as a new setting: the users of a package would lack it, and an autoscaler changes it. */
+export function mayFixClusterSize(project: ProjectFacts | undefined): boolean {
+  const limits = project?.replicas.filter(({ kind }) => kind === 'HorizontalPodAutoscaler') ?? [];
+  return !project?.package && new Set(limits.map(({ count }) => count)).size < 2;
+}
+
+/** The same for the names of nodes. Nodes that are discovered have no fixed names, except in a StatefulSet. */
+export function mayFixMembers(project: ProjectFacts | undefined): boolean {
+  if (!project || !mayFixClusterSize(project)) return !project;
+  const isDiscovered = formationOf(project).deployments.some(({ discovery }) =>
+    discovery.some(({ mechanism, enabled }) => mechanism !== 'hosts' && enabled.kind !== 'unknown' && enabled.value),
+  );
+  return !isDiscovered || project.replicas.some(({ kind }) => kind === 'StatefulSet');
+}
+
+/** Code that reads the nodes of the cluster from the configuration: the project's own setting, or `key`, where the user can be asked to set it. */
+export function configuredNodes(file: FileFacts, project: ProjectFacts | undefined, key: string): string | undefined {
   const app = appAtomOf(file, project);
   const keys = project?.config.filter((entry) => `:${entry.app}` === app && entry.keys.length === 1).flatMap((entry) => entry.keys) ?? [];
   const known = keys.includes(key) ? key : keys.find((name) => /^(?:cluster_)?nodes$/.test(name));
+  // The configuration of a package is not shipped with it.
+  if (project?.package || (!known && !mayFixMembers(project))) return undefined;
   return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
 }

@@ -21,6 +21,8 @@ export interface Example {
   readonly good?: string;
   /** For each suggestion of the first finding in `bad`, the files that it changes, by path. */
   readonly suggested?: readonly Readonly<Record<string, string>>[];
+  /** The rule that reports what a suggestion leaves undone. */
+  readonly remaining?: string;
   /** Of the gravest finding in `bad`, where it is not the rule's. */
   readonly severity?: Severity;
   /** The findings in `bad` are for the strict profile only. */

@@ -95,6 +95,8 @@ function caseOf(file: string, { title, heading, blocks }: Section): Case {
       throw new Error(`${file}:${line}: ${problem}`);
     };
     if (token.raw.trim() === sentences.emptyProject) found.project ??= {};
+    const remaining = /^A finding of `([a-z-]+)` remains\b/.exec(token.raw)?.[1];
+    if (remaining) found.remaining = remaining;
     if (token.raw.trim() === sentences.noSuggestion) {
       found.suggested = [];
       extend('suggested', start, end);

@@ -22,6 +22,7 @@ export const splitBrainRules: readonly string[] = [
   'horde-name-conflict-swallowed',
   'horde-quorum-not-enforced',
   'horde-quorum-with-auto-members',
+  'leader-never-steps-down',
   'libcluster-pruning-discovery',
   'mnesia-no-partition-strategy',
   'overlapping-partitions-disabled',

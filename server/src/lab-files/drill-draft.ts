@@ -36,6 +36,7 @@ export const drafters: Readonly<Record<string, Drafter>> = {
   'clock-wall-lease': lease,
   'election-by-node-order': (site) => election(site, 5, site.range),
   'election-without-quorum': (site) => election(site, 5),
+  'leader-never-steps-down': (site) => election(site, 5),
   'global-conflict-message-unhandled': conflict,
   'global-default-resolver-kills': twoHolders,
   'global-name-already-started': (site) => named(site, 'starts on every node', [':boot']),

@@ -23,8 +23,8 @@ const step = story('four-bugs', {
 
 const squiggles = () => workbench.editor.locator('.squiggly-error, .squiggly-warning');
 
-/** Opens the light bulb on the squiggle of a file, and takes its first entry. */
-async function fixFromBulb(file: string, title: RegExp): Promise<void> {
+/** Opens the light bulb on the squiggle of a file, and takes its first entry. `remaining` is the code that the edit adds, where a finding stays. */
+async function fixFromBulb(file: string, title: RegExp, remaining?: RegExp): Promise<void> {
   await workbench.open(file);
   await squiggles().first().click({ force: true });
   await workbench.bulb().click();
@@ -35,7 +35,8 @@ async function fixFromBulb(file: string, title: RegExp): Promise<void> {
   assert.match(titles.at(-1) ?? '', /^Disable .* for this file/);
   await workbench.picture(`bulb in ${file}`);
   await workbench.choose((titles[0] ?? '').trim());
-  await squiggles().first().waitFor({ state: 'detached' });
+  if (remaining) await workbench.editor.getByText(remaining).first().waitFor();
+  else await squiggles().first().waitFor({ state: 'detached' });
 }
 
 async function saved(file: string, within = added): Promise<string> {
@@ -45,18 +46,18 @@ async function saved(file: string, within = added): Promise<string> {
 }
 
 step('an election gets a quorum of the size that the application has configured', async () => {
-  await fixFromBulb('election.ex', /^Require a majority/);
+  await fixFromBulb('election.ex', /^Require a majority/, /may_lead/);
   const text = await saved('election.ex');
   assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
   assert.match(text, /Application\.fetch_env!\(:inventory, :members\)/);
 });
 
 step('where no size is configured, the cursor waits at it', async () => {
-  await fixFromBulb('standby.ex', /^Require a majority.*cluster_size/);
+  await fixFromBulb('standby.ex', /^Require a majority, and step down/);
   await workbench.picture('tab stop');
   await workbench.page.keyboard.type('5');
   const text = await saved('standby.ex', path.join(folder, 'yard'));
-  assert.ok(text.includes('state) do\n    state = step_down_without_quorum(state)\n\n    if down == state.leader do\n'), text);
+  assert.ok(text.includes('\n      leader != node() -> {:noreply, %{state | leader: leader}}\n'), text);
   assert.ok(
     text.includes('\n  defp quorum?(nodes) do\n    cluster_size = 5\n    length(nodes) >= div(cluster_size, 2) + 1\n  end\n'),
     text,

@@ -48,7 +48,8 @@ export function startSystemSuggestions(file: FileFacts, server: Call): readonly 
 
 export function configuredMembersSuggestions(file: FileFacts, project: ProjectFacts | undefined, members: Expr): readonly Suggestion[] {
   const visible = replaceableNodeList(file, members);
-  const edit = visible && replace(visible.range, configuredNodes(file, project, 'ra_nodes'));
+  const configured = configuredNodes(file, project, 'ra_nodes');
+  const edit = visible && configured ? replace(visible.range, configured) : undefined;
   return suggest({ title: 'Take the members from the configuration', caveat: 'Set the same nodes on every member.' }, edit);
 }
 

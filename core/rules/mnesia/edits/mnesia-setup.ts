@@ -18,7 +18,8 @@ import { type MnesiaTable, optionOf } from '../analysis/mnesia';
 
 function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
   const visible = replaceableNodeList(file, nodes);
-  return visible && replace(visible.range, configuredNodes(file, project, 'mnesia_nodes'));
+  const configured = configuredNodes(file, project, 'mnesia_nodes');
+  return visible && configured ? replace(visible.range, configured) : undefined;
 }
 
 const sameList = 'Set the same list on every node.';

@@ -1,11 +1,21 @@
 /** Where a node makes itself the leader. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { resultsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
-import { atomsIn, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, isVariable, pairsOf, tagOf } from '../../../elixir/ir';
+import {
+  atomsIn,
+  type FileFacts,
+  functionClauseOf,
+  isProcess,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
+import { type Call, type Expr, isVariable, tagOf } from '../../../elixir/ir';
+import { type Field, fieldsSetBy, namesOf, storeWriteOf, type Write, writesIn } from './state-writes';
 
 export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
 const taking = /^(?:become|promote|assume|announce|register|take|takeover|claim|declare|seize)(?:_|$)|^(?:make|elect)_(?:self|me|myself)/;
@@ -26,10 +36,20 @@ export function isThisNode(file: FileFacts, e: Expr): boolean {
 }
 
 /** Every place at which this node makes itself the leader: `become_leader()`, `%{state | leader: node()}`, `{:next_state, :leader, data}`. */
-export function claimsIn(file: FileFacts): readonly Expr[] {
+export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   const patterns = patternIds(file);
-  return file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e));
-}
+  const claims = new Set(file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e)));
+  // Values that are decided apart from their write, and states without keys.
+  for (const module of file.modules.filter(isProcess)) {
+    for (const write of writesIn(module, file)) {
+      const { at, place, value } = write;
+      const isKnown = claims.has(at) || claims.has(parentOf(file, at) ?? at);
+      const isInitial = functionClauseOf(file, value)?.def.name === 'init';
+      if (!isKnown && !isInitial && place.kind !== 'store' && writesRole(file, module, write)) claims.add(value);
+    }
+  }
+  return [...claims];
+});
 
 function isClaim(file: FileFacts, e: Expr): boolean {
   if (claimedField(file, e) || storedLeader(file, e)) return true;
@@ -44,18 +64,19 @@ function isClaim(file: FileFacts, e: Expr): boolean {
   );
 }
 
-/** The field of a map in which a claim is recorded. */
-export interface ClaimedField {
-  readonly key: string;
-  readonly value: Expr;
-}
-
-export function claimedField(file: FileFacts, e: Expr): ClaimedField | undefined {
+export function claimedField(file: FileFacts, e: Expr): Field | undefined {
   return fieldsSetBy(file, e).find(({ key, value }) => takesRole(file, key, value));
 }
 
+/** Whether the write makes this node the leader, as the value or the name of its place says. */
+export function writesRole(file: FileFacts, module: ModuleDef, { place, value }: Write): boolean {
+  if (place.kind === 'store') return isClaim(file, place.call);
+  if (place.kind === 'field') return takesRole(file, place.key, value);
+  return isRole(file, value) || namesOf(module, place).some((name) => takesRole(file, name, value));
+}
+
 /** `node()` of `Agent.update(__MODULE__, fn _ -> node() end)`: a store that holds the leader, as its name, the function or the module says. */
-export function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
+function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind !== 'call') return undefined;
   const { key, value } = storeWriteOf(e) ?? {};
   const def = value && isThisNode(file, value) ? functionClauseOf(file, e)?.def : undefined;
@@ -63,28 +84,6 @@ export function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
   const isUnspecific = /^(?:__MODULE__|[:@]?(?:current|key|name|node|agent|pid|server))$/.test(textOf(file, key.range));
   const isForLeader = namesLeader(def.module.name) || hasWord(def.name, role);
   return namesLeader([...wordsOf(key)].join('_')) || (isUnspecific && isForLeader) ? value : undefined;
-}
-
-function storeWriteOf({ module, name, args }: Call): { readonly key: Expr | undefined; readonly value: Expr | undefined } | undefined {
-  const [first, second] = args;
-  if (module === 'Agent' && /^(?:update|cast)$/.test(name) && second?.kind === 'fn') {
-    return { key: first, value: second.clauses.flatMap(({ body }) => resultsOf(body))[0] };
-  }
-  if (module === ':ets' && name === 'insert' && second?.kind === 'tuple') return { key: second.items[0], value: second.items[1] };
-  const puts = /^(?::persistent_term\.put|Application\.put_env|Process\.put)$/.test(`${module}.${name}`);
-  return puts ? { key: args.at(-2), value: args.at(-1) } : undefined;
-}
-
-function fieldsSetBy(file: FileFacts, e: Expr): readonly ClaimedField[] {
-  const fields = (of: Expr | undefined) => pairsOf(of).flatMap(({ key, value }) => (key.kind === 'atom' ? { key: key.value, value } : []));
-  if (e.kind === 'map') return e.base || tagOf(parentOf(file, e)) === 'noreply' ? fields(e) : [];
-  if (e.kind !== 'call') return [];
-  const [first, second, third] = e.args;
-  if (/^(?:merge|struct!?)$/.test(e.name)) return fields(second);
-  if (!/^(?:put|put_in|replace!?)$/.test(e.name) || !/^(?:Map|Keyword|Kernel)$/.test(e.module ?? '') || !second) return [];
-  const key = third ? (second.kind === 'list' ? second.items.at(-1) : second) : first?.kind === 'access' ? first.key : first;
-  const name = key?.kind === 'atom' ? key.value : key?.kind === 'field' ? key.name : undefined;
-  return name === undefined ? [] : [{ key: name, value: third ?? second }];
 }
 
 function isClaimingCall(file: FileFacts, call: Call): boolean {
@@ -117,7 +116,7 @@ function takesRole(file: FileFacts, key: string, value: Expr): boolean {
   return /(?:^|_)(?:role|status|state|mode)$/.test(key) && isRole(file, value);
 }
 
-const isSelf = (file: FileFacts, e: Expr): boolean =>
+export const isSelf = (file: FileFacts, e: Expr): boolean =>
   comesOnlyFrom(file, e, 'this-node', 'self') ||
   (e.kind === 'field' && isVariable(e.subject, 'state') && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
 

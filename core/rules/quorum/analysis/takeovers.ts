@@ -2,7 +2,15 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
-import { branchesAround, callSitesOf, definitionOf, definitionsOf, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import {
+  branchesAround,
+  callSitesOf,
+  definitionOf,
+  definitionsOf,
+  exprsRunBy,
+  ingredientsOf,
+  resultsOf,
+} from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
@@ -51,7 +59,7 @@ export function takeoversIn(file: FileFacts): readonly Takeover[] {
 }
 
 /** What runs the function around `e`: its calls, or the messages for it that the module sends to itself. */
-function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
+export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
   if (!clause) return [];
   const [message] = clause.clause.patterns;
@@ -192,7 +200,14 @@ function comparesGone(file: FileFacts, left: Expr, right: Expr, areEqual: boolea
   }
   // The node that went down was the leader.
   const clause = functionClauseOf(file, left);
-  return areEqual && clause !== undefined && lossMessageOf(file, clause) !== undefined && (mentionsRole(left) || mentionsRole(right));
+  const asksForOwnRole = [left, right].some((side) => side.kind === 'atom' || isThisNode(file, side));
+  return (
+    areEqual &&
+    !asksForOwnRole &&
+    clause !== undefined &&
+    lossMessageOf(file, clause) !== undefined &&
+    (mentionsRole(left) || mentionsRole(right))
+  );
 }
 
 /** Whether a value that matches the pattern, and none of the `earlier` ones, means that the leader is gone. */
@@ -230,4 +245,17 @@ export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
 export function comparesWithSelf(file: FileFacts, e: Expr): boolean {
   for (const part of descendants(e)) if (isOrderedWithSelf(file, part)) return true;
   return false;
+}
+
+/** The innermost branch around the site, or else the body of its function. */
+export function bodyAround(file: FileFacts, site: Expr): { readonly branch?: Expr; readonly body: Expr } {
+  const around = [...branchesAround(file, site)].find(({ branch }) => branch.kind !== 'fn');
+  if (!around) return { body: functionClauseOf(file, site)?.clause.body ?? site };
+  return { branch: around.branch, body: around.within.kind === 'clause' ? around.within.body : around.within };
+}
+
+/** The claim if it is in the code, or else the last call there that leads to it. */
+export function siteOf(file: FileFacts, code: Expr, claim: Expr): Expr | undefined {
+  const parts = [...descendants(code)].reverse();
+  return parts.includes(claim) ? claim : parts.find((e) => e.kind === 'call' && exprsRunBy(file, [e]).includes(claim));
 }

@@ -4,28 +4,29 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
 import { ingredientsOf } from '../../../analysis/values/data-flow';
 import { settings } from '../../../analysis/values/known-functions';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, fullNameOf, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, exprsIn, type FileFacts, findFunction, fullNameOf, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { codeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { appAtomOf } from '../../../lint/edits/settings';
+import { appAtomOf, mayFixClusterSize } from '../../../lint/edits/settings';
 import { tabStop } from '../../../lint/suggestion';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
+import type { Label } from '../../../text/labels';
 
 export interface ClusterSize {
   readonly code: string;
   /** It reads a variable, so a helper has to get it as an argument. */
   readonly isLocal: boolean;
-  /** What a title has to ask for: to add the setting, or to confirm a guess. */
+  /** What the user has to do: add the setting, or confirm a guess. */
   readonly request?: string;
 }
 
-/** A title with what the user has to do or check, in parentheses. */
-export function titleWith(title: string, ...requests: readonly (string | false | undefined)[]): string {
-  const all = requests.filter(Boolean).join('; ');
-  return all ? `${title} (${all})` : title;
+/** A title, with the sentences that apply as its caveat. */
+export function titleWith(title: string, ...requests: readonly (string | false | undefined)[]): Label {
+  const caveat = requests.filter(Boolean).join(' ');
+  return caveat ? { title, caveat } : { title };
 }
 
 /** A value that may be the size of the cluster, or the list of its nodes. */
@@ -36,24 +37,27 @@ interface Candidate {
 
 /** Any name but `cluster_size` may mean something else: `:members` of a team, `replica_count` of one key. */
 function sizeFrom({ name, code }: Candidate, isLocal: boolean): ClusterSize {
-  return name === 'cluster_size' ? { code, isLocal } : { code: tabStop(code), isLocal, request: `check that ${name} covers all nodes` };
+  return name === 'cluster_size'
+    ? { code, isLocal }
+    : { code: tabStop(code), isLocal, request: `Check that \`${name}\` covers all nodes.` };
 }
 
 const sizeName = /^(?:cluster_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
 const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
 
-/** The size that the function, the module or the project already has; otherwise a new setting. Never a guessed number. */
-export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize {
+/** The size that the function, the module or the project already has; otherwise a new setting, where one can be asked for. Never a guessed number. */
+export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
   const local = sizeInScope(file, near);
   if (local) return sizeFrom(local, true);
   const app = appAtomOf(file, project);
-  const known = sizeInModule(file, near) ?? sizeInConfig(app, project);
+  const known = sizeInModule(file, near) ?? (project?.package ? undefined : sizeInConfig(app, project));
   if (known) return sizeFrom(known, false);
+  if (!mayFixClusterSize(project)) return undefined;
   // The whole expression is the stop, so that a number can be typed over it. Stops do not nest.
   const code = app.startsWith(':')
     ? tabStop(`Application.fetch_env!(${app}, :cluster_size)`)
     : `Application.fetch_env!(${app}, :cluster_size)`;
-  return { code, isLocal: false, request: 'set :cluster_size in config' };
+  return { code, isLocal: false, request: 'Set `:cluster_size` in the configuration.' };
 }
 
 const isFixed = (file: FileFacts, e: Expr): boolean =>
@@ -109,7 +113,13 @@ function sizeInConfig(app: string, project: ProjectFacts | undefined): Candidate
 function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
   const size = values.find(({ name }) => sizeName.test(name));
   const list = values.find(({ name }) => listName.test(name));
-  return size ?? (list && { name: list.name, code: `length(${list.code})` });
+  // Peers may be listed with or without this node.
+  const peers = values.find(({ name }) => /^(?:cluster_)?peers$/.test(name));
+  return (
+    size ??
+    (list && { ...list, code: `length(${list.code})` }) ??
+    (peers && { ...peers, code: `length(Enum.uniq([node() | ${peers.code}]))` })
+  );
 }
 
 export const visibleNodes = '[node() | Node.list()]';
@@ -119,6 +129,8 @@ export interface QuorumCheck {
   /** `size` replaces the cluster size where that is a variable with another name. */
   call(nodes?: string, size?: string): string;
   readonly definition: string;
+  /** The module has this function from an earlier edit. */
+  readonly isDefined: boolean;
 }
 
 /** How the check counts the nodes that are there. All but `visible` take `nodes` as an argument. */
@@ -135,14 +147,19 @@ export function quorumCheck(
   near: Expr,
   { code, isLocal }: ClusterSize,
   count: keyof typeof counts = 'visible',
+  mayExist = false,
 ): QuorumCheck {
   const takesNodes = count !== 'visible';
-  const name = freshName(file, near, 'quorum?');
+  const module = mayExist && !takesNodes ? moduleOf(file, near) : undefined;
+  const existing = module && findFunction(module, 'quorum?', 0)?.clauses[0]?.clause;
+  const isDefined = !isLocal && existing !== undefined && codeOf(file, existing.range).includes(`${counts.visible} >= div(`);
+  const name = isDefined ? 'quorum?' : freshName(file, near, 'quorum?');
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
   const isShort = isLocal || !code.includes('Application.');
   const test = `${counts[count]} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
   return {
+    isDefined,
     call: (nodes = visibleNodes, size = code) => `${name}(${list(nodes, size)})`,
     definition: elixir`
       defp ${head} do

@@ -16,9 +16,9 @@ import { clusterSizeAt, titleWith } from './cluster-size';
 
 export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const counts = countsBehind(file, total, 4);
-  const sizes = counts.map((count) => clusterSizeAt(file, count, project));
+  const sizes = counts.flatMap((count) => clusterSizeAt(file, count, project) ?? []);
   // A guard cannot read the configuration.
-  if (counts.length === 0 || counts.some((count) => isInGuard(file, count))) return [];
+  if (counts.length === 0 || sizes.length < counts.length || counts.some((count) => isInGuard(file, count))) return [];
   return suggest(
     titleWith('Compute the quorum from the configured cluster size', sizes[0]?.request),
     ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), sizes[index]?.code ?? '')),
@@ -55,8 +55,9 @@ function withThisNode(file: FileFacts, e: Expr): Expr {
 }
 
 export function configuredMembers(file: FileFacts, members: Expr, name: string | undefined, project: ProjectFacts | undefined) {
-  const title = 'Take the members from the configuration (list the nodes there)';
+  const title = titleWith('Take the members from the configuration', 'List all nodes in that setting.');
   const nodes = configuredNodes(file, project, 'cluster_nodes');
+  if (!nodes) return [];
   const visible = visibleListBehind(file, members);
   if (visible && members.kind !== 'variable') return suggest(title, replaceCode(file, visible.range, nodes));
   if (name === undefined) return [];

@@ -1,50 +1,91 @@
 /** The suggestion for leadership that goes to whoever registers a `:global` name first. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { exprsIn, type FileFacts, isInGuard, parentOf } from '../../../elixir/facts';
-import { type Expr, isAtom } from '../../../elixir/ir';
+import { bindingOf } from '../../../analysis/values/bindings';
+import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
+import { bothOrders, calledName, type Expr } from '../../../elixir/ir';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { claimedField } from '../analysis/claims';
+import { contains } from '../../../text/positions';
+import { isSelf } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
+import { type Place, writesIn } from '../analysis/state-writes';
 import { clusterSizeAt, quorumCheck, titleWith } from './cluster-size';
+import { promotionAt, startsWork } from './promotion';
+import { holdsName, type Slot, slotsWrittenBy } from './role';
 
 /**
  * The name still picks one process on each side, and every read of the role also asks for a majority. That covers a leader that is cut off, and
- * needs no retry after the partition. Withheld unless the role is a field that only plain expressions read.
+ * needs no retry after the partition. Withheld where a pattern or a guard reads the role, or the winner starts work at once.
  */
-export function nameRaceSuggestions(
-  file: FileFacts,
-  { module, claim }: NameRace,
-  project: ProjectFacts | undefined,
-): readonly Suggestion[] {
-  const field = claim && claimedField(file, claim);
-  if (field?.value.kind !== 'atom') return [];
-  const { key, value } = field;
+export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const { module, claim, registration } = race;
+  const run = new Set(claim ? exprsRunBy(file, promotionAt(file, claim)) : []);
+  const slots = slotsWrittenBy(file, module, run);
+  const effects = new Set([...run].filter((e) => !calledName(e).startsWith(':global.')));
   const exprs = exprsIn(file, module);
-  const isMatched = exprs.some((e) => isAtom(e, key) && patternIds(file).has(e.id));
-  const tests = exprs.filter((e) => e.kind === 'field' && e.name === key).map((read) => testOf(file, read, value.value));
-  const [first] = tests;
-  if (isMatched || !first) return [];
-  const size = clusterSizeAt(file, first, project);
-  if (size.isLocal && tests.length > 1) return [];
+  const isMatched = ({ leading, write: { place } }: Slot): boolean =>
+    place.kind === 'store' ||
+    exprs.some((e) => {
+      const parent = patternIds(file).has(e.id) && textOf(file, e.range) === leading ? parentOf(file, e) : undefined;
+      if (!parent || place.kind !== 'field') return parent !== undefined && parentOf(file, parent)?.kind !== 'case';
+      return (
+        parent.kind === 'pair' &&
+        parent.value === e &&
+        textOf(file, parent.key.range).replace(/\W*$|^:/g, '') === place.key.replace(/\W*$/, '')
+      );
+    });
+  if ((claim && slots.length === 0) || startsWork(file, module, effects) || slots.some(isMatched)) return [];
+  // What is only passed on to the next state is not read.
+  const isPassedOn = (e: Expr): boolean => writesIn(module, file).some(({ value, written }) => value === e || written === e);
+  const reads = slots.flatMap((slot) =>
+    exprs.filter((e) => readsPlace(file, e, slot.write.place) && !isPassedOn(e)).map((read) => ({ read, slot })),
+  );
+  const election = functionClauseOf(file, registration);
+  const lookups = exprs.filter(
+    (e) => asksForHolder(file, e) && functionClauseOf(file, e) !== election && !reads.some(({ read }) => contains(e.range, read.range)),
+  );
+  const all = [...reads.map(({ read }) => read), ...lookups];
+  const [first] = all;
+  const size = first && clusterSizeAt(file, first, project);
+  if (!size || (size.isLocal && all.length > 1) || all.some((e) => isInGuard(file, e))) return [];
   const quorum = quorumCheck(file, first, size);
-  const edits = tests.map((test) => {
-    if (!test) return undefined;
+  const gated = (test: Expr) => {
     const code = `${codeOf(file, test.range)} && ${quorum.call()}`;
     return replaceCode(file, test.range, /^(?:unary|binary)$/.test(parentOf(file, test)?.kind ?? '') ? `(${code})` : code);
+  };
+  const edits = reads.map(({ read, slot }) => {
+    const parent = parentOf(file, read);
+    if (slot.leading === 'true' && parent?.kind !== 'call') return gated(read);
+    if (parent?.kind === 'binary' && parent.operator === '==' && textOf(file, parent.right.range) === slot.leading) return gated(parent);
+    const otherwise = holdsName(slot) || slot.following === 'nil' ? '' : `, else: ${slot.following}`;
+    return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
-  const title = titleWith('Lead only while a majority is visible', size.request, 'check the role before each job');
-  return suggest(title, ...edits, addFunction(file, first, `${comment}\n${quorum.definition}`));
+  const title = titleWith('Lead only while a majority is visible', size.request, 'Check the role before each job.');
+  return suggest(title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
 }
 
-/** `state.leader?` or `state.role == :leader`; undefined for any other use, and in a guard, which cannot call the check. */
-function testOf(file: FileFacts, read: Expr, leading: string): Expr | undefined {
-  const parent = parentOf(file, read);
-  if (isInGuard(file, read)) return undefined;
-  if (leading === 'true') return parent?.kind === 'call' ? undefined : read;
-  return parent?.kind === 'binary' && parent.operator === '==' && isAtom(parent.right, leading) ? parent : undefined;
+/** `state.role`, or a variable that a callback's head binds to that part of the state. */
+function readsPlace(file: FileFacts, e: Expr, place: Place): boolean {
+  if (e.kind === 'field') return place.kind === 'field' && e.name === place.key;
+  const source = bindingOf(file, e)?.source;
+  if (source?.from !== 'parameter' || !source.clause.def.name.startsWith('handle_') || source.index !== source.clause.def.arity - 1)
+    return false;
+  return (
+    source.path.map((part) => (part.step === 'key' ? `.${part.key}` : part.step === 'tuple' ? part.index : '?')).join('/') === place.id
+  );
 }
+
+/** `:global.whereis_name(:leader) == self()`, `node(holder) == node()`. */
+const asksForHolder = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'binary' &&
+  e.operator === '==' &&
+  bothOrders(e).some(
+    ([one, other]) =>
+      (isSelf(file, one) || calledName(one) === 'Process.whereis') &&
+      ingredientsOf(file, other).some((part) => calledName(part) === ':global.whereis_name'),
+  );

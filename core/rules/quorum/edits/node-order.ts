@@ -1,49 +1,57 @@
 /** Suggestions for a leader that is picked from the visible nodes: there is none without a majority of the configured nodes. */
 
-import { namesTag } from '../../../analysis/values/pattern-matching';
+import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Case, descendants, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/edits/basic';
+import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
+import type { Case, Expr } from '../../../elixir/ir';
+import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
+import { claimsIn } from '../analysis/claims';
 import { areGiven, type Pick } from '../analysis/election';
 import { losesMembers } from '../analysis/shrinking-members';
+import { runsOnLeader, stepsDownIn } from '../analysis/step-downs';
+import { reasonOf, siteOf, type Takeover, takeoversIn } from '../analysis/takeovers';
 import { clusterSizeAt, quorumCheck, titleWith } from './cluster-size';
-import { variableOf } from './takeover-fallback';
+import { isKeptFresh, reelectionEdits, storedFrom } from './reelection';
+import { takeoverSuggestions } from './takeover';
 
 type Project = ProjectFacts | undefined;
 
 interface Remedy {
   readonly title: string;
-  /** What the user still has to do: for the title, and as a comment. */
+  /** What the user still has to do. */
   readonly request?: string;
-  readonly comment?: string;
   /** The members to count in place of the visible nodes. */
   readonly members?: Expr | undefined;
 }
 
-function withQuorum(
-  file: FileFacts,
-  at: Expr,
-  project: Project,
-  remedy: Remedy,
-  edit: (check: string) => TextEdit | readonly TextEdit[] | undefined,
-) {
-  const { title, request, comment, members } = remedy;
+/** Where the server stores the result and does not compute it again when the nodes change, it also gets a timer that does. */
+function withQuorum(file: FileFacts, at: Expr, project: Project, remedy: Remedy, edit: (check: string) => TextEdit | undefined) {
+  const { title, request, members } = remedy;
   const size = clusterSizeAt(file, at, project);
-  const quorum = quorumCheck(file, at, size, members ? 'collection' : 'visible');
-  const lines = ['# Only one side of a partition has a majority.', ...(comment ? [`# ${comment}`] : []), quorum.definition];
-  const edits = [edit(quorum.call(members && codeOf(file, members.range)))].flat();
-  return suggest(titleWith(title, size.request, request), ...edits, addFunction(file, at, lines.join('\n')));
+  if (!size) return [];
+  const quorum = quorumCheck(file, at, size, members ? 'collection' : 'visible', true);
+  const gate = edit(quorum.call(members && codeOf(file, members.range)));
+  const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
+  const stored = storedFrom(file, at);
+  // What is decided only at boot would never happen: a node starts without its peers.
+  if (stored.length === 0 && !runsOnLeader(file, at) && !reasonOf(file, at)) return [];
+  if (members || stored.every((write) => isKeptFresh(file, write)))
+    return suggest(titleWith(title, size.request, request), gate, ...helpers);
+  const edits = gate && reelectionEdits(file, stored, gate);
+  return edits ? suggest(titleWith('Elect on a timer, and only with a majority', size.request), ...edits, ...helpers) : [];
 }
 
 /** For `node() == hd(nodes)`, and for a `case` that asks the same. */
 export function firstNodeSuggestions(file: FileFacts, e: Expr, project: Project): readonly Suggestion[] {
+  // A role that is taken here has to be given up again.
+  const takeover = takeoverDecidedBy(file, e);
+  if (takeover) return takeoverSuggestions(file, takeover, project);
   return withQuorum(file, e, project, { title: 'Lead only while a majority is visible' }, (check) => {
     if (e.kind === 'case') return guardedCase(file, e, check);
     const parent = parentOf(file, e);
@@ -69,44 +77,30 @@ export function namedLeaderSuggestions(file: FileFacts, value: Expr, { collectio
   // The caller owns the membership and may read `nil` as "keep the leader", so the check belongs there.
   if (areGiven(collection)) return [];
   const clause = functionClauseOf(file, value);
-  const head = reelectingHead(file, value);
-  if (head) {
-    const title = 'Elect on every :nodeup and :nodedown, only with a majority';
-    return withQuorum(file, value, project, { title }, (check) => [head, conditional(file, value, check)]);
-  }
   const isInScope = functionClauseOf(file, collection) === clause && /^(?:field|variable)$/.test(collection.kind);
-  const isStored = parentOf(file, value)?.kind === 'pair' || clause?.def.name.startsWith('handle_');
+  const members = isInScope && losesMembers(file, collection) ? collection : undefined;
   const remedy = {
     title: 'Pick a leader only with a majority, else nil',
-    members: isInScope && losesMembers(file, collection) ? collection : undefined,
-    ...(isStored && {
-      request: 'elect whenever a node joins or leaves',
-      comment: 'Re-elect when a node joins or leaves. Otherwise an isolated leader stays, and nil persists after healing.',
-    }),
+    members,
+    ...(members && { request: 'Elect again whenever a node joins, or there is no leader after a partition.' }),
   };
   return withQuorum(file, value, project, remedy, (check) => conditional(file, value, check));
 }
 
-/**
- * Makes a clause for `:nodedown` take every `:nodeup` and `:nodedown`, so that a cut-off leader steps down and a healed cluster agrees again.
- * Only where the clause does nothing but store the leader, and no other clause handles these messages.
- */
-function reelectingHead(file: FileFacts, value: Expr): TextEdit | undefined {
-  const own = functionClauseOf(file, value);
-  if (own?.def.name !== 'handle_info' || own.clause.guard) return undefined;
-  const { patterns, body } = own.clause;
-  const [message, state] = patterns;
-  const [result, ...more] = statementsOf(body);
-  const update = result?.kind === 'tuple' && tagOf(result) === 'noreply' && result.items.length === 2 ? result.items[1] : undefined;
-  const onlyStores = more.length === 0 && update?.kind === 'map' && update.pairs.length === 1 && update.pairs[0]?.value === value;
-  const name = variableOf(state);
-  const readsOnlyState = [...descendants(body)].every((e) => e.kind !== 'variable' || e.name === name);
-  const handlers = own.def.clauses.filter(({ clause }) => clause.patterns.some((p) => namesTag(p, 'nodedown') || namesTag(p, 'nodeup')));
-  const getsBoth = callsTo(file, [':net_kernel.monitor_nodes/1'], own.def.module).length > 0;
-  if (!message || !state || !name || !onlyStores || !readsOnlyState || !getsBoth) return undefined;
-  if (handlers.length !== 1 || handlers[0] !== own || file.text[state.range.end] !== ')') return undefined;
-  const range = { start: message.range.start, end: state.range.end + 1 };
-  return replace(range, `{event, _node}, ${name}) when event in [:nodeup, :nodedown]`);
+/** The takeover in the branches that the comparison chooses between, or in the module. */
+function takeoverDecidedBy(file: FileFacts, e: Expr): Takeover | undefined {
+  const branch = e.kind === 'case' ? e : enclosing(file, e, 'if', 'cond');
+  const run = new Set(branch ? exprsRunBy(file, [branch]) : []);
+  const known = takeoversIn(file).find(({ claim }) => run.has(claim));
+  const claim = claimsIn(file).find((each) => run.has(each));
+  const site = branch && claim && siteOf(file, branch, claim);
+  const isServer = moduleOf(file, e)?.behaviours.includes('GenServer');
+  return (
+    known ??
+    (isServer && claim && site && storedFrom(file, e).length === 0 && !stepsDownIn(file, branch, claim)
+      ? { claim, site, reason: e }
+      : undefined)
+  );
 }
 
 /** For the list of candidates. */
@@ -116,7 +110,7 @@ export function candidatesSuggestions(file: FileFacts, nodes: Expr, project: Pro
     file,
     nodes,
     project,
-    { title: 'List candidates only with a majority, else []', request: 'clear the leader on []' },
+    { title: 'List candidates only with a majority, else []', request: 'Clear the leader where the list is empty.' },
     (check) => conditional(file, nodes, check, '[]'),
   );
 }

@@ -6,7 +6,7 @@ import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, codeRangeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
-import { appAtomOf } from '../../../lint/edits/settings';
+import { appAtomOf, mayFixMembers } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
@@ -14,7 +14,7 @@ import type { ProjectFacts } from '../../../project/project';
 /** Wraps the branch that forms the cluster, so that what follows the call there is skipped with it. */
 export function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const { branch, within } = [...branchesAround(file, forms)].find((around) => around.branch === parentOf(file, asked)) ?? {};
-  if (!branch || !within) return [];
+  if (!branch || !within || !mayFixMembers(project)) return [];
   const body = within.kind === 'clause' ? within.body : within;
   const range = codeRangeOf(body);
   const isReturned = statementsAfter(file, statementOf(file, branch)).length === 0;
@@ -26,7 +26,7 @@ export function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, proje
       ${tabStop(isReturned ? '{:error, :seed_not_visible}' : 'Logger.warning("The seed node is not visible yet")')}
     end`;
   return suggest(
-    'Let only a seed node form the cluster (set :seed_node in config)',
+    { title: 'Let only a seed node form the cluster', caveat: 'Set `:seed_node` in the configuration.' },
     replaceCode(file, range, code),
     ...(isReturned ? [] : requireLogger(file, moduleOf(file, forms))),
   );

@@ -4,14 +4,23 @@ import { bindingOf } from '../../../analysis/values/bindings';
 import { callSitesOf, definitionsOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
+import type { TextEdit } from '../../../text/positions';
 import { lossMessageOf, timersFor } from '../analysis/takeovers';
 
 /** The variable that holds the whole of a parameter: `state` of `%{role: :follower} = state`. */
-export function variableOf(pattern: Expr | undefined): string | undefined {
+function variableOf(pattern: Expr | undefined): string | undefined {
   if (pattern?.kind === 'match') return variableOf(pattern.value) ?? variableOf(pattern.pattern);
   return pattern?.kind === 'variable' && !pattern.name.startsWith('_') ? pattern.name : undefined;
+}
+
+/** Names the state in the head of a callback whose fallback returns it. */
+export function namedState({ def, clause }: FunctionClause, fallback: string): readonly TextEdit[] {
+  const pattern = clause.patterns.at(-1);
+  if (!pattern || variableOf(pattern) || !def.name.startsWith('handle_') || !/\bstate\b/.test(fallback)) return [];
+  return [pattern.kind === 'variable' ? replace(pattern.range, 'state') : insertAt(pattern.range.end, ' = state')];
 }
 
 /** Whether the code can be copied to another function of the module. */
@@ -59,7 +68,7 @@ export function fallbackOf(
 }
 
 /** The expression that gives a result its form, through variables and functions of the module. */
-function shapeOf(file: FileFacts, e: Expr, hops = 4): Expr {
+export function shapeOf(file: FileFacts, e: Expr, hops = 4): Expr {
   const [next] = hops > 0 ? definitionsOf(file, e).flatMap(resultsOf) : [];
   return next ? shapeOf(file, next, hops - 1) : e;
 }
@@ -71,7 +80,7 @@ function stateOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr)
     const root = rootOf(tagOf(result) === 'noreply' ? tupleItems(result)[1] : undefined);
     const binding = bindingOf(file, root);
     const isOuter = binding && parentOf(file, parentOf(file, binding.at) as Expr) === clause.body && parentOf(file, result) !== clause.body;
-    return isOuter ? binding.name : names.at(-1);
+    return isOuter ? binding.name : (names.at(-1) ?? 'state');
   }
   const root = rootOf(result);
   return names.find((name) => name === 'state') ?? (root?.kind === 'variable' && result.kind === 'map' ? root.name : undefined);

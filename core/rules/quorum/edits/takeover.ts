@@ -1,30 +1,64 @@
-/** Suggestions for a takeover: it needs a majority of the configured nodes, and of those only one may take over. */
+/** Suggestions for a takeover: it needs a majority of the configured nodes, of those only one may lead, and only while it has them. */
 
-import { branchesAround, callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
-import { timers } from '../../../analysis/values/known-functions';
+import { callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
-import { type Clause, children, descendants, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/edits/basic';
-import { codeOf, codeRangeOf, elixir, endOfLastLine, replaceCode } from '../../../lint/edits/code';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { children, descendants, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
+import { insertAt } from '../../../lint/edits/basic';
+import { codeOf, elixir, endOfLastLine, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { claimedField, claimsIn, isThisNode, storedLeader } from '../analysis/claims';
-import { comparesWithSelf, isOrderedWithSelf, type Takeover, timersFor } from '../analysis/takeovers';
+import type { Label } from '../../../text/labels';
+import { indentationAt, overlaps, type TextEdit } from '../../../text/positions';
+import { claimsIn, isThisNode } from '../analysis/claims';
+import type { Gate } from '../analysis/step-downs';
+import { bodyAround, comparesWithSelf, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
 import { type ClusterSize, clusterSizeAt, quorumCheck, titleWith, visibleNodes } from './cluster-size';
+import { answering, electionIn, probe } from './elected-node';
+import { promotionAt } from './promotion';
+import { reelectionSuggestions } from './reelection';
 import { stepDownOf } from './step-down';
-import { fallbackOf } from './takeover-fallback';
+import { fallbackOf, namedState } from './takeover-fallback';
 
-export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: ProjectFacts | undefined): readonly Suggestion[] {
+type Project = ProjectFacts | undefined;
+type Takeovers = readonly [Takeover, ...Takeover[]];
+
+/** The whole remedy where it can be written. The others only gate the takeover, and leave a finding of `leader-never-steps-down`. */
+export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
-  if (!clause) return [];
   const size = clusterSizeAt(file, takeover.site, project);
-  const tieBreaks = ranksNodes(file, clause) ? [false] : [true, false];
-  return tieBreaks.flatMap((breaksTie) => suggestionOf(file, clause, takeover, size, breaksTie) ?? []);
+  if (!clause || !size) return [];
+  const takeovers = withOthers(file, takeover);
+  if (size.isLocal && takeovers.length > 1) return [];
+  const whole = electionSuggestions(file, clause, takeovers, size);
+  const tieBreaks = whole.length > 0 || ranksNodes(file, clause) ? [false] : [true, false];
+  return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
+}
+
+/** One quorum check in a module clears all of its findings, so each of its takeovers needs the check. */
+function withOthers(file: FileFacts, takeover: Takeover): Takeovers {
+  const all = [takeover, ...takeoversIn(file).filter(({ site }) => moduleOf(file, site) === moduleOf(file, takeover.site))];
+  const bodies = all.map(({ site }) => bodyAround(file, site).body);
+  return [takeover, ...all.filter((_, at) => at > 0 && bodies.indexOf(bodies[at] as Expr) === at)];
+}
+
+/** For a takeover that has its quorum check. */
+export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], project: Project): readonly Suggestion[] {
+  if (!gate) return [];
+  const { check, claim } = gate;
+  if (claim.kind === 'pair') return reelectionSuggestions(file, check);
+  const own = functionClauseOf(file, check);
+  const site = own && siteOf(file, own.clause, claim);
+  if (!own || !site) return [];
+  // A takeover that calls this function is covered by its gate.
+  const [, ...others] = withOthers(file, { claim, site, reason: check });
+  const isCaller = (other: Takeover): boolean => exprsRunBy(file, [other.site]).includes(site);
+  const { reason = check } = takeoversIn(file).find((other) => other.claim === claim) ?? {};
+  const takeovers: Takeovers = [{ claim, site, reason }, ...others.filter((other) => !isCaller(other))];
+  return electionSuggestions(file, own, takeovers, clusterSizeAt(file, site, project), check);
 }
 
 /** Whether the function already singles out this node: by order, or by comparing it with a chosen one. */
@@ -54,7 +88,9 @@ const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
   def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
 /** A timeout or a failed call can come a minute before the distribution drops the node from `Node.list/0`. */
-function precedesNodedown(file: FileFacts, own: FunctionClause, { reason }: Takeover): boolean {
+function precedesNodedown(file: FileFacts, { reason }: Takeover): boolean {
+  const own = functionClauseOf(file, reason);
+  if (!own) return false;
   const { clause } = own;
   const words = wordsOf(...clause.patterns, ...ingredientsOf(file, reason));
   if (words.has('nodedown')) return false;
@@ -67,115 +103,94 @@ function precedesNodedown(file: FileFacts, own: FunctionClause, { reason }: Take
   );
 }
 
-function suggestionOf(
+/** Gates the takeover, and no more. */
+function gateSuggestions(
   file: FileFacts,
   clause: FunctionClause,
-  takeover: Takeover,
+  takeovers: Takeovers,
   size: ClusterSize,
   breaksTie: boolean,
-): Suggestion | undefined {
-  const { site, claim } = takeover;
-  const probes = precedesNodedown(file, clause, takeover);
-  const needsDecision = breaksTie || probes;
-  const list = needsDecision ? undefined : rankedList(file, clause, site);
-  const voters = list && codeOf(file, list.range);
-  const quorum = quorumCheck(file, site, size, needsDecision ? 'list' : voters ? 'visibleAmong' : 'visible');
-  const readsOnlyState = (!size.isLocal || /\bstate\./.test(size.code)) && (!voters || /^(?:state\.|@)\w+$/.test(voters));
-  const stepDown = readsOnlyState ? stepDownOf(file, claim, quorum.call(voters)) : undefined;
-  const recorded = breaksTie ? recordedLeader(file, clause, takeover) : undefined;
-
-  const name = freshName(file, site, recorded ? 'elect_leader' : 'may_lead?');
-  const hasQuorum = quorum.call('nodes', 'cluster_size');
-  const nodes = probes
-    ? elixir`
-        # Node.list/0 keeps an unreachable node until net_ticktime has passed, so ask each node.
-        replies = :erpc.multicall(${visibleNodes}, :erlang, :node, [], 1_000)
-        nodes = for {:ok, node} <- replies, do: node`
-    : `nodes = ${visibleNodes}`;
+): readonly Suggestion[] {
+  const [{ site }] = takeovers;
+  const probes = takeovers.some((each) => precedesNodedown(file, each));
+  const needsNodes = breaksTie || probes;
+  const list = needsNodes || takeovers.length > 1 ? undefined : rankedList(file, clause, site);
+  const quorum = quorumCheck(file, site, size, needsNodes ? 'list' : list ? 'visibleAmong' : 'visible');
+  const name = freshName(file, site, 'may_lead?');
   const decision = elixir`
     defp ${size.isLocal ? `${name}(cluster_size)` : name} do
-      ${nodes}
-      ${recorded ? `if ${hasQuorum}, do: Enum.min(nodes)` : breaksTie ? `${hasQuorum} and node() == Enum.min(nodes)` : hasQuorum}
+      ${probes ? `${probe}\nnodes = ${answering}` : `nodes = ${visibleNodes}`}
+      ${quorum.call('nodes', 'cluster_size')}${breaksTie ? ' and node() == Enum.min(nodes)' : ''}
     end`;
-  const call = needsDecision ? `${name}(${size.isLocal ? size.code : ''})` : quorum.call(voters);
-  const comment = [
-    `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`,
-    ...(stepDown ? [] : ['# A leader must also step down when it loses the majority: check it on every :nodedown.']),
-    ...(breaksTie && !recorded && isUnannounced(file, clause, claim)
-      ? ['# The new leader must notify the other nodes, which still store the old leader.']
-      : []),
-  ].join('\n');
-  const definitions = [...(needsDecision ? [decision] : []), quorum.definition, ...(stepDown ? [stepDown.definition] : [])];
-
-  const gate = recorded ? replace(recorded.range, call) : gateOf(file, clause, site, call);
-  const helpers = addFunction(file, site, `${comment}\n${definitions.join('\n\n')}`);
-  if (!gate || !helpers) return undefined;
-  return {
-    title: titleWith(
-      breaksTie ? 'Require a majority and let only its lowest node lead' : 'Require a majority, without a tie-break',
+  const call = needsNodes ? `${name}(${size.isLocal ? size.code : ''})` : quorum.call(list && codeOf(file, list.range));
+  const comment = `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`;
+  return suggestApart(
+    titleWith(
+      breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over, without a tie-break',
       size.request,
-      /Standby|Backup|Secondary/.test(clause.def.module.name) && (breaksTie ? 'run this on every node' : 'for a single standby'),
-      answersCaller(file, clause) && 'callers must wait for a leader, also at boot',
+      'The leader still has to step down when it loses the majority.',
+      ...requestsFor(file, clause, breaksTie),
     ),
-    edits: [...withFirstStatements(file, gate, stepDown?.statements ?? new Map()), helpers],
-  };
-}
-
-/** Whether the state names the leader, and nothing tells the nodes that lose the tie-break who has won. */
-function isUnannounced(file: FileFacts, { clause }: FunctionClause, claim: Expr): boolean {
-  const value = claimedField(file, claim)?.value;
-  const sends = (e: Expr) => e.kind === 'call' && /cast|send$|announce|notify|multi_?call/.test(e.name);
-  return value !== undefined && value.kind !== 'atom' && !exprsRunBy(file, [clause]).some(sends);
-}
-
-/** The gate, and the statements that clauses have to begin with; one edit where both touch a one-line clause. */
-function withFirstStatements(file: FileFacts, gate: TextEdit, statements: ReadonlyMap<Clause, string>): readonly TextEdit[] {
-  let isMerged = false;
-  const edits = [...statements].map(([{ body }, statement]) => {
-    const { start, end } = codeRangeOf(body);
-    const startsInBody = contains(body.range, { start: gate.range.start, end: gate.range.start });
-    const range = { start, end: Math.max(end, startsInBody ? gate.range.end : 0) };
-    const holdsGate = contains(range, gate.range);
-    isMerged ||= holdsGate;
-    return replaceCode(file, range, `${statement}\n${codeOf(file, range, holdsGate ? [gate] : [])}`);
-  });
-  return isMerged ? edits : [gate, ...edits];
-}
-
-/** The innermost branch around the site, or else the body of its function. */
-function bodyAround(file: FileFacts, { clause }: FunctionClause, site: Expr): { readonly branch?: Expr; readonly body: Expr } {
-  const around = [...branchesAround(file, site)].find(({ branch }) => branch.kind !== 'fn');
-  if (!around) return { body: clause.body };
-  return { branch: around.branch, body: around.within.kind === 'clause' ? around.within.body : around.within };
-}
-
-/** `node()` of `%{state | leader: node()}` where that is all the takeover does: then every node can record the same winner. */
-function recordedLeader(file: FileFacts, clause: FunctionClause, { site, claim }: Takeover): Expr | undefined {
-  const value = site === claim ? (claimedField(file, claim)?.value ?? storedLeader(file, claim)) : undefined;
-  const { body } = bodyAround(file, clause, site);
-  const others = [...descendants(body)].filter(
-    (e) => e !== value && e !== claim && (e.kind === 'call' || (e.kind === 'pair' && e.value !== value)),
+    ...takeovers.flatMap((each) => gateOf(file, each.site, call)),
+    addFunction(file, site, `${comment}\n${needsNodes ? `${decision}\n\n` : ''}${quorum.definition}`),
   );
-  return value?.kind === 'call' && isThisNode(file, value) && others.length === 0 ? value : undefined;
 }
 
-/** The edit that lets the takeover run only if `condition` holds. */
-function gateOf(file: FileFacts, clause: FunctionClause, site: Expr, condition: string): TextEdit | undefined {
-  const { branch, body } = bodyAround(file, clause, site);
+/** Gates the takeover, and makes the role follow the election from then on. `existing` is the module's own quorum check. */
+function electionSuggestions(
+  file: FileFacts,
+  clause: FunctionClause,
+  takeovers: Takeovers,
+  size: ClusterSize | undefined,
+  existing?: Expr,
+): readonly Suggestion[] {
+  const [takeover, ...others] = takeovers;
+  const probes = takeovers.some((each) => precedesNodedown(file, each));
+  const election = electionIn(file, clause.def.module, takeover.site, size, probes, existing);
+  const stepDown = election && stepDownOf(file, clause.def.module, takeover, election);
+  if (!stepDown) return [];
+  const condition = `${election.leader} == node()`;
+  return suggestApart(
+    titleWith(
+      existing ? 'Step down without a majority, and elect again' : 'Require a majority, and step down without one',
+      ...election.requests,
+      ...requestsFor(file, clause, true),
+    ),
+    ...gateOf(file, takeover.site, condition, stepDown.promotion),
+    ...others.flatMap(({ site }) => gateOf(file, site, condition)),
+    ...stepDown.edits,
+    addFunction(file, takeover.site, [...stepDown.definitions, ...election.definitions].join('\n\n')),
+  );
+}
+
+const requestsFor = (file: FileFacts, clause: FunctionClause, breaksTie: boolean): readonly (string | false)[] => [
+  /Standby|Backup|Secondary/.test(clause.def.module.name) && (breaksTie ? 'Run this on every node.' : 'This is for a single standby.'),
+  answersCaller(file, clause) && 'Callers must wait for a leader, also at boot.',
+];
+
+/** None where one takeover lies within another. */
+function suggestApart(label: Label, ...edits: readonly (TextEdit | undefined)[]): readonly Suggestion[] {
+  const collide = edits.some((edit, at) => edits.slice(at + 1).some((other) => edit && other && overlaps(edit.range, other.range)));
+  return collide ? [] : suggest(label, ...edits);
+}
+
+/** The edits that let the takeover run only if `condition` holds, with `change` to its statements. */
+function gateOf(file: FileFacts, site: Expr, condition: string, change?: TextEdit): readonly (TextEdit | undefined)[] {
+  const clause = functionClauseOf(file, site);
+  const { branch, body } = bodyAround(file, site);
+  if (!clause) return [undefined];
   if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isIdle(branch.alternative) && !waitsAgain(clause)) {
-    return extended(file, branch.condition, condition);
+    return [extended(file, branch.condition, condition), ...(change ? [replaceCode(file, change.range, change.newText)] : [])];
   }
-  // Bookkeeping that comes first also happens without a takeover.
+  // Assignments that come first also happen without a takeover.
   const all = statementsOf(body);
-  const claims = [site, ...claimsIn(file)];
-  const isBookkeeping = (e: Expr): boolean =>
-    !claims.some((claim) => contains(e.range, claim.range)) &&
-    (e.kind === 'match' ||
-      (e.kind === 'call' && exprsRunBy(file, [e]).some((run) => run.kind === 'call' && timers.includes(`${run.module}.${run.name}`))));
-  const statements = all.slice(all.findIndex((e) => !isBookkeeping(e)));
+  const start = promotionAt(file, site).find(
+    (e) => change || e.kind !== 'match' || exprsRunBy(file, [e]).some((run) => run === site || claimsIn(file).includes(run)),
+  );
+  const statements = all.slice(start ? all.indexOf(start) : 0);
   const [first, last] = [statements[0], statements.at(-1)];
   const fallback = first && fallbackOf(file, clause, statements, branch, all);
-  if (!first || !last || fallback === undefined) return undefined;
+  if (!first || !last || fallback === undefined) return [undefined];
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
   const range = { start: first.range.start, end: isOnOwnLine ? endOfLastLine(file, last.range) : last.range.end };
@@ -188,13 +203,13 @@ function gateOf(file: FileFacts, clause: FunctionClause, site: Expr, condition: 
     `.trimEnd();
   const guarded = elixir`
     if ${condition} do
-      ${codeOf(file, range)}`;
-  return replaceCode(file, range, [guarded, otherwise, 'end'].filter(Boolean).join('\n'));
+      ${change?.newText ?? codeOf(file, range)}`;
+  return [...namedState(clause, fallback), replaceCode(file, range, [guarded, otherwise, 'end'].filter(Boolean).join('\n'))];
 }
 
 /** Whether the other branch is also right for a node that may not take over: it does nothing. */
 const isIdle = (branch: Expr | undefined): boolean =>
-  !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !hasPart(end, 'call', 'map', 'field')));
+  !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !hasPart(end, 'call', 'map')));
 
 /** A clause for a one-shot timer has to start it again when it does not take over. */
 const waitsAgain = ({ def, clause }: FunctionClause): boolean =>

@@ -46,6 +46,7 @@ export function readAtStartSuggestions(
 
 export function configuredPeersSuggestions(file: FileFacts, project: ProjectFacts | undefined, read: Expr): readonly Suggestion[] {
   const nodes = configuredNodes(file, project, 'nodes');
+  if (!nodes) return [];
   const omitsSelf = read.kind !== 'call' || (read.args.length === 0 && /^(?:Node|:erlang)$/.test(read.module ?? ''));
   const code = omitsSelf ? `List.delete(${nodes}, node())` : nodes;
   return suggest({ title: 'Use a configured node list', caveat: 'Set it in `config/runtime.exs`.' }, replaceCode(file, read.range, code));

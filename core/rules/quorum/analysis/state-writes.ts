@@ -1,0 +1,107 @@
+/** What a module writes where: the parts of a server's state, and the stores of the node. */
+
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { parameterBehind } from '../../../analysis/values/bindings';
+import { argumentsPassedTo, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { comesOnlyFrom } from '../../../analysis/values/origins';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
+
+/** `id` is the same for all writes of one place. */
+export type Place = { readonly id: string } & (
+  | { readonly kind: 'whole' }
+  | { readonly kind: 'item'; readonly index: number }
+  | { readonly kind: 'field'; readonly key: string }
+  | { readonly kind: 'store'; readonly call: Call; readonly key: Expr }
+);
+
+export interface Write {
+  readonly place: Place;
+  /** The map, call or state that writes. */
+  readonly at: Expr;
+  /** The value as it stands there. */
+  readonly written: Expr;
+  /** One of the values that this may be. */
+  readonly value: Expr;
+}
+
+export const writesIn = onceFor((module: ModuleDef, file: FileFacts): readonly Write[] => {
+  const patterns = patternIds(file);
+  const writes = (place: Place, at: Expr, written: Expr): readonly Write[] =>
+    valuesOf(file, written).map((value) => ({ place, at, written, value }));
+  return exprsIn(file, module).flatMap((e): readonly Write[] => {
+    if (patterns.has(e.id)) return [];
+    const state = stateReturnedBy(file, e);
+    if (state) {
+      return writes({ id: '', kind: 'whole' }, state, state).flatMap((whole) => [
+        whole,
+        ...tupleItems(whole.value).flatMap((item, index) => writes({ id: `${index}`, kind: 'item', index }, whole.value, item)),
+      ]);
+    }
+    const { key, value } = (e.kind === 'call' && storeWriteOf(e)) || {};
+    if (e.kind === 'call' && key && value) {
+      return writes({ id: `${e.module} ${textOf(file, key.range)}`, kind: 'store', call: e, key }, e, value);
+    }
+    const fields = e.kind === 'map' ? fieldsOf(e) : fieldsSetBy(file, e);
+    return fields.flatMap(({ key, value }) => writes({ id: `.${key}`, kind: 'field', key }, e, value));
+  });
+});
+
+/** The state in what a callback of a `GenServer` returns. */
+function stateReturnedBy(file: FileFacts, e: Expr): Expr | undefined {
+  const tag = tagOf(e);
+  const isInitial = tag === 'ok' && functionClauseOf(file, e)?.def.name === 'init';
+  return tupleItems(e)[tag === 'reply' ? 2 : tag === 'noreply' || isInitial ? 1 : -1];
+}
+
+/** What the value may be, through branches, variables, and the functions of the file. */
+function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
+  return resultsOf(e).flatMap((result) => {
+    if (hops === 0 || result.kind === 'atom' || (result.kind === 'variable' && comesOnlyFrom(file, result, 'this-node', 'self')))
+      return result;
+    const parameter = parameterBehind(file, result);
+    const next = parameter ? argumentsPassedTo(file, parameter.clause.def, parameter.index) : definitionsOf(file, result);
+    return next.length > 0 ? next.flatMap((each) => valuesOf(file, each, hops - 1)) : result;
+  });
+}
+
+/** What the callbacks call the state, or an item of it: `leader` of `handle_info(_, {leader, term})`. */
+export function namesOf(module: ModuleDef, place: Place): readonly string[] {
+  const sidesOf = (e: Expr): readonly Expr[] => (e.kind === 'match' ? [...sidesOf(e.pattern), ...sidesOf(e.value)] : [e]);
+  return module.functions
+    .filter(({ name }) => name.startsWith('handle_'))
+    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => clause.patterns.slice(-1).flatMap(sidesOf)))
+    .flatMap((state) => (place.kind === 'item' ? (tupleItems(state)[place.index] ?? []) : state))
+    .flatMap((e) => (e.kind === 'variable' ? e.name.replace(/^_/, '') : []));
+}
+
+export function storeWriteOf(call: Call): { readonly key: Expr | undefined; readonly value: Expr | undefined } | undefined {
+  const { module, name, args } = call;
+  const [first, second] = args;
+  if (module === 'Agent' && /^(?:update|cast)$/.test(name) && second?.kind === 'fn') {
+    return { key: first, value: second.clauses.flatMap(({ body }) => resultsOf(body))[0] };
+  }
+  if (module === ':ets' && name === 'insert' && second?.kind === 'tuple') return { key: second.items[0], value: second.items[1] };
+  const puts = /^(?::persistent_term\.put|Application\.put_env|Process\.put)$/.test(calledName(call));
+  return puts ? { key: args.at(-2), value: args.at(-1) } : undefined;
+}
+
+export interface Field {
+  readonly key: string;
+  readonly value: Expr;
+}
+
+const fieldsOf = (e: Expr | undefined): readonly Field[] =>
+  pairsOf(e).flatMap(({ key, value }) => (key.kind === 'atom' ? { key: key.value, value } : []));
+
+/** The fields that `e` changes. */
+export function fieldsSetBy(file: FileFacts, e: Expr): readonly Field[] {
+  if (e.kind === 'map') return e.base || tagOf(parentOf(file, e)) === 'noreply' ? fieldsOf(e) : [];
+  if (e.kind !== 'call') return [];
+  const [first, second, third] = e.args;
+  if (/^(?:merge|struct!?)$/.test(e.name)) return fieldsOf(second);
+  if (!/^(?:put|put_in|replace!?)$/.test(e.name) || !/^(?:Map|Keyword|Kernel)$/.test(e.module ?? '') || !second) return [];
+  const key = third ? (second.kind === 'list' ? second.items.at(-1) : second) : first?.kind === 'access' ? first.key : first;
+  const name = key?.kind === 'atom' ? key.value : key?.kind === 'field' ? key.name : undefined;
+  return name === undefined ? [] : [{ key: name, value: third ?? second }];
+}

@@ -1,0 +1,162 @@
+/** Quorum checks that decide who may begin to lead, and that nothing asks a leader again. */
+
+import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
+import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { usesOfPattern } from '../../../analysis/values/bindings';
+import { calledFunction, callSitesOf, capturesOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf } from '../../../elixir/facts';
+import { children, conditionOf, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { contains } from '../../../text/positions';
+import { claimsIn, namesLeader, role } from './claims';
+import { checksQuorum, isGuarded } from './election';
+import { fieldsSetBy, writesIn } from './state-writes';
+import { bodyAround, causesOf, lossMessageOf, reasonOf } from './takeovers';
+
+/** A quorum check where it decides on a claim. */
+export interface Gate {
+  readonly check: Expr;
+  readonly claim: Expr;
+}
+
+const quorum = /^(?:quorum|quorate|majority)$/;
+export const steppingDown = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
+
+/** The gates of a module, if they are all that its quorum checks are for. Any other use of a check may be a step-down. */
+export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readonly Gate[] {
+  const exprs = exprsIn(file, module);
+  const checks = exprs.filter((e) => isCheck(file, e));
+  if (checks.length === 0) return [];
+  // Votes, leases and locks end a leadership in ways of their own.
+  const others = exprs.filter((e) => !('name' in e && hasWord(e.name, quorum)) && !(e.kind === 'atom' && hasWord(e.value, quorum)));
+  if (isGuarded(others) || isToldToStepDown(module) || stopsOnLoss(file, module)) return [];
+  const seen = new Set<Expr>();
+  const gates = checks.flatMap((check) => usesOf(file, module, check, check, seen));
+  return gates.every((gate) => gate !== undefined) ? gates.sort((a, b) => a.check.range.start - b.check.range.start) : [];
+}
+
+/** A count of nodes against a number, or a call that is named for one. */
+function isCheck(file: FileFacts, e: Expr): boolean {
+  if (e.kind === 'call') return e.name.endsWith('?') && hasWord(e.name, quorum);
+  if (e.kind !== 'binary' || !checksQuorum(file, e)) return false;
+  const count = quorumComparisonsIn(file).find(({ expr }) => expr === e)?.count;
+  return (
+    !count || shrinkingSourceOf(file, count) !== undefined || exprsRunBy(file, [functionClauseOf(file, e)?.clause ?? e]).some(listsNodes)
+  );
+}
+
+const listsNodes = (e: Expr): boolean => e.kind === 'call' && e.module === 'Node';
+
+/** A public function or a message with which another process can end the leadership. */
+const isToldToStepDown = ({ functions }: ModuleDef): boolean =>
+  functions.some(({ kind, name, clauses }) => {
+    if (!name.startsWith('handle_')) return kind === 'def' && steppingDown.test(name);
+    const messages = clauses.map(({ clause }) => [...wordsOf(...clause.patterns.slice(0, 1))].join('_'));
+    return messages.some((message) => steppingDown.test(message) || hasWord(message, quorum));
+  });
+
+/** A process that exits when a node goes down starts again without its role. */
+const stopsOnLoss = (file: FileFacts, { functions }: ModuleDef): boolean =>
+  functions.some(({ clauses }) =>
+    clauses.some((own) => tagOf(lossMessageOf(file, own)) === 'nodedown' && exprsRunBy(file, [own.clause.body]).some(stops)),
+  );
+
+const stops = (e: Expr): boolean => tagOf(e) === 'stop' || (e.kind === 'call' && /^(?:exit|stop|halt|restart)$/.test(e.name));
+
+/** Where the value of `e`, which depends on a check, decides. Undefined stands for a use that may end a leadership. */
+function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: Set<Expr>): readonly (Gate | undefined)[] {
+  if (seen.has(e)) return [];
+  seen.add(e);
+  const from = (next: Expr, at = check) => usesOf(file, module, next, at, seen);
+  const parent = parentOf(file, e);
+  if (!parent) {
+    const def = functionClauseOf(file, e)?.def;
+    const calls = def && !def.name.startsWith('handle_') && capturesOf(file, def).length === 0 ? callSitesOf(file, def) : [];
+    return calls.length > 0 ? calls.flatMap((call) => from(call, call)) : [undefined];
+  }
+  if (parent.kind === 'match') return parent.pattern.kind === 'variable' ? boundUses(parent) : [undefined];
+  if (parent.kind === 'block') return parent.body.at(-1) === e ? from(parent) : [undefined];
+  if (parent.kind === 'pair') {
+    const isRole = parent.key.kind === 'atom' && (namesLeader(parent.key.value) || parent.key.value === 'role');
+    return [isRole && !runsOnLeader(file, parent) ? { check, claim: parent } : undefined];
+  }
+  const branch = branchDecidedBy(file, parent, e);
+  const run = branch && new Set(exprsRunBy(file, branch));
+  const claim = run && claimsIn(file).find((each) => run.has(each));
+  if (claim) return [endsLeadership(file, module, run, claim) && runsOnLeader(file, e) ? undefined : { check, claim }];
+  // A branch with effects is more than a part of the decision.
+  if (run && [...run].some((part) => part.kind === 'map' || part.kind === 'tuple' || (part.kind === 'call' && !isPure(file, part))))
+    return [undefined];
+  return /^(?:binary|unary|if|case|cond|clause)$/.test(parent.kind) ? from(parent) : [undefined];
+
+  function boundUses(match: Extract<Expr, { kind: 'match' }>): readonly (Gate | undefined)[] {
+    return usesOfPattern(file, match.pattern).flatMap((use) => from(use));
+  }
+}
+
+const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
+  calledFunction(file, e) !== undefined ||
+  /^(?:Enum|List|Node)$/.test(e.module ?? '') ||
+  (e.module === 'Kernel' && !/^(?:send|exit|raise)$/.test(e.name));
+
+/** The code among which `e` chooses, where it is a condition, a subject or a guard. */
+function branchDecidedBy(file: FileFacts, parent: Expr, e: Expr): readonly Expr[] | undefined {
+  if (parent.kind === 'if' || parent.kind === 'case') return children(parent)[0] === e ? children(parent).slice(1) : undefined;
+  if (parent.kind === 'arrow') return children(parentOf(file, parent) ?? parent).filter(({ id }) => id > parent.id);
+  if (parent.kind !== 'clause' || parent.body === e) return undefined;
+  const holder = parentOf(file, parent);
+  const clauses = holder ? children(holder) : (functionClauseOf(file, parent)?.def.clauses.map(({ clause }) => clause) ?? []);
+  return clauses.flatMap((clause) => (clause.kind === 'clause' && clause.id >= parent.id ? clause.body : []));
+}
+
+/** Whether a leader gets to the branch again, and there loses what the claim gave it. */
+export function stepsDownIn(file: FileFacts, branch: Expr, claim: Expr): boolean {
+  const module = moduleOf(file, branch);
+  const run = new Set(
+    exprsRunBy(
+      file,
+      children(branch).filter((part) => part !== conditionOf(branch)),
+    ),
+  );
+  return module !== undefined && runsOnLeader(file, branch) && endsLeadership(file, module, run, claim);
+}
+
+/** Whether the branches, besides the claim, stop the process, write another role, or call what may do so. */
+function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, claim: Expr): boolean {
+  const promotion = new Set(exprsRunBy(file, [bodyAround(file, claim).body]));
+  const writes = writesIn(module, file);
+  const places = new Set(writes.filter(({ value }) => promotion.has(value)).map(({ place }) => place.id));
+  const isOther = (e: Expr): boolean => run.has(e) && !promotion.has(e) && !claimsIn(file).includes(e);
+  const isUnknown = (e: Expr): boolean => e.kind === 'call' && !isPure(file, e) && !/^(?:Logger|Process|System)$/.test(e.module ?? '');
+  return (
+    writes.some(
+      ({ at, place, value }) =>
+        places.has(place.id) &&
+        (place.kind === 'whole'
+          ? isOther(value) && !/^(?:variable|map)$/.test(value.kind) && fieldsSetBy(file, value).length === 0
+          : isOther(at) || (isOther(value) && value.kind === 'atom')),
+    ) || [...run].some((e) => isOther(e) && (stops(e) || isUnknown(e)))
+  );
+}
+
+/** Whether a leader may get here after it has started: not only in `init/1`, as a follower, or when another leader is gone. */
+export function runsOnLeader(file: FileFacts, e: Expr, hops = 4): boolean {
+  const own = functionClauseOf(file, e);
+  if (!own || own.def.name === 'init') return false;
+  const { patterns, guard } = own.clause;
+  const found = reasonOf(file, e);
+  // A condition runs whatever its value.
+  const reason = found && contains(found.range, e.range) ? lossMessageOf(file, own) : found;
+  const state = patterns.slice(1).flatMap((pattern) => [...descendants(pattern)]);
+  const isForAll = reason === patterns[0] && !guard && state.every(({ kind }) => kind === 'variable') && tagOf(reason) !== 'DOWN';
+  const isForLeader = state.some((part) => isAtom(part, 'true') || (part.kind === 'atom' && role.test(part.value) && !isKey(file, part)));
+  if (reason && !isForAll && !isForLeader) return false;
+  const causes = causesOf(file, e);
+  const isEntry = own.def.kind === 'def' && own.def.name !== 'handle_continue';
+  return isEntry || hops === 0 || causes.length === 0 || causes.some((cause) => runsOnLeader(file, cause, hops - 1));
+}
+
+export function isKey(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  return parent?.kind === 'pair' && parent.key === e;
+}

@@ -1,0 +1,116 @@
+/** The timer on which a `GenServer` checks who leads, and the server's other timers, which outlive a role. */
+
+import { exprsRunBy } from '../../../analysis/values/data-flow';
+import { timers } from '../../../analysis/values/known-functions';
+import { mayMatch } from '../../../analysis/values/pattern-matching';
+import {
+  atomsIn,
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  findFunction,
+  type ModuleDef,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
+import { type Call, descendants, type Expr, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
+import { codeOf, elixir, insertAfter, replaceCode } from '../../../lint/edits/code';
+import { addCallbackClause } from '../../../lint/edits/definitions';
+import { contains, type TextEdit } from '../../../text/positions';
+import { isKey } from '../analysis/step-downs';
+import type { Slot } from './role';
+
+export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
+  atomsIn(module, file).has('check_leader') ? ':check_leadership' : ':check_leader';
+
+/** Makes a `GenServer` run `check` when it starts, on a message of its own. The result includes `others`, which may be edits of `init/1`. */
+export function checkEdits(
+  file: FileFacts,
+  module: ModuleDef,
+  message: string,
+  check: string,
+  others: readonly TextEdit[] = [],
+): readonly TextEdit[] | undefined {
+  const init = module.behaviours.includes('GenServer') ? findFunction(module, 'init', 1) : undefined;
+  if (!init) return undefined;
+  const firsts = init.clauses.map(({ clause }) => statementsOf(clause.body)[0]?.range ?? clause.body.range);
+  const starts = firsts.map((range) => {
+    const within = others.filter((edit) => contains(range, edit.range));
+    return replaceCode(file, range, `send(self(), ${message})\n${codeOf(file, range, within)}`);
+  });
+  const rest = others.filter((edit) => !firsts.some((range) => contains(range, edit.range)));
+  const clause = elixir`
+    # Steps down without a majority, and elects again after a boot or a partition.
+    def handle_info(${message}, state) do
+      ${check}
+    end`;
+  return [...starts, ...rest, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];
+}
+
+/** The clauses that may get an atom. */
+export const handlersOf = (module: ModuleDef, message: string): readonly FunctionClause[] =>
+  findFunction(module, 'handle_info', 2)?.clauses.filter(({ clause }) => mayMatch(clause.patterns[0], message)) ?? [];
+
+/** The timeout after which the server gets `:timeout`. */
+export function serverTimeoutOf(file: FileFacts, module: ModuleDef): Expr | undefined {
+  return exprsIn(file, module)
+    .flatMap((e) => (/^(?:ok|noreply)$/.test(tagOf(e) ?? '') ? (tupleItems(e, 3)[2] ?? []) : []))
+    .find((e) => e.kind !== 'tuple' && e.kind !== 'atom' && handlersOf(module, 'timeout').length > 0);
+}
+
+/** The calls with which the module sends an atom, at once or later. */
+export function atomsSentIn(file: FileFacts, module: ModuleDef): readonly { readonly call: Call; readonly message: string }[] {
+  return callsTo(file, [...timers, ':timer.send_interval', 'Kernel.send'], module).flatMap((call) => {
+    const message = call.args.find((arg) => arg.kind === 'atom')?.value;
+    return message === undefined ? [] : { call, message };
+  });
+}
+
+/** Clauses for timers that still run when the role changes: they must neither crash the server nor keep a former leader at work. */
+export function leftoverTimerEdits(
+  file: FileFacts,
+  module: ModuleDef,
+  promotion: ReadonlySet<Expr>,
+  slot: Slot,
+  timeout: Expr | undefined,
+): readonly TextEdit[] | undefined {
+  const { place, value } = slot.write;
+  const sends = atomsSentIn(file, module);
+  const init = findFunction(module, 'init', 1)?.clauses.map(({ clause }) => clause.body) ?? [];
+  const atBoot = exprsRunBy(file, init, ({ kind }) => /^(?:if|case|cond)$/.test(kind)).filter(
+    (e) => !init.some((body) => body.kind === 'if' && contains(body.range, e.range)),
+  );
+  const ignored = `do: {:noreply, state${timeout ? `, ${codeOf(file, timeout.range)}` : ''}}`;
+  const isSelective = ({ clause: { guard, patterns } }: FunctionClause): boolean =>
+    guard !== undefined || patterns.slice(1).some((pattern) => [...descendants(pattern)].some((e) => e.kind === 'atom' && !isKey(file, e)));
+  // `{:leader, node()}` is a message.
+  const asksForRole = (e: Expr): boolean =>
+    e === value ||
+    (place.kind === 'field'
+      ? e.kind === 'field' && e.name === place.key
+      : textOf(file, e.range) === slot.leading && /^(?:binary|clause)$/.test(parentOf(file, e)?.kind ?? '')) ||
+    (e.kind === 'case' && e.subject.kind === 'variable');
+  const edits = [...new Set(sends.map(({ message }) => message))].flatMap((message): readonly (TextEdit | undefined)[] => {
+    const [handler, ...others] = handlersOf(module, message);
+    if (!handler) return [];
+    const calls = sends.flatMap((send) => (send.message === message ? send.call : []));
+    const isOfLeader = calls.some((call) => promotion.has(call)) && !calls.some((call) => atBoot.includes(call));
+    const run = exprsRunBy(file, [handler.clause.body]);
+    // Another clause would not restart the server's timeout.
+    if (isOfLeader && (timeout ? !run.includes(value) : !isSelective(handler) && !run.some(asksForRole))) {
+      if (place.kind === 'store') return [undefined];
+      return addCallbackClause(
+        file,
+        module,
+        'handle_info',
+        message,
+        `def handle_info(:${message}, state) when ${slot.read} != ${slot.leading}, ${ignored}`,
+      );
+    }
+    return others.length === 0 && isSelective(handler)
+      ? [insertAfter(file, handler.clause.range, `\ndef handle_info(:${message}, state), ${ignored}`)]
+      : [];
+  });
+  return edits.every((edit) => edit !== undefined) ? edits : undefined;
+}

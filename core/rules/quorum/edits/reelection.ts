@@ -1,0 +1,71 @@
+/** A leader that a server computes and stores: a timer computes it again. */
+
+import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Expr, isVariable } from '../../../elixir/ir';
+import { suggest } from '../../../lint/edits/code';
+import type { Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
+import { role } from '../analysis/claims';
+import { namesOf, type Write, writesIn } from '../analysis/state-writes';
+import { runsOnLeader } from '../analysis/step-downs';
+import { atomsSentIn, checkEdits, checkMessageOf, serverTimeoutOf } from './check-timer';
+import { inlined, startsWork } from './promotion';
+import { slotOf, writing } from './role';
+
+/** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e`. */
+export function storedFrom(file: FileFacts, e: Expr): readonly Write[] {
+  const module = moduleOf(file, e);
+  if (!module?.behaviours.includes('GenServer')) return [];
+  const isForRole = ({ place }: Write): boolean => {
+    const names = place.kind === 'field' ? [place.key] : place.kind === 'store' ? [...wordsOf(place.key)] : namesOf(module, place);
+    return names.some((name) => hasWord(name, role) || hasWord(name, /^(?:role|leading)$/));
+  };
+  const writes = writesIn(module, file).filter((write) => isForRole(write) && codeBehind(file, write).includes(e));
+  return writes.filter((write, at) => writes.findIndex(({ place }) => place.id === write.place.id) === at);
+}
+
+/** What computes the value; not what computed the state from which it reads. */
+const codeBehind = (file: FileFacts, { written }: Write): readonly Expr[] =>
+  exprsRunBy(
+    file,
+    ingredientsOf(file, written, (part) => part.kind === 'field' || isVariable(part, 'state')),
+  );
+
+/** Whether a leader computes the place again from the nodes: on a timer, or on both `:nodeup` and `:nodedown`. */
+export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
+  const module = moduleOf(file, at) as ModuleDef;
+  const listsNodes = (write: Write): boolean =>
+    codeBehind(file, write).some((e) => e.kind === 'call' && /^(?:Node|:erlang|:pg)$/.test(e.module ?? ''));
+  const fresh = writesIn(module, file).filter((write) => write.place.id === place.id && listsNodes(write) && runsOnLeader(file, write.at));
+  const messages = (findFunction(module, 'handle_info', 2)?.clauses ?? []).flatMap(({ clause: { patterns, guard, body } }) => {
+    const run = runsOnLeader(file, body) ? exprsRunBy(file, [body]) : [];
+    return fresh.some((write) => run.includes(write.at)) ? [atomOrTagOf(patterns[0]), ...(guard ? wordsOf(guard) : [])] : [];
+  });
+  const isTimed = atomsSentIn(file, module).some(({ call, message }) => call.name !== 'send' && messages.includes(message));
+  return isTimed || (messages.includes('nodeup') && messages.includes('nodedown'));
+}
+
+/** `gate` adds the quorum check to the election, if it has none. */
+export function reelectionEdits(file: FileFacts, writes: readonly Write[], gate?: TextEdit): readonly TextEdit[] | undefined {
+  const module = writes[0] && moduleOf(file, writes[0].at);
+  if (!module || serverTimeoutOf(file, module) || startsWork(file, module, new Set(writes.flatMap((write) => codeBehind(file, write)))))
+    return undefined;
+  const slots = writes.map((write) => {
+    const code = inlined(file, write.written, gate);
+    return code === undefined ? undefined : slotOf(file, module, write, code);
+  });
+  if (!slots.every((slot) => slot !== undefined)) return undefined;
+  const message = checkMessageOf(file, module);
+  return checkEdits(
+    file,
+    module,
+    message,
+    `Process.send_after(self(), ${message}, 200)\n${writing(file, slots, 'leading')}`,
+    gate ? [gate] : [],
+  );
+}
+
+export const reelectionSuggestions = (file: FileFacts, check: Expr): readonly Suggestion[] =>
+  suggest('Elect again on a timer', ...(reelectionEdits(file, storedFrom(file, check)) ?? []));

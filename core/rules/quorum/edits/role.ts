@@ -1,0 +1,133 @@
+/** What a promotion writes, as code: whether this node leads, and the writes that begin and end that. */
+
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
+import { calledName, type Expr, hasPart, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
+import { codeOf } from '../../../lint/edits/code';
+import { isSelf, isThisNode, namesLeader, writesRole } from '../analysis/claims';
+import { namesOf, type Place, type Write, writesIn } from '../analysis/state-writes';
+
+/** A place that tells whether this node leads. Its code reads no variable but `state`, and `following` also `leader`. */
+export interface Slot {
+  readonly write: Write;
+  readonly read: string;
+  readonly leading: string;
+  readonly following: string;
+}
+
+/** Whether it holds the leader's name, on every node. */
+export const holdsName = ({ following }: Slot): boolean => /\bleader\b/.test(following);
+
+/** The slots that this code writes, the most telling one first. None if one of them cannot be read or written back. */
+export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): readonly Slot[] {
+  const slots = new Map<string, Slot>();
+  for (const write of writesIn(module, file)) {
+    const { place, value } = write;
+    if (!run.has(value) || slots.has(place.id)) continue;
+    const isRole = writesRole(file, module, write);
+    const [read, following] = [readOf(file, module, write), oppositeOf(file, module, write, isRole)];
+    if (isRole && (!read || !following)) return [];
+    const leading = value.kind === 'variable' ? (isThisNode(file, value) ? 'node()' : 'self()') : textOf(file, value.range);
+    if (read && following) slots.set(place.id, { write, read, leading, following });
+  }
+  const rank = (slot: Slot): number =>
+    (writesRole(file, module, slot.write) ? Number(holdsName(slot)) : 2) + (slot.write.place.kind === 'store' ? 0.5 : 0);
+  return [...slots.values()].sort((a, b) => rank(a) - rank(b));
+}
+
+/** The slot for a value that is right on every node. */
+export function slotOf(file: FileFacts, module: ModuleDef, write: Write, value: string): Slot | undefined {
+  const read = readOf(file, module, write);
+  return read === undefined ? undefined : { write, read, leading: value, following: value };
+}
+
+const follows = /follow|standby|backup|replica|secondary|passive|slave/;
+
+/** What a node that does not lead has there. */
+function oppositeOf(file: FileFacts, module: ModuleDef, { place, value }: Write, isRole: boolean): string | undefined {
+  if (isSelf(file, value)) {
+    const isOwn = place.kind === 'field' && /^(?:me|self|id|node|name|my_\w+)$/.test(place.key);
+    return isOwn ? undefined : isThisNode(file, value) ? 'leader' : 'nil';
+  }
+  if (value.kind !== 'atom' || /^(?:nil|false)$/.test(value.value)) return undefined;
+  const others = valuesAt(file, module, place).filter((e) => !isAtom(e, value.value));
+  if (value.value === 'true') return isRole || others.length > 0 ? 'false' : undefined;
+  const atoms = [...new Set(others.flatMap((e) => (e.kind === 'atom' ? textOf(file, e.range) : [])))];
+  const named = atoms.find((atom) => follows.test(atom));
+  if (named || !isRole) return named ?? (atoms.length === 1 ? atoms[0] : undefined);
+  const [tag, held, ...more] = tupleItems(others.find(({ kind }) => kind === 'tuple'));
+  if (!tag) return atoms[0] ?? ':follower';
+  // `:leader` beside `{:follower, leader}`.
+  const isName = namesOf(module, { id: '1', kind: 'item', index: 1 }).some(namesLeader);
+  return tag.kind === 'atom' && held && more.length === 0 && isName ? `{:${tag.value}, leader}` : undefined;
+}
+
+function valuesAt(file: FileFacts, module: ModuleDef, place: Place): readonly Expr[] {
+  const initial = place.kind === 'field' ? module.struct?.get(place.key) : undefined;
+  return [...(initial ? [initial] : []), ...writesIn(module, file).flatMap((write) => (write.place.id === place.id ? write.value : []))];
+}
+
+function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): string | undefined {
+  const states = writesIn(module, file).filter((write) => write.place.kind === 'whole');
+  if (place.kind === 'whole') return 'state';
+  if (place.kind === 'item') {
+    const isAlike = ({ value }: Write): boolean =>
+      value.kind !== 'atom' && (value.kind !== 'tuple' || tupleItems(at).length === value.items.length);
+    return states.every(isAlike) ? `elem(state, ${place.index})` : undefined;
+  }
+  if (place.kind === 'field') {
+    const initial = states.filter((write) => functionClauseOf(file, write.at)?.def.name === 'init').map(({ value }) => value);
+    const has = (e: Expr): boolean =>
+      e.kind === 'map' && !e.base && !patternIds(file).has(e.id) && e.pairs.some(({ key }) => isAtom(key, place.key));
+    // `%{state | key: value}` also proves the key.
+    const isUpdated = at.kind === 'map' && isVariable(at.base, 'state');
+    const isInStruct = module.struct?.has(place.key) && exprsIn(file, module).some((e) => e.kind === 'map' && e.struct);
+    const isPlain = initial.every(({ kind }) => kind !== 'tuple' && kind !== 'list');
+    return isPlain && (initial.some(has) || isInStruct || isUpdated) ? `state.${place.key}` : undefined;
+  }
+  const { call, key } = place;
+  const [first] = call.args;
+  if (!first || call.piped || hasPart(key, 'variable') || (call.module !== ':ets' && first !== key && hasPart(first, 'variable')))
+    return undefined;
+  const [store, name] = [codeOf(file, first.range), codeOf(file, key.range)];
+  if (call.module === ':ets') {
+    const isPair = tupleItems(call.args[1], 2).length > 0 && !hasPart(first, 'variable') && key.kind === 'atom';
+    return isPair ? `:ets.lookup(${store}, ${name})[${name}]` : undefined;
+  }
+  return {
+    ':persistent_term.put': `:persistent_term.get(${name}, nil)`,
+    'Application.put_env': `Application.get_env(${store}, ${name})`,
+    'Process.put': `Process.get(${name})`,
+    'Agent.update': `Agent.get(${name}, & &1)`,
+  }[calledName(call)];
+}
+
+/** The condition that the slot says what a leader has there, or that it does not. */
+export function testOf({ read, leading }: Slot, leads: boolean): string {
+  if (leading === 'true') return leads ? read : `!${read}`;
+  return `${read} ${leads ? '==' : '!='} ${leading}`;
+}
+
+/** The end of a callback that writes the slots. */
+export function writing(file: FileFacts, slots: readonly Slot[], side: 'leading' | 'following'): string {
+  const [statements, fields]: [string[], string[]] = [[], []];
+  let state = 'state';
+  for (const { write, [side]: value } of slots) {
+    const { place, written } = write;
+    if (place.kind === 'store') statements.push(codeOf(file, place.call.range, [replace(written.range, value)]));
+    else if (place.kind === 'field') fields.push(`${place.key}: ${value}`);
+    else state = place.kind === 'item' ? `${state} |> put_elem(${place.index}, ${value})` : value;
+  }
+  const items = slots.flatMap(({ write, [side]: value }) =>
+    write.place.kind === 'item' ? { value, index: write.place.index, of: write.at } : [],
+  );
+  if (items.length > 0 && items.length === tupleItems(items[0]?.of).length) {
+    state = `{${items
+      .sort((a, b) => a.index - b.index)
+      .map(({ value }) => value)
+      .join(', ')}}`;
+  }
+  state = state.replace(/^state \|> put_elem\((?!.*\|>)/, 'put_elem(state, ');
+  return [...statements, `{:noreply, ${fields.length > 0 ? `%{state | ${fields.join(', ')}}` : state}}`].join('\n');
+}
