@@ -11,6 +11,7 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../core/workspace/protocol';
+import { codeActionsOf } from './code-actions';
 import { createConfiguration } from './configuration';
 import { createCrashes, offerLog } from './crashes';
 import { copyDebugInfo } from './debug-info';
@@ -56,7 +57,7 @@ export async function activate(
     commandLinks: true,
     files: true,
   };
-  const started = createClient({
+  const started: BaseLanguageClient = createClient({
     // No scheme: what vscode.dev opens is not `file:`.
     documentSelector: [...lintedDocuments],
     outputChannel: log,
@@ -69,6 +70,7 @@ export async function activate(
     markdown: { isTrusted: { enabledCommands: [explainCommand, fixCommand] } },
     diagnosticPullOptions: { onChange: true, onSave: true },
     middleware: {
+      provideCodeActions: codeActionsOf(() => started),
       async provideDiagnostics(document, previous, token, next) {
         const report = await next(document, previous, token);
         linted.fire();

@@ -5,11 +5,11 @@ import {
   type CodeAction,
   CodeActionKind,
   CodeActionRequest,
-  Command,
   DocumentDiagnosticRequest,
   Range,
 } from 'vscode-languageclient';
 import type { FixArguments } from '../../core/workspace/protocol';
+import { asCodeAction, isAction } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
 
@@ -77,11 +77,14 @@ async function actionsAt(client: BaseLanguageClient, uri: string, range: Range, 
     range,
     context: { diagnostics: [], only: [kind] },
   });
-  return (actions ?? []).filter((action): action is CodeAction => !Command.is(action));
+  return (actions ?? []).filter(isAction);
 }
 
 /** Returns whether the edit was made. */
-async function apply(client: BaseLanguageClient, { edit }: CodeAction): Promise<boolean> {
-  if (!edit || !client.validateWorkspaceEdit(edit)) return false;
-  return workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(edit));
+async function apply(client: BaseLanguageClient, action: CodeAction): Promise<boolean> {
+  if (!action.edit || !client.validateWorkspaceEdit(action.edit)) return false;
+  const { edit, command } = await asCodeAction(client, action);
+  if (!edit || !(await workspace.applyEdit(edit))) return false;
+  if (command) await commands.executeCommand(command.command);
+  return true;
 }

@@ -21,7 +21,7 @@ export interface Offer extends Suggestion {
   readonly edits: readonly OfferedEdit[];
 }
 
-/** Replaces whole lines, so that no editor adjusts the indentation of a snippet. */
+/** Replaces whole lines: editors indent a snippet by what precedes it in its line. */
 export interface OfferedEdit extends SuggestedEdit {
   /** Offsets into `newText`, in order. */
   readonly tabStops?: readonly Range[];

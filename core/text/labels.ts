@@ -3,7 +3,7 @@
 export interface Label {
   /** A menu entry: a short imperative without backticks, of at most `longestTitle` characters. It has no name from the user's code. */
   readonly title: string;
-  /** Sentences on what the user must know or do that the diff does not show: "Run `mix deps.get`." Shown in the hover, the preview and the CLI. */
+  /** Sentences on what the user must know or do that the diff does not show: "Run `mix deps.get`." Shown in the hover and the CLI, and as a message after the edit. */
   readonly caveat?: string | undefined;
 }
 

@@ -38,6 +38,9 @@ export interface FixArguments {
   readonly title: string;
 }
 
+/** Command of the server: shows its argument as a message. It follows the edit of a suggestion that has a caveat. */
+export const caveatCommand = 'netsplit.showCaveat';
+
 /** Command of the client: runs and shows a scenario that comes with Netsplit; its argument is `SimulateArguments`. */
 export const simulateCommand = 'netsplit.simulate';
 

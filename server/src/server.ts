@@ -9,9 +9,11 @@ import {
   type InitializeParams,
   type InitializeResult,
   LSPErrorCodes,
+  MessageType,
   PositionEncodingKind,
   ResponseError,
   type SemanticTokens,
+  ShowMessageNotification,
   TextDocumentSyncKind,
   TextDocuments,
 } from 'vscode-languageserver';
@@ -29,6 +31,7 @@ import { nameOf, pathWithin, placeIn } from '../../core/workspace/places';
 import {
   type ClusterFacts,
   type ClusterFactsParams,
+  caveatCommand,
   clusterFacts,
   drillsInFile,
   type EvidenceParams,
@@ -189,6 +192,12 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     guard(connection, 'Offering diagnostics', offerPull());
   });
   connection.onCodeAction((request, token) => answer(connection, 'textDocument/codeAction', token, [], answers.codeActions(request)));
+  connection.onExecuteCommand(async ({ command, arguments: [message] = [] }) => {
+    if (command !== caveatCommand || typeof message !== 'string')
+      return new ResponseError(ErrorCodes.InvalidParams, `Netsplit's only command is ${caveatCommand}, with a text.`);
+    await connection.sendNotification(ShowMessageNotification.type, { type: MessageType.Info, message });
+    return null;
+  });
   connection.onHover((request, token) => answer(connection, 'textDocument/hover', token, null, answers.hover(request)));
   connection.languages.semanticTokens.on(({ textDocument }, token) =>
     answer<SemanticTokens, void>(
@@ -250,6 +259,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
         positionEncoding: PositionEncodingKind.UTF16,
         textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: { includeText: false } },
         codeActionProvider: { codeActionKinds: [CodeActionKind.QuickFix, convert.fixAllKind] },
+        executeCommandProvider: { commands: [caveatCommand] },
         hoverProvider: true,
         ...(support.folders && { workspace: { workspaceFolders: { supported: true, changeNotifications: true } } }),
         ...(support.pull &&

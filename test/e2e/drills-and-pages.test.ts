@@ -3,3 +3,4 @@ import './stories/drill';
 import './stories/simulator';
 import './stories/review';
 import './stories/diagnosis';
+import './stories/edits';

@@ -97,10 +97,12 @@ const tidyUp = {
   },
 };
 
+const saveAll = { key: 'ctrl+alt+f11', command: 'workbench.action.files.saveFiles' };
+
 async function open(options: StoryOptions): Promise<void> {
   await close();
   await fill(options);
-  writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([tidyUp]));
+  writeFileSync(path.join(profile.userData, 'User/keybindings.json'), JSON.stringify([tidyUp, saveAll]));
   await installExtension(path.resolve('out/netsplit.vsix'), profile);
   [server, browser] = await Promise.all([startServer({ profile }), startBrowser()]);
   const context = await browser.newContext({ viewport: options.viewport });

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { directory, netsplit, read } from '../cli/netsplit';
+import { shapes, shapesProject } from '../support/edit-shapes';
 
 const rule = 'quorum-half-is-not-majority';
 
@@ -27,8 +28,8 @@ interface Seen {
   readonly simulation: readonly string[];
 }
 
-/** Steps through the file as a person would, each step after the event that it waits for, and writes down what there was to see. */
-const drive = `
+/** What a driver has to take steps as a person would, each after the event that it waits for. */
+const steps = `
 local seen = {}
 local step
 local function resume(...)
@@ -54,7 +55,7 @@ local function choose(title)
   vim.ui.select = function(items, options, chosen)
     seen.actions = vim.tbl_map(options.format_item, items)
     for _, item in ipairs(items) do
-      if options.format_item(item) == title then
+      if vim.startswith(options.format_item(item), title) then
         chosen(item)
         return resume("chosen")
       end
@@ -64,7 +65,10 @@ local function choose(title)
   vim.lsp.buf.code_action()
   while coroutine.yield() ~= "chosen" do end
 end
+`;
 
+/** Steps through the file, and writes down what there was to see. */
+const drive = `${steps}
 step = coroutine.create(function()
   local source = vim.api.nvim_get_current_buf()
   diagnostics_until(function(found) return vim.tbl_contains(found, "${rule}") end)
@@ -103,6 +107,28 @@ end)
 resume()
 `;
 
+/** Takes a suggestion in each of the files in `PLACES`, and saves. */
+const takeAll = `${steps}
+vim.o.fixendofline = false
+vim.lsp.handlers["window/showMessage"] = function(_, message) table.insert(seen, message.message) end
+
+step = coroutine.create(function()
+  for _, place in ipairs(vim.fn.json_decode(vim.env.PLACES)) do
+    vim.cmd("edit " .. place.file)
+    diagnostics_until(function(found) return #found > 0 end)
+    vim.fn.search("\\\\V" .. place.at)
+    choose(place.title)
+    vim.cmd("wall")
+  end
+  -- The server answers in order, so the last message has come by then.
+  vim.lsp.buf_request(0, "textDocument/hover", vim.lsp.util.make_position_params(), function() vim.schedule(function() resume("hover") end) end)
+  while coroutine.yield() ~= "hover" do end
+  vim.fn.writefile({ vim.fn.json_encode({ unpack(seen) }) }, vim.env.SEEN)
+  vim.schedule(function() vim.cmd("qall!") end)
+end)
+resume()
+`;
+
 /** The one block of Lua in docs/editors.md. */
 function configuration(): string {
   const blocks = [...readFileSync('docs/editors.md', 'utf8').matchAll(/^```lua\n(.*?)^```$/gms)];
@@ -110,37 +136,25 @@ function configuration(): string {
   return blocks[0]?.[1] ?? '';
 }
 
-/** A folder of the test's own with the project, a home, and the command `netsplit`. */
-function prepare(t: TestContext): { readonly project: string; readonly home: string; readonly bin: string } {
-  const folder = realpathSync(mkdtempSync(path.join(tmpdir(), 'netsplit-neovim-')));
-  t.after(() => rmSync(folder, { recursive: true, force: true }));
-  const [project, home, bin] = ['inventory', 'home', 'bin'].map((name) => path.join(folder, name)) as [string, string, string];
-  cpSync('examples/inventory', project, { recursive: true });
-  for (const made of [path.join(project, '.git'), home, bin]) mkdirSync(made);
-  symlinkSync(path.resolve('dist/cli.js'), path.join(bin, 'netsplit'));
-  return { project, home, bin };
-}
-
-test('Neovim, configured as the documentation says, shows findings, explains them and applies a fix', async (t) => {
-  const { project, home, bin } = prepare(t);
-  const file = path.join(project, 'lib/inventory/quorum.ex');
+/** Runs a driver in a project, with a home of its own and the command `netsplit`. Returns what it wrote down. */
+async function inNeovim<Result>(t: TestContext, project: string, file: string, lua: string, env: NodeJS.ProcessEnv): Promise<Result> {
+  const home = directory(t, {});
   const [init, driver, output] = ['init.lua', 'drive.lua', 'seen.json'].map((name) => path.join(home, name)) as [string, string, string];
+  symlinkSync(path.resolve('dist/cli.js'), path.join(home, 'netsplit'));
   writeFileSync(init, configuration());
-  writeFileSync(driver, drive);
-  const before = readFileSync(file, 'utf8');
-
+  writeFileSync(driver, lua);
   const neovim = spawn('nvim', ['--headless', '-n', '-i', 'NONE', '-u', init, file, '-c', `luafile ${driver}`], {
     cwd: project,
     env: {
       ...process.env,
-      PATH: `${bin}${path.delimiter}${process.env.PATH}`,
+      ...env,
+      PATH: `${home}${path.delimiter}${process.env.PATH}`,
       HOME: home,
       XDG_CONFIG_HOME: home,
       XDG_DATA_HOME: home,
       XDG_STATE_HOME: home,
-      XDG_CACHE_HOME: home,
+      XDG_CACHE_HOME: path.join(home, 'cache'),
       NO_COLOR: '1',
-      FIX: 'Require one more than half (review)',
       SEEN: output,
     },
   });
@@ -150,8 +164,17 @@ test('Neovim, configured as the documentation says, shows findings, explains the
   neovim.stdin.end();
   const [status] = (await once(neovim, 'close')) as [number | null];
   assert.equal(status, 0, messages);
+  assert.doesNotMatch(messages, /error/i);
+  return JSON.parse(readFileSync(output, 'utf8')) as Result;
+}
 
-  const seen = JSON.parse(readFileSync(output, 'utf8')) as Seen;
+test('Neovim, configured as the documentation says, shows findings, explains them and applies a fix', async (t) => {
+  const project = directory(t, {});
+  cpSync('examples/inventory', project, { recursive: true });
+  const file = path.join(project, 'lib/inventory/quorum.ex');
+  const before = readFileSync(file, 'utf8');
+
+  const seen = await inNeovim<Seen>(t, project, file, drive, { FIX: 'Require one more than half (review)' });
   assert.equal(seen.client.name, 'netsplit');
   assert.equal(seen.client.root, project);
   assert.deepEqual(
@@ -173,5 +196,16 @@ test('Neovim, configured as the documentation says, shows findings, explains the
   assert.ok(seen.actions.includes(`Disable ${rule} for this line`), seen.actions.join());
   assert.equal(seen.fixed, before.replace('quorum = div(cluster_size, 2)\n', 'quorum = div(cluster_size, 2) + 1\n'));
   assert.ok(!seen.left.includes(rule));
-  assert.doesNotMatch(messages, /error/i);
+});
+
+test('suggestions of each shape give the bytes that the command line gives, and their caveats are shown', async (t) => {
+  const [project, copy] = [directory(t, shapesProject), directory(t, shapesProject)];
+  const places = Object.values(shapes).filter(({ file }) => file.endsWith('.ex'));
+  for (const { file, at } of places) {
+    const line = read(copy, file).split(at)[0]?.split('\n').length;
+    assert.equal((await netsplit(['check', '--apply-suggestion', `${file}:${line}`], { cwd: copy })).status, 0);
+  }
+  const messages = await inNeovim<readonly string[]>(t, project, 'mix.exs', takeAll, { PLACES: JSON.stringify(places) });
+  for (const file of Object.keys(shapesProject)) assert.equal(read(project, file), read(copy, file));
+  assert.ok(messages.includes('Its default scope has to be running.'), messages.join('\n'));
 });

@@ -3,9 +3,17 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { type TestContext } from 'node:test';
-import { type CodeAction, DiagnosticSeverity, FileChangeType, type MarkupContent } from 'vscode-languageserver/node';
+import {
+  type CodeAction,
+  DiagnosticSeverity,
+  FileChangeType,
+  type MarkupContent,
+  MessageType,
+  type SnippetTextEdit,
+} from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { SnippetParser } from 'vscode-snippet-parser';
+import { shapesProject } from '../support/edit-shapes';
 import { oneCause, zones } from '../support/one-cause';
 import { pulls, rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
 import { inMemory } from './in-memory';
@@ -64,6 +72,31 @@ test('a snippet edit has a tab stop, and expands to the text that other clients 
   assert.match(edits[0].snippet.value, /Storage\.\$\{1:compare_and_set\}\(/);
   for (const edit of edits) if (edit.snippet) edit.newText = new SnippetParser().parse(edit.snippet.value).toString();
   assert.equal(applied(counter, edits), plain.editor.textOf(plain.uri));
+});
+
+test('beside a tab stop every edit of the document is a snippet of whole lines', async (t) => {
+  const { actionsOn } = await opened(t, shapesProject['lib/peers.ex'], modern);
+  const [{ edits }] = changesOf((await actionsOn('Task.Supervisor'))[0]);
+  assert.deepEqual(
+    edits.map(({ range, snippet }: SnippetTextEdit) => [range.start.character, snippet.value.includes('${1:')]),
+    [
+      [0, false],
+      [0, true],
+    ],
+  );
+});
+
+test('a caveat is in the hover, and follows the edit as a message', async (t) => {
+  const text = shapesProject['lib/events.ex'] ?? '';
+  const { editor, uri, actionsOn } = await opened(t, text);
+  const caveat = 'Its default scope has to be running.';
+  const hover = await editor.hover(uri, rangeOf(text, ':pg2').start);
+  assert.ok((hover!.contents as MarkupContent).value.includes(`Suggestion: Use :pg (${caveat})`));
+  const [action] = await actionsOn(':pg2');
+  const shown = new Promise((resolve) => editor.connection.onNotification('window/showMessage', resolve));
+  await editor.connection.sendRequest('workspace/executeCommand', action?.command);
+  assert.deepEqual(await shown, { type: MessageType.Info, message: caveat });
+  await assert.rejects(editor.connection.sendRequest('workspace/executeCommand', { command: action?.command?.command }), /with a text/);
 });
 
 test('a suggestion is laid out for the line length in .formatter.exs', async (t) => {

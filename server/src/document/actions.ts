@@ -4,6 +4,7 @@ import { groupBy } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Offer, OfferedEdit } from '../../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
+import type { Label } from '../../../core/text/labels';
 import { elixirCells, isNotebook } from '../../../core/text/livebook';
 import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../../core/text/positions';
 import { compatible, fixAll, safetyOf } from '../../../core/workspace/fixing';
@@ -15,8 +16,7 @@ import { draftRaceFile } from '../lab-files/race-draft';
 import { uriOf } from '../protocol/uris';
 import type { LintText } from './linting';
 
-export interface Action {
-  readonly title: string;
+export interface Action extends Label {
   readonly kind: 'fix' | 'fixAll';
   /** The findings that it is for. */
   readonly findings: readonly LintFinding[];

@@ -10,6 +10,8 @@ import { proseMarkdown } from '../../../core/text/markdown';
 export interface Link {
   readonly text: string;
   readonly href: string | undefined;
+  /** Stands after the link. */
+  readonly note?: string | undefined;
 }
 
 /** Why a finding of the rule matters. Its message is not repeated: editors show it beside the hover. */
@@ -31,9 +33,9 @@ export function lessonText({ text, rules, reference }: Lesson, hrefOf: (id: stri
   return links.length === 0 ? text : `${text}\n\nMore: ${links.map(linkText).join(', ')}`;
 }
 
-function linkText({ text, href }: Link): string {
+function linkText({ text, href, note }: Link): string {
   const shown = proseMarkdown(text);
-  return href === undefined ? shown : `[${shown}](${href})`;
+  return `${href === undefined ? shown : `[${shown}](${href})`}${note ? ` (${proseMarkdown(note)})` : ''}`;
 }
 
 /** Markdown for a client that shows plain text. */

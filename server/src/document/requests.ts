@@ -198,7 +198,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
           };
         };
         const title = fixTitle(finding);
-        const suggestions = (offers.get(finding) ?? []).map((offer) => link('Suggestion', offer.title));
+        const suggestions = (offers.get(finding) ?? []).map(({ title, caveat }) => ({ ...link('Suggestion', title), note: caveat }));
         return title === undefined ? suggestions : [link('Fix', title), ...suggestions];
       };
       const texts = new Map(

@@ -17,6 +17,7 @@ import type { LintFinding } from '../../../core/lint/linter';
 import type { Related, Severity } from '../../../core/lint/rule';
 import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
 import {
+  caveatCommand,
   drillFindingCommand,
   explainCommand,
   reproduceCommand,
@@ -113,6 +114,7 @@ export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: 
     ...(diagnostics.length > 0 && { diagnostics }),
     ...(action.preferred && { isPreferred: true }),
     ...(action.command ? { command: toCommand(action.title, action.command) } : { edit }),
+    ...(action.caveat && { command: { title: action.title, command: caveatCommand, arguments: [plainText(action.caveat)] } }),
   };
 }
 

@@ -23,21 +23,23 @@ export function toWorkspaceEdit(files: readonly FileEdit[], active: string, supp
   if (!support.documentChanges) return { changes: Object.fromEntries(files.map((file) => [file.uri, plain(file)])) };
   const documentChanges = files.flatMap((file): readonly (CreateFile | TextDocumentEdit)[] => {
     const { uri, version, text } = file;
-    const edits = support.snippetEdits && uri === active ? withSnippets(file.edits, plain(file)) : plain(file);
+    const hasSnippets = support.snippetEdits && uri === active && file.edits.some(({ tabStops }) => tabStops);
+    const edits = hasSnippets ? withSnippets(file.edits, plain(file)) : plain(file);
     const change = { textDocument: { uri, version }, edits };
     return text === undefined ? [{ kind: 'create', uri }, change] : [change];
   });
   return { documentChanges };
 }
 
-/** Stops with the same text share a number, so they are edited together. */
-function withSnippets(offered: readonly OfferedEdit[], edits: readonly TextEdit[]): (TextEdit | SnippetTextEdit)[] {
+/**
+ * Stops with the same text share a number, so they are edited together. An edit without stops becomes a snippet too: beside a snippet, VS Code would
+ * cut a plain edit down to the middle of a line, and then indent its lines by that line's indentation.
+ */
+function withSnippets(offered: readonly OfferedEdit[], edits: readonly TextEdit[]): SnippetTextEdit[] {
   const numbers = new Map<string, number>();
   return edits.map((edit, index) => {
-    const stops = offered[index]?.tabStops;
-    if (!stops) return edit;
     let [value, at] = ['', 0];
-    for (const { start, end } of stops) {
+    for (const { start, end } of offered[index]?.tabStops ?? []) {
       const text = edit.newText.slice(start, end);
       numbers.set(text, numbers.get(text) ?? numbers.size + 1);
       value += `${escaped(edit.newText.slice(at, start))}\${${numbers.get(text)}:${escaped(text)}}`;

@@ -1,0 +1,137 @@
+/** Edits of each shape, taken from the light bulb: they give the bytes that the command line gives, whatever the editor's indentation is. */
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { after } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import type { Locator } from 'playwright-core';
+import { netsplit, write } from '../../cli/netsplit';
+import { type Shape, shapes, shapesProject } from '../../support/edit-shapes';
+import { oneCause } from '../../support/one-cause';
+import { scratchFolder } from '../host/server';
+import { folder, story, workbench } from '../window';
+
+const step = story('edits', {
+  settings: {
+    'workbench.colorTheme': 'Light Modern',
+    'editor.detectIndentation': false,
+    '[elixir]': { 'editor.insertSpaces': false, 'editor.tabSize': 3 },
+    // Tab would accept a completion.
+    'editor.quickSuggestions': { other: 'off', comments: 'off', strings: 'off' },
+  },
+  viewport: { width: 1280, height: 760 },
+  empty: true,
+  prepare() {
+    write(path.join(folder, 'shop'), shapesProject);
+    write(path.join(folder, 'zones'), oneCause);
+  },
+});
+
+const copy = scratchFolder();
+after(() => rmSync(copy, { recursive: true, force: true }));
+
+type Texts = Readonly<Record<string, string>>;
+
+const textsIn = (root: string, files: Texts): Texts =>
+  Object.fromEntries(Object.keys(files).map((file) => [file, readFileSync(path.join(root, file), 'utf8')]));
+
+async function byCommandLine(files: Texts, file: string, line: number): Promise<Texts> {
+  write(copy, files);
+  const { status, stderr } = await netsplit(['check', '--apply-suggestion', `${file}:${line}`], { cwd: copy });
+  assert.equal(status, 0, stderr);
+  const texts = textsIn(copy, files);
+  for (const each of Object.keys(files)) rmSync(path.join(copy, each));
+  return texts;
+}
+
+/** Saves all until the disk has these texts: an edit arrives some time after its key or click. */
+async function untilSaved(project: string, expected: Texts): Promise<void> {
+  const read = (): Texts => textsIn(path.join(folder, project), expected);
+  const signal = AbortSignal.timeout(120_000);
+  while (!isDeepStrictEqual(read(), expected) && !signal.aborted) {
+    await workbench.page.keyboard.press('Control+Alt+F11');
+    await delay(200);
+  }
+  for (const [file, text] of Object.entries(read())) assert.equal(text, expected[file]);
+  // An undo during a save would leave the file on the disk as it is.
+  await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'detached' });
+}
+
+/** Puts the caret into the first occurrence of `part`. Returns its line. */
+async function goTo(text: string, part: string): Promise<number> {
+  const lines = text.slice(0, text.indexOf(part) + 1).split('\n');
+  await workbench.page.keyboard.press('Control+g');
+  await workbench.page
+    .locator('.quick-input-widget:visible input')
+    .first()
+    .fill(`:${lines.length}:${(lines.at(-1)?.length ?? 0) + 1}`);
+  await workbench.page.keyboard.press('Enter');
+  await workbench.page.locator('.quick-input-widget').waitFor({ state: 'hidden' });
+  return lines.length;
+}
+
+async function take({ file, at, title }: Shape): Promise<number> {
+  await workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first().waitFor();
+  const line = await goTo(shapesProject[file] ?? '', at);
+  await workbench.quickFix(title);
+  return line;
+}
+
+for (const [name, shape] of Object.entries(shapes)) {
+  step(name, async () => {
+    const { file, alsoOpen, stops = [] } = shape;
+    const before = textsIn(path.join(folder, 'shop'), shapesProject);
+    for (const each of [...(alsoOpen ? [alsoOpen] : []), file]) await workbench.open(path.basename(each));
+    const expected = await byCommandLine(before, file, await take(shape));
+    await untilSaved('shop', expected);
+    const changed = Object.keys(before).filter((each) => expected[each] !== before[each]);
+    if (!changed.includes(file)) await workbench.open(path.basename(changed[0] ?? ''));
+    await workbench.page.keyboard.press('Control+z');
+    await untilSaved('shop', before);
+    if (stops.length === 0) return;
+
+    await take(shape);
+    await untilSaved('shop', expected);
+    let typed = expected[file] ?? '';
+    for (const [index, stop] of stops.entries()) {
+      await workbench.page.keyboard.type(`v${index}`);
+      await workbench.page.keyboard.press('Tab');
+      typed = typed.replaceAll(stop, `v${index}`);
+    }
+    await untilSaved('shop', { ...expected, [file]: typed });
+  });
+}
+
+step('the caveat of an edit is shown after it, also of one that changes two files', async () => {
+  await workbench.run('Notifications: Show Notifications');
+  const messages = workbench.page.locator('.notifications-center .notification-list-item');
+  for (const caveat of ['Create the Secret', 'Check all senders']) await messages.filter({ hasText: caveat }).waitFor();
+  assert.equal(await messages.locator('.codicon-error').count(), 0);
+  await workbench.run('Notifications: Clear All Notifications');
+});
+
+const problem = (text: string | RegExp): Locator => workbench.problems().filter({ hasText: text });
+
+step('one cause is one problem, and each of its places keeps its edit', async () => {
+  await workbench.run('View: Close All Editors');
+  await workbench.open('zones.ex');
+  await workbench.run('Problems: Focus on Problems View');
+  await problem('Also in 2 more places').waitFor();
+  assert.equal(await problem('Global name conflict').count(), 1);
+  await workbench.picture('one cause');
+  await problem('[Ln 8,').dblclick();
+  await workbench.bulb().click();
+  await workbench.page.locator('.action-widget .action', { hasText: 'Disable' }).first().waitFor();
+  await workbench.picture('bulb at another place');
+  await workbench.choose('Stand by');
+  await untilSaved('zones', await byCommandLine(oneCause, 'lib/zones.ex', 8));
+  await problem('Also in 1 more place.').waitFor();
+});
+
+step('a comment at the first place leaves the last one as the problem', async () => {
+  await goTo(oneCause['lib/zones.ex'], ':north');
+  await workbench.quickFix('for this line');
+  await problem(/Global name conflict.*Ln 10,/).waitFor();
+  assert.equal(await problem(/Also in|The same cause/).count(), 0);
+});

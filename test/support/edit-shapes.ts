@@ -1,0 +1,140 @@
+/** A project with a suggestion of each shape, for comparing what editors and the command line make of them. */
+
+export interface Shape {
+  readonly file: string;
+  /** The finding begins with this text. */
+  readonly at: string;
+  /** Of its first suggestion. */
+  readonly title: string;
+  /** The texts of its tab stops, in order. */
+  readonly stops?: readonly string[];
+  /** Another file that it changes, to be opened first. */
+  readonly alsoOpen?: string;
+}
+
+const server = (name: string): string => `defmodule Shop.${name} do
+  use GenServer
+
+  def init(_), do: {:ok, %{}}
+
+  def handle_info(:sync, state) do
+    case Node.list() do
+      [] ->
+        {:noreply, %{}}
+
+      nodes ->
+        peer = Enum.random(nodes)
+        {:noreply, GenServer.call({__MODULE__, peer}, {"$HOME \${1:a} \\\\ #{peer}", state.id})}
+    end
+  end
+end
+`;
+
+const machine = (name: string, command: string): string => `defmodule Shop.${name} do
+  @behaviour :ra_machine
+
+  def init(_config), do: []
+  def apply(_meta, :${command}, all), do: {[:rand.uniform(6) | all], :ok}
+  def apply(_meta, _other, all), do: {all, {:error, :unknown_command}}
+end
+`;
+
+const sender = (name: string, command: string): string => `defmodule Shop.${name} do
+  def ${command}(server), do: :ra.process_command(server, :${command})
+end
+`;
+
+export const shapesProject: Readonly<Record<string, string>> = {
+  '.netsplit.json': '{ "cluster": true }\n',
+  'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n\n  def project, do: [app: :shop, deps: [{:ra, "~> 2.14"}]]\nend\n',
+  'config/runtime.exs': 'import Config\n\nconfig :shop, port: 4000',
+  'lib/mirror.ex': server('Mirror'),
+  'lib/windows.ex': server('Windows').replaceAll('\n', '\r\n'),
+  'lib/peers.ex': `defmodule Shop.Peers do
+  use GenServer
+
+  require Logger
+
+  def init(_), do: {:ok, []}
+
+  def handle_info({:nodedown, _node}, state) do
+    if state != [] do
+      tasks = for peer <- Node.list(), do: Task.Supervisor.async({Shop.Tasks, peer}, Shop.Shelf, :replica, [state, :all])
+      {:noreply, Enum.map(tasks, &Task.await/1)}
+    else
+      {:noreply, state}
+    end
+  end
+end
+`,
+  'lib/stock.ex': `defmodule Shop.Stock do
+  def count(peer, sku) do
+    case :rpc.call(peer, Shop.Shelf, :count, [sku]) do
+      {:badrpc, :nodedown} -> {:error, :unavailable}
+      {:badrpc, {:EXIT, reason}} -> {:error, reason}
+      count -> {:ok, count}
+    end
+  end
+end
+`,
+  'lib/totals.ex': `defmodule Shop.Totals do
+  def count(peer, sku) do
+    :erpc.call(peer, fn -> Shop.Shelf.count(sku) + 1 end, 5_000)
+  end
+
+  def none, do: 0
+end`,
+  'lib/events.ex': `defmodule Shop.Events do
+  def members(group) do
+    :pg2.get_members(group)
+  end
+end
+`,
+  'lib/dice.ex': machine('Dice', 'roll'),
+  'lib/game.ex': sender('Game', 'roll'),
+  'lib/lots.ex': machine('Lots', 'draw'),
+  'lib/raffle.ex': `\uFEFF${sender('Raffle', 'draw')}`,
+  'lib/journal.ex': 'defmodule Shop.Journal do\n  def start do\n    :ra_system.start_default()\n  end\nend\n',
+  'rel/env.sh.eex': `export RELEASE_DISTRIBUTION=name\nif [ -n "$POD_IP" ]; then\n\texport RELEASE_NODE="shop@\${POD_ADDRESS}"\nfi\n`,
+  Dockerfile: 'FROM elixir:1.17\nCOPY . .\nRUN mix release\nCMD ["/app/bin/shop", "start"]\n',
+  'deploy/shop.yaml': `apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+spec:
+  replicas: 3
+  template:
+    spec:
+      containers:
+        - name: shop
+          image: shop:1.0.0
+          env:
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: RELEASE_COOKIE
+              value: "pYSQXPnK7mk"
+`,
+};
+
+const caught = { at: 'GenServer.call', title: 'Catch the exit and log it', stops: ['{:noreply, state}'] };
+const passed = { at: ':rand.uniform', title: 'Pass the value in the command' };
+
+export const shapes: Readonly<Record<string, Shape>> = {
+  'a first hunk that breaks a line, and a tab stop in a later one': {
+    file: 'lib/peers.ex',
+    at: 'Task.Supervisor',
+    title: 'Use async_nolink',
+  },
+  'nested code with $, } and \\': { ...caught, file: 'lib/mirror.ex' },
+  'the same with CRLF': { ...caught, file: 'lib/windows.ex' },
+  'several tab stops': { file: 'lib/stock.ex', at: ':rpc.call', title: 'Add a timeout', stops: ['5_000', '{:error, :timeout}'] },
+  'a tab stop that is mirrored in another hunk': { file: 'lib/totals.ex', at: 'fn ->', title: 'Move it into', stops: ['count_on_node'] },
+  'no tab stop': { file: 'lib/events.ex', at: ':pg2', title: 'Use :pg' },
+  'a second file that is open': { ...passed, file: 'lib/dice.ex', alsoOpen: 'lib/game.ex', stops: ['random'] },
+  'a second file that is not open': { ...passed, file: 'lib/lots.ex' },
+  'the end of another file, which has no final newline': { file: 'lib/journal.ex', at: ':ra_system', title: 'Set data_dir' },
+  'one line of a shell script with tabs': { file: 'rel/env.sh.eex', at: 'shop@', title: 'Name the node', stops: [`\${POD_IP}`] },
+  YAML: { file: 'deploy/shop.yaml', at: 'pYSQ', title: 'Read the cookie from a Secret', stops: ['shop-cookie'] },
+};
