@@ -462,6 +462,20 @@ const cases: readonly Case[] = [
   ['another path asks for peers', answering('Node.list() != []', 'cluster'), []],
   ['a route of Plug asks for peers', inPlug('get "/health/ready"'), hidden],
   ['a plug asks for peers', inPlug('def call(%{path_info: ["health", "ready"]} = conn, _)'), hidden],
+  [
+    'an image above the project uses it as a library',
+    {
+      ...dns,
+      Dockerfile: 'FROM scratch\n',
+      '../Dockerfile': 'FROM elixir\nCOPY web/mix.exs ./\nCOPY shop/mix.exs libs/shop/\nRUN mix release\n',
+    },
+    [],
+  ],
+  [
+    'short names in Compose, and discovery for Kubernetes',
+    { ...dns, ...compose('RELEASE_DISTRIBUTION: sname', 'RELEASE_DISTRIBUTION: sname') },
+    [],
+  ],
   ['Kustomize: a remote component', { ...dns, ...overlay('components: [https://example.com/c]\n') }, [], ['names-unknown']],
 ];
 

@@ -83,9 +83,12 @@ export function launchesOf(project: ProjectFacts, ofSamples = false): readonly L
 function imageOf(files: readonly TextFile[], container: OwnContainer | undefined, names: readonly string[]): TextFile | undefined {
   const images = files.filter(({ kind }) => kind === 'image');
   const named = images.find(({ path }) => path === container?.dockerfile);
-  const isOwn = ({ path, text }: TextFile): boolean =>
-    !path.startsWith('../') ||
-    names.some((name) => name !== '' && [`${name}/`, `/rel/${name} `, `bin/${name}"`].some((each) => text.includes(each)));
+  const isOwn = ({ path, text }: TextFile): boolean => {
+    // An image that copies several Mix projects may use this one as a library.
+    const isShared = new Set(text.match(/(?<=^COPY )\S+(?=\/mix\.exs)/gim)).size > 1;
+    const signsOf = (name: string) => [isShared ? `/rel/${name}/` : `${name}/`, `/rel/${name} `, `bin/${name}"`];
+    return !path.startsWith('../') || names.some((name) => name !== '' && signsOf(name).some((each) => text.includes(each)));
+  };
   const own = images.filter((each) => !isForTrial(each.path) && isOwn(each)).sort((a, b) => a.path.length - b.path.length);
   const building = own.filter(({ facts }) => facts.release);
   return named ?? building.find(({ path }) => /prod/i.test(path)) ?? building[0] ?? own.find(({ path }) => path === 'Dockerfile');

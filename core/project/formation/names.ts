@@ -65,6 +65,9 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   const isRelease = !node.mixStart && (image?.facts.release !== undefined || (container?.isSure === true && script !== undefined));
   // A worker that runs the same image may be meant to stay alone.
   if (!isRelease || !isMeant(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
+  // What a Compose file sets does not hold in Kubernetes.
+  if (dialer.finder.isForKubernetes && container?.platform === 'compose' && distribution.place?.path === container.place.path)
+    return undefined;
   const place = placeOf(dialer.site);
   const built = related(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
   if (distribution.value === 'none' && hasSeveral(node) && dialer.host && peers.every((peer) => peer.distribution.value === 'none')) {

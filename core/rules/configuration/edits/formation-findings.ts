@@ -13,6 +13,8 @@ export function formationFindings(rule: string, project: ProjectFacts | undefine
   return problemsOf(project, rule, file).map((problem) => ({
     ...problem.place,
     message: problem.message,
+    // One setting of the deployment may break several topologies.
+    ...(problem.others.length > 0 && { cause: `${problem.message} ${problem.others.map(({ path, range }) => `${path} ${range.start}`)}` }),
     ...(problem.others.length > 0 && { related: problem.others }),
     suggestions: () => suggestionsFor(problem),
   }));
