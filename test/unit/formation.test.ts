@@ -439,6 +439,13 @@ const cases: readonly Case[] = [
   ['the start waits for nodes', booting(forNodes('n')), hidden],
   ['the start waits for nodes, and gives up', booting(forNodes('n - 1')), []],
   ['the start waits for tables of its own', booting(`:mnesia.create_table(:carts, disc_copies: [node()])\n${forTables}`), []],
+  [
+    'the start fails without tables',
+    booting('case :mnesia.wait_for_tables([:carts], 9000) do\n:ok -> :ok\n_ -> raise "no tables"\nend'),
+    hidden,
+  ],
+  ['the start goes on without tables', booting(':mnesia.wait_for_tables([:carts], 9000)'), []],
+  ['the start waits for an event', booting(':net_kernel.monitor_nodes(true)\nreceive do\n{:nodeup, _} -> :ok\nend'), hidden],
   ['the start waits in a task', booting(`Task.start(fn -> ${forTables} end)`), []],
   ['the start waits after the endpoint is up', booting(forTables, 'ShopWeb.Endpoint, Shop.Boot'), []],
   ['the start waits, without a probe', { ...booting(forNodes('n')), ...k8s() }, []],

@@ -214,7 +214,7 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
     const message = `The Service \`${name}\` has no port. Without one it has no SRV records, and on some clusters no addresses, so discovery may find no nodes.`;
     yield { id: 'service-without-port', message, place: namePlace(found), confirm: endpoints(name) };
   }
-  if (isOwn && isHeadless(found) && selects(found, pod.labels)) yield* readiness(subject, pod, found, place);
+  if (isOwn && isHeadless(found) && selects(found, pod.labels) !== false) yield* readiness(subject, pod, found, place);
 }
 
 /** A second Service beside the one that balances the load. */

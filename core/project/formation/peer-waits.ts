@@ -6,6 +6,7 @@ import type { Code } from '../../analysis/summaries/project-code';
 import { branchEndsOf, callSitesOf, definitionsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';
+import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
 import {
   ancestorsOf,
   callsIn,
@@ -150,12 +151,16 @@ export function peerTestAt({ code }: ProjectFacts, probed: string): Place | unde
   return refusals.flatMap((refusal) => testBehind(code, refusal) ?? [])[0];
 }
 
+const stopsStart = (e: Expr): boolean => atomOrTagOf(e) === 'stop' || /^(?:Kernel\.(?:raise|exit)|System\.halt)$/.test(calledName(e));
+
 /** Calls that do not return, or crash, while the node is alone. */
 const waitsIn = (file: FileFacts) => {
   const forTables = callsTo(file, [waitForTables]).filter((call) => {
     const [parent] = ancestorsOf(file, call);
     const timeout = call.args[1] && evaluate(file, call.args[1]);
-    return (timeout?.kind === 'atom' && timeout.value === 'infinity') || (parent?.kind === 'match' && isAtom(parent.pattern, 'ok'));
+    const isRequired =
+      parent?.kind === 'case' ? resultsOf(parent).some(stopsStart) : parent?.kind === 'match' && isAtom(parent.pattern, 'ok');
+    return (timeout?.kind === 'atom' && timeout.value === 'infinity') || isRequired;
   });
   const forNodes = functionsIn(file).flatMap((def) => {
     const again = callSitesOf(file, def).filter((call) => functionClauseOf(file, call)?.def === def);
@@ -167,7 +172,12 @@ const waitsIn = (file: FileFacts) => {
     const branches = def.clauses.flatMap((clause) => exprsIn(file, clause)).filter((e) => conditionsOf(e).length > 0);
     return verdictOf(file, [...branches, ...branches.flatMap(conditionsOf)]).test ? again.slice(0, 1) : [];
   });
-  return [...forTables, ...forNodes].flatMap((call) => {
+  const forEvent = callsTo(file, [':net_kernel.monitor_nodes']).filter((call) =>
+    statementsAfter(file, statementOf(file, call))
+      .flatMap((next) => [...descendants(next)])
+      .some((e) => e.kind === 'receive' && !e.after && e.clauses.every(({ patterns }) => atomOrTagOf(patterns[0]) === 'nodeup')),
+  );
+  return [...forTables, ...forNodes, ...forEvent].flatMap((call) => {
     const spot = spotOf(file, call);
     return spot ? { within: `${spot.by.module}.${spot.by.name}`, start: call.callee.start, isForTables: forTables.includes(call) } : [];
   });
@@ -198,9 +208,9 @@ export function bootWaitOf(project: ProjectFacts, hasDisk: boolean): Place | und
   const blocksBoot = ({ by, at }: Spot): boolean =>
     by.callback === 'Application.start/2'
       ? !by.steps.slice(0, at).some(({ calls }) => calls === 'Supervisor.start_link')
-      : by.name === 'init' && children.has(by.module) && !followsServer(project, by.module);
+      : /^(?:init|start_link)$/.test(by.name) && children.has(by.module) && !followsServer(project, by.module);
   const spots = code
-    .gather([/wait_for_tables|Node\.list|erlang\.nodes/, /wait_for_tables|sleep|receive/], waitsIn)
+    .gather([/wait_for_tables|Node\.list|erlang\.nodes|nodeup/, /wait_for_tables|sleep|receive/], waitsIn)
     .filter(({ isForTables }) => !isForTables || (hasDisk && awaitsCopies(code)))
     .flatMap(({ within, start }) =>
       code

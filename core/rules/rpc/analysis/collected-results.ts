@@ -28,7 +28,7 @@ const mapping = /^(?:Enum\.(?:map|into)|Stream\.map|Map\.new)$/;
 const inTasks = /^Task\.(?:Supervisor\.)?async_stream/;
 const folding = /^(?:Enum\.reduce|List\.fold[lr])$/;
 const testing = /^Enum\.(?:all\?|any\?|count|filter|reject|find|split_with)$/;
-const keeping = /^(?:Enum\.(?:to_list|reverse|sort|uniq|take|into)|List\.flatten|Map\.new|Map\.to_list)$/;
+const keeping = /^(?:Enum\.(?:to_list|reverse|sort|uniq|take|into)|List\.flatten|Map\.new|Map\.to_list|Task\.await_many)$/;
 const adding = /^(?:Enum\.(?:sum|product|concat|join)|:lists\.(?:sum|append))$/;
 const secondOfPair = { index: 1, size: 2 } as const;
 
@@ -82,6 +82,7 @@ function nextOf(file: FileFacts, { e, layers }: Held, takesApart: (by: Expr) => 
     case 'string':
       return [];
   }
+  if (calledName(parent) === 'Task.await') return [{ e: parent, layers }];
   if (outer === undefined) return takesApart(parent) ? [{ effect: 'raises', by: parent }] : ['checked'];
   if (parent.kind === 'binary' && parent.operator === '++') return [{ e: parent, layers }];
   if (parent.kind !== 'call' || parent.args[0] !== e) return ['checked'];
@@ -112,7 +113,8 @@ function givenBy(file: FileFacts, fun: Expr, layers: Layers): readonly Next[] {
   if (!by) return [];
   if (mapping.test(name)) return [{ e: by, layers: ['each', ...layers] }];
   if (inTasks.test(name)) return [{ e: by, layers: ['each', secondOfPair, ...layers] }];
-  if (folding.test(name)) return [{ e: by, layers }];
+  // A task stands for its result.
+  if (folding.test(name) || name === 'Task.async') return [{ e: by, layers }];
   if (/\.(?:flat_map|sum_by|map_join)$/.test(name) && isEnumeration(by))
     return layers.length === 0 ? [{ effect: 'raises', by }] : [{ e: by, layers }];
   return layers.length === 0 && testing.test(name) ? [{ effect: 'is truthy', by }] : [];
@@ -126,11 +128,11 @@ function takenBy(file: FileFacts, call: Call, inner: Layers): readonly Next[] {
   if (combines && inner.length === 0) return [{ effect: 'raises', by: call, over }];
   if (fun?.kind === 'fn') {
     const [clause, other] = fun.clauses;
-    const visits = mapping.test(name) || folding.test(name) || /^Enum\.(?:each|flat_map|sum_by|map_join)$/.test(name);
+    const visits = mapping.test(name) || folding.test(name) || /^Enum\.(?:each|flat_map|\w+_by|map_join)$/.test(name);
     if (!visits || other || clause?.guard) return ['checked'];
     return boundBy(file, clause?.patterns[0], inner).map((next) => (next === 'checked' ? next : { ...next, over }));
   }
-  if (fun?.kind === 'capture') return ['checked'];
+  if (fun?.kind === 'capture') return calledName(fun) === 'Task.await' ? [{ e: call, layers: ['each', ...inner] }] : ['checked'];
   if (keeping.test(name)) return [{ e: call, layers: ['each', ...inner] }];
   if (/^(?:Map|Keyword)\.values$/.test(name)) return inner.length > 0 ? [{ e: call, layers: ['each', ...inner.slice(1)] }] : [];
   if (/^(?:Kernel\.length|Enum\.count)$/.test(name)) return [];
