@@ -30,31 +30,36 @@ export const slowToStop: readonly string[] = ['Oban', 'Broadway', 'Exq'];
 export const usingEndpoint = /Endpoint\.[a-z]|[(, ][\w.]*Endpoint[,)]|~p"|(?:Routes|Helpers)\.\w+_(?:url|path)\(/;
 
 /** Code that stops a web server from taking requests. */
-export const draining = /drain|suspend_listener|stop_listener|terminate_child|Supervisor\.stop|ThousandIsland\.stop|Cowboy\.shutdown/i;
+export const draining =
+  /drain(?!_queue|_jobs)|suspend_listener|stop_listener|terminate_child|Supervisor\.stop|ThousandIsland\.stop|Cowboy\.shutdown/i;
 
 /** A wait for running work when a node stops. */
 export interface DrainKind {
   readonly of: 'jobs' | 'requests';
+  /** What waits. */
+  readonly name: string;
   /** The option, in milliseconds, and the option or child that it is given to. */
   readonly key: string;
   readonly within?: readonly string[];
   /** The package that waits without the option, and for how many seconds. */
-  readonly byDefault?: { readonly package: string; readonly name: string; readonly seconds: number };
+  readonly byDefault: { readonly package: string; readonly seconds: number };
 }
 
 /** By default, the drainer of a socket pauses only between batches of 10,000 channels. */
 export const drains: readonly DrainKind[] = [
-  { of: 'jobs', key: 'shutdown_grace_period', byDefault: { package: 'oban', name: 'Oban', seconds: 15 } },
+  { of: 'jobs', name: 'Oban', key: 'shutdown_grace_period', byDefault: { package: 'oban', seconds: 15 } },
   {
     of: 'requests',
+    name: 'Bandit',
     key: 'shutdown_timeout',
     within: ['thousand_island_options'],
-    byDefault: { package: 'bandit', name: 'Bandit', seconds: 15 },
+    byDefault: { package: 'bandit', seconds: 15 },
   },
   {
     of: 'requests',
+    name: 'the drainer',
     key: 'shutdown',
     within: ['drainer', 'Plug.Cowboy.Drainer'],
-    byDefault: { package: 'plug_cowboy', name: 'Cowboy', seconds: 5 },
+    byDefault: { package: 'plug_cowboy', seconds: 5 },
   },
 ];

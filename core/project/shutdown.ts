@@ -4,8 +4,9 @@ import type { Launch } from './formation/launch';
 import { isOneOff } from './formation/problem';
 import { isForTrial, isManifest } from './manifests';
 import type { OwnContainer } from './platforms/containers';
-import { at, textAt } from './platforms/documents';
+import { at, textAt, textsAt } from './platforms/documents';
 import { type Argv, isStoppedByHook, type Override, overridesOf } from './platforms/lifecycle';
+import { literalOf } from './platforms/values';
 import { environmentIn } from './platforms/workload';
 import type { TextFile } from './text-files';
 
@@ -18,10 +19,18 @@ export interface LostSignal extends Place {
 
 /** Whether a container runs a node in production. A Compose file that shows no sign of that may be for development. */
 export function isProductionNode(container: OwnContainer): boolean {
-  const { service, isSure, place } = container;
+  const { service, isSure, isBuiltHere, place, command, variables } = container;
   if (isOneOff(container)) return false;
-  if (!service || isSure || environmentIn(place.path) !== undefined || at(service, 'stop_grace_period')) return true;
-  return /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '');
+  if (!service || environmentIn(place.path) !== undefined) return true;
+  const mountsSources = textsAt(service, 'volumes').some((volume) => /^\.\/?(?:lib)?:/.test(volume));
+  const mixEnv = literalOf(variables.get('MIX_ENV')?.value ?? []);
+  if (mixEnv === 'dev' || mountsSources || (mixEnv !== 'prod' && /\bmix\b/.test(command?.words.join(' ') ?? ''))) return false;
+  return (
+    isSure ||
+    isBuiltHere === true ||
+    at(service, 'stop_grace_period') !== undefined ||
+    /^(?:always|unless-stopped)$/.test(textAt(service, 'restart') ?? '')
+  );
 }
 
 /** Judges what each container runs, and the command of an image unless every deployment replaces it. */
@@ -92,7 +101,7 @@ function outcomeOf(
     // Neither a command line nor a script that starts the release runs its arguments.
     if (starts || line !== undefined) return { starts };
   }
-  return { starts: false };
+  return { starts: isStart(commands.flatMap(({ words }) => words).join(' ')) };
 }
 
 /** The command line of `sh -c`, also with other flags: `bash -eo pipefail -c`. */

@@ -70,8 +70,6 @@ function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace,
   if (!drain || !isManifest(place.path)) return undefined;
   // The project asks for time, and its own deployment gives none.
   const isVoid = interrupt ? grace.seconds > margin : sleep !== undefined && left === 0;
-  const waits = `${drain.place ? `\`${drain.name}\` is` : `${drain.name} waits`} ${drain.seconds} s`;
-  const killed = `the node is killed ${left} s after SIGTERM`;
   // Jobs and requests drain one after the other.
   const longest = [...groupBy(drains, ({ of }) => of).values()].map(([first]) => first).filter((each) => each?.place || each === drain);
   const needed = Math.ceil(longest.reduce((sum, each) => sum + (each?.seconds ?? 0), (sleep?.seconds ?? 0) + margin));
@@ -85,7 +83,7 @@ function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace,
     ...(!drain.place && !isVoid && { severity: 'info', strict: !value && !sleep && !interrupt && drain.of === 'requests' }),
     message: interrupt
       ? `No graceful shutdown: Fly.io sends SIGINT, which halts the node at once, so every deploy cuts off running ${drain.of}. Set \`kill_signal = "SIGTERM"\`.`
-      : `Grace period too short: ${waits}, but ${killed}, cutting off ${drain.of}. ${remedy}`,
+      : `Grace period too short: ${drain.name} waits ${drain.seconds} s, but the node is killed ${left} s after SIGTERM, cutting off ${drain.of}. ${remedy}`,
     related: [
       ...cut.flatMap(({ place, of, seconds }) => (place ? { message: `The node waits up to ${seconds} s for its ${of}.`, ...place } : [])),
       ...(sleep

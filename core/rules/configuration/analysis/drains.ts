@@ -4,15 +4,14 @@ import { roleOf } from '../../../analysis/sources/file-role';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { collect, type FileFacts, groupBy } from '../../../elixir/facts';
-import { type Expr, keywordPair, tupleItems } from '../../../elixir/ir';
+import { descendants, type Expr, keywordPair, stringValue, tupleItems } from '../../../elixir/ir';
 import { type DrainKind, drains, endpoint, jobsChild, webServers } from '../../../libraries/web-servers';
 import { bitOf, environmentsAt, isInProduction } from '../../../project/environment';
-import type { ProjectFacts } from '../../../project/project';
+import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
 export interface Drain {
   readonly of: DrainKind['of'];
-  /** The option, or the library whose default holds. */
   readonly name: string;
   readonly seconds: number;
   /** Absent for a default. */
@@ -23,19 +22,27 @@ export interface Drain {
 export function drainsOf(project: ProjectFacts): readonly Drain[] {
   const inCode = project.code.gather([/shutdown_(?:grace_period|timeout)|[dD]rainer/], settingsIn);
   const production = project.config.filter(isInProduction);
-  const found = drains.flatMap(({ of, key, within, byDefault }): readonly Drain[] => {
+  const found = drains.flatMap(({ of, name, key, within, byDefault }): readonly Drain[] => {
     const entries = production.filter(({ keys }) => keys.at(-1) === key && (within?.includes(keys.at(-2) ?? '') ?? keys.length === 2));
     const configured = [...groupBy(entries, ({ app, keys }) => `${app} ${keys.join()}`).values()]
       .flatMap((all) => all.slice(-1))
-      .map(({ path, range, evaluated }) => ({ path, range, milliseconds: evaluated.kind === 'number' ? evaluated.value : undefined }));
+      .map((entry) => ({ path: entry.path, range: entry.range, milliseconds: numberIn(project, entry) }));
     const set = [...configured, ...inCode.filter((each) => each.key === key)];
     if (set.length > 0)
       return set.flatMap(({ path, range, milliseconds }) =>
-        milliseconds === undefined ? [] : { of, name: key, seconds: milliseconds / 1000, place: { path, range } },
+        milliseconds === undefined ? [] : { of, name, seconds: milliseconds / 1000, place: { path, range } },
       );
-    return byDefault && project.dependencies.has(byDefault.package) && runs(project, of) ? [{ of, ...byDefault }] : [];
+    return project.dependencies.has(byDefault.package) && runs(project, of) ? [{ of, name, seconds: byDefault.seconds }] : [];
   });
   return found.sort((a, b) => b.seconds - a.seconds);
+}
+
+/** The default of a variable counts unless a deployment file names the variable. */
+function numberIn({ deploymentFiles }: ProjectFacts, { evaluated, value }: ConfigEntry): number | undefined {
+  if (evaluated.kind === 'number') return evaluated.value;
+  const source = evaluated.kind === 'unknown' ? evaluated.source : undefined;
+  if (source?.kind !== 'variable' || deploymentFiles.some(({ text }) => text.includes(source.name))) return undefined;
+  return [...descendants(value)].map((e) => Number(stringValue(e))).find((number) => number > 0);
 }
 
 const runs = ({ children, config, dependencies }: ProjectFacts, of: Drain['of']): boolean =>

@@ -23,14 +23,16 @@ export function longerGrace(
       const now = to(text.slice(range.start, range.end));
       return now === undefined ? undefined : replace(range, now);
     });
+  /** Of what a template computes, only its `default`. */
+  const raised = (old: string): string | undefined => {
+    if (/^\d[\w.]*$/.test(old)) return /\D/.test(old) ? `${seconds}s` : written;
+    return old.includes(`default ${grace.seconds} `) ? old.replace(`default ${grace.seconds} `, `default ${seconds} `) : undefined;
+  };
   const isShort = grace.seconds < seconds;
   const added = [...(interrupt && !interrupt.value ? [['kill_signal', '"SIGTERM"']] : []), ...(isShort && !value ? [[key, written]] : [])];
   const edits = [
     ...(interrupt?.value ? [rewrite(interrupt.value, () => 'SIGTERM')] : []),
-    // What a template computes is left alone.
-    ...(isShort && value
-      ? [rewrite(value, (old) => (/^\d+$/.test(old) ? written : /^\d[\w.]*$/.test(old) ? `${seconds}s` : undefined))]
-      : []),
+    ...(isShort && value ? [rewrite(value, raised)] : []),
     ...(added.length > 0 ? [addSettings(project, container, added)] : []),
   ];
   return suggestionOf(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', edits, path);

@@ -1,6 +1,7 @@
 /** Moves children, each with its comments. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { statementOf } from '../../../analysis/values/result-branches';
 import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr, List } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -36,11 +37,18 @@ export function moveToEnd(file: FileFacts, list: List, moved: readonly Expr[], r
   while (last.kind === 'binary' && last.operator === '++') last = last.right;
   const others = last.kind === 'list' && last !== list ? itemsOf(file, last) : undefined;
   if (last.kind === 'list' && others) return [removal, rewrite(file, last, [...others, ...moving])];
-  const takesMore = (e: Expr): boolean => e.kind === 'variable' || (e.kind === 'call' && !e.piped && !e.blocks && e.parens !== undefined);
-  const end = last !== whole && takesMore(last) ? last : root;
-  const isPiped = /^\s*\|>/.test(file.text.slice(end.range.end, end.range.end + 200));
-  const added = indented(` ++ ${codeOfList(moving, false)}`, indentationAt(file.text, end.range.start));
-  return [removal, takesMore(end) && !isPiped ? insertAt(end.range.end, added) : undefined];
+  const added = `[${moving.map(({ code }) => code).join(', ')}]`;
+  const comments = moving.flatMap(({ above, behind }) => [...above, behind.trim()]).filter((line) => line !== '');
+  const isPlain = last.kind === 'variable' || (last.kind === 'call' && !last.piped && !last.blocks && last.parens !== undefined);
+  if (added.includes('\n')) return [];
+  if (isPlain && comments.length === 0 && last !== whole) return [removal, insertAt(last.range.end, ` ++ ${added}`)];
+  const { start } = statementOf(file, root).range;
+  const margin = indentationAt(file.text, start);
+  if (root.kind !== 'variable' || !file.text.startsWith(`\n${margin}`, start - margin.length - 1)) return [];
+  return [
+    removal,
+    insertAt(start, `${indented([...comments, `${root.name} = ${root.name} ++ ${added}`].join('\n'), margin)}\n\n${margin}`),
+  ];
 }
 
 interface Item {
@@ -78,7 +86,7 @@ function rewrite(file: FileFacts, list: List, items: readonly Item[]): TextEdit 
   return replace(list.range, indented(codeOfList(items, isBroken, below), indentationAt(file.text, closing)));
 }
 
-function codeOfList(items: readonly Item[], isBroken: boolean, below: readonly string[] = []): string {
+function codeOfList(items: readonly Item[], isBroken: boolean, below: readonly string[]): string {
   if (!isBroken && items.every(({ above, behind, code }) => above.length === 0 && behind === '' && !code.includes('\n')))
     return `[${items.map(({ code }) => code).join(', ')}]`;
   const lines = items.flatMap(({ above, code, behind }, at) => [...above, `${code}${at < items.length - 1 ? ',' : ''}${behind}`]);
