@@ -112,6 +112,7 @@ const losses: Readonly<Record<string, string>> = {
   payment: 'one payment is processed twice',
   stock: 'stock is lost or given out twice',
   tokens: 'tokens are lost or spent twice',
+  amount: 'an amount is lost or used twice',
   attempts: 'attempts go uncounted',
   ownership: 'both become the owner',
 };

@@ -67,7 +67,7 @@ says('failures that decide a lockout', /^warning.*attempts/, {
 says('failures that decide nothing', /^info/, { Rows: row('failed_logins'), ...asked });
 says('the attempts of a job are its own', /^info/, { Rows: row('attempts'), Work: job('Rows.change(id)') });
 says('attempts that nothing is seen to reach', /^info/, { Rows: row('attempts') });
-says('what is checked and then taken from is stock', /^warning.*Two jobs.*stock/, {
+says('what is checked and then taken from is stock', /^warning.*Two jobs.*an amount/, {
   Rows: row('left', '- 1', 'if row.left < 1, do: raise("sold out")'),
   Work: job('Rows.change(id)'),
 });
@@ -75,6 +75,8 @@ says('uses up to a limit of the row', /^warning/, {
   Rows: row('uses', '+ 1', 'if row.uses >= row.max_uses, do: raise("used up")'),
   ...asked,
 });
+says('a supply is taken from', /^warning/, { Rows: row('quantity', '- 2'), ...asked });
+says('a quantity is added to', /^info/, { Rows: row('quantity'), ...asked });
 says('views that a request counts', /^info/, { Rows: row('views'), ...asked });
 says('a tally of tokens', /^info.*statistic/, { Rows: row('total_tokens', '+ 20'), ...asked });
 says('a tally of tokens that has a limit', /^warning/, {
@@ -246,6 +248,10 @@ for (const [store, Hits] of Object.entries(stores)) {
     });
 }
 
+says('a process that registers itself', /^nothing Only a process that has registered/, {
+  Hits: stores.ets,
+  Loop: `def run(id) do\nProcess.register(self(), :loop)\n${bump}\nend`,
+});
 says('a pool of writers', /^warning/, { Hits: stores.ets, Owner: server(bump, ''), App: application('for(n <- 1..4, do: {Owner, n})') });
 says('a singleton, and a request that writes the same field', /^warning.*Another process writes it here/, {
   Hits: stores.repo,

@@ -418,6 +418,17 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
+  supplyWords: {
+    stays: 'one project needs it',
+    cases: [
+      {
+        after: 'coderdojobraga/bokken',
+        rule: 'repo-read-modify-write',
+        says: 'warning',
+        code: 'def join(conn, day), do: day |> Ecto.Changeset.change(spots_available: day.spots_available - 1) |> Repo.update()',
+      },
+    ],
+  },
   statisticWords: {
     stays: 'it keeps a warning off a counter that only a dashboard reads',
     cases: [{ rule: 'kv-get-then-put', says: 'info', module: 'Metrics', code: 'def count(key), do: Store.put(key, Store.get(key) + 1)' }],

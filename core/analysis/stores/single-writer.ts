@@ -3,11 +3,21 @@
 import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
-import { type Answer, callersOfFunction, depth, placeOf, runsElsewhere, type Spot, stepAt, stepsIn } from '../calls/call-graph';
+import {
+  type Answer,
+  callersOfFunction,
+  depth,
+  onEveryWayTo,
+  placeOf,
+  runsElsewhere,
+  type Spot,
+  stepAt,
+  stepsIn,
+} from '../calls/call-graph';
 import { type Entry, entriesOf, entriesOfFunction, isInTask, lifetimeOf } from '../processes/entry-points';
 import { type Instances, instancesOf } from '../processes/instances';
 import type { Code } from '../summaries/project-code';
-import type { Summary } from '../summaries/summary';
+import type { Step, Summary } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';
 import { namesLease } from '../values/name-words';
 import { comesOnlyFrom } from '../values/origins';
@@ -62,6 +72,8 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
   const entries = isShared ? all : all.filter((entry) => !isBoot(entry));
   if (entries.length === 0)
     return all.length > 0 ? { holds: true, because: 'Only application startup reaches this code.' } : { holds: false };
+  const registered = isShared ? undefined : onEveryWayTo(code, call, hasRegistered);
+  if (registered) return { holds: true, because: 'Only a process that has registered its name gets here.', at: registered };
   const server = serverOf(code, entries);
   if (!server?.instances) return { holds: false };
   const { module, instances } = server;
@@ -74,6 +86,15 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
     ? 'each of its processes writes its own key'
     : `${instances.per === 'cluster' ? 'the cluster' : 'each node'} has one such process`;
   return { holds: true, because: `Only ${module} reaches this code, and ${how}.`, at: server.entries[0].through[0] ?? call };
+}
+
+/** `Process.register(self(), :name)` raises in every process but one. */
+function hasRegistered(spot: Spot): boolean | undefined {
+  const own = stepAt(spot);
+  if (runsElsewhere(own)) return false;
+  const registers = ({ calls, args: [pid, name], clause }: Step): boolean =>
+    calls === 'Process.register' && clause === own.clause && pid?.from.length === 0 && name?.constant !== undefined;
+  return spot.by.steps.slice(0, spot.at).some(registers) || undefined;
 }
 
 /** The callback that runs the call on every node, where only one server does and the nodes share what it writes. */

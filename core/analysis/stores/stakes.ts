@@ -18,7 +18,7 @@ import { isSumOf } from './lost-updates';
 import { privateModules } from './operations';
 import { decisionByField, type Fate, fateOf } from './value-fates';
 
-export type Valuable = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | 'ownership';
+export type Valuable = 'money' | 'payment' | 'stock' | 'tokens' | 'attempts' | 'ownership' | 'amount';
 
 export type Stake =
   | { readonly kind: Valuable }
@@ -26,7 +26,7 @@ export type Stake =
   | { readonly kind: 'statistic' | 'copy'; readonly at: Place };
 
 const valuables: readonly (readonly [Valuable, RegExp])[] = [
-  ['money', /^(?:balances?|credits?|money|wallets?|funds|coins)$/],
+  ['money', /^(?:balances?|credits?|money|wallets?|funds|coins|cents|budget)$/],
   ['stock', /^(?:stocks?|inventory|seats)$/],
   ['tokens', /^tokens$/],
   ['attempts', /^(?:attempts|tries|guesses)$/],
@@ -39,7 +39,7 @@ export const valuableIn = (words: readonly string[]): Valuable | undefined =>
 const statisticWords = /^(?:stats|statistics?|metrics?|telemetry|analytics|histogram|latency|latencies|timings)$/;
 
 /** `total_tokens` and `lifetime_spend` add up what has happened; nobody spends them. */
-const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion|usage)$/;
+const tallyWords = /^(?:total|lifetime|cumulative|input|output|prompt|completion|usage|purchased|earned)$/;
 
 /** What is at stake in a field of a row that a call adds to or takes from. */
 export function stakeOfField(code: Code, file: FileFacts, write: Call, field: string, isMoney: boolean): Stake | undefined {
@@ -48,19 +48,23 @@ export function stakeOfField(code: Code, file: FileFacts, write: Call, field: st
   const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word) || (named === 'tokens' && word === 'used'));
   if (isTally && (named || isMoney) && words.length > 1 && !words.includes('balance') && !decisionByField(code, field))
     return { kind: 'statistic', at: { path: file.path, range: write.callee } };
-  if (named || isMoney) return { kind: named ?? 'money' };
+  if (named || isMoney) return { kind: named ?? 'amount' };
   if (words.some((word) => /^(?:attempt|failed)$/.test(word)) && decisionByField(code, field)) return { kind: 'attempts' };
-  return isLimited(file, write, field) ? { kind: 'stock' } : undefined;
+  return isLimited(file, write, field) ? { kind: 'amount' } : undefined;
 }
 
-/** Whether the function takes from a field after it has checked that enough is left, or adds to it up to a limit in the same row. */
+const supplyWords = /^(?:qty|quantity|available|remaining|hand|points)$/;
+
+/** Whether the function takes from a supply or from a field that it has checked, or adds to one up to a limit in the same row. */
 function isLimited(file: FileFacts, write: Call, field: string): boolean {
   const all = [...descendants(functionClauseOf(file, write)?.clause ?? write)];
   const isField = (e: Expr): boolean => (e.kind === 'field' || e.kind === 'variable') && e.name === field;
   const operations = all.flatMap((e) => (e.kind === 'binary' && (isField(e.left) || isField(e.right)) ? e : []));
   const checks = operations.filter(({ operator, id }) => /^[<>]=?$/.test(operator) && id < write.id);
   const takes = operations.some(({ operator, left }) => operator === '-' && isField(left));
-  return checks.some(({ left, right }) => takes || (left.kind === 'field' && right.kind === 'field'));
+  return (
+    (takes && hasWord(field, supplyWords)) || checks.some(({ left, right }) => takes || (left.kind === 'field' && right.kind === 'field'))
+  );
 }
 
 /** What is at stake in a value that is read from a store and written back. */
