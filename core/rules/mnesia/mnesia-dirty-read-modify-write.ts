@@ -24,7 +24,9 @@ export default {
     const claimed = claims(code, file).filter(({ read }) => !updates.some((update) => update.read === read));
     for (const update of [...updates, ...claimed]) {
       const { read, write, kind } = update;
-      const race = update.isClaim ? { read, write, stake: { kind: 'ownership' } as const } : { read, write, value: write.args.at(write.args.length === 1 ? 0 : 1) };
+      const race = update.isClaim
+        ? { read, write, stake: { kind: 'ownership' } as const }
+        : { read, write, value: write.args.at(write.args.length === 1 ? 0 : 1) };
       yield ranked(file, project, race, {
         range: write.range,
         ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && {

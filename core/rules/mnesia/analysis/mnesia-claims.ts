@@ -124,8 +124,6 @@ function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined):
   if (e === read.operation) return rows;
   if (e === read.call) return of(functionClauseOf(file, read.operation)?.clause.body);
   switch (e?.kind) {
-    case undefined:
-      return undefined;
     case 'variable':
       return boundTo(file, e) ? of(boundTo(file, e)) : dependsOn(file, e, read.operation) ? '?' : undefined;
     case 'block':
@@ -148,7 +146,7 @@ function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined):
       return value && (value === '[]' || value === 'nil' ? ifEmpty : otherwise);
     }
     default:
-      return literalOf(e);
+      return e && literalOf(e);
   }
 }
 

@@ -4,7 +4,7 @@ import type { Api } from '../../../analysis/stores/lost-updates';
 import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, boundTo, type Path, parameterOf } from '../../../analysis/values/bindings';
-import { calledFunction, definitionOf, dependenciesOf, dependsOn, partOf } from '../../../analysis/values/data-flow';
+import { calledFunction, clausesCalledBy, definitionOf, dependenciesOf, dependsOn, partOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { argumentsFor, asOperand, defaultsOf, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
 import { callsIn, type FileFacts, type FunctionDef, moduleOf, textOf } from '../../../elixir/facts';
@@ -64,6 +64,16 @@ export function columnOf(reading: Reading, e: Expr | undefined, path: Path = [])
       if (!found || other || found.guard || (e.subject !== read && boundTo(file, e.subject) !== read)) return undefined;
       const otherwise = missing && soleStatementOf(missing.body);
       return missing && !otherwise ? undefined : withDefault(columnOf(reading, found.body, path), otherwise && partOf(otherwise, path));
+    }
+    // `rows |> unwrap()`, with a clause for a row and one for none.
+    case 'call': {
+      const clauses = e.args.length === 1 ? clausesCalledBy(file, e) : [];
+      const missing = missingClauseOf(clauses);
+      const [found, other] = clauses.filter((clause) => clause !== missing);
+      const source = found && !other && !found.guard ? bindingOf(file, soleStatementOf(found.body))?.source : undefined;
+      const otherwise = missing && soleStatementOf(missing.body);
+      if (source?.from !== 'parameter' || (missing && !otherwise) || path.length > 0) return undefined;
+      return withDefault(columnOf(reading, e.args[0], source.path), otherwise);
     }
     case 'try': {
       const [rescue, other] = [...e.rescue, ...e.catch];
@@ -132,7 +142,7 @@ function describeHelper(file: FileFacts, { clauses: [own, other] }: FunctionDef)
   const codeFor = (e: Expr): string => templateOf(file, boundTo(file, e) ?? e, parameterSlots(file));
   const attributes = [...own.def.module.attributes].map(([name, [value]]) => [`@${name}`, constantOf(file, value)] as const);
   const shared = {
-    table: codeFor(table),
+    table: codeFor(table.kind === 'call' && !table.args[0] ? definitionOf(file, table) : table),
     defaults: defaultsOf(file, own),
     constants: new Map([...attributes, ['__MODULE__', own.def.module.name]]),
   };

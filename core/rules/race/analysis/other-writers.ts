@@ -1,6 +1,6 @@
 /** Whether code outside of a critical section writes the same data. */
 
-import { calleesOf, callersOfFunction, placeOf, type Spot, spotOf, spotsOf, stepAt } from '../../../analysis/calls/call-graph';
+import { callersOfFunction, placeOf, type Spot, spotOf, spotsOf, stepAt } from '../../../analysis/calls/call-graph';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
@@ -8,16 +8,18 @@ import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { contains, type Range } from '../../../text/positions';
 
-/** Another call of the same function, or of another write of the same library, that is not seen to name another table or key. Start-up code aside. */
+/** Another call of a write of the same store that is not seen to name another table or key. Start-up code aside. */
 export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section: Range): boolean {
   const spot = spotOf(file, write);
   if (!spot) return false;
   const own = stepAt(spot);
   const isWrite = ({ calls }: Step): boolean =>
     calls === own.calls || (calls.startsWith(`${write.module}.`) && nounOfWrite(calls.slice(calls.lastIndexOf('.') + 1)) !== undefined);
-  const callees = /^(?:GenServer|Agent)$/.test(write.module ?? '') ? [] : calleesOf(code, own);
-  const others = callees[0]
-    ? callees.flatMap((callee) => callersOfFunction(code, callee))
+  const writers = code
+    .functionsOf(write.module ?? '')
+    .filter(({ name }) => name === write.name || (!write.local && nounOfWrite(name) === ''));
+  const others = writers[0]
+    ? writers.flatMap((callee) => callersOfFunction(code, callee)).filter(({ by }) => !writers.includes(by))
     : code
         .functionsOf(spot.by.module)
         .flatMap(spotsOf)
@@ -33,6 +35,6 @@ export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section
       !(each.by.isPrivate && callersOfFunction(code, each.by).length === 0) &&
       !namesOther(stepAt(each)) &&
       !stepAt(each).under.includes(':global.trans') &&
-      !/^(?:init|start|start_link)$/.test(each.by.name),
+      (each.by === spot.by || !/^(?:init|start|start_link)$/.test(each.by.name)),
   );
 }

@@ -129,6 +129,7 @@ const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): bo
 /** The call of the function with its own arguments. */
 export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
   const args = own.clause.patterns.map((pattern) => {
+    if (/^(?:atom|integer|string)$/.test(pattern.kind)) return codeOf(file, pattern.range);
     const named = (pattern.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).find((e) => e.kind === 'variable');
     return named && !named.name.startsWith('_') && !isBoundTwice(file, own, named.name) ? named.name : undefined;
   });

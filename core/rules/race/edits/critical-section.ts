@@ -7,8 +7,8 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedIn, bindingsUsedOutside } from '../../../analysis/values/bindings';
 import { calledFunction, callSitesOf, everyCallSeen } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, functionClauseOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, hasPart } from '../../../elixir/ir';
+import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf } from '../../../elixir/facts';
+import { type Call, callsBelow, descendants, type Expr, hasPart } from '../../../elixir/ir';
 import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
@@ -57,13 +57,19 @@ export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: S
       (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr)),
   );
 
-/** Removes the private functions that only these calls use. */
-export function withoutHelpers(file: FileFacts, calls: readonly Call[]): readonly TextEdit[] {
-  const defs = new Set(calls.flatMap((call) => calledFunction(file, call) ?? []));
-  const unused = [...defs].filter((def) => everyCallSeen(file, def) && callSitesOf(file, def).every((call) => calls.includes(call)));
+/** Removes the private functions that only these calls use, and that the `edits` do not name again. */
+export function withoutHelpers(file: FileFacts, calls: readonly Call[], edits: readonly TextEdit[]): readonly TextEdit[] {
+  const [gone, unused] = [new Set(calls), new Set<FunctionDef>()];
+  for (const call of gone) {
+    const def = calledFunction(file, call);
+    if (!def || !everyCallSeen(file, def) || !callSitesOf(file, def).every((site) => gone.has(site))) continue;
+    if (edits.some(({ newText }) => new RegExp(String.raw`(?<![\w.])${def.name.replace('?', '\\?')}\(`).test(newText))) continue;
+    unused.add(def);
+    for (const inner of def.clauses.flatMap(({ clause }) => callsBelow(clause))) gone.add(inner);
+  }
   const isOfOne = ({ range }: TextEdit): boolean =>
-    unused.some(({ clauses }) => clauses.some(({ nameRange }) => contains(range, nameRange)));
-  return unused.length > 0 ? withoutLeftovers(file, calls).filter(isOfOne) : [];
+    [...unused].some(({ clauses }) => clauses.some(({ nameRange }) => contains(range, nameRange)));
+  return unused.size > 0 ? withoutLeftovers(file, calls).filter(isOfOne) : [];
 }
 
 /** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */

@@ -13,7 +13,7 @@ import { codeOf, elixir, prefixOf, writtenModuleOf } from '../../../lint/edits/c
 import type { Suggestion } from '../../../lint/rule';
 import { evidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
-import { isRate } from '../analysis/ets-counters';
+import { isCounter, isRate } from '../analysis/ets-counters';
 import { hasOtherWriter } from '../analysis/other-writers';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
@@ -21,6 +21,7 @@ import { exprsOf, isKnownBefore, lockSuggestion, type Section, sectionOf, wrap }
 import { type Increment, incrementInWith, incrementSuggestion } from './increment';
 import { oneRequestSuggestion } from './one-request';
 import { selectReplaceSuggestion } from './select-replace';
+import { requestOf } from './state-requests';
 import { updateCounter } from './update-counter';
 import { updateFunctionSuggestion } from './update-function';
 
@@ -58,7 +59,10 @@ export function lostUpdateSuggestions(
     counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update),
     oneRequestSuggestion(code, file, [update, ...together.filter((each) => each !== update)], section),
   ].flatMap((each) => each ?? []);
-  if (atomic.length > 0 || readsCache(subject)) return atomic;
+  // Where the store has an atomic step that cannot be written here, a lock is still the wrong remedy.
+  const hasAtomicStep =
+    update.write.call.module === ':ets' ? isCounter(file, update) : requestOf(code, file, update.write.call) !== undefined;
+  if (atomic.length > 0 || hasAtomicStep || readsCache(subject)) return atomic;
 
   const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
   const { call } = update.write;
@@ -117,8 +121,10 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   if (findIn(asynchronous, code, file, call)) return undefined;
   // A migration races with the application's writers, which would not take its lock.
   if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
+  // These arrays are chosen to avoid locks.
+  if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
   const isFunction = isNamed(update) && update.writing.via === 'function';
-  const isLocal = /^(?::ets|:persistent_term|:counters|:atomics|Application|Registry)$/.test(call.module ?? '');
+  const isLocal = /^(?::ets|:persistent_term|Application|Registry)$/.test(call.module ?? '');
   const owner = isFunction && !call.local ? writtenModuleOf(file, call) : '__MODULE__';
   const isServer = isNamed(update) ? /^(?:message|raft)$/.test(update.writing.via) : call.module === 'Agent' || call.module === ':ets';
   const store = isServer

@@ -1,17 +1,20 @@
 /** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
 
+import { findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
+import { codeAround } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
-import { insertAt } from '../../../lint/edits/basic';
-import { codeOf, elixir, prefixOf, replaceCode } from '../../../lint/edits/code';
+import { insertAt, replace } from '../../../lint/edits/basic';
+import { assigned, codeOf, elixir, indented, prefixOf, replaceCode } from '../../../lint/edits/code';
+import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
+import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
-import { exportsOf, exprsOf, type Section, sectionOf, withResult } from './critical-section';
+import { exportsOf, type Section, sectionOf, withResult } from './critical-section';
 import { queryMacro, schemaOfRow } from './ecto-query';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
@@ -28,7 +31,11 @@ export interface RowUse {
   readonly lock?: string;
 }
 
-/** Withheld for SQLite, which has no row locks, and where a broadcast or a cleared cache would come before the commit. */
+const outside = searchFor(/./, (code, step) =>
+  /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(libraryOf(code, step)?.does ?? ''),
+);
+
+/** Withheld for SQLite, which has no row locks. Mail, requests, broadcasts and cleared caches follow the commit; withheld where they cannot. */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
   const { row, update, guarded = [], lock = 'FOR UPDATE' } = use;
   const binding = bindingOf(file, row);
@@ -42,7 +49,10 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
   const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
-  if (uses.length > mostUses) return [];
+  // A reloaded row has lost what was preloaded.
+  const usesAssociation = (use: Expr): boolean =>
+    [...ancestorsOf(file, use)].slice(0, 2).filter(({ kind }) => kind === 'field').length === 2;
+  if (uses.length > mostUses || uses.some(usesAssociation)) return [];
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
   if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
@@ -60,13 +70,17 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if ([...ancestorsOf(file, read ?? update)].some((e) => e.kind === 'call' && transactionOf(file, e).length > 0)) {
     return [{ ...label, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
   }
-  if (
-    exprsOf(section).some(
-      (e) => e.kind === 'call' && (doesAny(e, 'clears cache') || /broadcast|notify|Cache\./.test(`${e.module}.${e.name}`)),
-    )
-  )
-    return [];
-  return [{ ...label, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits))] }];
+  const code = codeAround(file, project);
+  const operations = [update, ...(read ? [read] : []), ...guarded];
+  const isEffect = (e: Expr): boolean =>
+    e.kind === 'call' &&
+    !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range)) &&
+    (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) || findIn(outside, code, file, e) !== undefined);
+  const deferral = deferEffects(file, section.statements, operations, update, isEffect);
+  if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
+  return [
+    { ...label, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral))] },
+  ];
 }
 
 function lockedRead(file: FileFacts, read: Call, macro: string, lock: string): { readonly edit: TextEdit; readonly needsMacro: boolean } {
@@ -83,7 +97,14 @@ function lockedRead(file: FileFacts, read: Call, macro: string, lock: string): {
 }
 
 /** The section in a transaction, with the result that it had. */
-function inTransaction(file: FileFacts, section: Section, repo: string, reload: string, edits: readonly TextEdit[]): string {
+function inTransaction(
+  file: FileFacts,
+  section: Section,
+  repo: string,
+  reload: string,
+  edits: readonly TextEdit[],
+  { tails, after }: Deferral,
+): string {
   const last = section.statements.at(-1) as Expr;
   const transaction = (body: string) => elixir`
     ${repo}transaction(fn ->
@@ -93,6 +114,11 @@ function inTransaction(file: FileFacts, section: Section, repo: string, reload: 
     return elixir`
       {:ok, ${exportsOf(section)}} =
         ${transaction(`${codeOf(file, section.range, edits)}\n${exportsOf(section)}`)}`;
+  }
+  if (tails.length > 0) {
+    const marked = transaction(codeOf(file, section.range, [...edits, ...tails.map(({ range, marker }) => replace(range, marker))]));
+    const name = freshName(file, last, 'outcome');
+    return `${assigned(name, marked)}\n\nwith {:ok, ${name}} <- ${name} do\n  ${indented(after(name, name), '  ')}\nend`;
   }
   const isUsed = isResultUsed(file, last);
   if (!isUsed) return transaction(codeOf(file, section.range, edits));

@@ -5,7 +5,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { dependenciesOf, precedes } from '../../../analysis/values/data-flow';
 import { endsFunction, isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, findFunction, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import { type Call, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -42,14 +42,14 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
   const edits: TextEdit[] = [];
   for (const insert of inserts) {
     const [row, statement] = [rowWrittenBy(code, file, insert), statementOf(file, insert)];
-    if (!row?.inserts || row.table !== own.table || row.key !== own.key || !precedes(file, read, insert)) return undefined;
+    if (!row || !(row.inserts || isLookup) || row.table !== own.table || row.key !== own.key || !precedes(file, read, insert))
+      return undefined;
     if (!isWholeOf(statement, insert) || !endsFunction(file, statement) || contains(insert.range, read.range)) return undefined;
     if (effects.some((call) => call !== insert && (precedes(file, call, insert) || contains(insert.range, call.range)))) return undefined;
     const [expected, before] = isLookup ? [found] : expectedRows({ code, file, read }, insert, row);
     if (!expected) return undefined;
     const rest = restOfBlock(file, statement);
-    const given = insert.module === ':ets' && insert.args[1];
-    const written = given ? codeOf(file, given.range) : `{${row.key}, ${codeOf(file, (row.columns.get(1) as Expr).range)}}`;
+    const written = rowCodeOf(file, insert, row, found);
     const conditional = elixir`
       if swap_row(${row.table}, ${expected}, ${written}) do
         ${rest.code || row.result}
@@ -68,8 +68,14 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
   const helper = findFunction(clause.def.module, 'swap_row', 3) ? undefined : addFunction(file, read, `${swapRow}`);
   return {
     title: 'Swap the row with :ets.select_replace, and retry',
-    edits: [...edits, ...withoutHelpers(file, inserts), ...(helper ? [helper] : [])],
+    edits: [...edits, ...withoutHelpers(file, inserts, edits), ...(helper ? [helper] : [])],
   };
+}
+
+function rowCodeOf(file: FileFacts, { module, args: [, given] }: Call, { key, columns, inserts }: Row, found: string): string {
+  const values = [...columns].map(([at, { range }]) => [at, codeOf(file, range)] as const);
+  if (!inserts) return values.reduce((row, [at, value]) => `put_elem(${row}, ${at}, ${value})`, `hd(${found})`);
+  return module === ':ets' && given ? codeOf(file, given.range) : `{${key}, ${values[0]?.[1]}}`;
 }
 
 /** Where only the value of the row was read: what a lookup would have returned, and the insert that makes a default that row. */

@@ -36,7 +36,14 @@ const startsIn = (file: FileFacts) =>
     .flatMap(({ clauses: [first] }) => {
       const body = first?.clause.body;
       const statement = body && statementsOf(body)[0];
-      return statement
-        ? { path: file.path, ...replaceCode(file, statement.range, `${placeholder}\n${codeOf(file, statement.range)}`) }
-        : [];
+      if (!statement || !first) return [];
+      // A comment stays with the statement that it describes.
+      const comment = file.comments.find(
+        ({ range }) =>
+          range.start > first.clause.range.start &&
+          range.end < statement.range.start &&
+          /^\s*$/.test(file.text.slice(file.text.lastIndexOf('\n', range.start), range.start)),
+      );
+      const range = { start: (comment ?? statement).range.start, end: statement.range.end };
+      return { path: file.path, ...replaceCode(file, range, `${placeholder}\n${comment ? '\n' : ''}${codeOf(file, range)}`) };
     });

@@ -60,10 +60,11 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate): 
   const edits = tests[0] ? countUpTo(counter, tests[0]) : (countAtWrite(counter) ?? countInCase(counter));
   if (!edits) return undefined;
   const isConstant = counter.sums.every(({ by }) => by.kind === 'integer');
-  const helpers = withoutHelpers(file, [counter.read, ...callsBelow(counter.first?.body ?? counter.write).slice(0, 1), counter.write]);
+  const replaced = counter.section.statements.flatMap(callsBelow).filter((call) => edits.some(({ range }) => contains(range, call.range)));
+  const helpers = withoutHelpers(file, replaced, edits);
   return {
     title: 'Use :ets.update_counter',
-    ...(!isConstant && { caveat: 'The amount must be an integer.' }),
+    caveat: tests[0] ? 'A stored number beyond the limit becomes the limit.' : isConstant ? undefined : 'The amount must be an integer.',
     edits: [...edits, ...helpers],
     isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
   };

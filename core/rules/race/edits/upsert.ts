@@ -6,7 +6,7 @@ import { codeAround } from '../../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, definitionOf, precedes, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
@@ -48,11 +48,14 @@ export function upsertSuggestions(
     'returning: true',
   ];
   const caveat = named?.length ? (written ? undefined : indexCaveat(named, hasIndex)) : 'Name the columns of the unique index.';
-  return suggest({ title: 'Upsert, and return the stored row', caveat }, spliceArguments(file, insert, 1, 1, [added.join(', ')]));
+  return suggest(
+    { title: 'Upsert, and return the stored row', caveat },
+    spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]),
+  );
 }
 
 const indexCaveat = (columns: readonly string[], hasIndex: boolean): string =>
-  `${hasIndex ? 'Check that there is' : 'Add'} a unique index on exactly \`${columns.join('`, `')}\`.`;
+  `${hasIndex ? 'Check that there is' : 'First add'} a unique index on exactly \`${columns.join('`, `')}\`.`;
 
 /** An upsert lets the loser of the race go on as if it had inserted the row. Where the two branches do different things, it starts over instead. */
 export function firstRowSuggestions(
@@ -62,6 +65,8 @@ export function firstRowSuggestions(
   hasIndex: boolean,
 ): readonly Suggestion[] {
   const [code, { asked, insert, columns }] = [codeAround(file, project), found];
+  // `is_default: true` is no key: a unique index on it would allow only two rows.
+  if (!columns?.[0] || (!hasIndex && pairsOf(asked.args[1]).some(({ value }) => value.kind === 'atom'))) return [];
   const branch = [...ancestorsOf(file, insert)]
     .filter((e) => branchesOf(e).length > 0 && (contains(e.range, asked.range) || e.range.start > asked.range.start))
     .at(-1);
@@ -73,7 +78,7 @@ export function firstRowSuggestions(
 
   const clause = functionClauseOf(file, insert);
   const [retry, [row, options], spot] = [clause && retryOf(file, clause), insert.args, spotOf(file, insert)];
-  if (!clause || !retry || !row || options || !spot || !columns?.[0] || !isRepo(insert)) return [];
+  if (!clause || !retry || !row || options || !spot || !isRepo(insert)) return [];
   // A failed insert aborts the transaction around it.
   if (
     statementOf(file, insert) !== insert ||
