@@ -60,7 +60,7 @@ export default {
       yield {
         range: call.callee,
         message:
-          'Deadlock between upserts: concurrent batches that share rows lock them in different orders, and one is aborted. Sort the rows by the conflict target.',
+          'Deadlock between upserts: concurrent batches can lock shared rows in different orders, and one is aborted. Sort the rows by the conflict target.',
         ...(!(parallel && repeats && !isScoped(file, parts, target)) && { severity: 'info' }),
         ...(parallel && { related: [{ message: 'Batches run concurrently here.', ...placeOf(parallel) }] }),
         suggestions: () => sortSuggestions(file, upsert, parts, !parallel && isRunBy(code, spot, 'transaction')),
