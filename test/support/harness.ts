@@ -10,6 +10,7 @@ import type { Rule } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
+import { type Label, longestTitle } from '../../core/text/labels';
 import { applyEdits, conflict, contains, lineAt, lineStarts, positionAt, type Range, type TextEdit } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
 import { copying } from './derived-data';
@@ -147,6 +148,7 @@ function projectOf(texts: ReadonlyMap<string, string>, sources: Sources): Projec
 
 function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterable<string> {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(rule.id)) yield `The id \`${rule.id}\` is not words in lower case with dashes between.`;
+  if (`Fix all ${rule.id} findings (review)`.length > longestTitle) yield 'The id is too long for the menu of code actions.';
   if (!/^[A-Z`:].*\.$/.test(rule.summary)) yield 'The summary is not a sentence with a full stop.';
   if (page.rationale === '') yield 'There is no rationale.';
   for (const url of page.references) if (!/^https:\/\/\S+$/.test(url)) yield `The reference \`${url}\` is not an https address.`;
@@ -209,9 +211,20 @@ function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<strin
       if (sentence.length > 160) yield `the message “${sentence}” has ${sentence.length} characters: say it in 160.`;
       if (/you should/i.test(sentence)) yield `the message “${sentence}” lectures: say what happens, then what to do.`;
     }
-    for (const { title } of [...(fix ? [fix] : []), ...(suggestions?.() ?? [])]) {
-      if (!/^[A-Z`].*[^.]$/.test(title)) yield `the title of the fix “${title}” is not a menu entry: a capital, no full stop.`;
-    }
+    const mark = (fix?.safety ?? rule.fixable) === 'safe' ? '' : ' (review)';
+    yield* defectsOfLabels([...(fix ? [{ title: fix.title + mark }] : []), ...(suggestions?.() ?? [])]);
+  }
+}
+
+/** Of the edits of one finding, as the menu has them. */
+function* defectsOfLabels(labels: readonly Label[]): Iterable<string> {
+  for (const [index, { title, caveat }] of labels.entries()) {
+    if (!/^[A-Z].*[^.]$/.test(title)) yield `the title “${title}” is not a menu entry: a capital, no full stop.`;
+    if (title.includes('`')) yield `the title “${title}” has backticks, which a menu shows as they are.`;
+    if (title.length > longestTitle)
+      yield `the title “${title}” has ${title.length} characters: say it in ${longestTitle}, and the rest in a \`caveat\`.`;
+    if (labels.findIndex((other) => other.title === title) < index) yield `two edits of one finding have the title “${title}”.`;
+    if (caveat && !/^[A-Z`].*\.$/.test(caveat)) yield `the caveat “${caveat}” is not a sentence with a full stop.`;
   }
 }
 

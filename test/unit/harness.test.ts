@@ -74,6 +74,8 @@ function withFindings(change: (finding: Finding, text: string) => readonly Findi
 }
 
 /** The sample with a fix that puts `text` behind the arguments. */
+const withTitle = (title: string): Sample => withFindings(({ fix, ...f }) => [{ ...f, ...(fix && { fix: { ...fix, title } }) }]);
+
 function withFix(text: string): Sample {
   return withFindings(({ fix, ...finding }) => [
     { ...finding, ...(fix && { fix: { ...fix, edits: fix.edits.map((edit) => ({ ...edit, newText: text })) } }) },
@@ -187,10 +189,23 @@ const wrong: readonly { readonly what: string; readonly rule: Sample; readonly d
   { what: 'another fix than the example', rule: withFix(', 1_000'), defect: /sample.md:3: Bounded: the fix does not give “Fixed”/ },
   { what: 'a fix that another rule reports', rule: sample, rules: [other], defect: /brings findings of other-rule/ },
   { what: 'an example without its fix', rule: withFindings(({ fix: _, ...finding }) => [finding]), defect: /has no fix/ },
+  { what: 'a fix titled as a sentence', rule: withTitle('pass it.'), defect: /menu entry/ },
+  { what: 'a title with backticks', rule: withTitle('Pass `5_000`'), defect: /has backticks/ },
+  { what: 'a title that the menu cuts', rule: withTitle(`Pass ${'a'.repeat(56)}`), defect: /has 61 characters/ },
   {
-    what: 'a fix titled as a sentence',
-    rule: withFindings(({ fix, ...f }) => [{ ...f, ...(fix && { fix: { ...fix, title: 'pass it.' } }) }]),
-    defect: /menu entry/,
+    what: 'a title that the menu cuts with its mark',
+    rule: { ...withTitle(`Pass ${'a'.repeat(47)}`), fixable: 'unsafe' },
+    defect: /has 61 characters/,
+  },
+  {
+    what: 'two edits with one title',
+    rule: withFindings((f) => [{ ...f, suggestions: () => (f.fix ? [f.fix] : []) }]),
+    defect: /two edits of one finding/,
+  },
+  {
+    what: 'a caveat that is no sentence',
+    rule: withFindings((f) => [{ ...f, suggestions: () => [{ title: 'Wait', caveat: 'for long', edits: [] }] }]),
+    defect: /the caveat “for long”/,
   },
   {
     what: 'an exception for half-typed code',

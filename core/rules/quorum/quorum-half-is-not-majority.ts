@@ -42,7 +42,7 @@ export default {
         ...(!fix
           ? { suggestions: () => majoritySuggestions(file, comparison) }
           : tellsCasesApart(file, comparison, context)
-            ? { suggestions: () => [{ ...fix, title: `${fix.title} (check the code that handles a tie)` }] }
+            ? { suggestions: () => [{ ...fix, caveat: 'Check the code that handles a tie.' }] }
             : { fix }),
       };
     }
