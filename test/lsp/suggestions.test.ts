@@ -148,4 +148,11 @@ test('one cause is one diagnostic, and the light bulb of each related place has 
   const [action] = await editor.codeActions(uri, rangeOf(zones, '{:global, :south}'), { only: ['quickfix'] });
   assert.deepEqual(action?.diagnostics, [diagnostic]);
   assert.equal(changesOf(action)[0].textDocument.uri, uriOf(folder, 'lib/south.ex'));
+
+  // The rule finds the children by their places in the project, which a comment moves.
+  const actions = await editor.codeActions(uri, rangeOf(zones, '{:global, :south}'), { only: ['quickfix'] });
+  const [line, file] = actions.filter(({ title }) => title.startsWith('Disable'));
+  assert.match(applied(zones, changesOf(line)[0].edits), /disable-for-next-line global-name-already-started\n {6}\{South/);
+  await editor.apply(file!);
+  assert.deepEqual(await editor.diagnostics(uri), []);
 });

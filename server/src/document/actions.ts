@@ -210,8 +210,12 @@ function endOfLine(text: string, start: number): number {
   return at < 0 ? text.length : start + at;
 }
 
-/** Tries it: whether the comment turns the finding off, and is not text of a string. */
-function suppresses(edit: TextEdit, linted: Linted, lintText: LintText, { rule }: LintFinding): boolean {
-  const count = ({ result }: Linted): number => result.suppressed.filter((finding) => finding.rule === rule).length;
-  return count(lintText(applyEdits(linted.text, [edit]))) > count(linted);
+/**
+ * Whether the inserted text becomes a comment that covers the finding, and not text of a string. The rule is not asked again: the project's facts
+ * have the places of the old text.
+ */
+function suppresses(edit: TextEdit, { text }: Linted, lintText: LintText, { rule, range }: LintFinding): boolean {
+  const start = range.start + (edit.range.start <= range.start ? edit.newText.length : 0);
+  const directives = parseDirectives(lintText(applyEdits(text, [edit])).facts());
+  return directives.some((directive) => directive.rules.some(({ id }) => id === rule.id) && directive.covers(start));
 }
