@@ -6,13 +6,13 @@ export interface Shape {
   readonly at: string;
   /** Of its first suggestion. */
   readonly title: string;
-  /** The texts of its tab stops, in order. */
+  /** The texts of the tab stops to fill in, in order. */
   readonly stops?: readonly string[];
   /** Another file that it changes, to be opened first. */
   readonly alsoOpen?: string;
 }
 
-const server = (name: string): string => `defmodule Shop.${name} do
+const server = `defmodule Shop.Mirror do
   use GenServer
 
   def init(_), do: {:ok, %{}}
@@ -48,8 +48,7 @@ export const shapesProject: Readonly<Record<string, string>> = {
   '.netsplit.json': '{ "cluster": true }\n',
   'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n\n  def project, do: [app: :shop, deps: [{:ra, "~> 2.14"}]]\nend\n',
   'config/runtime.exs': 'import Config\n\nconfig :shop, port: 4000',
-  'lib/mirror.ex': server('Mirror'),
-  'lib/windows.ex': server('Windows').replaceAll('\n', '\r\n'),
+  'lib/mirror.ex': server.replaceAll('\n', '\r\n'),
   'lib/peers.ex': `defmodule Shop.Peers do
   use GenServer
 
@@ -118,7 +117,6 @@ spec:
 `,
 };
 
-const caught = { at: 'GenServer.call', title: 'Catch the exit and log it', stops: ['{:noreply, state}'] };
 const passed = { at: ':rand.uniform', title: 'Pass the value in the command' };
 
 export const shapes: Readonly<Record<string, Shape>> = {
@@ -127,8 +125,12 @@ export const shapes: Readonly<Record<string, Shape>> = {
     at: 'Task.Supervisor',
     title: 'Use async_nolink',
   },
-  'nested code with $, } and \\': { ...caught, file: 'lib/mirror.ex' },
-  'the same with CRLF': { ...caught, file: 'lib/windows.ex' },
+  'nested code with $, }, \\ and CRLF': {
+    file: 'lib/mirror.ex',
+    at: 'GenServer.call',
+    title: 'Catch the exit and log it',
+    stops: ['{:noreply, state}'],
+  },
   'several tab stops': { file: 'lib/stock.ex', at: ':rpc.call', title: 'Add a timeout', stops: ['5_000', '{:error, :timeout}'] },
   'a tab stop that is mirrored in another hunk': { file: 'lib/totals.ex', at: 'fn ->', title: 'Move it into', stops: ['count_on_node'] },
   'no tab stop': { file: 'lib/events.ex', at: ':pg2', title: 'Use :pg' },

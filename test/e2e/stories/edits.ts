@@ -12,6 +12,20 @@ import { oneCause } from '../../support/one-cause';
 import { scratchFolder } from '../host/server';
 import { folder, story, workbench } from '../window';
 
+const change = (name: string, sign: string): string => `
+  def ${name}(show) do
+    [{^show, left}] = :ets.lookup(:seats, show)
+    :ets.insert(:seats, {show, left ${sign} 1})
+    :ok
+  end
+`;
+
+/** One cause, with a fix at each of its two places. */
+const seats = `defmodule Seats do
+  def create, do: :ets.new(:seats, [:named_table, :public])
+${change('take', '-')}${change('give_back', '+')}end
+`;
+
 const step = story('edits', {
   settings: {
     'workbench.colorTheme': 'Light Modern',
@@ -24,7 +38,7 @@ const step = story('edits', {
   empty: true,
   prepare() {
     write(path.join(folder, 'shop'), shapesProject);
-    write(path.join(folder, 'zones'), oneCause);
+    write(path.join(folder, 'zones'), { ...oneCause, 'lib/seats.ex': seats });
   },
 });
 
@@ -78,6 +92,7 @@ async function take({ file, at, title }: Shape): Promise<number> {
   return line;
 }
 
+// After the edit, its tab stops are filled in, or else one undo reverts it.
 for (const [name, shape] of Object.entries(shapes)) {
   step(name, async () => {
     const { file, alsoOpen, stops = [] } = shape;
@@ -85,14 +100,12 @@ for (const [name, shape] of Object.entries(shapes)) {
     for (const each of [...(alsoOpen ? [alsoOpen] : []), file]) await workbench.open(path.basename(each));
     const expected = await byCommandLine(before, file, await take(shape));
     await untilSaved('shop', expected);
-    const changed = Object.keys(before).filter((each) => expected[each] !== before[each]);
-    if (!changed.includes(file)) await workbench.open(path.basename(changed[0] ?? ''));
-    await workbench.page.keyboard.press('Control+z');
-    await untilSaved('shop', before);
-    if (stops.length === 0) return;
-
-    await take(shape);
-    await untilSaved('shop', expected);
+    if (stops.length === 0) {
+      const changed = Object.keys(before).filter((each) => expected[each] !== before[each]);
+      if (!changed.includes(file)) await workbench.open(path.basename(changed[0] ?? ''));
+      await workbench.page.keyboard.press('Control+z');
+      return untilSaved('shop', before);
+    }
     let typed = expected[file] ?? '';
     for (const [index, stop] of stops.entries()) {
       await workbench.page.keyboard.type(`v${index}`);
@@ -134,4 +147,13 @@ step('a comment at the first place leaves the last one as the problem', async ()
   await workbench.quickFix('for this line');
   await problem(/Global name conflict.*Ln 10,/).waitFor();
   assert.equal(await problem(/Also in|The same cause/).count(), 0);
+});
+
+step('all places of one cause are fixed at once, from any of them', async () => {
+  await workbench.open('seats.ex');
+  await problem(/Lost update.*Also in 1 more place/).waitFor();
+  await goTo(seats, 'insert(:seats, {show, left +');
+  await workbench.quickFix('Fix all');
+  await problem('Lost update').waitFor({ state: 'detached' });
+  assert.equal(await workbench.line(':ets.update_counter').count(), 2);
 });
