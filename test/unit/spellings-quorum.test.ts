@@ -420,6 +420,26 @@ for (const [what, initial, clauses, opposite] of [
   ['a tuple', '{:backup, 0}', onLoss('{_, term}', '{:noreply, {:primary, term + 1}}'), 'put_elem(state, 0, :backup)'],
   ['a table', 'first', onLoss('s', ':ets.insert(:roles, {:leader, node()})\n{:noreply, s}'), ':ets.insert(:roles, {:leader, leader})'],
   [
+    'a clause of a helper',
+    '%{leader: first}',
+    `def handle_info({:nodedown, down}, s), do: {:noreply, lost(s, down)}
+    defp lost(%{leader: down} = s, down), do: %{s | leader: node()}
+    defp lost(s, _down), do: s`,
+    '%{state | leader: leader}',
+  ],
+  [
+    'a delayed message',
+    '%{is_leader: false}',
+    `${onLoss('s', 'Process.send_after(self(), :promote, 100)\n{:noreply, s}')}\ndef handle_info(:promote, s), do: {:noreply, %{s | is_leader: true}}`,
+    '%{state | is_leader: false}',
+  ],
+  [
+    'a name that it picks by order',
+    'first',
+    'def handle_info({:nodedown, _}, _leader), do: {:noreply, Enum.min([node() | Node.list()])}',
+    'if(quorum?(), do: Enum.min(',
+  ],
+  [
     'all that a helper sets',
     '%{leader: first, writable: false}',
     `${onLoss('s', '{:noreply, promote(s)}')}\ndefp promote(s), do: %{s | leader: node(), writable: true}`,

@@ -3,7 +3,7 @@ import { bindingOf, usesOf } from '../../analysis/values/bindings';
 import { callingClausesOf, callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, onceFor } from '../../elixir/facts';
+import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, descendants, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -11,6 +11,7 @@ import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
 import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './analysis/election';
 import { departures } from './analysis/shrinking-members';
+import { namesOf, type Write, writesIn } from './analysis/state-writes';
 import { firstNodeSuggestions, namedLeaderSuggestions } from './edits/node-order';
 
 export default {
@@ -46,10 +47,10 @@ export default {
         message,
         ...(!decidesWhoLeads(file, e) && { severity: 'info' }),
         ...related(pick, range),
-        suggestions: () => firstNodeSuggestions(file, e, project),
+        suggestions: () => firstNodeSuggestions(file, e, pick, project),
       };
     }
-    for (const { value } of namedValuesIn(file, namesLeader)) {
+    for (const { value } of [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)]) {
       const pick = pickBehind(file, value);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id) || isProtected(file, value)) continue;
       reported.add(pick.at.id);
@@ -61,6 +62,14 @@ export default {
 
 const message =
   'Leader picked from the visible nodes: each side of a partition picks its own. Require a majority of the configured nodes, or elect by consensus.';
+
+/** States, and items of states, that the callbacks call the leader. */
+const leadersWithoutKey = (file: FileFacts): readonly Write[] =>
+  file.modules
+    .filter(isProcess)
+    .flatMap((module) =>
+      writesIn(module, file).filter(({ place }) => /^(?:whole|item)$/.test(place.kind) && namesOf(module, place).some(namesLeader)),
+    );
 
 /** The pick with which this node, or this process, is compared. */
 function comparedPick(file: FileFacts, e: Binary): Pick | undefined {

@@ -112,6 +112,7 @@ function isAboutRoles(file: FileFacts, e: Expr): boolean {
 /** `leader: node()`, `is_leader: true`, `role: :leader`. */
 function takesRole(file: FileFacts, key: string, value: Expr): boolean {
   if (value.kind !== 'atom') return namesLeader(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
+  if (value.value === 'true' && /^(?:is_)?active\??$/.test(key)) return isAboutRoles(file, value);
   if (value.value === 'true') return role.test(key.replace(/^(?:is|am|i_am)_|\?$/g, '')) || /^leading\??$/.test(key);
   return /(?:^|_)(?:role|status|state|mode)$/.test(key) && isRole(file, value);
 }

@@ -67,7 +67,7 @@ export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   return exprsIn(file, clause.def.module).flatMap((atom) => {
     if (atom.kind !== 'atom' || message?.kind !== 'atom' || atom.value !== message.value || patternIds(file).has(atom.id)) return [];
     const parent = parentOf(file, atom);
-    const isSent = parent?.kind === 'call' ? /^(?:send|cast)$/.test(parent.name) : tagOf(parent) === 'continue';
+    const isSent = parent?.kind === 'call' ? /^(?:send|send_after|cast)$/.test(parent.name) : tagOf(parent) === 'continue';
     return parent && isSent ? parent : [];
   });
 }

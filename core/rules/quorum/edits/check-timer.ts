@@ -42,7 +42,7 @@ export function checkEdits(
   const rest = others.filter((edit) => !firsts.some((range) => contains(range, edit.range)));
   const clause = elixir`
     # Steps down without a majority, and elects again after a boot or a partition.
-    def handle_info(${message}, state) do
+    def handle_info(${message}, ${/\bstate\b/.test(check) ? 'state' : '_state'}) do
       ${check}
     end`;
   return [...starts, ...rest, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];

@@ -28,6 +28,8 @@ interface Remedy {
   readonly request?: string;
   /** The members to count in place of the visible nodes. */
   readonly members?: Expr | undefined;
+  /** The picked node, which may be stored beside the comparison. */
+  readonly pick?: Expr;
 }
 
 /** Where the server stores the result and does not compute it again when the nodes change, it also gets a timer that does. */
@@ -38,21 +40,21 @@ function withQuorum(file: FileFacts, at: Expr, project: Project, remedy: Remedy,
   const quorum = quorumCheck(file, at, size, members ? 'collection' : 'visible', true);
   const gate = edit(quorum.call(members && codeOf(file, members.range)));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
-  const stored = storedFrom(file, at);
+  const stored = storedFrom(file, at, remedy.pick);
   // What is decided only at boot would never happen: a node starts without its peers.
   if (stored.length === 0 && !runsOnLeader(file, at) && !reasonOf(file, at)) return [];
   if (members || stored.every((write) => isKeptFresh(file, write)))
     return suggest(titleWith(title, size.request, request), gate, ...helpers);
-  const edits = gate && reelectionEdits(file, stored, gate);
+  const edits = gate && reelectionEdits(file, stored, { edit: gate, check: quorum.call() });
   return edits ? suggest(titleWith('Elect on a timer, and only with a majority', size.request), ...edits, ...helpers) : [];
 }
 
 /** For `node() == hd(nodes)`, and for a `case` that asks the same. */
-export function firstNodeSuggestions(file: FileFacts, e: Expr, project: Project): readonly Suggestion[] {
+export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, project: Project): readonly Suggestion[] {
   // A role that is taken here has to be given up again.
   const takeover = takeoverDecidedBy(file, e);
   if (takeover) return takeoverSuggestions(file, takeover, project);
-  return withQuorum(file, e, project, { title: 'Lead only while a majority is visible' }, (check) => {
+  return withQuorum(file, e, project, { title: 'Lead only while a majority is visible', pick: pick.at }, (check) => {
     if (e.kind === 'case') return guardedCase(file, e, check);
     const parent = parentOf(file, e);
     if (e.kind !== 'binary' || (parent?.kind === 'clause' && parent.guard === e)) return undefined;

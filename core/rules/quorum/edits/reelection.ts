@@ -6,23 +6,26 @@ import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../..
 import { atomOrTagOf, type Expr, isVariable } from '../../../elixir/ir';
 import { suggest } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
-import type { TextEdit } from '../../../text/positions';
+import { contains, type TextEdit } from '../../../text/positions';
 import { role } from '../analysis/claims';
 import { namesOf, type Write, writesIn } from '../analysis/state-writes';
 import { runsOnLeader } from '../analysis/step-downs';
 import { atomsSentIn, checkEdits, checkMessageOf, serverTimeoutOf } from './check-timer';
-import { inlined, startsWork } from './promotion';
+import { startsWork } from './promotion';
 import { slotOf, writing } from './role';
+import { inlined } from './state-code';
 
-/** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e`. */
-export function storedFrom(file: FileFacts, e: Expr): readonly Write[] {
+/** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e` or `other`. */
+export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
   const module = moduleOf(file, e);
   if (!module?.behaviours.includes('GenServer')) return [];
   const isForRole = ({ place }: Write): boolean => {
     const names = place.kind === 'field' ? [place.key] : place.kind === 'store' ? [...wordsOf(place.key)] : namesOf(module, place);
     return names.some((name) => hasWord(name, role) || hasWord(name, /^(?:role|leading)$/));
   };
-  const writes = writesIn(module, file).filter((write) => isForRole(write) && codeBehind(file, write).includes(e));
+  const writes = writesIn(module, file).filter(
+    (write) => isForRole(write) && codeBehind(file, write).some((part) => part === e || part === other),
+  );
   return writes.filter((write, at) => writes.findIndex(({ place }) => place.id === write.place.id) === at);
 }
 
@@ -48,13 +51,19 @@ export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
 }
 
 /** `gate` adds the quorum check to the election, if it has none. */
-export function reelectionEdits(file: FileFacts, writes: readonly Write[], gate?: TextEdit): readonly TextEdit[] | undefined {
+export function reelectionEdits(
+  file: FileFacts,
+  writes: readonly Write[],
+  gate?: { readonly edit: TextEdit; readonly check: string },
+): readonly TextEdit[] | undefined {
   const module = writes[0] && moduleOf(file, writes[0].at);
   if (!module || serverTimeoutOf(file, module) || startsWork(file, module, new Set(writes.flatMap((write) => codeBehind(file, write)))))
     return undefined;
   const slots = writes.map((write) => {
-    const code = inlined(file, write.written, gate);
-    return code === undefined ? undefined : slotOf(file, module, write, code);
+    const code = inlined(file, write.written, gate?.edit);
+    if (code === undefined) return undefined;
+    const isGated = !gate || codeBehind(file, write).some(({ range }) => contains(range, gate.edit.range));
+    return slotOf(file, module, write, isGated ? code : `if(${gate.check}, do: ${code})`);
   });
   if (!slots.every((slot) => slot !== undefined)) return undefined;
   const message = checkMessageOf(file, module);
@@ -63,7 +72,7 @@ export function reelectionEdits(file: FileFacts, writes: readonly Write[], gate?
     module,
     message,
     `Process.send_after(self(), ${message}, 200)\n${writing(file, slots, 'leading')}`,
-    gate ? [gate] : [],
+    gate ? [gate.edit] : [],
   );
 }
 

@@ -1,12 +1,13 @@
 /** What a promotion writes, as code: whether this node leads, and the writes that begin and end that. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { calledName, type Expr, hasPart, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
+import { type FileFacts, findModule, firstFound, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
+import { calledName, type Expr, hasPart, isAtom, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { isSelf, isThisNode, namesLeader, writesRole } from '../analysis/claims';
 import { namesOf, type Place, type Write, writesIn } from '../analysis/state-writes';
+import { fromState } from './state-code';
 
 /** A place that tells whether this node leads. Its code reads no variable but `state`, and `following` also `leader`. */
 export interface Slot {
@@ -64,7 +65,7 @@ function oppositeOf(file: FileFacts, module: ModuleDef, { place, value }: Write,
 }
 
 function valuesAt(file: FileFacts, module: ModuleDef, place: Place): readonly Expr[] {
-  const initial = place.kind === 'field' ? module.struct?.get(place.key) : undefined;
+  const initial = place.kind === 'field' ? firstFound(file.modules, ({ struct }) => struct?.get(place.key)) : undefined;
   return [...(initial ? [initial] : []), ...writesIn(module, file).flatMap((write) => (write.place.id === place.id ? write.value : []))];
 }
 
@@ -81,8 +82,10 @@ function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): strin
     const has = (e: Expr): boolean =>
       e.kind === 'map' && !e.base && !patternIds(file).has(e.id) && e.pairs.some(({ key }) => isAtom(key, place.key));
     // `%{state | key: value}` also proves the key.
-    const isUpdated = at.kind === 'map' && isVariable(at.base, 'state');
-    const isInStruct = module.struct?.has(place.key) && exprsIn(file, module).some((e) => e.kind === 'map' && e.struct);
+    const isUpdated = at.kind === 'map' && at.base !== undefined && fromState(file, at.base) === 'state';
+    const isInStruct = initial.some(
+      (e) => e.kind === 'map' && e.struct?.kind === 'alias' && findModule(file, e.struct.name)?.struct?.has(place.key),
+    );
     const isPlain = initial.every(({ kind }) => kind !== 'tuple' && kind !== 'list');
     return isPlain && (initial.some(has) || isInStruct || isUpdated) ? `state.${place.key}` : undefined;
   }

@@ -7,15 +7,16 @@ import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir } from '../../../lint/edits/code';
+import { assigned, clauseOf, codeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Range, TextEdit } from '../../../text/positions';
 import { steppingDown } from '../analysis/step-downs';
 import { bodyAround, type Takeover } from '../analysis/takeovers';
 import { checkEdits, checkMessageOf, handlersOf, leftoverTimerEdits, serverTimeoutOf } from './check-timer';
 import type { Election } from './elected-node';
-import { endOf, promotionAt, startsWork, withStateOnly } from './promotion';
+import { endOf, promotionAt, startsWork } from './promotion';
 import { holdsName, type Slot, slotsWrittenBy, testOf, writing } from './role';
+import { withStateOnly } from './state-code';
 
 export interface StepDown {
   readonly edits: readonly TextEdit[];
@@ -119,8 +120,10 @@ function repeatedPromotion({ file, site, statements, slots }: Subject): Check | 
     const result = place.kind === 'store' ? '{:noreply, state}' : writing(file, slots, 'leading');
     return { body: [...copies.filter((line) => !/^(?:state|:\w+)$/.test(line)), result].join('\n'), definitions: [] };
   }
+  const returning = (state: string): string =>
+    state.includes('\n') ? `${assigned('state', state)}\n\n{:noreply, state}` : `{:noreply, ${state}}`;
   const ending = (lines: readonly string[]): string =>
-    (end === 'noreply' ? lines : [...lines.slice(0, -1), `{:noreply, ${lines.at(-1)}}`]).join('\n');
+    (end === 'noreply' ? lines : [...lines.slice(0, -1), returning(lines.at(-1) ?? '')]).join('\n');
   const last = statementsOf(bodyAround(file, site).body).slice(-statements.length);
   const canMove = statements.every((e, index) => e === last[index] && copies[index] === codeOf(file, e.range));
   if (statements.length === 1 || !canMove || !copies.some((copy) => /\bstate\b/.test(copy)))

@@ -8,7 +8,7 @@ import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
-import { lossMessageOf, timersFor } from '../analysis/takeovers';
+import { lossMessageOf, reasonOf, timersFor } from '../analysis/takeovers';
 
 /** The variable that holds the whole of a parameter: `state` of `%{role: :follower} = state`. */
 function variableOf(pattern: Expr | undefined): string | undefined {
@@ -129,6 +129,8 @@ function restartedTimer(
   );
   const [timer] = starts;
   if (!timer || exprsRunBy(file, always).some((e) => starts.some((start) => start === e))) return {};
+  // A delay between the loss of the leader and the takeover is no watchdog.
+  if (starts.every((start) => functionClauseOf(file, start) !== clause && reasonOf(file, start))) return {};
   const helper = functionClauseOf(file, timer)?.def;
   const calls = helper?.kind === 'defp' ? callSitesOf(file, helper) : [];
   if (helper && state && helper.arity === 1 && calls.length > 0 && calls[0] && shapeOf(file, calls[0]).kind === 'map') {

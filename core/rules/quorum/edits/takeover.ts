@@ -18,7 +18,7 @@ import type { Gate } from '../analysis/step-downs';
 import { bodyAround, comparesWithSelf, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
 import { type ClusterSize, clusterSizeAt, quorumCheck, titleWith, visibleNodes } from './cluster-size';
 import { answering, electionIn, probe } from './elected-node';
-import { promotionAt } from './promotion';
+import { innermostSite, promotionAt } from './promotion';
 import { reelectionSuggestions } from './reelection';
 import { stepDownOf } from './step-down';
 import { fallbackOf, namedState } from './takeover-fallback';
@@ -33,7 +33,14 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   if (!clause || !size) return [];
   const takeovers = withOthers(file, takeover);
   if (size.isLocal && takeovers.length > 1) return [];
-  const whole = electionSuggestions(file, clause, takeovers, size);
+  const [, ...others] = takeovers;
+  const inner = { ...takeover, site: innermostSite(file, takeover.site, takeover.claim) };
+  // Other takeovers that end there are covered by its gate.
+  const apart = others.filter(({ site, claim }) => innermostSite(file, site, claim) !== inner.site);
+  const [whole = []] = [
+    inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], size),
+    electionSuggestions(file, clause, takeovers, size),
+  ].filter(({ length }) => length > 0);
   const tieBreaks = whole.length > 0 || ranksNodes(file, clause) ? [false] : [true, false];
   return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
 }
