@@ -5,12 +5,21 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { calledFunction, callSitesOf, capturesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf } from '../../../elixir/facts';
+import {
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  parentOf,
+} from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
-import { claimsIn, namesLeader, role } from './claims';
+import { claimsIn, namesLeader, role, writesRole } from './claims';
 import { checksQuorum, isGuarded } from './election';
-import { fieldsSetBy, writesIn } from './state-writes';
+import { fieldsSetBy, type Write, writesIn } from './state-writes';
 import { bodyAround, causesOf, lossMessageOf, reasonOf } from './takeovers';
 
 /** A quorum check where it decides on a claim. */
@@ -29,10 +38,11 @@ export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readon
   if (checks.length === 0) return [];
   // Votes, leases and locks end a leadership in ways of their own.
   const others = exprs.filter((e) => !('name' in e && hasWord(e.name, quorum)) && !(e.kind === 'atom' && hasWord(e.value, quorum)));
-  if (isGuarded(others) || isToldToStepDown(module) || stopsOnLoss(file, module)) return [];
+  if (isGuarded(others) || isToldToStepDown(module)) return [];
   const seen = new Set<Expr>();
   const gates = checks.flatMap((check) => usesOf(file, module, check, check, seen));
-  return gates.every((gate) => gate !== undefined) ? gates.sort((a, b) => a.check.range.start - b.check.range.start) : [];
+  if (!gates.every((gate) => gate !== undefined) || resignsUnasked(file, module, gates)) return [];
+  return gates.sort((a, b) => a.check.range.start - b.check.range.start);
 }
 
 /** A count of nodes against a number, or a call that is named for one. */
@@ -55,11 +65,37 @@ const isToldToStepDown = ({ functions }: ModuleDef): boolean =>
     return messages.some((message) => steppingDown.test(message) || hasWord(message, quorum));
   });
 
-/** A process that exits when a node goes down starts again without its role. */
-const stopsOnLoss = (file: FileFacts, { functions }: ModuleDef): boolean =>
-  functions.some(({ clauses }) =>
-    clauses.some((own) => tagOf(lossMessageOf(file, own)) === 'nodedown' && exprsRunBy(file, [own.clause.body]).some(stops)),
+/** Whether a lost node or a timer can make the leader stop, or clear its role, by a test of its own or by none. */
+function resignsUnasked(file: FileFacts, module: ModuleDef, gates: readonly Gate[]): boolean {
+  const isUnasked = ({
+    clause: {
+      patterns: [message],
+    },
+  }: FunctionClause): boolean => message?.kind === 'atom' || tagOf(message) === 'nodedown';
+  const handlers = findFunction(module, 'handle_info', 2)?.clauses.filter(isUnasked) ?? [];
+  const run = new Set(
+    exprsRunBy(
+      file,
+      handlers.map(({ clause }) => clause.body),
+    ),
   );
+  const writes = writesIn(module, file);
+  const roles = new Set(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => place.id));
+  const isBesideGate = (e: Expr): boolean => gates.some(({ check }) => functionClauseOf(file, check) === functionClauseOf(file, e));
+  const clears = (write: Write): boolean => {
+    const { place, value } = write;
+    if (
+      !roles.has(place.id) ||
+      !run.has(value) ||
+      value.kind !== 'atom' ||
+      (place.kind === 'store' ? role.test(value.value) : writesRole(file, module, write))
+    )
+      return false;
+    // Followers also forget a leader that is gone, and stand for election.
+    return runsOnLeader(file, value) || (!/^(?:nil|candidate)$/.test(value.value) && !isBesideGate(value));
+  };
+  return writes.some(clears) || [...run].some((e) => stops(e) && runsOnLeader(file, e));
+}
 
 const stops = (e: Expr): boolean => tagOf(e) === 'stop' || (e.kind === 'call' && /^(?:exit|stop|halt|restart)$/.test(e.name));
 

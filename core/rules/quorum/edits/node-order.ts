@@ -121,7 +121,8 @@ function conditional(file: FileFacts, value: Expr, check: string, otherwise?: st
   const code = codeOf(file, value.range);
   const branches = `do: ${code}${otherwise ? `, else: ${otherwise}` : ''}`;
   const isNested =
-    parentOf(file, value)?.kind === 'pair' || /\bdo:\s*$/.test(file.text.slice(Math.max(0, value.range.start - 40), value.range.start));
+    /^(?:pair|tuple)$/.test(parentOf(file, value)?.kind ?? '') ||
+    /\bdo:\s*$/.test(file.text.slice(Math.max(0, value.range.start - 40), value.range.start));
   if (isNested && !code.includes('\n')) return replaceCode(file, value.range, `if(${check}, ${branches})`);
   const block = elixir`
     if ${check} do

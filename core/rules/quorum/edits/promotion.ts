@@ -2,7 +2,7 @@
 
 import { calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/values/data-flow';
 import { type FileFacts, firstFound, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
-import { type Call, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 import { claimsIn } from '../analysis/claims';
 import { storeWriteOf } from '../analysis/state-writes';
@@ -24,6 +24,8 @@ export function promotionAt(file: FileFacts, site: Expr): readonly Expr[] {
   return statementsOf(bodyAround(file, site).body).filter((e) => !isRestart(e));
 }
 
+const starting = /^(?:start|resume|enable|activate)/;
+
 /** Whether the code, or a message that it sends to the server, may start something that a step-down would have to stop. */
 export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): boolean {
   const handlers = atomsSentIn(file, module).flatMap(({ call, message }) => (run.has(call) ? handlersOf(module, message).slice(0, 1) : []));
@@ -33,18 +35,21 @@ export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<
   );
   return (
     [...run].some((e) => e.kind === 'call' && !needsNoUndoing(file, e)) ||
-    later.some((e) => e.kind === 'call' && /^(?:start|resume|enable)/.test(e.name) && !calledFunction(file, e))
+    later.some((e) => e.kind === 'call' && starting.test(e.name) && !calledFunction(file, e))
   );
 }
 
 /** Whether the call leaves nothing behind that a step-down would have to stop: it computes, logs, sends a message or sets a timer. */
 function needsNoUndoing(file: FileFacts, call: Call): boolean {
   if (calledFunction(file, call) || storeWriteOf(call)) return true;
-  if (/^(?:spawn|start|apply$)/.test(call.name)) return false;
+  const [target, ...rest] = call.args;
+  const tellsToStart =
+    target !== undefined && calledName(target) !== 'Kernel.self' && rest.some((arg) => starting.test(atomOrTagOf(arg) ?? ''));
+  if (tellsToStart || /^(?:spawn|start|apply|register|cmd$|shell$)/.test(call.name)) return false;
   return (
     /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|String|Atom|System|DateTime|Node|Process|:erlang|:timer|:telemetry)$/.test(
       call.module ?? '',
-    ) || /^(?:get_env|fetch_env!?)$|cast(?:_from)?!?$|^(?:announce|notify|publish|log)/.test(call.name)
+    ) || /^(?:get_env|fetch_env!?)$|cast(?:_from)?!?$|^multi_?call$|^(?:announce|notify|publish|log)/.test(call.name)
   );
 }
 
