@@ -22,7 +22,6 @@ import * as web from '../../../libraries/web-servers';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import type { Spec } from '../../../project/start-order';
 import type { Place } from '../../../text/positions';
-import { workersIn } from '../../jobs/analysis/oban';
 
 const usesOneOf = (code: Code, module: string, used: readonly string[]): boolean =>
   code.moduleNamed(module)?.uses.some((use) => used.includes(use.module)) ?? false;
@@ -179,10 +178,13 @@ export function needsEndpoint(project: ProjectFacts, served: Served, { module, m
   if (module === web.jobsChild || usesOneOf(code, module, [web.jobsChild]))
     return code
       .gather([web.jobsChild, 'Worker'], workersIn)
-      .some(({ name }) => reaches(code, name, ['perform', 'process'], web.usingEndpoint, 6));
+      .some((name) => reaches(code, name, ['perform', 'process'], web.usingEndpoint, 6));
   const later = reaches(code, module, ['init'], /\bsend\(self/, 1) ? ['handle_info'] : [];
   return reaches(code, module, ['start_link', 'init', 'handle_continue', ...later], web.usingEndpoint);
 }
+
+const workersIn = ({ modules }: FileFacts): readonly string[] =>
+  modules.filter(({ uses }) => uses.some(({ module }) => module.endsWith('Worker'))).map(({ name }) => name);
 
 /** Whether it needs no other child. */
 export const standsAlone = (code: Code, { module }: Spec): boolean =>
