@@ -56,7 +56,8 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
     : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
   const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
   // A node that boots alone is a majority of the nodes that it sees.
-  if (configured.length === 0) return [{ title: 'Pass majority: true', caveat, edits: majority }];
+  if (configured.length === 0)
+    return copies.some((nodes) => replaceableNodeList(file, nodes)) ? [] : [{ title: 'Pass majority: true', caveat, edits: majority }];
   return [{ title: 'Require a majority of the configured nodes', caveat: `${sameList} ${caveat}`, edits: [...configured, ...majority] }];
 }
 

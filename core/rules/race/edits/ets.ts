@@ -1,17 +1,29 @@
 /** ETS: a refill that never leaves the table empty, and an insert that only one process wins. */
 
+import { isRunByMany } from '../../../analysis/processes/entry-points';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { precedes, sameValue } from '../../../analysis/values/data-flow';
 import { endsFunction, isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
-import { assigned, codeOf, codeRangeOf, elixir, losesComment, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
+import {
+  assigned,
+  codeOf,
+  codeRangeOf,
+  elixir,
+  losesComment,
+  removeWithSpaceAfter,
+  renameCall,
+  replaceCode,
+  suggest,
+} from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
+import { hasOtherWriter } from '../analysis/other-writers';
 import { hasTableOption } from '../analysis/stores';
 import { effectsIn, retryOf } from './compare-and-set';
 import { isKnownBefore, lockSuggestion, sectionOf } from './critical-section';
@@ -68,7 +80,7 @@ const hasDuplicateBag = onceFor((file: FileFacts) =>
 const isEachOf = (e: Expr, body: Call): boolean =>
   e.kind === 'call' && e.module === 'Enum' && e.name === 'each' && e.args[1]?.kind === 'fn' && e.args[1].clauses[0]?.body === body;
 
-/** Whoever loses `insert_new` starts over and finds the row. Where something was started by then, only a lock helps. */
+/** Whoever loses `insert_new` starts over and finds the row. Where the row holds what was started, only a lock helps. */
 export function firstInsertSuggestions(
   code: Code,
   file: FileFacts,
@@ -112,6 +124,24 @@ export function firstInsertSuggestions(
       end`;
     return suggest('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
   }
+  const work = statementsOf(branch.absent);
+  const isClaimable =
+    work.includes(statement) && isStatement(statement, insert) && isSelfContained(insert) && endsFunction(file, statement);
+  if (retry && isClaimable && effectsIn(clause, code, file).every((call) => !precedes(file, call, asked))) {
+    const range = codeRangeOf(branch.absent);
+    const without = work.at(-1) === statement ? replaceCode(file, statement.range, 'true') : removeWithSpaceAfter(file, statement.range);
+    const attempt = elixir`
+      if ${codeOf(file, insert.range, [rename])} do
+        ${codeOf(file, range, [without])}
+      else
+        ${retry}
+      end`;
+    return suggest(
+      { title: 'Insert with :ets.insert_new before the work', caveat: 'If the work fails, the row stays.' },
+      replaceCode(file, range, attempt),
+    );
+  }
+  if (isRunByMany(code, file, insert) || hasOtherWriter(code, file, insert, branch.at.range)) return [];
   const section = sectionOf(file, [asked, insert]);
   const resource = `{${codeOf(file, table.range)}, ${codeOf(file, key.range)}}`;
   const lock = section && isKnownBefore(file, key, section) ? lockSuggestion(code, file, section, { resource, isLocal: true }) : undefined;

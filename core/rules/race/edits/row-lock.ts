@@ -1,8 +1,10 @@
 /** Ecto: reads a row with `FOR UPDATE`, in one transaction with its update. */
 
 import { findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
+import { isPureCall } from '../../../analysis/stores/backing';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart } from '../../../elixir/ir';
@@ -72,10 +74,17 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   }
   const code = codeAround(file, project);
   const operations = [update, ...(read ? [read] : []), ...guarded];
+  // What follows the update in another module may do anything.
+  const mayActLater = (call: Call): boolean =>
+    !call.local &&
+    !isRepo(call) &&
+    precedes(file, update, call) &&
+    !isPureCall(code, call) &&
+    !/^Ecto\.|^Phoenix\./.test(call.module ?? '');
   const isEffect = (e: Expr): boolean =>
     e.kind === 'call' &&
     !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range)) &&
-    (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) || findIn(outside, code, file, e) !== undefined);
+    (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) || findIn(outside, code, file, e) !== undefined || mayActLater(e));
   const deferral = deferEffects(file, section.statements, operations, update, isEffect);
   if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
   return [
