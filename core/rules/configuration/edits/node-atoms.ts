@@ -34,6 +34,7 @@ function asLiterals(file: FileFacts, e: Expr): readonly TextEdit[] | undefined {
   const written = textOf(file, e.range);
   if (e.kind === 'atom' || written.startsWith(':"')) return [];
   if (/^~[wW]/.test(written)) return [replace(e.range, written.replace(/[sc]?$/, 'a'))];
+  if (/^"[a-z_][\w@]*"$/i.test(written)) return [replace(e.range, `:${written.slice(1, -1)}`)];
   if (e.kind === 'string') return /^"(?!"")/.test(written) ? [insertAt(e.range.start, ':')] : undefined;
   const reads = (name: string) =>
     exprsIn(file, moduleOf(file, e) ?? file).filter((each) => each.kind === 'attribute' && each.name === name);

@@ -7,6 +7,7 @@ defmodule Kiosk.Application do
 
     children = [
       {Cluster.Supervisor, [topologies, [name: Kiosk.Cluster]]},
+      {Phoenix.PubSub, name: Kiosk.PubSub, adapter: Phoenix.PubSub.Redis, node_name: "kiosk"},
       {Bandit, plug: Kiosk.Status, thousand_island_options: [shutdown_timeout: 30_000]}
     ]
 

@@ -23,4 +23,7 @@ defmodule Presence.Admin do
     # netsplit:disable-for-next-line rpc-in-loop -- three nodes, by hand
     :erpc.multicall([node() | Node.list()], Stats, :users, [], 5_000)
   end
+
+  @doc "How many users the node on a machine has."
+  def users(host), do: :erpc.call("presence@#{host}", Stats, :users, [], 5_000)
 end

@@ -12,4 +12,14 @@ defmodule Tickets.Prices do
 
     price
   end
+
+  @doc "Stores the price lists of the promoters, of which several may name one concert."
+  def import_all(lists), do: lists |> Task.async_stream(&store/1) |> Stream.run()
+
+  defp store(prices) do
+    Repo.insert_all(Price, Enum.uniq_by(prices, &{&1.concert_id, &1.row}),
+      on_conflict: :replace_all,
+      conflict_target: [:concert_id, :row]
+    )
+  end
 end
