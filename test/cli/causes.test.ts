@@ -6,9 +6,15 @@ import { directory, netsplit, read, write } from './netsplit';
 
 const rule = 'global-name-already-started';
 
+interface Place {
+  range: { start: { line: number } };
+  related: Place[];
+  suggestions: { edits: { path: string }[] }[];
+}
+
 async function reported(cwd: string, ...flags: string[]) {
   const { findings, summary } = JSON.parse((await netsplit(['check', '--format', 'json', ...flags], { cwd })).stdout);
-  const places = findings.map((finding) => [finding, ...finding.related]);
+  const places: Place[][] = findings.map((finding: Place) => [finding, ...finding.related]);
   return { findings, summary, places, lines: places.map((all) => all.map(({ range }) => range.start.line)) };
 }
 
@@ -19,7 +25,7 @@ test('the places of one cause are one finding, also from the cache, and each has
     assert.deepEqual([lines, summary.warning], [[[7, 8, 9]], 1]);
     assert.match(findings[0].message, / Also in 2 more places\.$/);
     assert.deepEqual(
-      places[0].map(({ suggestions }) => suggestions[0].edits[0].path),
+      places[0]?.map(({ suggestions }) => suggestions[0]?.edits[0]?.path),
       ['lib/north.ex', 'lib/south.ex', 'lib/west.ex'],
     );
   }
