@@ -66,7 +66,7 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   // A worker that runs the same image may be meant to stay alone.
   if (!isRelease || !isMeant(dialer) || peers.some((peer) => peer.distribution.value === 'long')) return undefined;
   // What a Compose file sets does not hold in Kubernetes.
-  if (dialer.finder.isForKubernetes && container?.platform === 'compose' && distribution.place?.path === container.place.path)
+  if (dialer.finder.isForKubernetes && container?.platform === 'compose' && container.variables.has('RELEASE_DISTRIBUTION'))
     return undefined;
   const place = placeOf(dialer.site);
   const built = related(image?.facts.release && { path: image.path, range: image.facts.release }, 'The release is built here.');
