@@ -25,7 +25,7 @@ test('--fix never applies a suggestion, and the long format shows it as a diff',
   assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
   assert.match(
     stdout,
-    /= suggestion: Write with a compare-and-set.*\n +@@ counter\.ex:5\n.*\n +- {4}Storage\.put\(key, value - 1\)\n +\+ /,
+    /= suggestion: Write with a compare-and-set.*\n +The store must supply.*\n +@@ counter\.ex:5\n.*\n +- {4}Storage\.put\(key, value - 1\)\n +\+ /,
   );
   assert.match(stdout, /1 has a suggestion/);
 });

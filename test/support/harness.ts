@@ -10,12 +10,15 @@ import type { Rule } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
-import { type Label, longestTitle } from '../../core/text/labels';
+import type { Label } from '../../core/text/labels';
 import { applyEdits, conflict, contains, lineAt, lineStarts, positionAt, type Range, type TextEdit } from '../../core/text/positions';
 import { marksIn, onFirstLine, withoutCarets } from './carets';
 import { copying } from './derived-data';
 import { isElixir, nameOf } from './rule-cases';
 import { resultsOfSuggestions } from './suggestions';
+
+/** VS Code's menu of code actions cuts longer titles. */
+const longestTitle = 60;
 
 /** What the fixes and the suggestions of a rule make of an example today, for the parts that it states. */
 export function editsOf(rule: Rule, example: Example, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
