@@ -4,7 +4,7 @@ import type { FileFacts } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { knownBehaviours } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
-import { type Spot, spotOf, stepAt } from './calls/call-graph';
+import { placeOf, type Spot, spotOf, stepAt } from './calls/call-graph';
 import type { Condition } from './conditions';
 import { type Entry, isInOwnProcess } from './processes/entry-points';
 import { tagsOf } from './stores/accesses';
@@ -120,5 +120,7 @@ const losses: Readonly<Record<string, string>> = {
 function placeOfRacer(entry: Entry, stake: Stake | undefined, isOnEveryNode: boolean) {
   const who = isOnEveryNode ? 'Every node runs this process' : `Two ${racers[perOf(entry) ?? ''] ?? 'processes'} can run this at once`;
   const what = stake ? `so ${losses[stake.kind]}` : 'and all write the same data';
-  return { message: `${who}, ${what}.`, path: entry.by.path, range: entry.by.places.name };
+  const [call] = entry.through;
+  const place = call?.by === entry.by ? placeOf(call) : { path: entry.by.path, range: entry.by.places.name };
+  return { message: `${who}, ${what}.`, ...place };
 }

@@ -23,9 +23,6 @@ export const usedProcesses: readonly string[] = [...repos, 'Phoenix.Presence', '
 /** Modules whose functions take the name of a process or table first. */
 export const takingNames = /^(?:GenServer|GenStage|Agent|DynamicSupervisor|Task\.Supervisor|Phoenix\.Tracker|:gen_(?:server|statem)|:ets)$/;
 
-/** Children that finish their work before they stop, which takes seconds; or the module that they use. */
-export const slowToStop: readonly string[] = ['Oban', 'Broadway', 'Exq'];
-
 /** Code that reads the configuration of an endpoint, which is there only while it runs. */
 export const usingEndpoint = /Endpoint\.[a-z]|[(, ][\w.]*Endpoint[,)]|~p"|(?:Routes|Helpers)\.\w+_(?:url|path)\(/;
 

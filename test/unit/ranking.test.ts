@@ -66,6 +66,10 @@ says('failures that decide a lockout', /^warning.*attempts/, {
 });
 says('failures that decide nothing', /^info/, { Rows: row('failed_logins'), ...asked });
 says('the attempts of a job are its own', /^info/, { Rows: row('attempts'), Work: job('Rows.change(id)') });
+says('attempts that are only recorded beside an error', /^info/, {
+  Rows: row('attempts', '+ 1, last_error: :timeout'),
+  ...asked,
+});
 says('attempts that nothing is seen to reach', /^info/, { Rows: row('attempts') });
 says('what is checked and then taken from is stock', /^warning.*Two jobs.*an amount/, {
   Rows: row('left', '- 1', 'if row.left < 1, do: raise("sold out")'),

@@ -48,12 +48,17 @@ export function stakeOfField(code: Code, file: FileFacts, write: Call, field: st
   const isTally = words.some((word) => tallyWords.test(word) || statisticWords.test(word) || (named === 'tokens' && word === 'used'));
   if (isTally && (named || isMoney) && words.length > 1 && !words.includes('balance') && !decisionByField(code, field))
     return { kind: 'statistic', at: { path: file.path, range: write.callee } };
+  if (named === 'attempts' && recordsFailure(file, write) && !decisionByField(code, field)) return undefined;
   if (named || isMoney) return { kind: named ?? 'amount' };
   if (words.some((word) => /^(?:attempt|failed)$/.test(word)) && decisionByField(code, field)) return { kind: 'attempts' };
   return isLimited(file, write, field) ? { kind: 'amount' } : undefined;
 }
 
 const supplyWords = /^(?:qty|quantity|available|remaining|hand|points)$/;
+
+/** Whether the write stores an error, as the record of a retried operation does. */
+const recordsFailure = (file: FileFacts, write: Call): boolean =>
+  [...dependenciesOf(file, write)].some((e) => e.kind === 'pair' && e.key.kind === 'atom' && hasWord(e.key.value, /^errors?$/));
 
 /** Whether the function takes from a supply or from a field that it has checked, or adds to one up to a limit in the same row. */
 function isLimited(file: FileFacts, write: Call, field: string): boolean {

@@ -6,7 +6,7 @@ import type { OwnContainer } from '../../project/platforms/containers';
 import { type Grace, graceOf } from '../../project/platforms/lifecycle';
 import type { ProjectFacts } from '../../project/project';
 import { isProductionNode } from '../../project/shutdown';
-import { type Drain, drainsOf } from './analysis/drains';
+import { type Drain, drainsOf, isRetried } from './analysis/drains';
 import { longerGrace } from './edits/grace-period';
 
 export default {
@@ -65,7 +65,8 @@ function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace,
   const { interrupt, sleep, value, key } = grace;
   const left = secondsLeft(grace);
   const cut = drains.filter(({ seconds }) => seconds > left || (interrupt && seconds >= margin));
-  const drain = cut.find(({ place }) => place) ?? cut[0];
+  const isLost = (each: Drain): boolean => each.place !== undefined && !isRetried(project, each);
+  const drain = cut.find(isLost) ?? cut.find(({ place }) => place) ?? cut[0];
   const place = interrupt?.place ?? grace.place;
   if (!drain || !isManifest(place.path)) return undefined;
   // The project asks for time, and its own deployment gives none.
@@ -80,10 +81,11 @@ function findingOf(project: ProjectFacts, container: OwnContainer, grace: Grace,
   const remedy = seconds < drain.seconds ? `Fly.io waits at most ${seconds} s.` : `${value ? 'Raise' : 'Set'} \`${key}\`.`;
   return {
     ...place,
-    ...(!drain.place && !isVoid && { severity: 'info', strict: !value && !sleep && !interrupt && drain.of === 'requests' }),
+    ...(!isLost(drain) &&
+      !isVoid && { severity: 'info', strict: !drain.place && !value && !sleep && !interrupt && drain.of === 'requests' }),
     message: interrupt
       ? `No graceful shutdown: Fly.io sends SIGINT, which halts the node at once, so every deploy cuts off running ${drain.of}. Set \`kill_signal = "SIGTERM"\`.`
-      : `Grace period too short: ${drain.name} waits ${drain.seconds} s, but the node is killed ${left} s after SIGTERM, cutting off ${drain.of}. ${remedy}`,
+      : `Grace period too short: ${drain.name} waits ${drain.seconds} s${drain.place ? '' : ' by default'}, but the node is killed ${left} s after SIGTERM, cutting off ${drain.of}. ${remedy}`,
     related: [
       ...cut.flatMap(({ place, of, seconds }) => (place ? { message: `The node waits up to ${seconds} s for its ${of}.`, ...place } : [])),
       ...(sleep

@@ -1,6 +1,7 @@
 import { placeOf, type Spot } from '../../analysis/calls/call-graph';
 import { isRun } from '../../analysis/calls/reachability';
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
+import { lastPart } from '../../analysis/sources/project-sources';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { ModuleSummary } from '../../analysis/summaries/summary';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
@@ -8,7 +9,7 @@ import { findFunction, isProcess } from '../../elixir/facts';
 import type { Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { evidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { broadcastsTo, type Message, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './analysis/broadcasts';
+import { broadcastsTo, isNearMiss, type Message, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './analysis/broadcasts';
 import { clauseSuggestions } from './edits/pubsub-subscriber';
 
 export default {
@@ -27,21 +28,7 @@ export default {
       const listener = listenerOf(file, module);
       const missed = missedBy(listener, project, project);
       if (missed.length > 0) {
-        const message = `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. Add a \`handle_info\` clause for ${listed(missed)}.`;
-        const subscribed = missed
-          .slice(0, 1)
-          .map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
-        yield {
-          range,
-          message,
-          related: [...missed.map(broadcastOf), ...subscribed],
-          suggestions: () =>
-            clauseSuggestions(
-              file,
-              module,
-              missed.map(({ message }) => message),
-            ),
-        };
+        yield { range, ...unhandled(file, module, project, missed) };
       } else if (previous && evidenceOf(project) === 'signs') {
         const finding = betweenVersions(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
         // A page mounts again by itself, and this lasts only as long as the deployment.
@@ -50,6 +37,39 @@ export default {
     }
   },
 } satisfies Rule;
+
+function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, missed: readonly Missed[]): Omit<Finding, 'range'> {
+  const patterns = findFunction(module, 'handle_info', 2)?.clauses.flatMap(({ clause }) => clause.patterns[0] ?? []) ?? [];
+  const nearMisses = missed.flatMap(({ what, message }) =>
+    patterns
+      .filter((e) => patternsOf(e).some((pattern) => isNearMiss(pattern, message)))
+      .map(({ range }) => ({ message: `This clause nearly matches ${what}.`, range })),
+  );
+  const subscribed = missed.slice(0, 1).map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
+  const remedy = nearMisses.length > 0 ? 'Make a `handle_info` clause match' : 'Add a `handle_info` clause for';
+  return {
+    ...(isUnrouted(module, project.code) && { severity: 'info' }),
+    message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${remedy} ${listed(missed)}.`,
+    related: [...missed.map(broadcastOf), ...nearMisses, ...subscribed],
+    // A clause that ignores the message would hide that another one was meant to take it.
+    suggestions: () =>
+      nearMisses.length > 0
+        ? []
+        : clauseSuggestions(
+            file,
+            module,
+            missed.map(({ message }) => message),
+          ),
+  };
+}
+
+/** A LiveView that no router of the project names, and that no other page renders. */
+const isUnrouted = ({ name, behaviours }: ModuleDef, code: Code): boolean =>
+  behaviours.includes('Phoenix.LiveView') &&
+  code.mentions('pipe_through') &&
+  !code.mentions('live_render') &&
+  code.filesWith(['pipe_through', lastPart(name)]).length === 0 &&
+  !code.isNamedElsewhere(name);
 
 function betweenVersions(
   listener: Listener,

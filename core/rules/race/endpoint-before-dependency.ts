@@ -10,7 +10,6 @@ import {
   drainsFirst,
   isDrainer,
   isSlowToStart,
-  isSlowToStop,
   nameOf,
   needsEndpoint,
   servedBy,
@@ -54,7 +53,7 @@ interface Late {
   readonly endpoint: Expr;
   readonly sibling: Expr;
   readonly use: Use;
-  /** It is missing for more than an instant, or nearly all requests need it. */
+  /** Nearly all requests need it. */
   readonly isHarmful: boolean;
   readonly isDrained: boolean;
   needs(child: Expr): boolean;
@@ -76,7 +75,7 @@ function lateSiblingsOf({ project, list, specsOf }: Siblings, endpoint: Expr): r
     const between = after(endpoint).flatMap((child) => (after(child).includes(sibling) ? specsOf(child) : []));
     const isDrained = drainsFirst(code) || after(sibling).some((child) => specsOf(child).some((spec) => isDrainer(code, spec)));
     if (isDrained && !between.some((spec) => isSlowToStart(code, spec))) return [];
-    const isHarmful = !isDrained && (use.isVital || between.some((spec) => isSlowToStop(code, spec))) && !needs(sibling);
+    const isHarmful = !isDrained && use.isVital && !needs(sibling);
     return { endpoint, sibling, use, isHarmful, isDrained, needs };
   });
 }

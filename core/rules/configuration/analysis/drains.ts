@@ -5,6 +5,7 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { collect, type FileFacts, groupBy } from '../../../elixir/facts';
 import { descendants, type Expr, keywordPair, stringValue, tupleItems } from '../../../elixir/ir';
+import { lifeline } from '../../../libraries/oban';
 import { type DrainKind, drains, endpoint, jobsChild, webServers } from '../../../libraries/web-servers';
 import { bitOf, environmentsAt, isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
@@ -36,6 +37,15 @@ export function drainsOf(project: ProjectFacts): readonly Drain[] {
   });
   return found.sort((a, b) => b.seconds - a.seconds);
 }
+
+/** Whether what the end of a drain cuts off is run again later. */
+export const isRetried = ({ config }: ProjectFacts, { of }: Drain): boolean =>
+  of === 'jobs' &&
+  config.some(
+    (entry) =>
+      isInProduction(entry) &&
+      (entry.keys[1] === lifeline.key || [...descendants(entry.value)].some((e) => e.kind === 'alias' && e.name.endsWith('Lifeline'))),
+  );
 
 /** The default of a variable counts unless a deployment file names the variable. */
 function numberIn({ deploymentFiles }: ProjectFacts, { evaluated, value }: ConfigEntry): number | undefined {

@@ -121,11 +121,15 @@ function* broadcastsAt(code: Code, at: Spot, topic: Term, message: Term, isEvent
   const what = isEvent ? eventOf(message) : messageOf(message);
   if (callers.length > 0 || to === undefined || !what) return;
   const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
-  if (!hasId || !isOfNewRow(code, at)) yield { topic: to, message: what, at };
+  if (!hasId || !(announcesRow(what, to) || isOfNewRow(code, at))) yield { topic: to, message: what, at };
 }
 
 /** Whether it depends on what the function is given. */
 const isOpen = (term: Term): boolean => term.parameter !== undefined || term.first !== undefined || /\{\d+\}/.test(term.template ?? '');
+
+/** `{:created, order}` or `{:order_created, order}` on the topic of that order, wherever it is inserted. */
+const announcesRow = (message: Message, topic: string): boolean =>
+  'tag' in message && [':created', `:${/(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
 /** A topic with the id of a row that was inserted just now has no subscribers yet. */
 function isOfNewRow(code: Code, at: Spot, hops = 2): boolean {
@@ -166,6 +170,13 @@ export function mayMatch(pattern: Pattern, message: Message): boolean {
   // An alias may come from a `use`.
   if ('struct' in message) return !pattern.struct || lastPart(pattern.struct) === lastPart(message.struct);
   return pattern.event === undefined || pattern.event === message.event;
+}
+
+/** Whether a pattern seems to be meant for a message that it does not match: it has its tag and another size, or nearly its tag. */
+export function isNearMiss(pattern: Pattern, message: Message): boolean {
+  if (!('tag' in message) || pattern.kind !== 'tuple' || pattern.tag === undefined) return false;
+  const stemOf = (tag: string): string => tag.replace(/^:|(?:e?[ds]|e)$/g, '');
+  return stemOf(pattern.tag) === stemOf(message.tag);
 }
 
 export const shown = (message: Message): string => {

@@ -195,9 +195,6 @@ const waiting: ReadonlySet<Doing> = new Set(['reads rows', 'changes rows', 'inse
 export const isSlowToStart = (code: Code, { module }: Spec): boolean =>
   code.functionsNamed(`${module}.init`).some(({ steps }) => steps.some((call) => !runsElsewhere(call) && does(code, call, waiting)));
 
-export const isSlowToStop = (code: Code, { module }: Spec): boolean =>
-  web.slowToStop.includes(module) || usesOneOf(code, module, web.slowToStop);
-
 export const isDrainer = (code: Code, { module }: Spec): boolean =>
   web.draining.test(module) || reaches(code, module, ['terminate'], web.draining);
 

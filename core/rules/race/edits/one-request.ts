@@ -80,6 +80,9 @@ function moved(
   // `result = if … do write end`
   const bound = last.kind === 'match' && last.pattern.kind === 'variable' && branchesOf(last.value)[0] ? last : undefined;
   if (!own || (bound && section.exports.some((name) => name !== textOf(file, bound.pattern.range)))) return undefined;
+  // A store that is given its caller's struct would depend on that module at compile time.
+  const hasOwnStruct = exprsOf(section).some((e) => e.kind === 'map' && e.struct?.kind === 'alias' && e.struct.name === own.module.name);
+  if (hasOwnStruct && write.home !== own.module.name) return undefined;
   const statements = bound ? [...section.statements.slice(0, -1), bound.value] : section.statements;
   const reads = updates.map(({ read }) => read.call);
   // The server can read its own table.

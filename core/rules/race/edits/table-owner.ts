@@ -1,6 +1,8 @@
 /** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
 
 import type { Code } from '../../../analysis/summaries/project-code';
+import { exprsRunBy } from '../../../analysis/values/data-flow';
+import { clockOf } from '../../../analysis/values/known-functions';
 import { type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
 import { type Call, descendants, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -10,13 +12,13 @@ import { hasTableOption } from '../analysis/stores';
 
 const placeholder = 'create_table()';
 
-/** Withheld for a table that only its owner may write, and where the file's application is not known. */
+/** Withheld for a table that only its owner may write, for a limit that only its loss resets, and where the file's application is not known. */
 export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): readonly Suggestion[] {
   const root = file.path.replace(/(?:^|(?<=\/))lib\/.*/, '');
   const [start, other] = code.gather(['Application', 'start'], startsIn).filter(({ path }) => path.startsWith(`${root}lib/`));
   const def = functionClauseOf(file, creation)?.def;
   const options = creation.args[1];
-  if (!start || other || !def || !options || !hasTableOption(file, creation, 'public')) return [];
+  if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || limitsForEver(file)) return [];
   const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
   const isSetup = def.kind === 'def' && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
   if (!isSetup && !isLiteral) return [];
@@ -27,6 +29,16 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
     start.newText.replace(placeholder, () => call),
   );
   return suggest('Create the table when the application starts', placedIn(file, start.path, edit));
+}
+
+/** Whether the functions that use the table add to a count and compare it, while none of them reads a clock, subtracts or deletes. */
+function limitsForEver(file: FileFacts): boolean {
+  const uses = file.exprs.filter((e) => e.kind === 'call' && e.module === ':ets');
+  const all = exprsRunBy(file, [...new Set(uses.flatMap((e) => functionClauseOf(file, e)?.clause ?? []))]);
+  const has = (operators: RegExp): boolean => all.some((e) => (e.kind === 'binary' || e.kind === 'unary') && operators.test(e.operator));
+  const resets = all.some((e) => e.kind === 'call' && (clockOf(e) !== undefined || /delete|take|utc_today/.test(e.name)));
+  const adds = has(/^\+$/) || file.calls.has(':ets.update_counter');
+  return adds && has(/^[<>]=?$/) && !has(/^-$/) && !resets;
 }
 
 /** The edit that puts the placeholder before the first statement of each `start/2`. */
