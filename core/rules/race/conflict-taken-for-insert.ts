@@ -38,7 +38,7 @@ export default {
           range: lookup.callee,
           message:
             'Insert conflict not detected: `on_conflict: :nothing` returns `{:ok, struct}` with an unsaved struct, not an error. Always look the row up after the insert.',
-          suggestions: () => upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()], true),
+          suggestions: () => upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()]),
           related,
         };
     }

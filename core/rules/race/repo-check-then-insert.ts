@@ -42,11 +42,11 @@ export default {
         cause: [found.schema, ...(found.columns ?? [])].join(' '),
         ...(!isLong && { severity: 'info' as const }),
         message: `Check-then-insert race: ${consequenceOf(index)}`,
-        // An upsert needs an index that has the looked-up columns and every row.
+        // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.
         suggestions: () =>
-          index && index.kind !== 'unique' && index.kind !== 'none'
+          index && index.kind !== 'unique'
             ? []
-            : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }, isSafe !== false),
+            : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
         ...(project && { unless: spotsIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       });

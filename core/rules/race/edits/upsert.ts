@@ -25,7 +25,6 @@ export function upsertSuggestions(
   project: ProjectFacts | undefined,
   given: Call,
   columns: readonly string[] | undefined,
-  hasIndex: boolean,
 ): readonly Suggestion[] {
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
   const [insert] = helper ? resultsOfFunction(helper) : [given];
@@ -47,26 +46,19 @@ export function upsertSuggestions(
     `conflict_target: ${written ? codeOf(file, written.range) : `[${names.join(', ')}]`}`,
     'returning: true',
   ];
-  const caveat = named?.length ? (written ? undefined : indexCaveat(named, hasIndex)) : 'Name the columns of the unique index.';
+  const caveat = named?.length ? (written ? undefined : indexCaveat(named)) : 'Name the columns of the unique index.';
   return suggest(
     { title: 'Upsert, and return the stored row', caveat },
     spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]),
   );
 }
 
-const indexCaveat = (columns: readonly string[], hasIndex: boolean): string =>
-  `${hasIndex ? 'Check that there is' : 'First add'} a unique index on exactly \`${columns.join('`, `')}\`.`;
+const indexCaveat = (columns: readonly string[]): string => `Check that there is a unique index on exactly \`${columns.join('`, `')}\`.`;
 
 /** An upsert lets the loser of the race go on as if it had inserted the row. Where the two branches do different things, it starts over instead. */
-export function firstRowSuggestions(
-  file: FileFacts,
-  project: ProjectFacts | undefined,
-  found: ConditionalInsert,
-  hasIndex: boolean,
-): readonly Suggestion[] {
+export function firstRowSuggestions(file: FileFacts, project: ProjectFacts | undefined, found: ConditionalInsert): readonly Suggestion[] {
   const [code, { asked, insert, columns }] = [codeAround(file, project), found];
-  // `is_default: true` is no key: a unique index on it would allow only two rows.
-  if (!columns?.[0] || (!hasIndex && pairsOf(asked.args[1]).some(({ value }) => value.kind === 'atom'))) return [];
+  if (!columns?.[0]) return [];
   const branch = [...ancestorsOf(file, insert)]
     .filter((e) => branchesOf(e).length > 0 && (contains(e.range, asked.range) || e.range.start > asked.range.start))
     .at(-1);
@@ -74,7 +66,7 @@ export function firstRowSuggestions(
   const acts = (call: Call): boolean => !isPureCall(code, call) && !/^(?:preload|reload!?)$/.test(call.name) && !clockOf(call);
   const later = branch ? callsBelow(branch).filter((call) => precedes(file, insert, call)) : [];
   const refuses = others.flatMap(resultsOf).some((e) => /^(?:error|false)$/.test(atomOrTagOf(e) ?? '') || calledName(e) === 'Kernel.raise');
-  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, insert, columns, hasIndex);
+  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, insert, columns);
 
   const clause = functionClauseOf(file, insert);
   const [retry, [row, options], spot] = [clause && retryOf(file, clause), insert.args, spotOf(file, insert)];
@@ -111,7 +103,7 @@ export function firstRowSuggestions(
       ${insert.name === 'insert' ? 'result -> result' : unwrapped}
     end`;
   return suggest(
-    { title: 'Start over if another request inserted the row first', caveat: indexCaveat(columns, hasIndex) },
+    { title: 'Start over if another request inserted the row first', caveat: indexCaveat(columns) },
     replaceCode(file, insert.range, retrying),
   );
 }
