@@ -62,6 +62,7 @@ export { default as redisLockUnsafe } from './lock/redis-lock-unsafe';
 export { default as mnesiaDirtyReadModifyWrite } from './mnesia/mnesia-dirty-read-modify-write';
 export { default as mnesiaNoPartitionStrategy } from './mnesia/mnesia-no-partition-strategy';
 export { default as mnesiaSchemaFromVisibleNodes } from './mnesia/mnesia-schema-from-visible-nodes';
+export { default as mnesiaSplitNotHealed } from './mnesia/mnesia-split-not-healed';
 export { default as amqpConnectionUnwatched } from './partition/amqp-connection-unwatched';
 export { default as cookieReplacedForAllNodes } from './partition/cookie-replaced-for-all-nodes';
 export { default as monitorNodesMessageShape } from './partition/monitor-nodes-message-shape';

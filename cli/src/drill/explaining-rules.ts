@@ -33,7 +33,7 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],
   'drill-deadlock': ['rpc-infinite-timeout', 'global-lock-never-released', 'tracker-diff-blocking'],
   'drill-invariant-broken': [...splitBrain, 'clock-wall-lease', 'bootstrap-by-sleep', 'global-lock-as-cluster-mutex'],
-  'drill-mnesia-split': ['mnesia-no-partition-strategy', 'mnesia-schema-from-visible-nodes'],
+  'drill-mnesia-split': ['mnesia-no-partition-strategy', 'mnesia-split-not-healed', 'mnesia-schema-from-visible-nodes'],
   'drill-process-crashes': crash,
   'drill-process-duplicated': [...ignoredConflict, 'register-result-ignored', 'horde-members-missing', 'syn-wall-clock-conflict'],
   'drill-process-lost': ['global-singleton-no-takeover', ...ignoredConflict, 'quorum-forgets-self', 'quorum-over-strict'],

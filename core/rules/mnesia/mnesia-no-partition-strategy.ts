@@ -1,16 +1,12 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
-import { healers } from '../../libraries/mnesia';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
 import type { Range } from '../../text/positions';
-import { isOn, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
+import { healsPartitions, isOn, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
 import { changeMajoritySuggestions, majoritySuggestions } from './edits/mnesia-setup';
-
-/** Atoms, keys and modules of which one shows that somebody thought of partitions. */
-const strategies = ['inconsistent_database', 'change_table_majority', ...healers];
 
 export default {
   id: 'mnesia-no-partition-strategy',
@@ -23,9 +19,8 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    if (!project || strategies.some((word) => project.code.names(word))) return;
-    if (project.code.mayCall(':mnesia.change_table_majority')) return;
-    if (['unsplit', 'reunion'].some((name) => project.dependencies.has(name))) return;
+    if (!project || healsPartitions(project)) return;
+    if (project.code.names('change_table_majority') || project.code.mayCall(':mnesia.change_table_majority')) return;
     const first = firstReplicated(file, project);
     if (!first) return;
     const tables = unprotectedTables(file);

@@ -10,7 +10,8 @@ import { isExempt } from '../../../analysis/values/lock-arguments';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import { copyTypes, dirtyActivities, tableCreations } from '../../../libraries/mnesia';
+import { copyTypes, dirtyActivities, healers, tableCreations } from '../../../libraries/mnesia';
+import type { ProjectFacts } from '../../../project/project';
 import { type Columns, columnsSet, undoesNothing } from './columns';
 
 export interface MnesiaTable {
@@ -198,3 +199,7 @@ const readingTransactions = onceFor(
   (clause: FunctionClause, file: FileFacts) =>
     new Set(callsTo(file, [':mnesia.read', ':mnesia.wread'], clause).map((call) => transactionAround(file, call))),
 );
+
+/** Whether code of the project, or a library, reacts when Mnesia finds that it was partitioned. */
+export const healsPartitions = ({ code, dependencies }: ProjectFacts): boolean =>
+  ['inconsistent_database', ...healers].some((word) => code.names(word)) || ['unsplit', 'reunion'].some((name) => dependencies.has(name));

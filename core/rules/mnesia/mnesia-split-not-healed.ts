@@ -1,0 +1,32 @@
+import { callsTo, type FileFacts } from '../../elixir/facts';
+import { isAtom } from '../../elixir/ir';
+import type { Rule } from '../../lint/rule';
+import { isApplication } from '../../project/evidence';
+import { healsPartitions, isOn, tablesIn } from './analysis/mnesia';
+
+export default {
+  id: 'mnesia-split-not-healed',
+  summary: 'Mnesia tables require a majority, but nothing rejoins the minority after a partition.',
+  category: 'partition-tolerance',
+  severity: 'info',
+  onlyInCluster: true,
+  triggers: { words: ['majority', 'change_table_majority'] },
+
+  *check(file, { project }) {
+    const [own] = majorityIn(file);
+    if (!project || !own || !isApplication(project) || healsPartitions(project)) return;
+    if (project.code.gather([/:mnesia|Memento/, /majority/], majorityIn).some(({ path }) => path < file.path)) return;
+    yield {
+      range: own.range,
+      message:
+        'Mnesia stays split after a partition: the minority serves stale reads and refuses writes until it restarts. Handle `:inconsistent_database`.',
+    };
+  },
+} satisfies Rule;
+
+/** The first place where a table is made to require a majority. */
+function majorityIn(file: FileFacts) {
+  const created = tablesIn(file).find((table) => isOn(file, table, 'majority'))?.created;
+  const call = created ?? callsTo(file, [':mnesia.change_table_majority/2']).find(({ args }) => isAtom(args[1], 'true'));
+  return call ? [{ path: file.path, range: call.callee }] : [];
+}
