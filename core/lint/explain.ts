@@ -6,11 +6,12 @@ import type { Page } from './pages/page';
 import type { Rule } from './rule';
 
 /** Title, summary, table, rationale, examples with their carets, how to disable it, references. `marker` stands above what is written by hand. */
-export function explain(rule: Rule, { introduction, examples, references }: Page = pageOf(rule), marker?: string): string {
+export function explain(rule: Rule, { proof, introduction, examples, references }: Page = pageOf(rule), marker?: string): string {
   return `${[
     `# ${rule.id}`,
     rule.summary,
     table(rule),
+    ...(proof === undefined ? [] : [proof]),
     ...(rule.onlyInCluster
       ? [
           'If the project shows no sign of a cluster, this is reported as `info`. To declare a cluster, set `"cluster": true` in `.netsplit.json`. `netsplit check --explain-project` lists the signs.',

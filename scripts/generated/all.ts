@@ -4,10 +4,11 @@ import path from 'node:path';
 import { explain } from '../../core/lint/explain';
 import { labRules } from '../../core/lint/lab-rules';
 import { pageOf } from '../../core/lint/pages/index';
-import { pageMarker } from '../../core/lint/pages/read';
+import { pageMarker, proofOpening } from '../../core/lint/pages/read';
 import { explainRetired, retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
+import { provingCommands } from '../../test/proofs/list';
 import { root } from '../root';
 import { cliPage } from './cli-page';
 import { formatted } from './formatted';
@@ -21,6 +22,7 @@ import { readSnippets, snippetsPage } from './snippets/index';
 
 const isChecking = process.argv.includes('--check');
 const snippets = readSnippets(root);
+const proven = provingCommands();
 
 /** Content by path. */
 const files = new Map<string, string>([
@@ -58,7 +60,13 @@ function read(file: string): string | undefined {
 
 /** The page with its generated parts made again. */
 function pageText(rule: Rule): string {
-  if (read(`docs/rules/${rule.id}.md`) !== undefined) return explain(rule, pageOf(rule), pageMarker);
+  if (read(`docs/rules/${rule.id}.md`) !== undefined) return explain(rule, { ...pageOf(rule), proof: proofOf(rule) }, pageMarker);
   console.error(`Write docs/rules/${rule.id}.md: see docs/contributing.md.`);
   process.exit(1);
+}
+
+function proofOf({ id }: Rule): string | undefined {
+  const commands = proven.get(id)?.map((command) => `\`netsplit ${command}\``);
+  if (!commands) return undefined;
+  return `${proofOpening} a test case fails ${commands.join(' or ')} before the first edit and passes after it. Other forms of the bug may need more.`;
 }

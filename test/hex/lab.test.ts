@@ -1,13 +1,17 @@
 /** `netsplit race` and `netsplit drill` on the real Ecto, Oban, Mox and Ash. No run may change its project or leave a database. */
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
+import { batchesOf } from '../proofs/list';
+import { prove } from '../proofs/prove';
 import { temporaryDirectory } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
+import { fetchRa, withRa } from '../support/ra';
 import { netsplit } from '../support/race';
-import { changesOf, copyLayers, createProject, hexEnv, prepareLibraries, treeOf } from './project';
+import { startRedis } from '../support/redis';
+import { changesOf, copyLayers, copyLibraries, createProject, hexEnv, prepareLibraries, treeOf } from './project';
 
 interface Report {
   readonly findings: readonly { rule: string; severity: string; path: string; range: { start: { line: number } } }[];
@@ -133,3 +137,16 @@ test('a drill keeps the rows that a Repo acknowledged through a kill and a rolli
   const verdicts = drills.map(({ status, watched: { writes } }) => ({ status, wrote: writes.acknowledged > 0, lost: writes.lost }));
   assert.deepEqual(verdicts, [{ status: 'passed', wrote: true, lost: 0 }], text);
 });
+
+for (const batch of batchesOf('hex')) {
+  const needsRa = batch.name === 'ra';
+  test(`proofs, ${batch.name}: each fails before its first edit and passes after it`, needsRa ? withRa : {}, async (t) => {
+    const root = temporaryDirectory();
+    cpSync(batch.directory, root, { recursive: true });
+    if (needsRa) fetchRa(root);
+    else copyLibraries(libraries, root);
+    const redis = await startRedis();
+    t.after(redis.stop);
+    await prove(t, batch, root, { ...env, MIX_ENV: 'test', REDIS_PORT: `${redis.port}` });
+  });
+}

@@ -14,7 +14,7 @@ export function copyLayers(layers: readonly string[], root: string): void {
   for (const layer of layers) cpSync(path.join('test/hex/projects', layer), root, { recursive: true });
 }
 
-function copyLibraries(from: string, root: string): void {
+export function copyLibraries(from: string, root: string): void {
   for (const name of ['deps', 'mix.lock', '_build/test'].filter((name) => existsSync(path.join(from, name))))
     cpSync(path.join(from, name), path.join(root, name), { recursive: true, preserveTimestamps: true, verbatimSymlinks: true });
   rmSync(path.join(root, '_build/test/lib/shop'), { recursive: true, force: true });

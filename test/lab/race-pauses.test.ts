@@ -1,25 +1,12 @@
 /** Each kind of pause shows its bug, at the line of the stale read, and passes the fix. Correct code that looks odd passes too. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
-import { createInterface } from 'node:readline';
 import test from 'node:test';
 import { mixExs, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { fixture, netsplit, verdicts } from '../support/race';
-
-async function startRedis() {
-  const socket = createServer().listen(0, '127.0.0.1');
-  await once(socket, 'listening');
-  const { port } = socket.address() as AddressInfo;
-  await once(socket.close(), 'close');
-  const server = spawn('redis-server', ['--bind', '127.0.0.1', '--port', `${port}`, '--save', '']);
-  for await (const line of createInterface({ input: server.stdout })) if (line.includes('Ready to accept connections')) break;
-  return { port, stop: () => server.kill() };
-}
+import { startRedis } from '../support/redis';
 
 test('state in memory and in Redis', async (t) => {
   const redis = await startRedis();

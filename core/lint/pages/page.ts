@@ -3,6 +3,8 @@ import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
 
 export interface Page {
+  /** The generated sentence of a rule whose first edit has a proof in `test/proofs`. */
+  readonly proof?: string | undefined;
   /** Markdown: why it matters, when it does not, what the fix does. Hovers show the first sentence, below the message. */
   readonly rationale: string;
   /** All that is written by hand above the examples: the rationale, and further sections. */

@@ -9,6 +9,9 @@ export const defaultPath = 'lib/example.ex';
 /** Ends what is generated at the top of a page. */
 export const pageMarker = '<!-- `npm run generate` writes what is above this line, and the section on turning the rule off or on. -->';
 
+/** Begins `Page.proof`. */
+export const proofOpening = 'The fix is proven on real nodes:';
+
 /** Sentences that say something about a case without a block of code. */
 export const sentences = { noSuggestion: 'No edit is suggested.', emptyProject: 'In a project without other files.' };
 
@@ -29,7 +32,9 @@ export function readPage(file: string, source: string): { readonly page: Page; r
   const without = ({ start, end }: Range, part: Range = { start: end, end }) =>
     text.slice(start, part.start).trimEnd() + text.slice(part.end, end);
   const cases = casesIn(file, examples.blocks, 3);
+  const proof = blocks.slice(0, marker).find(({ token }) => token.raw.startsWith(proofOpening));
   const page: Page = {
+    ...(proof && { proof: proof.token.raw.trim() }),
     rationale: upTo(sections[0] ?? examples),
     introduction: upTo(examples),
     examples: cases.map(({ title, bad, good, suggested, path, ranges }) => ({

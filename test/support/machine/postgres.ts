@@ -2,6 +2,7 @@
 import { findPostgres } from '../postgres';
 import { elixirMissing, erlangHas } from './elixir';
 import { isOnPath } from './path';
+import { redisMissing } from './redis';
 
 /** Debian's packages: the server, an Erlang driver, and JSON for it; for the lab, Dialyzer and ps. */
 export const debianPackages = ['postgresql', 'erlang-p1-pgsql', 'erlang-jiffy', 'erlang-dialyzer', 'procps'];
@@ -23,5 +24,5 @@ export function labMissing(): string | undefined {
 
 /** Why the lab cannot be tested on the libraries from Hex here; undefined when it can. */
 export function hexMissing(): string | undefined {
-  return findPostgres() ? elixirMissing() : noServer;
+  return findPostgres() ? (elixirMissing() ?? redisMissing()) : noServer;
 }

@@ -11,8 +11,16 @@ defmodule Shop.MixProject do
         {:jason, "~> 1.4"},
         {:ash, "~> 3.5"},
         {:ash_postgres, "~> 2.6"},
+        {:con_cache, "~> 1.1"},
+        {:delta_crdt, "~> 0.6"},
+        {:horde, "~> 0.10"},
+        {:libcluster, "~> 3.5"},
+        {:libring, "~> 1.7"},
         {:mox, "~> 1.2"},
-        {:oban, "~> 2.20"}
+        {:oban, "~> 2.20"},
+        {:phoenix_pubsub, "~> 2.1"},
+        {:redix, "~> 1.5"},
+        {:syn, "~> 3.3"}
       ],
       aliases: [test: ["ecto.create --quiet", "ecto.migrate --quiet", "test"]]
     ]

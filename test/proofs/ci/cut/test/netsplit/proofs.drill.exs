@@ -1,0 +1,31 @@
+version 1
+
+alias Proofs.{Captain, Cart, Half, Indexer, Keeper, Mirror, Primary, Promoter, Scheduler}
+alias Proofs.{Standby, Visible}
+
+defp first?, do: node() == Enum.min([node() | Node.list()])
+defp holder(name), do: GenServer.whereis({:global, name})
+
+drill "bugs that show in a 3 | 2 split" do
+  nodes 5
+  split [3, 2]
+  scenarios [:cut]
+  settle "10s"
+
+  at_most_one "election-without-quorum.name", Promoter.leader?()
+  at_most_one "election-without-quorum.nodedown", Standby.leader?()
+  at_most_one "election-without-quorum.role", Primary.leader?()
+  at_most_one "leader-never-steps-down", Captain.leader?()
+  at_most_one "election-by-node-order", Scheduler.leader?()
+
+  # The first node of each side asks whether its side may act.
+  at_most_one "quorum-from-visible-nodes", first?() and Visible.quorum?(length(Node.list()) + 1)
+  at_most_one "quorum-half-is-not-majority", first?() and Half.may_write?(5)
+
+  eventually "remote-call-exit-uncaught", Mirror.synced?()
+  eventually "global-conflict-message-unhandled", is_pid(holder(Indexer))
+
+  eventually "global-default-resolver-kills",
+             is_pid(holder(Cart)) and
+               Enum.all?(Keeper.started(Cart), &(&1 == holder(Cart) or Cart.saved?(&1)))
+end

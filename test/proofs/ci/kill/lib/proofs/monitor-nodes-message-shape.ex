@@ -1,0 +1,21 @@
+# Fails with: "monitor-nodes-message-shape" does not become true
+defmodule Proofs.Gateways do
+  use GenServer
+
+  def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
+  def all, do: GenServer.call(__MODULE__, :all)
+
+  @impl true
+  def init(_) do
+    :net_kernel.monitor_nodes(true, node_type: :visible)
+    {:ok, MapSet.new(Node.list())}
+  end
+
+  @impl true
+  def handle_call(:all, _from, nodes), do: {:reply, nodes, nodes}
+
+  @impl true
+  def handle_info({:nodeup, node, _info}, nodes), do: {:noreply, MapSet.put(nodes, node)}
+  def handle_info({:nodedown, node}, nodes), do: {:noreply, MapSet.delete(nodes, node)}
+  def handle_info(_other, nodes), do: {:noreply, nodes}
+end

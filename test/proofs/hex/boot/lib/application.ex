@@ -1,0 +1,28 @@
+defmodule Proofs.Application do
+  use Application
+
+  def start(_type, _args) do
+    children = [
+      Proofs.Store,
+      {Cluster.Supervisor, [topologies(), [name: Proofs.Cluster]]},
+      Proofs.Repo,
+      {Oban, Application.fetch_env!(:proofs, Oban)},
+      {Phoenix.PubSub, name: Proofs.PubSub},
+      Proofs.Carts,
+      Proofs.Names,
+      Proofs.Online,
+      Proofs.Shelf,
+      Proofs.Startup,
+      {Proofs.Tracker, name: Proofs.Tracker, pubsub_server: Proofs.PubSub},
+      {Proofs.Seeds, nodes: Node.list()}
+    ]
+
+    # The crashes of one proof must not stop the others.
+    Supervisor.start_link(children, strategy: :one_for_one, max_restarts: 1_000)
+  end
+
+  defp topologies do
+    hosts = [:"a@127.0.0.1", :"b@127.0.0.1", :"c@127.0.0.1"]
+    [proofs: [strategy: Cluster.Strategy.Epmd, config: [hosts: hosts, timeout: 1_000]]]
+  end
+end

@@ -1,0 +1,17 @@
+defmodule Proofs.Application do
+  use Application
+
+  def start(_type, _args) do
+    port = String.to_integer(System.fetch_env!("REDIS_PORT"))
+
+    children = [
+      {Cluster.Supervisor, [[], [name: Proofs.Cluster]]},
+      Proofs.Repo,
+      {Redix, name: :redis, host: "127.0.0.1", port: port, sync_connect: true},
+      Supervisor.child_spec({ConCache, name: :plans, ttl_check_interval: false}, id: :plans),
+      Supervisor.child_spec({ConCache, name: :posts, ttl_check_interval: false}, id: :posts)
+    ]
+
+    Supervisor.start_link(children, strategy: :one_for_one)
+  end
+end

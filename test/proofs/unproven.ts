@@ -1,0 +1,18 @@
+/** Rules with an edit that the lab's findings or drafts point to, and why they have no proof. */
+
+const discovery = 'The lab replaces discovery and reconnects the nodes itself.';
+const swarm = 'Swarm is unmaintained, and is not among the libraries of test:hex.';
+
+export const unproven: Readonly<Record<string, string>> = {
+  'hidden-node-given-work': 'The lab has no hidden node: the console of a drill is visible.',
+  'horde-quorum-with-auto-members':
+    'Horde keeps the children of a minority whatever the members are. The edit is a part, and horde-quorum-not-enforced reports the rest.',
+  'libcluster-never-reconnects': discovery,
+  'libcluster-strategy-gives-up': discovery,
+  'mnesia-no-partition-strategy':
+    'A majority stops the writes of the minority, but Mnesia stays split after the cut. mnesia-split-not-healed reports that, without an edit.',
+  'overlapping-partitions-disabled': 'A drill cuts whole sides apart, never a single link.',
+  'ra-timeout-as-failure': 'No scenario is sure to commit a command after its caller has timed out.',
+  'swarm-message-unhandled': swarm,
+  'swarm-static-quorum-misconfigured': swarm,
+};

@@ -1,0 +1,24 @@
+/** Which rules need a proof in test/proofs. The proofs themselves run in test/lab and test/hex. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { possibleCauseRules } from '../../cli/src/drill/explaining-rules';
+import { editsOf, explain } from '../../core/lint/explain';
+import { proofOpening } from '../../core/lint/pages/read';
+import { rules } from '../../core/rules/index';
+import { drafters } from '../../server/src/lab-files/drill-draft';
+import { shapes } from '../../server/src/lab-files/race-draft';
+import { provingCommands } from '../proofs/list';
+import { unproven } from '../proofs/unproven';
+
+const proven = provingCommands();
+
+test('a rule with an edit that explains a failure of the lab, or drafts a race or drill, has a proof or a reason', () => {
+  const named = new Set([...Object.values(possibleCauseRules).flat(), ...Object.keys(shapes), ...Object.keys(drafters)]);
+  const open = rules.filter((rule) => named.has(rule.id) && editsOf(rule).length > 0 && !proven.has(rule.id)).map(({ id }) => id);
+  assert.deepEqual(Object.keys(unproven).sort(), open.sort(), 'Add a proof to test/proofs, or a reason to test/proofs/unproven.ts.');
+});
+
+test('a page says that its fix is proven exactly if the rule has a proof', () => {
+  const claiming = rules.filter((rule) => explain(rule).includes(proofOpening)).map(({ id }) => id);
+  assert.deepEqual(claiming.sort(), [...proven.keys()].sort());
+});
