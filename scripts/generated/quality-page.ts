@@ -8,20 +8,13 @@ const verdicts = ['right', 'minor', 'wrong'];
 /** Of two labels the stricter one holds. */
 const strictest = ({ first = '', second = '' }: Row) => verdicts[Math.max(verdicts.indexOf(first), verdicts.indexOf(second))];
 
-/** The current figures rest on this many of the newest samples. */
-const currentRounds = 2;
-
 export function qualityPage(): string {
-  const all = table('repositories.tsv');
-  const rounds = [...new Set(all.map(({ round }) => round))].slice(-currentRounds);
-  const current = (name: string) => table(name).filter(({ round }) => rounds.includes(round));
-  const [repositories, findings, information] = [current('repositories.tsv'), current('verdicts.tsv'), current('information.tsv')];
+  const newest = table('repositories.tsv').at(-1)?.round;
+  const current = (name: string) => table(name).filter(({ round }) => round === newest);
+  const [repositories, findings] = [current('repositories.tsv'), current('verdicts.tsv')];
   const lines = sum(repositories.map((one) => Number(one.lines)));
   const [incidents, audited, decisions, edits] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv'), table('edits.tsv')];
-  const classic = table('classic-bugs.tsv').map(({ verdict }) => ({ first: verdict, second: verdict }));
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
-  const samples = edits.filter(({ repository }) => repository === 'first-try');
-  const inPublic = edits.filter((edit) => !samples.includes(edit));
   const share = (rows: readonly Row[], column: string, value: string) =>
     `${rows.filter((one) => one[column] === value).length} of ${rows.length}`;
   const found = (rows: readonly Row[]) => `${rows.filter((one) => one.rule !== '').length} of ${rows.length}`;
@@ -29,17 +22,12 @@ export function qualityPage(): string {
   const figures: Readonly<Record<string, string | number>> = {
     labelled: findings.length,
     shares: shares(findings),
-    classicLabelled: classic.length,
-    classicShares: shares(classic),
-    infoLabelled: information.length,
-    infoShares: shares(information),
     repositories: repositories.length,
     millionLines: (lines / 1e6).toFixed(1),
     heldBack: found(half('held back')),
     builtOn: found(half('built on')),
     audited: found(audited),
-    mergedInSamples: share(samples, 'verdict', 'merge'),
-    mergedInPublic: share(inPublic, 'verdict', 'merge'),
+    merged: share(edits, 'verdict', 'merge'),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
   };

@@ -68,10 +68,12 @@ export const isSharedByNodes = (code: Code, call: Spot): boolean =>
   isExternal(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || inCluster(code, call) !== undefined;
 
 /** Whether a call gets its answer from a store. What cannot be followed counts if it is asked about itself, or is named like a read. */
-export function readsStore(code: Code, call: Asked, hops = depth): boolean {
+export function readsStore(code: Code, call: Asked, hops = depth, above: readonly string[] = []): boolean {
+  const key = `${call.calls}/${call.arity}`;
+  if (above.includes(key)) return false;
   const own = backingOfLibrary(code, call);
   const callees = own || hops === 0 ? [] : calleesOf(code, call);
-  if (callees.length > 0) return callees.some(({ steps }) => steps.some((step) => readsStore(code, step, hops - 1)));
+  if (callees.length > 0) return callees.some(({ steps }) => steps.some((step) => readsStore(code, step, hops - 1, [...above, key])));
   if (own && !own.includes('unknown')) return own.length > 0;
   const name = lastPart(call.calls).replace(/!$/, '');
   return hops === depth || hops === 0 || nounOfRead(name) !== undefined || /^h?(?:get|call|command|request|select)|^q$/.test(name);

@@ -7,7 +7,7 @@ import { type Call, conditionOf, descendants, type Expr } from '../../elixir/ir'
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
-import { appliedCallsBy, machinesIn } from './analysis/ra';
+import { appliedCallsBy, isOwnStorage, machinesIn } from './analysis/ra';
 import { determinismSuggestions, useMeta } from './edits/ra-meta';
 
 export default {
@@ -30,6 +30,7 @@ export default {
           range: call.range,
           message: `Nondeterministic Raft machine: \`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}, so replicas diverge. Use a value from \`meta\` or the command.`,
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
+          ...(calls.every((each) => isOwnStorage(file, machine, each)) && { severity: 'info' }),
           related: calls.filter((other) => other !== call).map(({ range }) => ({ message: 'Another nondeterministic call.', range })),
           ...(fix ? { fix } : { suggestions: () => determinismSuggestions(file, context.project, machine, calls) }),
         };

@@ -1,7 +1,7 @@
 import type { Call } from '../../elixir/ir';
 import { clients, doesAny, functionsWhere, libraryFunctionOf, modulesThat, servers, splitName } from '../../libraries/functions';
 import type { Rule, Severity } from '../../lint/rule';
-import { appliedCallsBy, machinesIn } from './analysis/ra';
+import { appliedCallsBy, isOwnStorage, machinesIn } from './analysis/ra';
 import { effectSuggestions } from './edits/ra-effect';
 
 export default {
@@ -21,6 +21,7 @@ export default {
           related: others.map(({ callee }) => ({ message: 'Another side effect of this kind.', range: callee })),
           suggestions: () => effectSuggestions(file, machine, [call, ...others]),
           ...(effect.severity && { severity: effect.severity }),
+          ...([call, ...others].every((each) => isOwnStorage(file, machine, each)) && { severity: 'info' }),
         };
       }
     }

@@ -9,7 +9,17 @@ import { findFunction, isProcess } from '../../elixir/facts';
 import type { Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { evidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { broadcastsTo, isNearMiss, type Message, mayMatch, type Pattern, patternsOf, shown, subscriptionsOf } from './analysis/broadcasts';
+import {
+  broadcastsTo,
+  isNearMiss,
+  type Message,
+  mayMatch,
+  mayReach,
+  type Pattern,
+  patternsOf,
+  shown,
+  subscriptionsOf,
+} from './analysis/broadcasts';
 import { clauseSuggestions } from './edits/pubsub-subscriber';
 
 export default {
@@ -123,7 +133,7 @@ function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending:
   const missed = new Map<string, Missed>();
   const callbacks = own.code.functionsOf(name).filter((by) => by.path === path && by.callback !== undefined);
   for (const subscription of callbacks.flatMap((by) => [...subscriptionsOf(own.code, by)])) {
-    for (const { message, at } of broadcastsTo(sending.code, subscription.topic)) {
+    for (const { message, at } of broadcastsTo(sending.code, subscription.topic).filter((one) => mayReach(one, subscription))) {
       const what = shown(message);
       // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');

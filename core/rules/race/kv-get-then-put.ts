@@ -6,6 +6,7 @@ import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/store
 import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { codeAround } from '../../analysis/summaries/project-code';
+import { callBehind } from '../../analysis/values/bindings';
 import { precedes } from '../../analysis/values/data-flow';
 import { namesLock } from '../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
@@ -41,7 +42,7 @@ export default {
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
     const updates = [...known, ...namedUpdates(code, file), ...agentUpdates(file)].filter((update) => !takesOwnLock(file, update));
     for (const update of updates) {
-      if (isHarmless(file, update, updates)) continue;
+      if (isHarmless(file, update, updates) || isOwnArray(file, update.write.call)) continue;
       const { read, write } = update;
       const [got, put] = isNamed(update)
         ? [update.reading, update.writing].map(({ name, call }) => (call.name === `${name}!` ? call.name : name))
@@ -74,6 +75,15 @@ function isGivenArray(file: FileFacts, call: Call): boolean {
     array !== undefined &&
     allOrigins(originsOf(file, array), (origin) => origin.kind === 'field' || (origin.kind === 'parameter' && origin.path.length > 0))
   );
+}
+
+/** An array that the function makes, and hands to no other process. */
+function isOwnArray(file: FileFacts, call: Call): boolean {
+  const made = isOnArray(call) ? callBehind(file, call.args[0]) : undefined;
+  const clause = made?.name === 'new' ? functionClauseOf(file, call) : undefined;
+  const shares = ({ module, name }: Call): boolean =>
+    /^(?:Task|Flow|:persistent_term|:ets)\b/.test(module ?? '') || /^(?:spawn|send|start|async)/.test(name);
+  return clause !== undefined && !exprsIn(file, clause).some((e) => e.kind === 'call' && shares(e));
 }
 
 /** `Lock.acquire(key)` or Redis's `WATCH` or `SET … NX` before the read, or `Mutex.under(…)` around it. */

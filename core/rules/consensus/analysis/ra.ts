@@ -36,6 +36,20 @@ export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, caus
   for (const [cause, [first, ...others]] of groupBy(calls, causeOf)) if (cause && first) yield [cause, [first, ...others]] as const;
 }
 
+const localStores: readonly { readonly reads: RegExp; readonly writes: RegExp }[] = [
+  { reads: /^:ets\.(?:lookup|member|match|select|foldl)/, writes: /^:ets\.(?:insert|delete|update_)/ },
+  { reads: /^Process\.get$/, writes: /^Process\.put$/ },
+  { reads: /^File\.(?:read|stat|ls|exists)/, writes: /^File\.(?:write|rm|mkdir|cp|rename|touch)/ },
+];
+
+/** Whether a call is to a table, the process dictionary or files that the machine both writes and reads: each replica's own storage. */
+export function isOwnStorage(file: FileFacts, machine: ModuleDef, call: Call): boolean {
+  const nameOf = ({ module, name }: Call): string => `${module}.${name}`;
+  const store = localStores.find(({ reads, writes }) => reads.test(nameOf(call)) || writes.test(nameOf(call)));
+  const names = store ? [...appliedCallsBy(file, machine, nameOf)].map(([name]) => name) : [];
+  return names.some((name) => store?.reads.test(name)) && names.some((name) => store?.writes.test(name));
+}
+
 /** A function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */
 const isEffect = (file: FileFacts, e: Expr): boolean =>
   e.kind === 'fn' && [...ancestorsOf(file, e)].some((around) => /^(?:log|log_ext|mod_call|aux)$/.test(tagOf(around) ?? ''));

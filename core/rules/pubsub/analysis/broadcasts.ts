@@ -26,6 +26,7 @@ export type Message = { readonly tag: string; readonly size: number } | { readon
 
 export interface Broadcast {
   readonly topic: string;
+  readonly server?: string | undefined;
   readonly message: Message;
   /** Where it is called with all that is known. */
   readonly at: Spot;
@@ -33,8 +34,16 @@ export interface Broadcast {
 
 export interface Subscription {
   readonly topic: string;
+  readonly server: string | undefined;
   readonly at: Spot;
 }
+
+/** The PubSub server that a call names before its topic, where it is written there. */
+const serverOf = (args: readonly Term[], { topic }: LibraryFunction): string | undefined =>
+  topic === 1 && args[0]?.constant?.includes('.') ? args[0].constant : undefined;
+
+/** Two servers have their own subscribers, whatever the topic. */
+export const mayReach = ({ server }: Broadcast, { server: other }: Subscription): boolean => !server || !other || server === other;
 
 /** Functions that stand between who knows the topic and PubSub. */
 const depth = 3;
@@ -72,7 +81,7 @@ export function* subscriptionsOf(code: Code, by: Summary, args?: readonly Term[]
     const given_ = args ? each.args.map((arg) => given(arg, args)) : each.args;
     if (library) {
       const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknown) : undefined;
-      if (topic !== undefined) yield { topic, at: { by, at } };
+      if (topic !== undefined) yield { topic, server: serverOf(given_, library), at: { by, at } };
     } else if (hops > 0 && subscribes(code, { by, at }, hops)) {
       // A callback that calls its own clauses subscribes to nothing more.
       const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || keyOf(callee) !== keyOf(by));
@@ -99,7 +108,8 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
           const known = libraryOf(code, each);
           if (known?.does !== 'tells all nodes') continue;
           const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
-          for (const one of broadcastsAt(code, spot, topic, message, known.isEvent === true, depth)) addToGroup(found, one.topic, one);
+          for (const one of broadcastsAt(code, spot, topic, message, known.isEvent === true, depth))
+            addToGroup(found, one.topic, { ...one, server: serverOf(each.args, known) });
         }
       }
       return found;
