@@ -43,7 +43,7 @@ const about: Readonly<Record<string, string>> = {
   'clock-wall-lease': 'Mutex',
   mnesia: ':mnesia Memento',
   'lost-update': 'Cachex ConCache CubDB Nebulex :ra',
-  'ecto-|row-increment': 'Ecto Decimal',
+  'ecto-|row-increment|upsert': 'Ecto Decimal',
   'crdt-|neighbours': 'DeltaCrdt',
   'repo|row-|migration|commits|schemas': 'Ecto',
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',

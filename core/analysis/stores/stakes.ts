@@ -5,7 +5,7 @@ import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Place } from '../../text/positions';
-import { does, placeOf, type Spot, spotOf, stepAt, stepsIn } from '../calls/call-graph';
+import { does, maxFunctions, placeOf, type Spot, spotOf, stepAt, stepsIn } from '../calls/call-graph';
 import { entriesOf, lifetimeOf } from '../processes/entry-points';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
@@ -92,6 +92,8 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
 
   const own = fateOf(code, reading, writes);
   const readers = accesses.filter((other) => !isWrite(other) && !takesNoValue.test(lastPart(stepAt(other).calls)));
+  // What so many read is not followed.
+  if (readers.length > maxFunctions) return kept;
   const fates = readers.map((other): readonly [Spot, Fate] => [other, fateOf(code, other, writes)]);
   if (own.decides || fates.some(([, { decides }]) => decides)) return kept;
   if (refill) return { kind: 'copy', at: placeOf(refill) };
@@ -147,7 +149,7 @@ function refillOf(code: Code, reading: Spot, writing: Spot, accesses: readonly S
   if (does(code, stepAt(reading), rowsRead, 2) && does(code, stepAt(writing), rowsWritten, 2)) return undefined;
   const read = stepAt(reading).calls;
   const store = splitName(read).module;
-  const isWrittenThrough = writing.by.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
+  const isWrittenThrough = (): boolean => writing.by.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
   const isQuery = (calls: string): boolean =>
     querying.test(calls) || does(code, { calls }, rowsRead, 2) || code.mayReach(calls, querying, 2);
   return accesses.find((fill) => {
@@ -157,7 +159,7 @@ function refillOf(code: Code, reading: Spot, writing: Spot, accesses: readonly S
     if (!(loads || isWrite(fill)) || !isSamePlace(writing, fill) || sources.some((source) => splitName(source).module === store))
       return false;
     const isOnMiss = loads || (fill.by !== writing.by && fill.by.steps.some((step) => step.calls === read));
-    if (sources.some(isQuery)) return isWrittenThrough || isOnMiss || isRepeated(code, fill);
+    if (sources.some(isQuery)) return isOnMiss || isWrittenThrough() || isRepeated(code, fill);
     const isElsewhere = (source: string): boolean => {
       const { module } = splitName(source);
       return module !== fill.by.module && module !== writing.by.module && !privateModules.has(module) && module !== ':os';

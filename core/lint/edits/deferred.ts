@@ -1,7 +1,7 @@
 /** Keeps side effects out of code that moves into a transaction or into another process: that code tells which branch it took, and the caller does the rest. */
 
 import { bindingsUsedIn } from '../../analysis/values/bindings';
-import { branchesOf, resultsOf } from '../../analysis/values/data-flow';
+import { branchesOf, precedes, resultsOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { atomOrTagOf, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { contains, type Range } from '../../text/positions';
@@ -47,7 +47,7 @@ export function deferEffects(
     const bound = each
       .flatMap((e) => bindingsUsedIn(file, e))
       .filter(({ at }) => !contains(range, at.range) && statements.some((e) => holds(e, at)));
-    const isWritten = write.id < (each[0]?.id ?? 0) && branchHolding(statements, range).some((e) => holds(e, write));
+    const isWritten = precedes(file, write, each[0] as Expr);
     const tag = isWritten ? (isOkFree ? ':ok' : ':written') : `:unchanged${++refusals > 1 ? refusals : ''}`;
     const names = [...new Set(bound.map(({ name }) => name))];
     return { statements: each, range, marker: names.length > 0 ? `{${[tag, ...names].join(', ')}}` : tag };
@@ -65,10 +65,4 @@ export function deferEffects(
     return `case ${result} do\n  ${indented(clauses.join('\n'), '  ')}\nend`;
   };
   return new Set(tails.map(({ marker }) => marker)).size === tails.length ? { tails, after } : undefined;
-}
-
-/** The innermost list of statements that holds the range. */
-function branchHolding(statements: readonly Expr[], range: Range): readonly Expr[] {
-  const inner = statements.flatMap(branchesOf).find((branch) => contains(branch.range, range));
-  return inner ? branchHolding(statementsOf(inner), range) : statements;
 }

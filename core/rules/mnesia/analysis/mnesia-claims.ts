@@ -6,8 +6,29 @@ import { boundTo, parameterBehind } from '../../../analysis/values/bindings';
 import { branchesOf, callSitesOf, definitionOf, dependenciesOf, dependsOn, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isResultUsed } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, groupBy, stepsUpFrom } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Clause, calledName, callsBelow, type Expr, isEmptyList, tupleItems } from '../../../elixir/ir';
+import {
+  ancestorsOf,
+  callsIn,
+  callsTo,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  groupBy,
+  onceFor,
+  stepsUpFrom,
+} from '../../../elixir/facts';
+import {
+  arrowValuesOf,
+  atomOrTagOf,
+  type Call,
+  type Clause,
+  calledName,
+  callsBelow,
+  conditionOf,
+  type Expr,
+  isEmptyList,
+  tupleItems,
+} from '../../../elixir/ir';
 import { dirtyActivityAround, isGuarded, type RowUpdate, readsAgain, rowReads, sameTerm, transactionAround } from './mnesia';
 
 /** An operation of Mnesia, and the call that runs it: itself, or one of the function that it stands in. */
@@ -21,7 +42,7 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
   const reads = rowReads(file)
     .filter(({ call }) => isDirty(call))
     .flatMap((read) => sitesOf(file, read.call).map((site) => ({ ...read, ...site })));
-  const readsOf = groupBy(reads, ({ call }) => functionClauseOf(file, call));
+  const readsOf = groupBy(reads, ({ call }): Expr => call);
   const writes = reads.length > 0 ? callsTo(file, [':mnesia.dirty_write', ':mnesia.write']) : [];
   return writes.flatMap((operation) =>
     sitesOf(file, operation).flatMap((write): readonly RowUpdate[] => {
@@ -29,7 +50,8 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
       const row = record && definitionOf(file, given(file, write, record));
       const transaction = isDirty(operation) ? undefined : transactionAround(file, operation);
       if (!row || (!isDirty(operation) && (!transaction || readsAgain(file, transaction)))) return [];
-      const read = readsOf.get(functionClauseOf(file, write.call))?.find((each) => {
+      const tested = testedBefore(file, write.call).flatMap((e) => readsOf.get(e) ?? []);
+      const read = tested.find((each) => {
         const [table, key] = [each.table, each.key ?? each.operation.args[1]].map((e) => e && given(file, each, e));
         const items = tupleItems(row).map((item) => given(file, write, item));
         const holders = items.length === 0 ? [...dependenciesOf(file, row)] : each.key ? items.slice(1, 2) : items;
@@ -47,10 +69,22 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
   );
 }
 
-function sitesOf(file: FileFacts, operation: Call): readonly Site[] {
-  const def = functionClauseOf(file, operation)?.def;
-  return [operation, ...(def?.clauses.length === 1 ? callSitesOf(file, def) : [])].map((call) => ({ operation, call }));
+/** All that goes into the conditions of the branches around a call. */
+function testedBefore(file: FileFacts, call: Call): readonly Expr[] {
+  const conditions = [...ancestorsOf(file, call)].flatMap((e) =>
+    e.kind === 'with' ? arrowValuesOf(e) : e.kind === 'cond' ? e.clauses.flatMap(({ patterns }) => patterns) : (conditionOf(e) ?? []),
+  );
+  return conditions.flatMap((condition) => [...dependenciesOf(file, condition)]);
 }
+
+/** A helper has one clause, and one such operation. */
+function sitesOf(file: FileFacts, operation: Call): readonly Site[] {
+  const own = functionClauseOf(file, operation);
+  const isHelper = own?.def.clauses.length === 1 && callsByName(own, file).get(calledName(operation))?.length === 1;
+  return [operation, ...(isHelper ? callSitesOf(file, own.def) : [])].map((call) => ({ operation, call }));
+}
+
+const callsByName = onceFor((clause: FunctionClause, file: FileFacts) => groupBy(callsIn(file, clause), calledName));
 
 /** What the caller passes for an expression of the helper. */
 function given(file: FileFacts, { operation, call }: Site, e: Expr): Expr {

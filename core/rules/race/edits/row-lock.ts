@@ -73,14 +73,10 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
     return [{ ...label, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
   }
   const code = codeAround(file, project);
-  const operations = [update, ...(read ? [read] : []), ...guarded];
+  const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   // What follows the update in another module may do anything.
   const mayActLater = (call: Call): boolean =>
-    !call.local &&
-    !isRepo(call) &&
-    precedes(file, update, call) &&
-    !isPureCall(code, call) &&
-    !/^Ecto\.|^Phoenix\./.test(call.module ?? '');
+    !call.local && !isRepo(call) && precedes(file, update, call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
   const isEffect = (e: Expr): boolean =>
     e.kind === 'call' &&
     !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range)) &&

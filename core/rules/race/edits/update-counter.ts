@@ -307,9 +307,9 @@ function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
   const statement = statementOf(file, write);
   const parent = parentOf(file, statement);
   const sums = [...descendants(write)].flatMap((e) => {
-    const binding = bindingOf(file, e);
+    const binding = columnOf(counter, e)?.step && bindingOf(file, e);
     const match = binding && usesOf(file, binding).length === 1 ? parentOf(file, binding.at) : undefined;
-    return match?.kind === 'match' && columnOf(counter, e)?.step ? removeWithSpaceAfter(file, match.range) : [];
+    return match?.kind === 'match' ? removeWithSpaceAfter(file, match.range) : [];
   });
   const isLone = parent?.kind === 'if' && !(parent.consequent && parent.alternative) && !isResultUsed(file, parent);
   const gone = isLone ? parent : statement;
