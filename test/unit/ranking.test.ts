@@ -118,6 +118,11 @@ says('an order is fulfilled twice', /^warning.*`start` runs twice.*stock/, {
   Fulfilment: 'def start(order), do: Repo.insert!(%Parcel{order_id: order.id})',
   ...settling,
 });
+says('a row that a context of credits only updates', /^nothing/, {
+  Orders: transition('Credits.update_request(order)'),
+  Credits: 'def update_request(order), do: Repo.insert!(%Entry{order_id: order.id})',
+  ...settling,
+});
 says('a credit that is booked once', /^nothing/, {
   Orders: transition('Ledger.credit(order)'),
   Ledger: 'def credit(order), do: Repo.insert!(%Entry{order_id: order.id}, on_conflict: :nothing)',

@@ -10,17 +10,17 @@ import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { addCaseClause } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 
-/** An error tuple only where callers already get such tuples: elsewhere it would be dropped, or taken for the reply. */
+/** Only where callers already get error tuples: elsewhere one would be dropped or taken for the reply, and an exit is the same crash. */
 export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
   const returnsErrors =
     statementOf(file, branch) === branch &&
     statementsAfter(file, branch).length === 0 &&
     endsFunction(file, branch) &&
     resultsOf(branch).some((result) => atomOrTagOf(result) === 'error');
-  const clause = returnsErrors ? '{:timeout, _server} -> {:error, :timeout}' : '{:timeout, server} -> exit({:timeout, server})';
+  if (!returnsErrors) return [];
   return suggest(
     { title: 'Add a clause for a timeout', caveat: 'After a timeout, the outcome is unknown.' },
-    addCaseClause(file, branch, clause),
+    addCaseClause(file, branch, '{:timeout, _server} -> {:error, :timeout}'),
   );
 }
 

@@ -76,7 +76,8 @@ const delivering = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 /** A function of the project that is named for paying or delivering, and adds a row, adds to one or asks another system each time. */
 function stakeOfStep(code: Code, spot: Spot): Stake | undefined {
   const { module, name } = splitName(stepAt(spot).calls);
-  const named = module === spot.by.module ? name : `${lastPart(module)} ${name}`;
+  // `Credits.add` pays; `Credits.update_withdrawal` only changes a row of that context.
+  const named = module === spot.by.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
   const kind = hasWord(named, paying) ? 'money' : hasWord(named, delivering) ? 'stock' : undefined;
   // `send_refund_email` tells of it.
   if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
