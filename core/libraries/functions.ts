@@ -141,3 +141,6 @@ export function isLocalCache(module: string, adapter = ''): boolean {
 
 /** Code that calls one of these is written for a cluster. */
 export const distributionModules: ReadonlySet<string> = new Set(['Node', ':rpc', ':erpc', ':global', ':pg', ':pg2', ':ra']);
+
+/** Calls whose data the connected nodes share. */
+export const clusterStores = /:mnesia|DeltaCrdt|:khepri|:ra\.|:e?rpc\b|:global\b/;

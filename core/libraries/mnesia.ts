@@ -161,3 +161,6 @@ export const waitForTables = ':mnesia.wait_for_tables';
 /** The first argument of these is a list of nodes, and so is the second of `changeConfig` with `:extra_db_nodes`. */
 export const schemaFunctions: readonly string[] = [':mnesia.create_schema', ':mnesia.delete_schema'];
 export const changeConfig = ':mnesia.change_config';
+
+/** Whether a function, by its full name, is Mnesia's own. */
+export const isOfMnesia = (name: string): boolean => name.startsWith(':mnesia.');

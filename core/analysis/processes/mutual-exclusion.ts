@@ -3,6 +3,7 @@
 import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { doesAny, functionsThat, splitName } from '../../libraries/functions';
+import { isOfMnesia } from '../../libraries/mnesia';
 import { type Answer, onEveryWayTo, runsElsewhere, type Spot, spotOf, stepAt } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
@@ -35,7 +36,7 @@ function guardOf(spot: Spot): Protection | undefined {
 /** Whether a lock is held on every way to the call. */
 export function isLockedByCallers(code: Code, call: Spot): Answer {
   // A transaction of Mnesia does not guard a dirty operation.
-  const isolates = (by: string) => doesAny(splitName(by), 'isolates') && !stepAt(call).calls.startsWith(':mnesia.');
+  const isolates = (by: string) => doesAny(splitName(by), 'isolates') && !isOfMnesia(stepAt(call).calls);
   const isAlone = (spot: Spot) => guardOf(spot)?.kind === 'lock' || stepAt(spot).under.some(isolates);
   const at = onEveryWayTo(code, call, (spot) => (runsElsewhere(stepAt(spot)) ? false : isAlone(spot) || undefined));
   return at ? { holds: true, because: 'Every caller holds a lock.', at } : { holds: false };

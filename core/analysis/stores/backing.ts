@@ -1,7 +1,8 @@
 /** Where a function of the project keeps what it is given. */
 
 import type { Call } from '../../elixir/ir';
-import { modulesThat, splitName } from '../../libraries/functions';
+import { clusterStores, modulesThat, splitName } from '../../libraries/functions';
+import { isOfMnesia } from '../../libraries/mnesia';
 import { calleesOf, depth, libraryOf, type Spot, searchFor, stepAt } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import { type Code, onceInCode } from '../summaries/project-code';
@@ -50,12 +51,11 @@ const external = searchFor(externalStores, (_, { calls }) => externalStores.test
 /** Whether the call gets to a store outside the BEAM, which nodes share whether or not they are connected. */
 export const isExternal = (code: Code, call: Spot | undefined): boolean => call !== undefined && external(code, call) !== undefined;
 
-const clusterStores = /:mnesia|DeltaCrdt|:khepri|:ra\.|:e?rpc\b|:global\b/;
 const inCluster = searchFor(
   clusterStores,
   (code, { calls, args }) =>
     args[0]?.constant === ':global' ||
-    (calls.startsWith(':mnesia.') ? isReplicated(code) : !calls.startsWith(':global.') && clusterStores.test(calls)),
+    (isOfMnesia(calls) ? isReplicated(code) : !calls.startsWith(':global.') && clusterStores.test(calls)),
 );
 
 /** Mnesia keeps a table on the node that creates it, unless it is told otherwise. */

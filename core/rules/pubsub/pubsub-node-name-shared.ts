@@ -31,11 +31,12 @@ export default {
   *check(file, { project }) {
     if (isBefore(project, redisAdapter.package, redisAdapter.filtersByNameSince) || !/^(?:production|setting)$/.test(roleOf(file.path)))
       return;
+    const starts = new Map(startsIn(file).map((start) => [optionsIn(file, start.options).get('adapter'), start]));
     for (const pair of file.exprs) {
       const adapter = valueOfPair(pair, 'adapter');
       const list = adapter && isAlias(adapter, redisAdapter.module) ? parentOf(file, pair) : undefined;
       if (list?.kind !== 'list' || !environmentNames(environmentsAt(file, pair) & environmentsOfPath(file.path)).includes('prod')) continue;
-      const start = startsIn(file).find(({ options }) => optionsIn(file, options).get('adapter') === adapter);
+      const start = starts.get(adapter);
       const given = keywordValue(list, 'node_name') ?? optionsIn(file, start?.options).get('node_name');
       // Options that are put together elsewhere may get one.
       const isWhole = start !== undefined && definitionOf(file, start.options) === list && !list.tail;

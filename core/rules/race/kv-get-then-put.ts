@@ -81,10 +81,14 @@ function isGivenArray(file: FileFacts, call: Call): boolean {
 function isOwnArray(file: FileFacts, call: Call): boolean {
   const made = isOnArray(call) ? callBehind(file, call.args[0]) : undefined;
   const clause = made?.name === 'new' ? functionClauseOf(file, call) : undefined;
-  const shares = ({ module, name }: Call): boolean =>
-    /^(?:Task|Flow|:persistent_term|:ets)\b/.test(module ?? '') || /^(?:spawn|send|start|async)/.test(name);
-  return clause !== undefined && !exprsIn(file, clause).some((e) => e.kind === 'call' && shares(e));
+  return clause !== undefined && !mayShare(clause, file);
 }
+
+const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean =>
+  exprsIn(file, clause).some(
+    (e) => e.kind === 'call' && (/^(?:Task|:persistent_term|:ets)\b/.test(e.module ?? '') || /^(?:spawn|send|start|async)/.test(e.name)),
+  ),
+);
 
 /** `Lock.acquire(key)` or Redis's `WATCH` or `SET … NX` before the read, or `Mutex.under(…)` around it. */
 function takesOwnLock(file: FileFacts, { read }: LostUpdate): boolean {

@@ -48,7 +48,7 @@ export default {
     // SQLite has one writer at a time.
     if (project?.dependencies.has('ecto_sqlite3') && !project.dependencies.has('postgrex')) return;
     const code = codeAround(file, project);
-    for (const upsert of upsertsIn(file)) {
+    for (const upsert of upsertsIn(file).slice(0, mostUpserts)) {
       const { call, rows, target, conflict } = upsert;
       const spot = spotOf(file, call);
       const parts = partsOf(file, rows);
@@ -68,6 +68,9 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** The rows of each are followed through the whole file, so only so many of a file are looked at. */
+const mostUpserts = 25;
 
 interface Upsert {
   readonly call: Call;

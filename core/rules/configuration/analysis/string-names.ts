@@ -4,7 +4,16 @@ import { gatherNamed } from '../../../analysis/summaries/descriptions';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { branchEndsOf, calledFunction, callSitesOf, capturesOf, definitionOf, definitionsOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
-import { callsIn, type FileFacts, fullNameOf, functionClauseOf, functionsIn, parentOf } from '../../../elixir/facts';
+import {
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  fullNameOf,
+  functionClauseOf,
+  functionsIn,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
 import { calledName, type Expr, isAtom, isEmptyList, isEnumeration } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import { configIn, settingOf } from '../../../project/config';
@@ -71,12 +80,14 @@ function sourcesOf(file: FileFacts, e: Expr, as: Shape): readonly Sought[] {
   return alike(branchEndsOf(e) ?? definitionsOf(file, e));
 }
 
+/** Code that asks for the type converts what needs it. */
+const asksForType = onceFor((about: FunctionClause | FileFacts, file: FileFacts): boolean =>
+  exprsIn(file, about).some((e) => /\.is_(?:atom|binary)$/.test(calledName(e))),
+);
+
 function valuesOf(file: FileFacts, e: Expr, as: Shape): readonly Sought[] {
   const [source, clause] = [bindingOf(file, e)?.source, functionClauseOf(file, e)];
-  const calls = clause ? callsIn(file, clause) : file.exprs;
-  // Code that asks for the type converts what needs it.
-  if (!source || !('path' in source) || source.path.length > 0 || calls.some((each) => /\.is_(?:atom|binary)$/.test(calledName(each))))
-    return [];
+  if (!source || !('path' in source) || source.path.length > 0 || asksForType(clause ?? file, file)) return [];
   if (source.from === 'value') return [[source.expr, as]];
   if (source.from === 'element') return as === 'one' ? [[source.expr, 'list']] : [];
   if (source.from !== 'parameter' || source.clause.def.clauses.length > 1) return [];

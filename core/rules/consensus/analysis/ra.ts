@@ -1,8 +1,8 @@
 /** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
 
 import { definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
+import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
 import { machineTags } from '../../../libraries/ra';
 import type { ProjectContext } from '../../../project/project';
@@ -43,12 +43,13 @@ const localStores: readonly { readonly reads: RegExp; readonly writes: RegExp }[
 ];
 
 /** Whether a call is to a table, the process dictionary or files that the machine both writes and reads: each replica's own storage. */
-export function isOwnStorage(file: FileFacts, machine: ModuleDef, call: Call): boolean {
-  const nameOf = ({ module, name }: Call): string => `${module}.${name}`;
-  const store = localStores.find(({ reads, writes }) => reads.test(nameOf(call)) || writes.test(nameOf(call)));
-  const names = store ? [...appliedCallsBy(file, machine, nameOf)].map(([name]) => name) : [];
-  return names.some((name) => store?.reads.test(name)) && names.some((name) => store?.writes.test(name));
-}
+export const isOwnStorage = (file: FileFacts, machine: ModuleDef, call: Call): boolean =>
+  ownStoresOf(machine, file).some(({ reads, writes }) => reads.test(calledName(call)) || writes.test(calledName(call)));
+
+const ownStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {
+  const names = [...appliedCallsBy(file, machine, calledName)].map(([name]) => name);
+  return localStores.filter(({ reads, writes }) => names.some((name) => reads.test(name)) && names.some((name) => writes.test(name)));
+});
 
 /** A function that is put into an effect, such as `{:log, indexes, fn … end}`: the leader runs it, once. */
 const isEffect = (file: FileFacts, e: Expr): boolean =>

@@ -13,6 +13,7 @@ import {
   functionClauseOf,
   type ModuleDef,
   moduleOf,
+  onceFor,
   parentOf,
 } from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
@@ -40,8 +41,13 @@ export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readon
   const others = exprs.filter((e) => !('name' in e && hasWord(e.name, quorum)) && !(e.kind === 'atom' && hasWord(e.value, quorum)));
   if (isGuarded(others) || isToldToStepDown(module)) return [];
   const seen = new Set<Expr>();
-  const gates = checks.flatMap((check) => usesOf(file, module, check, check, seen));
-  if (!gates.every((gate) => gate !== undefined) || resignsUnasked(file, module, gates)) return [];
+  const gates: Gate[] = [];
+  for (const check of checks) {
+    const uses = usesOf(file, module, check, check, seen);
+    if (!uses.every((gate) => gate !== undefined)) return [];
+    gates.push(...uses);
+  }
+  if (resignsUnasked(file, module, gates)) return [];
   return gates.sort((a, b) => a.check.range.start - b.check.range.start);
 }
 
@@ -50,12 +56,12 @@ function isCheck(file: FileFacts, e: Expr): boolean {
   if (e.kind === 'call') return e.name.endsWith('?') && hasWord(e.name, quorum);
   if (e.kind !== 'binary' || !checksQuorum(file, e)) return false;
   const count = quorumComparisonsIn(file).find(({ expr }) => expr === e)?.count;
-  return (
-    !count || shrinkingSourceOf(file, count) !== undefined || exprsRunBy(file, [functionClauseOf(file, e)?.clause ?? e]).some(listsNodes)
-  );
+  return !count || shrinkingSourceOf(file, count) !== undefined || listsNodes(functionClauseOf(file, e)?.clause ?? e, file);
 }
 
-const listsNodes = (e: Expr): boolean => e.kind === 'call' && e.module === 'Node';
+const listsNodes = onceFor((code: Expr, file: FileFacts): boolean =>
+  exprsRunBy(file, [code]).some((e) => e.kind === 'call' && e.module === 'Node'),
+);
 
 /** A public function or a message with which another process can end the leadership. */
 const isToldToStepDown = ({ functions }: ModuleDef): boolean =>
