@@ -134,7 +134,7 @@ function changesOfIndex(file: FileFacts, call: Call): readonly Change[] {
   // As Ecto names it.
   const name =
     nameOf(keywordValue(options, 'name')) ??
-    [table, ...items, 'index'].map((part) => part.replace(/\W/g, '_').replace(/_+$/, '')).join('_');
+    [table, ...items, 'index'].map((part) => part.replace(/\W/g, '_').replace(/(?<!_)_+$/, '')).join('_');
   const parent = parentOf(file, call);
   if (parent?.kind === 'call' && parent.name.startsWith('drop')) return [{ does: 'drop index', table, name }];
   if (call.name !== 'unique_index' && !isTrue(keywordValue(options, 'unique'))) return [];

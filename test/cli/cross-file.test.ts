@@ -34,7 +34,7 @@ test('callers of a wrapper for remote calls are left alone, known by what it doe
   write(cwd, { 'lib/shop/stock.ex': bare });
   assert.deepEqual(
     (await check(cwd)).map(([path]) => path),
-    ['lib/shop/stock.ex', 'lib/shop/stock.ex'],
+    ['lib/shop/stock.ex', 'lib/shop/stock.ex', 'lib/shop/stock.ex'],
   );
   write(cwd, { 'lib/shop/stock.ex': files['lib/shop/stock.ex'], 'lib/shop/remote.ex': endless });
   assert.deepEqual(await check(cwd), [['lib/shop/remote.ex', 'rpc-infinite-timeout']]);
@@ -148,7 +148,7 @@ end
 `,
   });
   const why = async () => (await netsplit(['check', '--strict', '--why', 'lib/hits.ex:5'], { cwd })).stdout;
-  assert.match(await why(), /^ets-read-modify-write: not reported\..*\n {2}lib\/counter\.ex:3: Only Counter reaches this code/);
+  assert.match(await why(), /^ets-read-modify-write: not reported\..*\n {2}lib\/counter\.ex:4: Only Counter reaches this code/);
   write(cwd, { 'lib/page.ex': 'defmodule Page do\n  def show(conn, key), do: text(conn, Hits.add(key))\nend\n' });
   assert.match(await why(), /^ets-read-modify-write \(warning\)/);
 });

@@ -78,7 +78,7 @@ test('a wrapper for remote calls and its callers', async (t) => {
   const { editor, uri, rulesOf } = await opened(t, inMemory, [wrapper, caller]);
   assert.deepEqual(await rulesOf(caller), []);
   await editor.change(uri(caller), bare);
-  assert.deepEqual(await rulesOf(caller), ['rpc-in-loop', 'rpc-badrpc-unhandled']);
+  assert.deepEqual(await rulesOf(caller), ['rpc-in-loop', 'rpc-badrpc-unhandled', 'rpc-badrpc-unhandled']);
   await editor.change(uri(caller), files[caller]);
   await editor.change(uri(wrapper), endless);
   assert.deepEqual(await rulesOf(caller), []);

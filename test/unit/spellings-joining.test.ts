@@ -15,6 +15,13 @@ const supervisor = (name: string, children: string): Files =>
   moduleFile(name, `use Supervisor\n\ndef init(_) do\n  Supervisor.init(${children}, strategy: :one_for_one)\nend`);
 const server = (name: string, code: string): Files => moduleFile(name, `use GenServer\n${code}`);
 
+// Nodes that DNS finds have no fixed names, so no configured list is suggested.
+testVariations('node-list-before-discovery', libcluster, {
+  'a variable, with DNSCluster': application('[{DNSCluster, query: "depot.internal"}, {Depot.Ring, peers}]', {
+    before: `peers = «:erlang.nodes()¦${configured}»`,
+  }),
+});
+
 testVariations(
   'node-list-before-discovery',
   libcluster,
@@ -27,7 +34,7 @@ testVariations(
     'Horde members, piped': application(`[${discovery}, {Horde.Registry, name: Depot.Names, keys: :unique, members: members()}]`, {
       rest: `defp members, do: [node() | ${nodes}] |> Enum.map(&{Depot.Names, &1})`,
     }),
-    'a variable, with DNSCluster': application('[{DNSCluster, query: "depot.internal"}, {Depot.Ring, peers}]', {
+    'a variable': application(`[${discovery}, {Depot.Ring, peers}]`, {
       before: `peers = «:erlang.nodes()¦${configured}»`,
     }),
     'a map as specification': application(`[${discovery}, %{id: :ring, start: {Depot.Ring, :start_link, [${nodes}]}}]`),

@@ -14,7 +14,7 @@ export const parameterSlots =
     parameterOf(file, variable);
 
 /** A slot is its name between two noncharacters. `(` marks an operand, and `^` a pinned variable. */
-const slots = /\uFDE0([(^]?)([^\uFDE1]*)\uFDE1/g;
+const slots = /\uFDE0([(^]?)([^\uFDE0\uFDE1]*)\uFDE1/g;
 
 /** The code of `e` after `edits`, as if it began at column 0. */
 export function templateOf(file: FileFacts, e: Expr, slotOf: Slots, edits: readonly TextEdit[] = []): string {

@@ -58,7 +58,8 @@ export function withValidBase(subject: Subject, name: Name, forbidden: RegExp): 
   const written = place && valueRange && { path: place.path, range: valueRange };
   const base = written && matchIn(subject, written, /^(?:<%.{0,99}?%>|[^@"'<])+(?=@)/);
   const text = base ? textIn(subject, base) : '';
-  const isComputed = /\$|<%/.test(text) && !/\{[^}]*$/.test(text) && /^(?:shell|script)$/.test(kindOf(base?.path ?? '') ?? '');
+  const isComputed =
+    /\$|<%/.test(text) && text.lastIndexOf('{') <= text.lastIndexOf('}') && /^(?:shell|script)$/.test(kindOf(base?.path ?? '') ?? '');
   // Discovery connects to one basename, which an address in it or a changed one would not be.
   const isFixed = subject.dialers.some(({ basename }) => basename) || holesIn(name.base).some(({ host }) => host);
   if (base && isComputed && !isFixed) {

@@ -110,7 +110,7 @@ function testBehind(code: Code, verdict: Verdict): Place | undefined {
   return verdict.test ?? [...names].flatMap(further).find(({ test }) => test)?.test;
 }
 
-const lastSegment = (path: string): string => path.replace(/\/?(?:\?.*)?$/, '').replace(/^.*\//, '');
+const lastSegment = (path: string): string => (path.split('?')[0] ?? '').replace(/\/$/, '').replace(/^.*\//, '');
 
 /** The branches that answer with the status 503, with the paths that their own route or clause names. */
 const refusalsIn = (file: FileFacts) =>

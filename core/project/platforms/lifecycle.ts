@@ -111,7 +111,10 @@ const units: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1, ms: 0.00
 function secondsOf(data: Data): number | undefined {
   const text = textAt(data) ?? '';
   if (!/^(?:\d+(?:\.\d+)?(?:h|ms|m|s))+$/.test(text)) return countOf(data);
-  return [...text.matchAll(/([\d.]+)([a-z]+)/g)].reduce((sum, [, amount, unit = '']) => sum + Number(amount) * (units[unit] ?? 0), 0);
+  return [...text.matchAll(/(?<![\d.])([\d.]+)([a-z]+)/g)].reduce(
+    (sum, [, amount, unit = '']) => sum + Number(amount) * (units[unit] ?? 0),
+    0,
+  );
 }
 
 const preStopOf = ({ pod }: Container): Data | undefined => at(pod?.container, 'lifecycle', 'preStop');

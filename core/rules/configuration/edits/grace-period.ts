@@ -49,7 +49,10 @@ function addSettings(project: ProjectFacts, { pod, service, place }: Container, 
       return isKey ? insertAt(range.start, `${lines.join()}\n${margin}`) : undefined;
     }
     if (range.end === 0) return insertAt(0, `${lines.join('\n')}\n`);
-    const rest = (service ? /^:(?: +&\S+)? *(?:#.*)?(?=(?:\s*\n *#.*)*\s*\n( +)\S)/ : /^.*/).exec(text.slice(range.end, range.end + 2000));
-    return rest ? insertAt(range.end + rest[0].length, lines.map((line) => `\n${rest[1] ?? ''}${line}`).join('')) : undefined;
+    const [first = '', ...below] = text.slice(range.end, range.end + 2000).split(/\r?\n/);
+    const indentation = service ? /^ +/.exec(below.find((line) => /^[^#]/.test(line.trim())) ?? '')?.[0] : '';
+    const opensBlock = /^:(?: +&\S+)?$/.test((first.split('#')[0] ?? '').trimEnd());
+    if (indentation === undefined || (service && !opensBlock)) return undefined;
+    return insertAt(range.end + first.length, lines.map((line) => `\n${indentation}${line}`).join(''));
   });
 }

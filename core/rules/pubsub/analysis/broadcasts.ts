@@ -139,7 +139,7 @@ const isOpen = (term: Term): boolean => term.parameter !== undefined || term.fir
 
 /** `{:created, order}` or `{:order_created, order}` on the topic of that order, wherever it is inserted. */
 const announcesRow = (message: Message, topic: string): boolean =>
-  'tag' in message && [':created', `:${/(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
+  'tag' in message && [':created', `:${/\b(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
 /** A topic with the id of a row that was inserted just now has no subscribers yet. */
 function isOfNewRow(code: Code, at: Spot, hops = 2): boolean {

@@ -35,7 +35,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
       return (
         parent.kind === 'pair' &&
         parent.value === e &&
-        textOf(file, parent.key.range).replace(/\W*$|^:/g, '') === place.key.replace(/\W*$/, '')
+        textOf(file, parent.key.range).replace(/(?<!\W)\W+$|^:/g, '') === place.key.replace(/(?<!\W)\W+$/, '')
       );
     });
   if ((claim && slots.length === 0) || startsWork(file, module, effects) || slots.some(isMatched)) return [];

@@ -75,7 +75,7 @@ function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly 
   });
   // An item in parentheses has a range without them.
   const gaps = items.map((e, at) => textOf(file, { start: items[at - 1]?.range.end ?? range.start + 1, end: e.range.start }));
-  return gaps.every((gap) => /^\s*,?\s*$/.test(gap.replace(/#.*/g, ''))) ? found : undefined;
+  return gaps.every((gap) => /^,?$/.test(gap.replace(/#.*/g, '').trim())) ? found : undefined;
 }
 
 function rewrite(file: FileFacts, list: List, items: readonly Item[]): TextEdit {

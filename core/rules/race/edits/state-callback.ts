@@ -253,7 +253,8 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Request, isU
           : undefined;
     if (!otherwise) return code;
     if (/\bend$/.test(textOf(file, e.range))) return code.replace(/end$/, () => `else\n  ${otherwise}\nend`);
-    const [, head, body = ''] = /^(.*?),\s+do:\s+(.*)$/s.exec(code) ?? [];
+    const keyword = /,\s+do:\s+/.exec(code);
+    const [head, body] = keyword ? [code.slice(0, keyword.index), code.slice(keyword.index + keyword[0].length)] : ['', ''];
     return head && !body.startsWith('(') ? `${head} do\n  ${body}\nelse\n  ${otherwise}\nend` : impossible;
   }
 
