@@ -30,7 +30,7 @@ export type Answer =
   | { readonly raised: string; readonly message: string; readonly stack: readonly Frame[] }
   | { readonly timeout: true };
 
-/** `none` is the start of a call, and `time` a sleep. */
+/** `none` is the start of a call, and `time` a sleep. `mail` and `provider` are effects outside the system, which no rollback undoes. */
 export type Store =
   | 'sql'
   | 'redis'
@@ -45,6 +45,8 @@ export type Store =
   | 'lock'
   | 'remote'
   | 'pubsub'
+  | 'mail'
+  | 'provider'
   | 'time'
   | 'none';
 

@@ -12,6 +12,8 @@ export interface ShownStep {
   readonly process?: string;
   readonly label: string;
   readonly place?: Place;
+  /** No operation: the process of call `a` dies here. Call `b` is then its retry. */
+  readonly dies?: true;
 }
 
 export interface RaceFailure {
@@ -24,6 +26,8 @@ export interface RaceFailure {
   /** The write that acts on the stale read, if it is at another place. */
   readonly write?: Place;
   readonly nodes: NodeCount;
+  /** The two calls are one call and its retry, rather than an interleaving. */
+  readonly isRetry?: true;
   readonly calls: Readonly<Record<Side, string>>;
   readonly steps: readonly ShownStep[];
   readonly differences: readonly string[];

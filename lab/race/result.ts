@@ -19,6 +19,8 @@ export interface ScenarioResult {
   readonly schedules: number;
   /** All schedules with up to this many forced switches were tried. */
   readonly switches: number;
+  /** The points at which a call was killed and run again. Absent if crashes were not tried. */
+  readonly crashes?: number;
   /** The numbers of nodes on which interleavings were tried. */
   readonly nodes: readonly NodeCount[];
   /** What qualifies the result, such as values that were not compared. */

@@ -84,6 +84,10 @@ export interface Scenario {
   readonly restart?: boolean;
   /** Dependencies that get pauses too, by application name. Once loaded, they have them in all scenarios. */
   readonly pauseIn?: readonly string[];
+  /** Whether each call is also, or only, killed after each durable step and run again. Absent: the calls are only interleaved. */
+  readonly crashes?: 'also' | 'only';
+  /** Whether mail, calls of mocks and inline jobs are steps and are compared. A race file of version 1 has it off. */
+  readonly hasEffects?: boolean;
   readonly limits?: Partial<Limits>;
   /** Nobody wrote this pair down: if it cannot run, shares no state or exceeds a limit, it is skipped and counted. */
   readonly optional?: boolean;
