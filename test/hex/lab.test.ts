@@ -1,58 +1,15 @@
-/** `netsplit race` and `netsplit drill` on the real Ecto, Oban, Mox and Ash. No run may change its project or leave a database. */
+/** `netsplit race` and `netsplit drill` on the real Ecto, Oban, Mox and Ash. */
 import assert from 'node:assert/strict';
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import path from 'node:path';
-import test, { after } from 'node:test';
+import test from 'node:test';
 import { batchesOf } from '../proofs/list';
 import { prove } from '../proofs/prove';
 import { temporaryDirectory } from '../support/lab';
-import { psql } from '../support/lab-database';
-import { startPostgres } from '../support/postgres';
 import { fetchRa, withRa } from '../support/ra';
-import { netsplit } from '../support/race';
 import { startRedis } from '../support/redis';
-import { changesOf, copyLayers, copyLibraries, createProject, hexEnv, prepareLibraries, treeOf } from './project';
-
-interface Report {
-  readonly findings: readonly { rule: string; severity: string; path: string; range: { start: { line: number } } }[];
-  readonly scenarios: readonly { name: string; status: string; reason?: string }[];
-  readonly drills: readonly { status: string; watched: { writes: { acknowledged: number; lost: number } } }[];
-}
-
-const libraries = prepareLibraries();
-const postgres = await startPostgres();
-after(() => postgres.stop());
-const env = { ...hexEnv, ...postgres.env, XDG_CACHE_HOME: temporaryDirectory() };
-
-const project = (...layers: readonly string[]) => createProject(libraries, layers);
-
-/** Runs the command, and checks its exit status and that it leaves nothing but what `--save` writes. */
-async function run(root: string, args: readonly string[], expectedStatus: number) {
-  const file = path.join(temporaryDirectory(), 'report.json');
-  const before = treeOf(root);
-  const { status, stdout, stderr } = await netsplit(root, [...args, '--output-file', `json:${file}`], { env });
-  const text = `${stdout}${stderr}`;
-  const isSaved = (name: string) => args.includes('--save') && !before.has(name) && name.startsWith('test/netsplit');
-  const changes = changesOf(before, treeOf(root));
-  assert.deepEqual(
-    changes.filter((name) => !isSaved(name)),
-    [],
-    'the project has changed',
-  );
-  assert.equal(psql(postgres, 'postgres', 'SELECT datname FROM pg_database WHERE NOT datistemplate'), 'postgres');
-  assert.equal(status, expectedStatus, text);
-  const report: Partial<Report> = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-  const { findings = [], scenarios = [], drills = [] } = report;
-  return { text, findings, scenarios, drills, saved: changes.filter((name) => name.endsWith('.exs')) };
-}
-
-const fromTests = (root: string, status: number, ...args: readonly string[]) => run(root, ['race', '--from-tests', ...args], status);
-
-type Result = Awaited<ReturnType<typeof run>>;
-
-const statuses = ({ scenarios }: Result) => scenarios.map(({ status }) => status);
-const statusOf = ({ scenarios }: Result, call: string) => scenarios.find(({ name }) => name.includes(call))?.status;
-const places = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
+import { copyLayers, copyLibraries } from './project';
+import { env, fromTests, libraries, places, project, run, statuses, statusOf } from './run';
 
 test('a lost update fails, and so does its saved race until the row is locked', async () => {
   const root = project('items', 'lost-update');

@@ -1,0 +1,51 @@
+/** Runs the CLI on projects with the real libraries. No run may change its project or leave a database. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { after } from 'node:test';
+import { temporaryDirectory } from '../support/lab';
+import { psql } from '../support/lab-database';
+import { startPostgres } from '../support/postgres';
+import { netsplit } from '../support/race';
+import { changesOf, createProject, hexEnv, prepareLibraries, treeOf } from './project';
+
+interface Report {
+  readonly findings: readonly { rule: string; severity: string; path: string; message: string; range: { start: { line: number } } }[];
+  readonly scenarios: readonly { name: string; status: string; reason?: string }[];
+  readonly drills: readonly { status: string; watched: { writes: { acknowledged: number; lost: number } } }[];
+}
+
+export const libraries = prepareLibraries();
+const postgres = await startPostgres();
+after(() => postgres.stop());
+export const env = { ...hexEnv, ...postgres.env, XDG_CACHE_HOME: temporaryDirectory() };
+
+export const project = (...layers: readonly string[]) => createProject(libraries, layers);
+
+/** Runs the command, and checks its exit status and that it leaves nothing but what `--save` writes. */
+export async function run(root: string, args: readonly string[], expectedStatus: number) {
+  const file = path.join(temporaryDirectory(), 'report.json');
+  const before = treeOf(root);
+  const { status, stdout, stderr } = await netsplit(root, [...args, '--output-file', `json:${file}`], { env });
+  const text = `${stdout}${stderr}`;
+  const isSaved = (name: string) => args.includes('--save') && !before.has(name) && name.startsWith('test/netsplit');
+  const changes = changesOf(before, treeOf(root));
+  assert.deepEqual(
+    changes.filter((name) => !isSaved(name)),
+    [],
+    'the project has changed',
+  );
+  assert.equal(psql(postgres, 'postgres', 'SELECT datname FROM pg_database WHERE NOT datistemplate'), 'postgres');
+  assert.equal(status, expectedStatus, text);
+  const report: Partial<Report> = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+  const { findings = [], scenarios = [], drills = [] } = report;
+  return { text, findings, scenarios, drills, saved: changes.filter((name) => name.endsWith('.exs')) };
+}
+
+export const fromTests = (root: string, status: number, ...args: readonly string[]) => run(root, ['race', '--from-tests', ...args], status);
+
+export type Result = Awaited<ReturnType<typeof run>>;
+
+export const statuses = ({ scenarios }: Result) => scenarios.map(({ status }) => status);
+export const statusOf = ({ scenarios }: Result, call: string) => scenarios.find(({ name }) => name.includes(call))?.status;
+export const places = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
