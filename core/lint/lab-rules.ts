@@ -9,6 +9,18 @@ const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [
     severity: 'warning',
   },
   {
+    id: 'race-done-twice',
+    summary: 'A call that is retried after a crash, or a job that runs again, repeats a write or an outside effect.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
+    id: 'race-half-done',
+    summary: 'A crash leaves a call half done, and its retry does not finish the work.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
     id: 'race-nodes-differ',
     summary: 'Two calls give another outcome on two nodes than on one.',
     category: 'consistency',
