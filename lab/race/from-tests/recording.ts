@@ -2,8 +2,15 @@
 import { createReadStream, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import type { EffectKind } from '../../history/effects';
 import type { Place } from '../../history/place';
 import type { SkipReason } from '../scenario';
+
+/** The start or the end of a transaction, or an effect. `after` is the number of the call's statements before it. */
+export type Moment =
+  | { readonly after: number; readonly kind: 'begin' | 'commit' | 'rollback' }
+  /** `table` is as in lab/history/effects.ts. A `job` is one that Oban ran inline; any other is a statement on `oban_jobs`. */
+  | { readonly after: number; readonly kind: EffectKind; readonly table: string };
 
 /** An outermost call of the application that changed rows or was refused. */
 export interface CallEvent {
@@ -24,6 +31,8 @@ export interface CallEvent {
   /** The first statements that it ran, whether each changed a row, and in which tables. */
   readonly statements: readonly { readonly id: number; readonly wrote: boolean; readonly tables?: readonly string[] | null }[];
   readonly statementCount: number;
+  /** What happened between its statements, in order. */
+  readonly timeline?: readonly Moment[];
   /** How many of all its statements changed rows, and in which tables. */
   readonly writes: number;
   readonly tables: readonly string[];
