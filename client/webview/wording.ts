@@ -30,6 +30,7 @@ export const ways: Readonly<Record<'race' | 'drill', Readonly<Record<string, Way
     ignore: { keyword: 'ignore', setting: 'race.ignore' },
     'pause-in': { keyword: 'pause_in', setting: 'race.pauseIn' },
     accept: { setting: 'race.accept' },
+    'no-crashes': { setting: 'race.noCrashes' },
     'call-timeout': { setting: 'race.callTimeout' },
     'max-steps': { setting: 'race.maxSteps' },
     'max-schedules': { setting: 'race.maxSchedules' },

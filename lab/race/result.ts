@@ -65,6 +65,8 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly results: readonly ScenarioResult[];
   readonly notes: readonly string[];
   readonly checked: Coverage;
+  /** The user turned crashes off for the whole run. */
+  readonly areCrashesOff?: boolean;
   /** Why the run ended before all scenarios had run. */
   readonly stopped?: 'interrupted' | 'time-budget' | 'error';
 }

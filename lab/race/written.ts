@@ -11,9 +11,11 @@ export interface Calls {
   readonly observe?: string | undefined;
 }
 
-interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'observe', Text>> {
+interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe', Text>> {
   readonly name: string;
   readonly line: number;
+  readonly version: 1 | 2;
+  readonly crashes?: boolean;
   readonly calls?: readonly Text[];
   readonly ignore?: readonly string[];
   readonly accept?: readonly FailureKind[];
@@ -39,6 +41,10 @@ function allPairs(calls: readonly Source[]): readonly (readonly [Source, Source]
   return distinct.flatMap((a, index) => distinct.slice(index).map((b) => [a, b] as const));
 }
 
+/** Each call of a list is in a pair with itself, and is crashed only there. */
+const crashing = (a: Source, b: Source, isOfList: boolean): Pick<Scenario, 'crashes'> =>
+  isOfList && a.text !== b.text ? {} : { crashes: 'also' };
+
 /** One call races with itself, two with each other, and more in all pairs. */
 export function planCalls({ setup, calls, observe }: Calls): Planner {
   const source = (text: string): Source => ({ kind: 'source', text });
@@ -47,7 +53,8 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
   const scenarios = pairs.map(([first, second]): Scenario => {
     const name = `${oneLine(first)} with ${first.text === second.text ? 'itself' : oneLine(second)}`;
     const parts = { ...(setup !== undefined && { setup: source(setup) }), ...(observe !== undefined && { observe: source(observe) }) };
-    return { id: name, name, a: first, b: second, ...parts, isOfList: pairs.length > 1 };
+    const isOfList = pairs.length > 1;
+    return { id: name, name, a: first, b: second, ...parts, isOfList, hasEffects: true, ...crashing(first, second, isOfList) };
   });
   return async () => ({ scenarios: withDistinctIds(scenarios) });
 }
@@ -71,7 +78,8 @@ export function planFiles(files: readonly FileArgument[]): Planner {
 
 function scenariosOf(race: Race, prelude: Text, file: string): readonly Scenario[] {
   const source = ({ line, ...code }: Text): Source => ({ kind: 'source', ...code, place: { path: file, line } });
-  const { setup, a, b = a, calls = [], observe, ignore, accept, nodes, switches, pause_in: pauseIn } = race;
+  const { setup, crash, a = crash, b = a, calls = [], observe, ignore, accept, nodes, switches, pause_in: pauseIn } = race;
+  const { version, crashes = version > 1 } = race;
   const pairs = a && b ? [[source(a), source(b)] as const] : allPairs(calls.map(source));
   return pairs.map(([first, second]) => {
     const name = a ? race.name : `${race.name}: ${oneLine(first)} with ${first === second ? 'itself' : oneLine(second)}`;
@@ -83,6 +91,8 @@ function scenariosOf(race: Race, prelude: Text, file: string): readonly Scenario
       a: first,
       b: second,
       isOfList: pairs.length > 1,
+      ...(version > 1 && { hasEffects: true }),
+      ...(crash ? { crashes: 'only' as const } : crashes && crashing(first, second, pairs.length > 1)),
       ...(setup && { setup: source(setup) }),
       ...(observe && { observe: source(observe) }),
       ...(ignore && { ignore }),

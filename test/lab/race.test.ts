@@ -74,7 +74,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
 `,
   );
   const [result] = JSON.parse(read('out.sarif')).runs[0].results;
-  assert.deepEqual([result.ruleId, result.ruleIndex, result.relatedLocations.length], ['race-not-serializable', 2, 4]);
+  assert.deepEqual([result.ruleId, result.ruleIndex, result.relatedLocations.length], ['race-not-serializable', 4, 4]);
   assert.match(read('out.md'), /race-not-serializable[\s\S]*1 error\. 1 scenario/);
   assert.equal(JSON.parse(read('out.json')).findings[0].race.raceFile.text, read('test/netsplit/bank_deposit.race.exs'));
 
@@ -104,7 +104,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
     assert.equal(fixed.status, 0, fixed.stderr);
     assert.match(
       fixed.stdout,
-      /^No findings\. 1 scenario, \d+ schedules: 1 passed\.\nRaced 1 of the application's 3 functions that write\.\nCovered .* 2 forced switches, on two nodes and on one node\.\nNot covered: /,
+      /^No findings\. 1 scenario, \d+ schedules: 1 passed\.\nRaced 1 of the application's 3 functions that write\.\nCovered .* 2 forced switches, on two nodes and on one node\.\nCrashes were not tried in 1 scenario, because of `crashes false`\.\nNot covered: /,
     );
     writeProject({ 'lib/bank.ex': bank(lostUpdate) }, root);
   });
@@ -197,11 +197,12 @@ test('bad input in a scenario', async (t) => {
 });
 
 test('bad input that ends the run', async (t) => {
-  writeProject({ 'races/future.race.exs': 'version 2\n' }, root);
+  writeProject({ 'races/future.race.exs': 'version 3\n' }, root);
   const cases: readonly (readonly [readonly string[], RegExp])[] = [
     [['--call', 'Bank.open('], /`Bank\.open\(` is not valid Elixir: missing terminator/],
-    [['races/future.race.exs'], /races\/future\.race\.exs:1: this Netsplit reads version 1, not 2/],
+    [['races/future.race.exs'], /races\/future\.race\.exs:1: this Netsplit reads version 1 or 2, not 3/],
     [[raceFile('typo', { typo: 'a :ok\nobserv 1' })], /typo\.race\.exs:3: expected setup, a, b/],
+    [[raceFile('old', { old: 'setup :ok\ncrash :ok' })], /old\.race\.exs:3: `crash` is not in version 1\. Write `version 2`/],
     [['--call', ':ok', '--pause-in', 'metre'], /no dependency `metre`/],
     [['--call', ':ok', '--nodes', '3'], /`--nodes` must be a whole number from 1 to 2/],
     [['--call', ':ok', '--shard', '3/2'], /`--shard` must be I\/N/],

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isRaceRequest } from '../../client/webview/race/messages';
 import { closeBrowser, type Opening, openPage, themeNames, violations } from './browser';
-import { raceFailure as failure, outdated, passedRace, shownRace as shown } from './samples';
+import { crashFailure, raceFailure as failure, outdated, passedRace, shownRace as shown } from './samples';
 
 after(closeBrowser);
 
@@ -64,6 +64,26 @@ test('the stale read and the write on it are marked, and information is not show
   assert.equal(await page.locator('.title .bad, .note').count(), 0);
 });
 
+const crash = { ...shown, scenario: { name: 'Shop.pay/1 with a crash and a retry', notes: [] }, failure: crashFailure };
+
+test('a crash shows where the process died and what the retry did', async () => {
+  const { page, tell, complaints } = await open(crash);
+  const cells = () =>
+    page
+      .locator('tr')
+      .evaluateAll((rows) => rows.map((row) => [...row.children].map((cell) => cell.textContent?.replace(/\s+/g, ' ').trim())));
+  assert.deepEqual(await cells(), [
+    ['Step', 'First run on node aShop.pay/1', 'Retry on node bShop.pay/1'],
+    ['1', 'SELECT orders lib/shop.ex:40', ''],
+    ['2', 'UPDATE orders lib/shop.ex:41 ✕ Reported here', ''],
+    ['3', '✕ The process dies lib/shop.ex:42', ''],
+    ['4', '', 'SELECT orders lib/shop.ex:40'],
+  ]);
+  await tell({ type: 'race', shown: { ...crash, failure: { ...crashFailure, steps: crashFailure.steps.slice(0, 3) } } });
+  await page.getByRole('cell', { name: 'Returns without a step' }).waitFor();
+  assert.deepEqual(complaints, []);
+});
+
 test('a pass replaces the failure with what it covered, and nothing else is green', async () => {
   const { page, tell, reload, complaints } = await open(shown);
   const count = (selector: string) => page.locator(selector).count();
@@ -107,6 +127,10 @@ for (const theme of themeNames) {
     const opened = await open({ ...shown, outdated }, { theme, width: 760, height: 620 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`race-${theme}`);
+    await opened.tell({ type: 'race', shown: crash });
+    await opened.page.getByText('The process dies').waitFor();
+    assert.deepEqual(await violations(opened.page), []);
+    await opened.picture(`race-crash-${theme}`);
     await opened.tell({ type: 'race', shown: passedRace });
     await opened.page.getByText('Passed:').waitFor();
     assert.deepEqual(await violations(opened.page), []);

@@ -33,6 +33,24 @@ export const raceFailure: Failure = {
   raceFile: { name: 'shop_buy.race.exs', text: 'version 1\n' },
 };
 
+export const crashFailure: Failure = {
+  rule: 'race-half-done',
+  message: 'Shop.pay/1 stays half done if it crashes after `UPDATE orders`: the retry inserts no `Shop.Ship` job.',
+  path: 'lib/shop.ex',
+  line: 41,
+  nodes: 2,
+  isRetry: true,
+  calls: { a: 'Shop.pay/1', b: 'Shop.pay/1' },
+  steps: [
+    step('a', 'SELECT orders', 40),
+    step('a', 'UPDATE orders', 41),
+    { ...step('a', 'the process dies', 42), dies: true },
+    step('b', 'SELECT orders', 40),
+  ],
+  differences: ['`Shop.Ship` jobs: 0; after one whole run: 1'],
+  raceFile: { name: 'shop_pay_crash.race.exs', text: 'version 2\n' },
+};
+
 export const shownRace: ShownRace = {
   format: raceFormat,
   root: 'file:///shop',

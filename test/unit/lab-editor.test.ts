@@ -30,7 +30,7 @@ const code = (id: string, body: string) =>
     ?.text.split('\n')
     .map((line) => line.trim())
     .filter((line) => /^[^#]/.test(line))
-    .slice(2, -1);
+    .slice(2, -2);
 
 test('literals are passed, defaults are left out, a struct is loaded inside the call, and the rest are placeholders', () => {
   const body = 'alias MyApp.Item\ndef buy(%Item{} = item, {:card, 1}, _count, %{"id" => id}, opts \\\\ []), do: write(item)';
@@ -74,7 +74,10 @@ test('the examples of each rule give a race file that parses and has one race', 
       return marksIn(text).flatMap(({ range }) => draftRaceFile(extract('lib/a.ex', text), { rule, range }) ?? []);
     });
     assert.ok(drafts.length > 0, rule.id);
-    for (const { text } of drafts) assert.deepEqual([read(text).isBroken, read(text).races.length], [false, 1], text);
+    for (const { text } of drafts) {
+      assert.deepEqual([read(text).isBroken, read(text).races.length], [false, 1], text);
+      assert.match(text, /^version 2\n.*^ {2}crashes false\nend\n$/ms);
+    }
   }
 });
 

@@ -37,13 +37,14 @@ export function registerLabTools(server: McpServer, cwd: string): void {
     'race',
     {
       description:
-        'Runs the user’s code: interleaves two calls on real nodes and a scratch database. Mail, HTTP and other stores are real. Use it when you must confirm a race or its fix. Default: all race files.',
+        'Runs the user’s code: interleaves calls, and crashes and retries each, on real nodes and a scratch database. Mail, HTTP and other stores are real. Use it when confirming a race or its fix. Default: all race files.',
       inputSchema: z.strictObject({
         setup: z.string().optional().describe('Elixir that runs before each schedule; `calls` and `observe` see its variables'),
         calls: z.array(expression).min(1).optional().describe('Elixir expressions: one races with itself, more in all pairs'),
         observe: z.string().optional().describe('Elixir that reads state outside the database; rows are always compared'),
         files: z.array(expression).min(1).optional().describe('Race files (`*.race.exs[:LINE]`), or test files with `fromTests`'),
         fromTests: z.boolean().optional().describe('Run `mix test`, and race its calls that write through Ecto'),
+        noCrashes: z.boolean().optional().describe('Only interleave; do not kill each call halfway and run it again'),
         timeBudget: seconds.default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),
         path: directory,
       }),

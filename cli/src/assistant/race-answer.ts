@@ -1,14 +1,15 @@
 /** What the tool `race` answers, from the JSON of `netsplit race`. */
 
+import { callName, idleRetry } from '../../../core/text/race-calls';
 import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
-import { withoutMiddle } from '../lab/text';
+import { keptSteps } from '../race/kept-steps';
 import { oneLine, printableLines } from '../terminal/text';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;
 
-type JsonFailure = Pick<RaceFailure, 'message' | 'nodes' | 'differences'> & Place & { readonly steps: readonly JsonStep[] };
+type JsonFailure = Pick<RaceFailure, 'message' | 'nodes' | 'isRetry' | 'differences'> & Place & { readonly steps: readonly JsonStep[] };
 
 interface JsonWrites extends Partial<Place> {
   readonly statements: number;
@@ -34,7 +35,7 @@ export function raceAnswer(report: JsonRace, notes: string): string {
     [
       ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: detailsOf(race) })),
-      ...capped(coverage, most.lines + 2),
+      ...capped(coverage, most.lines + 4),
       ...leftOut.map(leftOutLine),
       ...(names.length > 0 ? [`Never exercised: ${names.join(', ')}`] : []),
     ].join('\n'),
@@ -46,11 +47,15 @@ function leftOutLine({ statements, because, detail, name, path, line, tables }: 
   return oneLine(`Left out (${statements}): ${where}, because ${because}${detail ? `: ${detail}` : '.'}`);
 }
 
-function detailsOf({ steps, nodes, differences }: JsonFailure): readonly string[] {
+function detailsOf({ steps, nodes, isRetry, differences }: JsonFailure): readonly string[] {
   const lines = steps.map(({ side, node, process, label, path, line }, index) => {
     const where = process === undefined ? '' : ` (in ${process}${nodes === 2 ? ` on node ${node}` : ''})`;
-    return `${index + 1}. ${side}: ${label}${where}${path === undefined ? '' : ` ${path}:${line}`}`;
+    return `${index + 1}. ${isRetry ? callName(side, isRetry) : side}: ${label}${where}${path === undefined ? '' : ` ${path}:${line}`}`;
   });
-  const kept = withoutMiddle(lines, most.steps, String);
-  return [`Calls a and b, on ${nodes === 2 ? 'nodes a and b' : 'one node'}:`, ...kept, ...capped(differences, most.lines)];
+  return [
+    `${isRetry ? 'One call and its retry' : 'Calls a and b'}, on ${nodes === 2 ? 'nodes a and b' : 'one node'}:`,
+    ...keptSteps(lines, steps, most.steps, String),
+    ...(isRetry && !steps.some(({ side }) => side === 'b') ? [`The retry ${idleRetry}.`] : []),
+    ...capped(differences, most.lines),
+  ];
 }

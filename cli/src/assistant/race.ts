@@ -8,15 +8,17 @@ export interface RaceRequest extends LabRequest {
   readonly calls?: readonly string[] | undefined;
   readonly observe?: string | undefined;
   readonly fromTests?: boolean | undefined;
+  readonly noCrashes?: boolean | undefined;
 }
 
 export async function race(request: RaceRequest, call: Call): Promise<string> {
-  const { setup, calls, observe, files, fromTests } = request;
+  const { setup, calls, observe, files, fromTests, noCrashes } = request;
   if (calls && (files || fromTests)) throw new Failure('`calls` cannot be combined with `files` or `fromTests`.');
   if (!calls && (setup || observe)) throw new Failure('`setup` and `observe` require `calls`.');
   const args = [
     'race',
     ...(fromTests ? ['--from-tests'] : []),
+    ...(noCrashes ? ['--no-crashes'] : []),
     ...(setup ? [`--setup=${setup}`] : []),
     ...(calls ?? []).map((expression) => `--call=${expression}`),
     ...(observe ? [`--observe=${observe}`] : []),

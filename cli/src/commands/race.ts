@@ -1,4 +1,4 @@
-/** `netsplit race`: run two calls of the application in every interleaving, and report what no serial order does. */
+/** `netsplit race`: interleave and crash calls of the application, and report outcomes that whole calls, one after the other, do not have. */
 
 import type { RaceFailure } from '../../../lab/race/result';
 import { type LabRun, labCommand } from '../lab/command';
@@ -16,6 +16,7 @@ import { coverage, describeRun, formatRace } from '../race/text';
 import type { ExitStatus, Host } from '../terminal/host';
 
 const help = `Run two calls of your application in many interleavings, on real nodes, and report outcomes that no serial order has.
+Also kill each call halfway, run it again, and report work that stays half done or is done twice.
 
 Usage: netsplit race [FLAG…] --from-tests [TEST_FILE[:LINE]…]
        netsplit race [FLAG…] [FILE[:LINE]…]
@@ -34,6 +35,7 @@ Examples:
   netsplit race test/netsplit/shop.race.exs:12
   netsplit race --setup 'item = Shop.Fixtures.item(stock: 1)' --call 'Shop.buy(item.id)' --save
   netsplit race --call 'Prices.get(:tea)' --call 'Prices.set(:tea, 4)' --observe 'Prices.get(:tea)'
+  netsplit race --from-tests --no-crashes
   netsplit race --shard 2/4 --time-budget 10m --format github
 `;
 
@@ -49,9 +51,10 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const { lab, project } = labRun;
   const asked = readRaceOptions(parsed);
   const planner = plannerOf(parsed, labRun, host.cwd);
-  const result = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
+  const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
     lab.race(planner, { ...asked, ...options }),
   );
+  const result = { ...ran, areCrashesOff: !asked.crashes };
   const { unchecked } = result.checked;
   const { report, status } = await labRun.report({
     root: result.root,
@@ -74,7 +77,7 @@ function pairsOf({ occurrences }: RaceFinding): readonly RaceFailure[] {
   return all.filter((one, index) => all.findIndex((other) => pairOf(other) === pairOf(one)) === index);
 }
 
-/** Writes a race file for each failing pair of calls. */
+/** Writes a race file for each pair of calls that fails in an interleaving, and for each call that fails after a crash. */
 function save(report: Report, root: string, host: Host): void {
   const files = raceFindingsOf(report).flatMap(({ path, finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];

@@ -36,16 +36,19 @@ export function describeLeftOut(writes: Writes | undefined): string | undefined 
   return `${count} of ${counted(writes.total - sum(writes.fixtures), 'write')} ${count === 1 ? 'was' : 'were'} not raced`;
 }
 
-export function checkedLines({ functions, writers, writes }: Coverage, shown: Shown): readonly string[] {
+export function checkedLines({ functions, writers, writes }: Coverage, shown: Shown, isCrashOnly = false): readonly string[] {
   const libraries = [...new Set(writes?.leftOut.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
   const uncounted = libraries.length > 0 ? ` What writes through ${enumerated(libraries)} is not in that count.` : '';
-  return [describeFunctions(functions, writers) + uncounted, ...(writes ? writesLines(writes, shown) : [])];
+  return [
+    describeFunctions(isCrashOnly ? 'Checked' : 'Raced', functions, writers) + uncounted,
+    ...(writes ? writesLines(writes, shown) : []),
+  ];
 }
 
-function describeFunctions(functions: readonly string[], { raced, total }: Coverage['writers']): string {
+function describeFunctions(verb: string, functions: readonly string[], { raced, total }: Coverage['writers']): string {
   const writing = `${counted(total, 'function')} that ${total === 1 ? 'writes' : 'write'}`;
-  if (raced > 0 || (functions.length === 0 && total > 0)) return `Raced ${raced} of the application's ${writing}.`;
-  return `Raced ${counted(functions.length, 'function')} of the application${total > 0 ? `, but 0 of its ${writing}` : ''}.`;
+  if (raced > 0 || (functions.length === 0 && total > 0)) return `${verb} ${raced} of the application's ${writing}.`;
+  return `${verb} ${counted(functions.length, 'function')} of the application${total > 0 ? `, but 0 of its ${writing}` : ''}.`;
 }
 
 function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: Shown): readonly string[] {

@@ -1,11 +1,13 @@
 /** One failure of `netsplit race`, for people and for programs. */
-import type { RaceFailure } from '../../../lab/race/result';
+import { callName, idleRetry } from '../../../core/text/race-calls';
+import type { RaceFailure, ShownStep } from '../../../lab/race/result';
 import type { Shown } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
-import { findingHead, withoutMiddle } from '../lab/text';
+import { findingHead } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import type { RaceFinding } from './findings';
+import { keptSteps } from './kept-steps';
 
 const mostSteps = 40;
 
@@ -29,25 +31,36 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
 }
 
 /** A column for each call. A step says where it ran if that is not the call's own process. */
-function columns({ steps, nodes }: Pick<RaceFailure, 'steps' | 'nodes'>, shown: Shown, colours: Colours): readonly string[] {
-  const rows = steps.map(({ side, node, process, label, place }, index) => {
+function columns({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours): readonly string[] {
+  const rows = steps.map(({ side, node, process, label, place, dies }, index) => {
     const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
     const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);
-    return { number: String(index + 1), side, what, where: place ? oneLine(`${shown(place.path)}:${place.line}`) : '' };
+    return {
+      number: String(index + 1),
+      side,
+      what: dies ? `✕ ${what}` : what,
+      where: place ? oneLine(`${shown(place.path)}:${place.line}`) : '',
+    };
   });
-  const kept = withoutMiddle(rows, mostSteps, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
+  if (isRetry && !steps.some(({ side }) => side === 'b')) rows.push({ number: '', side: 'b', what: `(${idleRetry})`, where: '' });
+  const kept = keptSteps(rows, steps, mostSteps, (what) => ({ number: '', side: 'a' as const, what, where: '' }));
   const widest = (side: string, part: 'what' | 'where') =>
     Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
-  const [a, b] = ['a', 'b'].map((side) => (nodes === 2 ? `node ${side}` : `call ${side}, on one node`)) as [string, string];
+  const [a, b] = [titleOf('a', nodes, isRetry), titleOf('b', nodes, isRetry)];
   const width = Math.max(a.length, widest('a', 'what') + 2 + widest('a', 'where')) + 3;
   const gutter = String(rows.length).length + 2;
   return [
-    colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(width)}${nodes === 2 ? b : 'call b'}`),
+    colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(width)}${b}`),
     ...kept.map(({ number, side, what, where }) => {
       const cell = where === '' ? what : `${what.padEnd(widest(side, 'what'))}  ${colours.dim(where)}`;
       return `${colours.dim(number.padStart(gutter))}  ${side === 'b' ? ' '.repeat(width) : ''}${cell}`;
     }),
   ];
+}
+
+function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | undefined): string {
+  if (nodes === 2) return isRetry ? `${callName(side, isRetry)}, on node ${side}` : `node ${side}`;
+  return `${callName(side, isRetry)}${side === 'a' ? ', on one node' : ''}`;
 }
 
 export function jsonFailure({ place, write, steps, rank: _, raceFile, ...rest }: RaceFailure, shown: Shown): object {

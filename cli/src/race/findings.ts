@@ -1,4 +1,5 @@
 /** What `netsplit race` reports: its failures, and why it could not tell. */
+import { callName } from '../../../core/text/race-calls';
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
@@ -13,9 +14,9 @@ export function occurrencesOf({ results }: RaceReport): readonly Occurrence<Race
     .sort((a, b) => a.failure.rank - b.failure.rank || a.failure.steps.length - b.failure.steps.length);
 }
 
-function relatedOf({ steps, nodes, write }: RaceFailure): Occurrence['related'] {
+function relatedOf({ steps, nodes, write, isRetry }: RaceFailure): Occurrence['related'] {
   const related = steps.flatMap(({ side, node, label, place }, index) =>
-    place ? [{ message: `Step ${index + 1}, call ${side}${nodes === 2 ? ` on node ${node}` : ''}: ${label}`, place }] : [],
+    place ? [{ message: `Step ${index + 1}, ${callName(side, isRetry)}${nodes === 2 ? ` on node ${node}` : ''}: ${label}`, place }] : [],
   );
   const isStep = related.some(({ place }) => place.path === write?.path && place.line === write.line);
   return write && !isStep ? [...related, { message: 'The write', place: write }] : related;

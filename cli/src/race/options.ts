@@ -16,6 +16,7 @@ export const ownFlags: Flags = {
   setup: { value: 'EXPR', help: 'runs on the first node before each schedule; the calls see its variables' },
   observe: { value: 'EXPR', help: 'reads the state on each node after each schedule; rows are always compared' },
   save: { help: 'write each failure to test/netsplit as a race file that fails until it is fixed' },
+  'no-crashes': { help: 'only interleave the calls; do not kill them halfway and run them again' },
   'reveal-race-files': { help: 'put a race file into JSON and events even if it holds secrets' },
   ignore: { value: 'TABLE[.COLUMN]', repeatable: true, help: 'do not compare this table or column; may be repeated' },
   accept: { value: 'KINDS', help: 'kinds of failure not to report, separated by commas: answers, raises, hangs; or none' },
@@ -30,7 +31,7 @@ export const ownFlags: Flags = {
   ...bootFlags,
 };
 
-export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {
+export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> & { readonly crashes: boolean } {
   const nodes = wholeNumber(parsed, 'nodes', 2) as 1 | 2 | undefined;
   const switches = wholeNumber(parsed, 'switches', 3);
   const limits = {
@@ -51,6 +52,7 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
       ...(parsed.has('reveal-race-files') && { revealsRaceFile: true }),
       limits: Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined)),
     },
+    crashes: !parsed.has('no-crashes'),
     ignore: parsed.values('ignore'),
     pauseIn: parsed.values('pause-in'),
     ...readRunOptions(parsed),

@@ -7,6 +7,7 @@ import { amountsOf, describeAmounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { checkedLines, describeLeftOut } from './checked';
+import { coveredLines, crashPointsIn, isInterleaved } from './covered';
 import { findingText } from './failure';
 import { raceFindingsOf } from './findings';
 
@@ -21,17 +22,26 @@ export function formatRace(report: Report, race: RaceReport, shown: Shown, colou
 
 export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
-/** `3 scenarios, 40 schedules: 1 failed, 2 passed.` */
+/** `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
 export function describeRun({ results, checked: { unchecked, writes } }: RaceReport): string {
-  const schedules = results.reduce((sum, result) => sum + result.schedules, 0);
-  const size = `${counted(results.length, 'scenario')}, ${counted(schedules, 'schedule')}`;
+  const interleaved = results.filter(isInterleaved);
+  const schedules = interleaved.reduce((sum, result) => sum + result.schedules, 0);
+  const points = crashPointsIn(results);
+  const size = [
+    counted(results.length, 'scenario'),
+    ...(interleaved.length > 0 ? [counted(schedules, 'schedule')] : []),
+    ...(points > 0 || interleaved.length === 0 ? [counted(points, 'crash point')] : []),
+  ].join(', ');
   const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeAmounts(amountsOf(statuses, results))}`;
   const leftOut = describeLeftOut(writes);
   return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
 /** What the run covered and what it did not, a sentence a line. */
-export function coverage({ results, notes, checked, unexercised = [] }: RaceReport, shown: Shown): readonly string[] {
+export function coverage(
+  { results, notes, checked, unexercised = [], areCrashesOff = false }: RaceReport,
+  shown: Shown,
+): readonly string[] {
   const passed = results.filter(({ status }) => status === 'passed');
   const accepted = results.filter(({ accepted: kinds, status }) => kinds.length > 0 && status !== 'failed');
   const kinds = [...new Set(accepted.flatMap((result) => result.accepted))].sort();
@@ -40,13 +50,10 @@ export function coverage({ results, notes, checked, unexercised = [] }: RaceRepo
       ([reason, amount]) => `${title} (${amount}): ${reason}`,
     );
   return [
-    ...(passed.length > 0 || checked.unchecked || checked.writes ? checkedLines(checked, shown) : []),
-    ...(passed.length > 0
-      ? [
-          covered(passed),
-          'Not covered: other arguments and starting states, three calls at once, crashes and partitions, the inside of dependencies without --pause-in, and effects such as mail.',
-        ]
+    ...(passed.length > 0 || checked.unchecked || checked.writes
+      ? checkedLines(checked, shown, results.length > 0 && !results.some(isInterleaved))
       : []),
+    ...coveredLines(results, areCrashesOff),
     ...scenarioNotes(results),
     ...(accepted.length > 0
       ? [`Accepted in ${counted(accepted.length, 'scenario')}: ${kinds.join(', ')}. Show them with --accept none.`]
@@ -78,14 +85,6 @@ function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {
     ...capped(distinct(notes.filter((note) => !note.startsWith(maskedPrefix)))),
     ...(masked.length > 0 ? [`${maskedPrefix}${masked.slice(0, mostListed).join(', ')}${more}.`] : []),
   ];
-}
-
-function covered(passed: readonly ScenarioResult[]): string {
-  const switches = passed.reduce((least, result) => Math.min(least, result.switches), 3);
-  const places = (['two nodes', 'one node'] as const).filter((_, index) =>
-    passed.every(({ nodes }) => nodes.includes(index === 0 ? 2 : 1)),
-  );
-  return `Covered in the scenarios that passed: the schedules with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}${places.length > 0 ? `, on ${places.join(' and on ')}` : ''}.`;
 }
 
 /** The distinct texts with their numbers, the most frequent first. */

@@ -1,6 +1,7 @@
 /** The results of `netsplit race` as texts and as the race page. See docs/lab.md. */
 import type { ExtensionContext } from 'vscode';
 import type { Place } from '../../../core/picture/types';
+import { callName } from '../../../core/text/race-calls';
 import { counted } from '../../../core/text/words';
 import { type Failure, isShownRace, type ShownRace, shownFormat } from '../../webview/race/messages';
 import type { Finding, Report, ScenarioResult } from '../lab/cli';
@@ -15,6 +16,9 @@ interface RaceResult extends ScenarioResult {
   readonly failures: readonly Failure[];
   readonly schedules: number;
   readonly switches: number;
+  /** Absent if crashes were not tried. */
+  readonly crashes?: number;
+  /** Empty if the call was only crashed. */
   readonly nodes: readonly number[];
   readonly accepted: readonly string[];
   readonly notes: readonly string[];
@@ -36,8 +40,8 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     nothingToShow: 'No race has failed in this window. Run one from the Testing view.',
     reasonOf: ({ reason }) => reason,
     durationOf: ({ durationMs }) => durationMs,
-    linesOf: ({ name, status, reason, failures, schedules, notes }) => [
-      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${schedules} runs` : `: ${reason}`}`,
+    linesOf: ({ name, status, reason, failures, schedules, crashes, notes }) => [
+      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${schedules} runs${crashes ? `, with ${counted(crashes, 'crash point')}` : ''}` : `: ${reason}`}`,
       ...failures.flatMap((failure) => [failure.message, ...stepLines(failure), ...failure.differences]),
       ...notes,
     ],
@@ -73,13 +77,22 @@ function pageOf({ root, item }: Origin, { name, notes, path, line }: RaceResult)
   return { format: shownFormat, root, item, scenario, isSaved: kindOf({ id: item }) === 'race' };
 }
 
-function triedIn({ status, schedules, switches, nodes, accepted }: RaceResult): readonly string[] {
+function triedIn({ status, schedules, switches, crashes, nodes, accepted }: RaceResult): readonly string[] {
   if (status !== 'passed') return [];
   const where = nodes.map((count) => (count === 1 ? 'on one node' : 'on two nodes')).join(' and ');
   return [
-    `${counted(schedules, 'schedule')} ran: all with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}, ${where}.`,
+    ...(nodes.length > 0
+      ? [`${counted(schedules, 'schedule')} ran: all with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}, ${where}.`]
+      : []),
+    describeCrashes(crashes),
     ...(accepted.length > 0 ? [`These kinds of failure occurred, and are accepted: ${accepted.join(', ')}.`] : []),
   ];
+}
+
+function describeCrashes(points: number | undefined): string {
+  if (points === undefined) return 'Crashes were not tried in this scenario.';
+  if (points === 0) return 'There is no crash point: no durable step is followed by another.';
+  return `${counted(points, 'crash point')} ${points === 1 ? 'was' : 'were'} tried, with a retry.`;
 }
 
 function summaryOf({ coverage, unexercised }: RaceReport): readonly string[] {
@@ -90,9 +103,9 @@ function summaryOf({ coverage, unexercised }: RaceReport): readonly string[] {
   ];
 }
 
-function stepLines({ steps, nodes }: Failure): readonly string[] {
+function stepLines({ steps, nodes, isRetry }: Failure): readonly string[] {
   return steps.map(({ side, node, label, process, path, line }, index) => {
-    const who = `call ${side}${nodes === 2 ? ` on node ${node}` : ''}${process ? ` in ${process}` : ''}`;
+    const who = `${callName(side, isRetry)}${nodes === 2 ? ` on node ${node}` : ''}${process ? ` in ${process}` : ''}`;
     return `${index + 1}. ${who}: ${label}${path === undefined ? '' : `  ${path}:${line}`}`;
   });
 }

@@ -8,6 +8,8 @@ export interface Step extends Partial<Place> {
   readonly node: string;
   readonly label: string;
   readonly process?: string;
+  /** No operation: the process of the first run dies here. */
+  readonly dies?: true;
 }
 
 /** A failure of `--format json`, at the read that went stale, or else at the write. See docs/lab.md. */
@@ -18,6 +20,8 @@ export interface Failure extends Place {
   readonly write?: Place;
   readonly message: string;
   readonly nodes: 1 | 2;
+  /** Call `b` is the retry of call `a`. */
+  readonly isRetry?: true;
   readonly calls: Readonly<Record<Step['side'], string>>;
   readonly steps: readonly Step[];
   readonly differences: readonly string[];

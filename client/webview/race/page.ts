@@ -1,6 +1,7 @@
 /** The page of a race: the steps of a failure side by side and what they left, or what a later run covered. Every text becomes a text node. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Place } from '../../../core/picture/types';
+import { callName, idleRetry } from '../../../core/text/race-calls';
 import { capital } from '../../../core/text/words';
 import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, sign, title } from '../parts';
 import { bullets, prose } from '../prose';
@@ -21,7 +22,7 @@ function pageView(page: Page): TemplateResult | typeof nothing {
 }
 
 const verdicts: Readonly<Record<Outcome['status'], string>> = {
-  passed: 'Passed: no schedule that was tried shows a race.',
+  passed: 'Passed: nothing that was tried shows a failure.',
   survived: 'Not a pass: your own code went unchecked.',
   skipped: 'Not a pass: the race was skipped.',
   inconclusive: 'Inconclusive: the race could not tell.',
@@ -60,7 +61,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
   const canSave = !isSaved && failure.raceFile !== undefined;
   return html`<main class="page race">
     <header>
-      ${eyebrow('Prove', html`Race · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
+      ${eyebrow('Prove', html`${failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
       ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
       <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, then the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       <div class="actions">
@@ -77,28 +78,29 @@ function failureView(page: Page, failure: Failure): TemplateResult {
 }
 
 function stepsView(page: Page, failure: Failure): TemplateResult {
-  const { steps, calls, nodes } = failure;
+  const { steps, calls, nodes, isRetry } = failure;
   const sides = ['a', 'b'] as const;
   const marks = marksOf(failure);
   return html`<table class="race-steps">
-    <caption class="quiet-caption">The steps of both calls, in the order in which they ran</caption>
+    <caption class="quiet-caption">The steps of ${isRetry ? 'the call and of its retry' : 'both calls'}, in the order in which they ran</caption>
     <thead><tr>
       <th scope="col">Step</th>
-      ${sides.map((side) => html`<th scope="col" class=${side}>Call ${side}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp></th>`)}
+      ${sides.map((side) => html`<th scope="col" class=${side}>${capital(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp></th>`)}
     </tr></thead>
     <tbody>${steps.map(
       (step, index) => html`<tr>
         <th scope="row">${index + 1}</th>
         ${sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
       </tr>`,
-    )}</tbody>
+    )}${isRetry && !steps.some(({ side }) => side === 'b') ? html`<tr><th scope="row">${steps.length + 1}</th><td></td><td class="step callout b">${capital(idleRetry)}</td></tr>` : nothing}</tbody>
   </table>`;
 }
 
 /** By the index of a step. The stale read is that of the call which writes last. */
-function marksOf({ steps, write, ...place }: Failure): ReadonlyMap<number, string> {
+function marksOf({ steps, write, isRetry, ...place }: Failure): ReadonlyMap<number, string> {
   const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>
     steps.map((step, index) => step.path === path && step.line === line && fits(step, index)).lastIndexOf(true);
+  if (isRetry) return new Map([[lastAt(place, ({ dies }) => !dies), 'Reported here']]);
   if (!write) return new Map([[lastAt(place), 'Reported here']]);
   const written = lastAt(write);
   const read = lastAt(place, ({ side }, index) => written < 0 || (side === steps[written]?.side && index < written));
@@ -110,6 +112,8 @@ function marksOf({ steps, write, ...place }: Failure): ReadonlyMap<number, strin
 
 function stepView(page: Page, step: Step, mark: string | undefined): TemplateResult {
   const { side, node, label, process } = step;
+  if (step.dies)
+    return html`<td class="step callout ${side} dies"><strong>${sign('bad')} ${capital(label)}</strong> ${placeLink(page, step)}</td>`;
   const where = [...(process ? [`in ${process}`] : []), ...(page.failure?.nodes === 2 && node !== side ? [`on node ${node}`] : [])];
   return html`<td class="step callout ${side} ${mark ? 'reported' : ''}">
     <samp>${label}</samp> ${where.length > 0 ? html`<span>${where.join(' ')}</span>` : nothing} ${placeLink(page, step)}

@@ -10,5 +10,10 @@ export const isAlias = (module: string): boolean => /^[A-Z][\w.]*$/.test(module)
 /** The comment at the top of the file, and its version. */
 export function headOf(rule: string, command: 'race' | 'drill', lines: readonly string[]): readonly string[] {
   const next = lines.some((line) => line.includes('raise("TODO')) ? 'Replace each TODO, then run it' : 'Run it';
-  return [`# Reproduces a finding of ${rule}.`, `# ${next} from the Testing view or with \`netsplit ${command}\`.`, 'version 1', ''];
+  return [
+    `# Reproduces a finding of ${rule}.`,
+    `# ${next} from the Testing view or with \`netsplit ${command}\`.`,
+    `version ${command === 'race' ? 2 : 1}`,
+    '',
+  ];
 }

@@ -58,6 +58,7 @@ export function draftRaceFile(file: FileFacts, { rule, range }: Pick<LintFinding
     ...(shape.hasReader ? [`  b ${todo('the call that reads this state')}`] : []),
     ...(shape.state === 'rows' ? [] : [`  observe ${observe}`]),
     ...(isOfOneNode ? ['  nodes 1'] : []),
+    '  crashes false',
   ];
   return {
     name: `${fileStemOf(`${def.module.name}.${def.name}`)}.race.exs`,

@@ -5,25 +5,39 @@ defmodule Netsplit.Source do
 
   @doc """
   Reads a file without running any of it. Returns its prelude, and as `blocks` what `read` makes of
-  each other form. `read` may call `invalid/2`.
+  each other form and the file's version, which is 1 unless it says another up to `latest`. `read`
+  may call `invalid/2`.
   """
-  @spec parse_file(String.t(), pos_integer, (Macro.t() -> map)) :: map
-  def parse_file(text, version, read) do
+  @spec parse_file(String.t(), pos_integer, (Macro.t(), pos_integer -> map)) :: map
+  def parse_file(text, latest, read) do
     {versions, forms} = Enum.split_with(forms(quoted!(text)), &match?({:version, _, [_]}, &1))
-
-    for {:version, _, [other]} = form <- versions, other != version do
-      invalid(form, "this Netsplit reads version #{version}, not #{Macro.to_string(other)}")
-    end
+    version = Enum.reduce(versions, nil, &version(&1, &2, latest)) || 1
 
     {prelude, rest} =
       Enum.split_with(forms, &match?({name, _, [_ | _]} when name in @prelude, &1))
 
     %{
       prelude: source({:__block__, [], prelude}, line(List.first(prelude))),
-      blocks: Enum.map(rest, read)
+      blocks: Enum.map(rest, &read.(&1, version))
     }
   catch
     {:invalid, line, message} -> %{error: message, line: line}
+  end
+
+  defp version({:version, _, [given]} = form, earlier, latest) do
+    version = Enum.find(1..latest, &(&1 == given))
+    known = Enum.join(1..latest, " or ")
+
+    cond do
+      version == nil ->
+        invalid(form, "this Netsplit reads version #{known}, not #{Macro.to_string(given)}")
+
+      earlier not in [nil, version] ->
+        invalid(form, "the file already has `version #{earlier}`. Remove one of the two")
+
+      true ->
+        version
+    end
   end
 
   @doc "Returns why `text` is not Elixir, or nil."

@@ -10,7 +10,7 @@ defmodule Netsplit.Drill.DrillFile do
   @doc "`scenarios` are the names that a drill may list, and `max_nodes` is the lab's limit."
   @spec parse(%{text: String.t(), scenarios: [String.t()], max_nodes: pos_integer}) :: map
   def parse(%{text: text} = limits),
-    do: Netsplit.Source.parse_file(text, @version, &drill(&1, limits))
+    do: Netsplit.Source.parse_file(text, @version, fn form, _ -> drill(form, limits) end)
 
   defp drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
     start = %{name: name, line: line(form), invariants: []}

@@ -1,21 +1,30 @@
 defmodule Netsplit.Race.RaceFile do
-  @moduledoc "Reads a `.race.exs` file, format version 1, without running any of it."
+  @moduledoc "Reads a `.race.exs` file, format version 1 or 2, without running any of it."
 
   import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2]
 
   alias Netsplit.Source
 
-  @version 1
-  @code [:setup, :a, :b, :observe]
+  @version 2
+  @since_2 [:crash, :crashes]
+  @code [:setup, :a, :b, :crash, :observe]
   @kinds [:hangs, :raises, :answers]
 
   @spec parse(%{text: String.t()}) :: map
-  def parse(%{text: text}), do: Source.parse_file(text, @version, &race/1)
+  def parse(%{text: text}), do: Source.parse_file(text, @version, &race/2)
 
-  defp race({:race, _, [name, [do: body]]} = form) when is_binary(name) do
-    race = Enum.reduce(forms(body), %{name: name, line: line(form)}, &add(&2, &1, form))
+  defp race({:race, _, [name, [do: body]]} = form, version) when is_binary(name) do
+    start = %{name: name, line: line(form), version: version}
+    race = Enum.reduce(forms(body), start, &add(&2, &1, form))
 
     case race do
+      %{crash: _} ->
+        for {key, _, _} = other <- forms(body), key in [:a, :b, :calls, :crashes, :switches] do
+          invalid(other, "`crash` only crashes its call, so its race has no `#{key}`")
+        end
+
+        race
+
       %{calls: _} when is_map_key(race, :a) or is_map_key(race, :b) ->
         invalid(form, "a race has either `calls`, or `a` and `b`")
 
@@ -23,12 +32,15 @@ defmodule Netsplit.Race.RaceFile do
         race
 
       _ ->
-        invalid(form, "a race needs `a` or `calls`")
+        invalid(form, "a race needs `a`, `calls` or `crash`")
     end
   end
 
-  defp race(form),
+  defp race(form, _version),
     do: invalid(form, ~s(expected `race "NAME" do … end`, `alias`, `import`, `require` or `def`))
+
+  defp add(%{version: 1}, {key, _, _} = form, _) when key in @since_2,
+    do: invalid(form, "`#{key}` is not in version 1. Write `version 2` at the top of the file")
 
   defp add(race, {:accept, _, [kind, why]}, _) when kind in @kinds and is_binary(why),
     do: Map.update(race, :accept, [kind], &[kind | &1])
@@ -41,9 +53,13 @@ defmodule Netsplit.Race.RaceFile do
 
   defp add(_race, _other, race_form), do: invalid(race_form, expected(:unknown))
 
+  defp value({:crash, _, [on?]} = form) when is_boolean(on?),
+    do: invalid(form, "`crash` takes a call. Did you mean `crashes #{on?}`?")
+
   defp value({key, _, [[do: code]]} = form) when key in @code, do: source(code, line(form))
   defp value({key, _, [code]} = form) when key in @code, do: source(code, line(form))
   defp value({:calls, _, [[_ | _] = calls]} = form), do: Enum.map(calls, &source(&1, line(form)))
+  defp value({:crashes, _, [on?]}) when is_boolean(on?), do: on?
   defp value({:nodes, _, [count]}) when count in 1..2, do: count
   defp value({:switches, _, [count]}) when count in 1..3, do: count
   defp value({:ignore, _, [names]} = form), do: list(names, &is_binary/1, form)
@@ -58,6 +74,7 @@ defmodule Netsplit.Race.RaceFile do
 
   defp expected(key) when key in @code, do: "`#{key}` takes one expression or a `do` block"
   defp expected(:calls), do: "`calls` takes a list of calls"
+  defp expected(:crashes), do: "`crashes` is true or false. To crash one call, write `crash CALL`"
   defp expected(:nodes), do: "`nodes` is 1 or 2"
   defp expected(:switches), do: "`switches` is 1, 2 or 3"
   defp expected(:ignore), do: ~s(`ignore` takes a list such as ["audit_logs", "users.seen_at"])
@@ -67,5 +84,6 @@ defmodule Netsplit.Race.RaceFile do
     do: "`accept` takes :answers, :raises or :hangs, and the reason as a string"
 
   defp expected(_key),
-    do: "expected setup, a, b, calls, observe, ignore, accept, nodes, switches or pause_in"
+    do:
+      "expected setup, a, b, calls, crash, crashes, observe, ignore, accept, nodes, switches or pause_in"
 end
