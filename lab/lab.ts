@@ -41,6 +41,8 @@ export interface LabUse {
   readonly mixEnv: string;
   /** The scratch databases are only templates, of which each `NodeGroup` gets a copy. `Lab.database` is then `undefined`. */
   readonly inGroups: boolean;
+  /** `mixTest` will be called, and may continue in the VM that has checked the build. */
+  readonly runsTests?: boolean;
 }
 
 export interface BootOptions {
@@ -51,8 +53,8 @@ export interface BootOptions {
 }
 
 export interface MixTestOptions {
-  /** The arguments of `mix test`. Paths are relative to the project's root. */
-  readonly args: readonly string[];
+  /** The arguments of `mix test`, with paths relative to the project's root. A function is asked after `beforeStart`, and may decide to run no test. */
+  readonly args: readonly string[] | (() => readonly string[] | undefined);
   /** Runs after the code, the configuration and the database guard are loaded, before the application starts. */
   readonly beforeStart?: (vm: Vm) => Promise<unknown>;
   /** Runs after the last test, while the VM still answers requests. */
@@ -65,6 +67,7 @@ export const maxNodes = 9;
 export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
 
 const paused = event<'loaded' | 'tested'>('mix_paused');
+const setArguments = request<{ arguments: readonly string[] }, null>('Mix.Tasks.Netsplit.Test', 'put_arguments');
 const isolate = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
 
 /** Compiles the project and creates its scratch databases. Call `close` in a `finally`. */
@@ -85,7 +88,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
     run.progress(
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
     );
-    const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole);
+    const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
     const isolation = await isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
     return new Lab(run, project, isolation, options.nodeNames ?? []);
   } catch (error) {
@@ -112,6 +115,9 @@ export class Lab {
   readonly #cookie = randomBytes(24).toString('hex');
   readonly #nodes: LabNode[] = [];
   #booted = 0;
+  readonly #workingCopies: WorkingCopy[] = [];
+  /** Ends when no files are being copied for a node. */
+  #copying: Promise<unknown> = Promise.resolve();
 
   constructor(
     private readonly run: Run,
@@ -163,7 +169,8 @@ export class Lab {
   async #copies(count: number): Promise<WorkingCopy[]> {
     const copying = Array.from({ length: count }, () => WorkingCopy.create(this.run, this.project));
     // None may still be writing when the run's directory is removed.
-    await Promise.allSettled(copying);
+    this.#copying = Promise.allSettled([this.#copying, ...copying]);
+    await this.#copying;
     return Promise.all(copying).catch((error) => Promise.reject(diskError(error)));
   }
 
@@ -171,6 +178,7 @@ export class Lab {
   async boot(count: number, { beforeStart, erlFlags = [] }: BootOptions = {}): Promise<LabNode[]> {
     if (this.#nodes.length + count > maxNodes) throw new LabError(`the lab runs at most ${maxNodes} nodes at a time. Ask for fewer.`);
     const copies = await this.#copies(count);
+    this.#workingCopies.push(...copies);
     const booting = copies.map(async (copy) => {
       const index = this.#booted++;
       const label = labelOf(index);
@@ -210,13 +218,18 @@ export class Lab {
 
   async #mixTest({ args, beforeStart, afterTests, onOutput }: MixTestOptions): Promise<{ status: number | null; output: string }> {
     const { project, run } = this;
-    const vm = run.startVm('mix test', { ...mixCommand(run, project, ['netsplit.test', ...args]), onOutput });
-    watchLeftOut(run, project.root, vm);
+    const waiting = await project.takeMix();
+    const vm = waiting ?? run.startVm('mix test', { ...mixCommand(run, project, ['netsplit.test']), onOutput });
+    if (waiting) waiting.call(resume, {}).catch(() => {});
+    else watchLeftOut(run, project.root, vm);
     const prepare = async () => {
       const applications = project.applications.map(({ name }) => name);
       await vm.call(isolate, { applications, root: project.compiledIn, cache: project.cache });
       await this.isolation.guard(vm, 'mix test');
       await beforeStart?.(vm);
+      await this.#copying;
+      const chosen = typeof args === 'function' ? args() : args;
+      await (chosen ? vm.call(setArguments, { arguments: chosen }) : vm.stop());
     };
     const status = await new Promise<number | null>((resolve, reject) => {
       vm.on(paused, async (stage) => {
@@ -231,12 +244,17 @@ export class Lab {
       void vm.exited.then(resolve);
     }).finally(() => vm.stop());
     run.signal.throwIfAborted();
+    // A recorded call may read a file that its test wrote.
+    const updates = this.#workingCopies.map((copy) => copy.update(run, project));
+    this.#copying = Promise.allSettled(updates);
+    await Promise.all(updates).catch((error) => Promise.reject(diskError(error)));
     return { status, output: vm.output() };
   }
 
   /** Halts the nodes, drops the scratch databases and removes the temporary directory. */
   async close(): Promise<void> {
     await this.run.stop(new LabError('the lab is closed.'));
+    await this.#copying;
     this.run.removeDirectory();
   }
 }

@@ -48,6 +48,7 @@ export interface MirrorOptions {
 export class Mirror {
   readonly tree: string;
   readonly #state: State;
+  #written = '';
   #listing: Listing = { entries: new Map(), roots: [], leftOut: [] };
 
   constructor(private readonly options: MirrorOptions) {
@@ -121,6 +122,16 @@ export class Mirror {
     this.#writeState();
   }
 
+  /** Whether no other run has used the mirror since this one last did. */
+  isUntouched(): boolean {
+    return this.#written === this.#stateStamp();
+  }
+
+  #stateStamp(): string {
+    const state = lstatSync(path.join(this.options.home, 'state.json'), { throwIfNoEntry: false });
+    return `${state?.ino} ${state?.mtimeMs}`;
+  }
+
   /** Mix links `priv` and the like to a dependency's directory, which `mix.exs` may give as an absolute path. */
   #relink(): void {
     const inside = (directory: string) => entriesOf(directory).map((name) => path.join(directory, name));
@@ -178,6 +189,7 @@ export class Mirror {
     const file = path.join(this.options.home, 'state.json');
     writeFileSync(`${file}.partial`, JSON.stringify(this.#state));
     renameSync(`${file}.partial`, file);
+    this.#written = this.#stateStamp();
   }
 }
 

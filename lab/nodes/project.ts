@@ -15,6 +15,7 @@ import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { followUserBuild } from './user-build';
+import type { Vm } from './vm';
 
 export interface Application {
   readonly name: string;
@@ -30,6 +31,8 @@ interface Description {
   readonly applications: readonly Application[];
   /** The `ebin` directories of the dependencies. */
   readonly dependencies: readonly string[];
+  /** The directory of the fetched dependencies, and that of each path dependency that is not the user's own code. */
+  readonly dependencySources: readonly string[];
   readonly consolidated: string;
   readonly config: string;
   readonly aliases: Aliases;
@@ -56,10 +59,12 @@ export interface Project extends Description, Location {
   readonly whole: readonly string[];
   /** Runs `work` while no other run changes the mirror. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
+  /** The VM that found the build up to date, if it waits to run the tests. Call it `exclusively`. */
+  takeMix(): Promise<Vm | undefined>;
 }
 
 const sourcesFound = event<Sources>('sources');
-const built = event<Description & { readonly paths: readonly Application[] }>('built');
+const built = event<Omit<Description, 'dependencySources'> & { readonly paths: readonly Application[]; readonly waits: boolean }>('built');
 export const resume = request<NoArgument, null>('Netsplit.Control', 'resume');
 
 export function findProjectRoot(cwd: string): string {
@@ -107,6 +112,7 @@ export async function buildProject(
   mixEnv: string,
   toolchain: Toolchain,
   whole: readonly string[],
+  runsTests = false,
 ): Promise<Project> {
   const builds = path.join(resolved(run.cache), 'builds');
   removeOrphans(builds);
@@ -129,14 +135,22 @@ export async function buildProject(
       const layout = layoutOf(mirror, root, build, repository, foreign);
       const location = { root, compiledIn: mirror.tree + root, mixEnv, toolchain, layout, build: mirror.tree + build };
       await followUserBuild(run, mirror, location);
-      const { needs, description, output } = await compile(run, location, mirror).finally(() => mirror.noteBuild());
+      const { needs, description, output, waiting } = await compile(run, location, mirror, runsTests).finally(() => mirror.noteBuild());
       if (needs) {
         sources = needs;
         continue;
       }
       noticeCopy(run, root, mirror);
       if (!description) throw compileError(output, mixEnv);
-      return { ...location, ...description, cache: path.join(home, 'rewritten'), whole, exclusively };
+      let mix = waiting;
+      const takeMix = async () => {
+        const taken = mix;
+        mix = undefined;
+        if (mirror.isUntouched()) return taken;
+        await taken?.stop();
+        return undefined;
+      };
+      return { ...location, ...description, cache: path.join(home, 'rewritten'), whole, exclusively, takeMix };
     }
   });
 }
@@ -145,27 +159,30 @@ async function compile(
   run: Run,
   location: Location,
   mirror: Mirror,
-): Promise<{ needs?: Sources; description?: Description; output: string }> {
-  const mix = run.startVm('mix compile', mixCommand(run, location, ['netsplit.build']));
+  runsTests: boolean,
+): Promise<{ needs?: Sources; description?: Description; output: string; waiting?: Vm }> {
+  const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...(runsTests ? ['--then-test'] : [])]));
   watchLeftOut(run, location.root, mix);
-  const result: { needs?: Sources; description?: Description } = {};
+  const result: { needs?: Sources; description?: Description; waiting?: Vm } = {};
   mix.on(sourcesFound, (found) => {
     const needs = mirror.lacks(found);
     if (!needs) return void mix.call(resume, {}).catch(() => {});
     result.needs = needs;
     void mix.stop();
   });
-  mix.on(built, ({ paths, ...description }) => {
+  mix.on(built, ({ paths, waits, ...description }) => {
+    if (waits) result.waiting = mix;
     const inMirror = (file: string) => mirror.tree + file;
     const own = paths.filter(({ directory }) => isOwn(directory, location.root));
     result.description = {
       ...description,
       applications: [...own, ...description.applications].map((application) => ({ ...application, ebin: inMirror(application.ebin) })),
       dependencies: description.dependencies.filter((ebin) => !own.some((each) => each.ebin === ebin)).map(inMirror),
+      dependencySources: [mirror.sources.deps, ...paths.flatMap((each) => (own.includes(each) ? [] : [each.directory]))],
       consolidated: inMirror(description.consolidated),
     };
   });
-  await mix.exited;
+  await Promise.race([mix.exited, new Promise((resolve) => mix.on(built, ({ waits }) => waits && resolve(waits)))]);
   run.signal.throwIfAborted();
   return { ...result, output: mix.output() };
 }

@@ -14,6 +14,8 @@ export class WorkingCopy {
   /** The entries that each copied directory started with. */
   readonly #contents = new Map<string, { readonly names: ReadonlySet<string>; modified: number }>();
 
+  #entries: ReadonlyMap<string, Entry> = new Map();
+
   private constructor(
     /** A temporary directory for the copy and the node's other files. */
     readonly home: string,
@@ -22,13 +24,25 @@ export class WorkingCopy {
   /** Copies from the mirror. */
   static async create(run: Run, project: Project): Promise<WorkingCopy> {
     const { mirror } = project.layout;
-    const entries = await entriesFor(run, project);
     const copy = new WorkingCopy(await mkdtemp(path.join(run.directory, 'node-')));
-    await copyEntries(entries, { from: mirror, to: copy.tree, signal: run.signal });
+    await copy.update(run, project);
     // The only link that leaves the copy. It leads to the lab's own build.
     for (const { ebin } of project.applications) await symlink(ebin, copy.tree + outOf(mirror, ebin));
-    for (const [file, { kind }] of entries) if (kind === 'directory') await copy.#note(copy.tree + file);
+    for (const { ebin } of project.applications) await copy.#note(path.dirname(copy.tree + outOf(mirror, ebin)));
     return copy;
+  }
+
+  /** Copies what has changed in the mirror since the last time. */
+  async update(run: Run, project: Project): Promise<void> {
+    const [former, entries] = [this.#entries, await entriesFor(run, project)];
+    const differs = (file: string) => JSON.stringify(former.get(file)) !== JSON.stringify(entries.get(file));
+    const stale = [...former.keys()].filter(differs);
+    const fresh = [...entries].filter(([file]) => differs(file));
+    if (stale.length + fresh.length === 0) return;
+    for (const file of stale) remove(this.tree + file);
+    await copyEntries(fresh, { from: project.layout.mirror, to: this.tree, signal: run.signal });
+    this.#entries = entries;
+    for (const [file, { kind }] of entries) if (kind === 'directory') await this.#note(this.tree + file);
   }
 
   get tree(): string {

@@ -25,6 +25,7 @@ export function coverageOf(plan: Plan, writers: Code['writers'], examined: Exami
     functions,
     writers: { raced: writers.filter(({ name }) => raced.has(withoutArity(name))).length, total: writers.length },
     ...(writes && { writes }),
+    ...(plan.change && { change: plan.change }),
     ...(unchecked !== undefined && { unchecked }),
   };
 }
@@ -79,13 +80,18 @@ function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: rea
   const hidden = writes?.leftOut.filter(({ reason, isOwnTable }) => reason === 'library' && isOwnTable) ?? [];
   const libraries = [...new Set(hidden.flatMap(({ library }) => library ?? []))];
   // A callback of such a library is only a piece of an action.
-  const planned = sum(plan.writes?.filter(({ scenarios = [], caller = '' }) => scenarios.length > 0 && !libraries.includes(caller)) ?? []);
+  const planned = sum(
+    plan.writes?.filter(
+      ({ scenarios = [], caller = '', reason }) => (scenarios.length > 0 || reason === 'unchanged') && !libraries.includes(caller),
+    ) ?? [],
+  );
   const skipped = sum(writes?.leftOut.filter(({ reason, caller = '' }) => reason === 'skipped' && !libraries.includes(caller)) ?? []);
   if (hidden.length > 0 && sum(hidden) >= planned - skipped)
     return (
       `the application writes mostly through ${enumerated(libraries)}, whose calls are not raced (${counted(sum(hidden), 'write')} to the ` +
       `application's tables). A race there would go unnoticed. ${nameCalls}`
     );
+  if (results.length === 0 && plan.change && plan.change.selectsAll === undefined) return undefined;
   if (results.length === 0)
     return `no test calls a function of the application that changes rows in a way that can be replayed, so there is nothing to race. Choose other tests. ${nameCalls}`;
   if (judged.length === 0) return `no scenario could be judged: ${results[0]?.reason}`;

@@ -1,8 +1,8 @@
 /** Which of the application's functions write, and which of them a written scenario runs. */
 import type { Place } from '../history/place';
 import type { Run } from '../history/race';
-import type { LabNode } from '../nodes/node';
 import { type NoArgument, request } from '../nodes/protocol';
+import type { Vm } from '../nodes/vm';
 import type { Code, Scenario } from './scenario';
 
 /** A public function of the application. */
@@ -16,7 +16,7 @@ export interface PublicFunction extends Place {
 
 const code = request<NoArgument, { modules: readonly string[]; functions: readonly PublicFunction[] }>('Netsplit.Record', 'code');
 
-export async function readCode(node: LabNode): Promise<Code> {
+export async function readCode(node: Pick<Vm, 'call'>): Promise<Code> {
   const { modules, functions } = await node.call(code, {});
   return { modules, writers: listed(functions.filter(({ writes }) => writes)) };
 }

@@ -4,6 +4,7 @@ import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
+import { findProjectRoot } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import { watchChanges } from './changes';
@@ -16,7 +17,12 @@ import { Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Plan, Scenario } from './scenario';
 
 /** `node` boots the nodes if they are not up yet, and returns the first. The application is not started. */
-export type Planner = (context: { readonly lab: Lab; node(): Promise<LabNode>; progress(message: string): void }) => Promise<Plan>;
+export interface Planner {
+  (context: { readonly lab: Lab; node(): Promise<LabNode>; progress(message: string): void }): Promise<Plan>;
+  readonly runsTests?: boolean;
+  /** A plan without scenarios, if that is known before the project is compiled. */
+  withoutLab?(root: string): Plan | undefined;
+}
 
 export interface RaceOptions extends LabOptions {
   /** These hold for every scenario, in place of its own. */
@@ -35,13 +41,18 @@ const unknownOban =
 
 /** An abort during the scenarios ends the run with the results so far. Before them it rejects. */
 export async function race(planner: Planner, options: RaceOptions): Promise<RaceReport> {
-  const lab = await openLab(options);
+  const root = findProjectRoot(options.cwd);
+  const empty = planner.withoutLab?.(root);
+  if (empty) {
+    options.onEvent?.({ type: 'planned', root, scenarios: [] });
+    return { root, results: [], notes: [], checked: coverageOf(empty, [], { results: [], functionsOf: () => [] }) };
+  }
+  const lab = await openLab(options, { mixEnv: 'test', inGroups: false, runsTests: planner.runsTests ?? false });
   try {
     let booting: Promise<Runner> | undefined;
     const boot = () => (booting ??= Runner.boot(lab));
     const plan = await planner({ lab, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
     const scenarios = plan.scenarios.filter(({ id }) => isInShard(id, options.shard)).map((scenario) => withOptions(scenario, options));
-    const { root } = lab.project;
     options.onEvent?.({ type: 'planned', root, scenarios });
     const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
     const functionsOf = (id: string) => [...(ran.get(id) ?? [])];

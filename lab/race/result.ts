@@ -1,7 +1,7 @@
 /** What `netsplit race` found: plain data for the reports and the editor. Types only. */
 import type { NodeCount } from '../history/race';
 import type { RaceFailure } from './reported';
-import type { FailureKind, Plan, Scenario, WriteGroup } from './scenario';
+import type { Change, FailureKind, Plan, Scenario, WriteGroup } from './scenario';
 
 export type { RaceFailure, ShownStep } from './reported';
 
@@ -55,6 +55,7 @@ export interface Coverage {
   /** Its public functions that write. */
   readonly writers: { readonly raced: number; readonly total: number };
   readonly writes?: Writes;
+  readonly change?: Change;
   /** Why a run without a failure is not a pass, and what to do. */
   readonly unchecked?: string;
 }

@@ -115,7 +115,7 @@ export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-row
 export type LeftOutReason =
   | ('fixture' | 'library' | 'web' | 'process' | 'startup' | 'unrecorded' | 'raised' | 'refused')
   | SkipReason
-  | ('skipped' | 'not-run' | 'other-shard');
+  | ('skipped' | 'not-run' | 'other-shard' | 'unchanged');
 
 /** Statements that changed rows while the tests ran. Each such statement is in one group. */
 export interface WriteGroup {
@@ -137,6 +137,22 @@ export interface WriteGroup {
   readonly tables: readonly string[];
 }
 
+/** What `--changed-since` selected, and what it left out. Paths are relative to the project's root. */
+export interface Change {
+  readonly since: string;
+  /** The merge base. */
+  readonly commit: string;
+  readonly files: readonly string[];
+  /** The changed functions and attributes, and the modules that changed otherwise. */
+  readonly code: readonly string[];
+  /** The file or the function whose change can affect any call. */
+  readonly selectsAll?: string;
+  /** Test files. Absent if no file changed that code can notice. */
+  readonly tests?: { readonly recorded: readonly string[]; readonly leftOut: readonly string[] };
+  /** Of the recorded tests. */
+  readonly scenariosLeftOut: readonly Pick<Scenario, 'id' | 'name'>[];
+}
+
 /** Where `netsplit race` gets its scenarios: the command line, race files or a recording of the tests. */
 export interface Plan {
   readonly scenarios: readonly Scenario[];
@@ -145,6 +161,7 @@ export interface Plan {
   readonly writes?: readonly WriteGroup[];
   /** Functions that can write but changed no row in the tests, for the summary. */
   readonly unexercised?: readonly (Place & { readonly name: string })[];
+  readonly change?: Change;
   /** More sentences for the summary, on what was and was not covered. */
   readonly notes?: readonly string[];
 }

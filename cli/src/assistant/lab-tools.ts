@@ -44,6 +44,7 @@ export function registerLabTools(server: McpServer, cwd: string): void {
         observe: z.string().optional().describe('Elixir that reads state outside the database; rows are always compared'),
         files: z.array(expression).min(1).optional().describe('Race files (`*.race.exs[:LINE]`), or test files with `fromTests`'),
         fromTests: z.boolean().optional().describe('Run `mix test`, and race its calls that write through Ecto'),
+        since: expression.optional().describe('With `fromTests`: only what changed since this git ref, such as `HEAD`'),
         noCrashes: z.boolean().optional().describe('Only interleave; do not kill each call halfway and run it again'),
         timeBudget: seconds.default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),
         path: directory,

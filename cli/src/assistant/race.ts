@@ -8,16 +8,19 @@ export interface RaceRequest extends LabRequest {
   readonly calls?: readonly string[] | undefined;
   readonly observe?: string | undefined;
   readonly fromTests?: boolean | undefined;
+  readonly since?: string | undefined;
   readonly noCrashes?: boolean | undefined;
 }
 
 export async function race(request: RaceRequest, call: Call): Promise<string> {
-  const { setup, calls, observe, files, fromTests, noCrashes } = request;
+  const { setup, calls, observe, files, fromTests, since, noCrashes } = request;
   if (calls && (files || fromTests)) throw new Failure('`calls` cannot be combined with `files` or `fromTests`.');
   if (!calls && (setup || observe)) throw new Failure('`setup` and `observe` require `calls`.');
+  if (since !== undefined && !fromTests) throw new Failure('`since` requires `fromTests`.');
   const args = [
     'race',
     ...(fromTests ? ['--from-tests'] : []),
+    ...(since === undefined ? [] : [`--changed-since=${since}`]),
     ...(noCrashes ? ['--no-crashes'] : []),
     ...(setup ? [`--setup=${setup}`] : []),
     ...(calls ?? []).map((expression) => `--call=${expression}`),

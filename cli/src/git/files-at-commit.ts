@@ -20,13 +20,8 @@ export interface Past {
   readonly changed: ReadonlyMap<string, Source>;
 }
 
-/**
- * The commit where `reference` and the present branch part. `named` are files that matter whatever they are called. A Failure where git cannot tell.
- *
- * Git is only asked for what the commit holds, and never looks at the files themselves: for that it would run the filters that the repository
- * names in its configuration. `flag` is what its errors call the question.
- */
-export function readPast(reference: string, cwd: string, named: readonly string[], flag = `\`--changed-since ${reference}\``): Past {
+/** The commit where `reference` and the present branch part. A Failure where git cannot tell; `flag` is what it calls the question. */
+export function mergeBase(reference: string, cwd: string, flag: string): { readonly root: string; readonly base: string } {
   const ask = (directory: string, ...args: readonly string[]) =>
     git(directory, flag, args)
       ?.toString()
@@ -41,6 +36,17 @@ export function readPast(reference: string, cwd: string, named: readonly string[
       `${flag}: it has no common ancestor with HEAD. In a shallow clone, as in CI, fetch more history (\`git fetch --unshallow\`).`,
     );
   }
+  return { root, base };
+}
+
+/**
+ * The files at the merge base. `named` are files that matter whatever they are called.
+ *
+ * Git is only asked for what the commit holds, and never looks at the files themselves: for that it would run the filters that the repository
+ * names in its configuration.
+ */
+export function readPast(reference: string, cwd: string, named: readonly string[], flag = `\`--changed-since ${reference}\``): Past {
+  const { root, base } = mergeBase(reference, cwd, flag);
   const listed = git(root, flag, ['ls-tree', '-r', '-z', '--full-tree', base])?.toString();
   if (listed === undefined) throw new Failure(`${flag}: git could not list the files of that commit.`);
   const asked = new Set(named.map((name) => pathWithin(root, slashed(path.resolve(cwd, name)))));
@@ -66,7 +72,7 @@ function matters(file: string): boolean {
 }
 
 /** Whether the file is what git has under this name; also with the line ends that git may have given it on Windows. */
-function isBlob(name: string, file: string): boolean {
+export function isBlob(name: string, file: string): boolean {
   const bytes = readRegularFile(file);
   if ('kind' in bytes) return false;
   const nameOf = (content: Buffer) =>
@@ -80,7 +86,7 @@ function isBlob(name: string, file: string): boolean {
   );
 }
 
-function readBlobs(root: string, flag: string, blobs: ReadonlyMap<string, string>): ReadonlyMap<string, Source> {
+export function readBlobs(root: string, flag: string, blobs: ReadonlyMap<string, string>): ReadonlyMap<string, Source> {
   const found = new Map<string, Source>();
   if (blobs.size === 0) return found;
   const answer = git(root, flag, ['cat-file', '--batch'], [...blobs.values(), ''].join('\n')) ?? Buffer.alloc(0);
@@ -97,7 +103,7 @@ function readBlobs(root: string, flag: string, blobs: ReadonlyMap<string, string
 }
 
 /** What git answers; undefined where it says no. */
-function git(directory: string, flag: string, args: readonly string[], input = ''): Buffer | undefined {
+export function git(directory: string, flag: string, args: readonly string[], input = ''): Buffer | undefined {
   const { status, stdout, error } = spawnSync('git', ['-C', directory, ...args], {
     // Windows looks for the program where it is started first, and a project may hold a `git.exe`.
     cwd: path.dirname(process.execPath),

@@ -4,6 +4,7 @@ import type { Coverage, Writes } from '../../../lab/race/result';
 import type { LeftOutReason, WriteGroup } from '../../../lab/race/scenario';
 import type { Shown } from '../files/shown-paths';
 import { jsonPlace } from '../lab/findings';
+import { jsonChange } from './change';
 
 const mostPlaces = 3;
 
@@ -23,6 +24,7 @@ const reasons: Readonly<Record<LeftOutReason, string>> = {
   skipped: 'their scenario was skipped',
   'not-run': 'their scenario did not run',
   'other-shard': 'their scenario is in another shard',
+  unchanged: 'their call runs no changed code',
   fixture: 'the tests make them themselves',
 };
 
@@ -31,7 +33,7 @@ const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statement
 
 /** For the headline: `12 of 19 writes were not raced`. Those of fixtures are not counted. */
 export function describeLeftOut(writes: Writes | undefined): string | undefined {
-  const count = sum(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard') ?? []);
+  const count = sum(writes?.leftOut.filter(({ reason }) => reason !== 'other-shard' && reason !== 'unchanged') ?? []);
   if (!writes || count === 0) return undefined;
   return `${count} of ${counted(writes.total - sum(writes.fixtures), 'write')} ${count === 1 ? 'was' : 'were'} not raced`;
 }
@@ -70,13 +72,14 @@ function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: Shown):
   ];
 }
 
-export function jsonChecked({ functions, writers, writes, unchecked }: Coverage, shown: Shown): object {
+export function jsonChecked({ functions, writers, writes, unchecked, change }: Coverage, shown: Shown): object {
   const jsonGroup = (group: WriteGroup) => {
     const { place, isOwnTable: _, caller: __, ...rest } = group;
     return { ...rest, because: because(group), ...jsonPlace(place, shown) };
   };
   return {
     checked: { functions, writers, ...(unchecked !== undefined && { nothing: unchecked }) },
+    ...(change && { changed: jsonChange(change, shown) }),
     ...(writes && { writes: { ...writes, leftOut: writes.leftOut.map(jsonGroup), fixtures: writes.fixtures.map(jsonGroup) } }),
   };
 }

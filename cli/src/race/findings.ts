@@ -23,13 +23,13 @@ function relatedOf({ steps, nodes, write, isRetry }: RaceFailure): Occurrence['r
 }
 
 /** A recorded scenario that did not run is only counted. */
-export function problemsOf({ results, stopped }: RaceReport, isShard: boolean): readonly Problem[] {
+export function problemsOf({ results, stopped, checked }: RaceReport, isShard: boolean): readonly Problem[] {
   const inconclusive = results.flatMap(({ status, reason = '', scenario: { name, place } }) =>
     status === 'inconclusive' ? [{ message: results.length > 1 ? `${name}: ${reason}` : reason, place }] : [],
   );
   const missed = results.find(({ status, scenario }) => status === 'not-run' && (stopped !== 'time-budget' || !scenario.optional));
   const problems = [...inconclusive, ...(missed ? [{ message: `not all scenarios ran: ${missed.reason}` }] : [])];
   const isJudged = results.some(({ status }) => status === 'passed' || status === 'failed');
-  if (problems.length > 0 || isJudged || (isShard && !stopped)) return problems;
+  if (problems.length > 0 || isJudged || (isShard && !stopped) || (checked.change && results.length === 0)) return problems;
   return [{ message: `no scenario could be judged${results[0] ? `: ${results[0].reason}` : '.'}` }];
 }

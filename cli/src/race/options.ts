@@ -2,12 +2,17 @@
 
 import type { Planner, RaceOptions } from '../../../lab/race/race';
 import { Failure } from '../failure';
+import { readChanges } from '../git/changed-files';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions } from '../lab/flags';
 import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
 
 export const ownFlags: Flags = {
   'from-tests': { help: 'record the calls that the tests make, and race those; FILE is then a test file' },
+  'changed-since': {
+    value: 'REF',
+    help: 'with --from-tests: only the tests and scenarios that can reach what has\nchanged since the merge base with REF',
+  },
   call: {
     value: 'EXPR',
     repeatable: true,
@@ -62,9 +67,11 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
 /** Where the scenarios come from. Whatever can be wrong without Elixir is found here, before anything runs. */
 export function plannerOf(parsed: Parsed, { lab, project }: LabRun, cwd: string): Planner {
   const { positionals } = parsed;
+  requireWith(parsed, 'changed-since', ['from-tests']);
   if (parsed.has('from-tests')) {
     refuseTogether(parsed, 'from-tests', ['call', 'setup', 'observe']);
-    return lab.planFromTests(positionals, cwd);
+    const since = parsed.value('changed-since');
+    return lab.planFromTests(positionals, cwd, since === undefined ? undefined : readChanges(since, project.requireRoot()));
   }
   if (parsed.has('call')) {
     if (positionals.length > 0)

@@ -6,6 +6,7 @@ import type { Shown } from '../files/shown-paths';
 import { amountsOf, describeAmounts } from '../lab/text';
 import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
+import { changeLines, describeChange } from './change';
 import { checkedLines, describeLeftOut } from './checked';
 import { coveredLines, crashPointsIn, isInterleaved } from './covered';
 import { findingText } from './failure';
@@ -23,7 +24,7 @@ export function formatRace(report: Report, race: RaceReport, shown: Shown, colou
 export const statuses: readonly Status[] = ['failed', 'passed', 'skipped', 'inconclusive', 'not-run'];
 
 /** `3 scenarios, 40 schedules, 5 crash points: 1 failed, 2 passed.` */
-export function describeRun({ results, checked: { unchecked, writes } }: RaceReport): string {
+export function describeRun({ results, checked: { unchecked, writes, change } }: RaceReport): string {
   const interleaved = results.filter(isInterleaved);
   const schedules = interleaved.reduce((sum, result) => sum + result.schedules, 0);
   const points = crashPointsIn(results);
@@ -33,7 +34,7 @@ export function describeRun({ results, checked: { unchecked, writes } }: RaceRep
     ...(points > 0 || interleaved.length === 0 ? [counted(points, 'crash point')] : []),
   ].join(', ');
   const ran = results.length === 0 ? 'No scenario ran' : `${size}: ${describeAmounts(amountsOf(statuses, results))}`;
-  const leftOut = describeLeftOut(writes);
+  const leftOut = [change && describeChange(change, results.length > 0), describeLeftOut(writes)].filter(Boolean).join('; ');
   return `${unchecked ? "Inconclusive: the application's code went unchecked. " : ''}${ran}${leftOut ? `; ${leftOut}` : ''}.`;
 }
 
@@ -50,6 +51,7 @@ export function coverage(
       ([reason, amount]) => `${title} (${amount}): ${reason}`,
     );
   return [
+    ...(checked.change ? changeLines(checked.change, shown) : []),
     ...(passed.length > 0 || checked.unchecked || checked.writes
       ? checkedLines(checked, shown, results.length > 0 && !results.some(isInterleaved))
       : []),

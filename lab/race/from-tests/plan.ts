@@ -5,9 +5,13 @@ import type { Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
 import type { Lab } from '../../lab';
 import { type NoArgument, request } from '../../nodes/protocol';
+import type { Vm } from '../../nodes/vm';
 import { watchChanges } from '../changes';
+import { readCode } from '../own-code';
 import type { Planner } from '../race';
-import type { RecordedState } from '../scenario';
+import type { Code, RecordedState } from '../scenario';
+import type { Changes } from './changed/code';
+import { ChangeSelection, planWithoutCode } from './changed/selection';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
 import { type Finished, planOf } from './scenarios';
@@ -23,20 +27,35 @@ const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
 /** The rows are read before each writing call, and restored before each schedule. */
 const maxSnapshotBytes = 2_000_000;
 
-/** `testFiles` are as for `mix test`, relative to `cwd`. */
-export function planFromTests(testFiles: readonly string[], cwd: string): Planner {
+/** `testFiles` are as for `mix test`, relative to `cwd`. With `changes`, only what can reach them is recorded and raced. */
+export function planFromTests(testFiles: readonly string[], cwd: string, changes?: Changes): Planner {
   const files = testFiles.map((argument) => resolveTestFile(argument, cwd));
-  return async ({ lab, progress }) => {
+  const plan: Planner = async ({ lab, node, progress }) => {
     const { root } = lab.project;
     const database = recordableDatabase(lab);
     const recording = new Recording(path.join(lab.directory, 'recording'));
     const args = files.map((file) => path.relative(root, file) || '.');
-    progress('Recording the calls of mix test');
     const began = performance.now();
-    const { output, columns, ...found } = await record(lab, database, recording, args);
+    let narrowed: ChangeSelection | undefined;
+    let code: Code = { writers: [] };
+    const recorded = await record(lab, database, recording, async (vm) => {
+      narrowed = changes && (await ChangeSelection.of(vm, changes, lab.project, args));
+      if (narrowed?.args.length === 0) {
+        code = await readCode(vm);
+        return undefined;
+      }
+      progress('Recording the calls of mix test');
+      // The nodes boot while the tests run. Whoever needs them gets the error.
+      node().catch(() => {});
+      return narrowed?.args ?? args;
+    });
+    if (!recorded) return narrowed?.withoutTests(code) ?? { scenarios: [] };
+    const { output, columns, ...found } = recorded;
+    const events = () => narrowed?.noting(recording.events()) ?? recording.events();
     const writers = found.functions.flatMap(({ name, writes }) => (writes ? [name] : []));
-    const selection = await selectPairs(recording.events(), (name) => recording.read(name), writers);
-    if (selection.tests === 0) throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
+    const selection = await selectPairs(events(), (name) => recording.read(name), writers);
+    if (selection.tests === 0 && !narrowed)
+      throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
     progress(
       `Recorded ${selection.tests} ${selection.tests === 1 ? 'test' : 'tests'} in ${((performance.now() - began) / 1000).toFixed(1)} s`,
     );
@@ -46,8 +65,10 @@ export function planFromTests(testFiles: readonly string[], cwd: string): Planne
       );
     const stateOf = (call: CallEvent) => recordedState(call, recording, database.initial, columns);
     const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
-    return planOf(selection, { ...found, stateOf, isText, fileOf: (name) => recording.file(name) });
+    const whole = planOf(selection, { ...found, stateOf, isText, fileOf: (name) => recording.file(name) });
+    return narrowed?.narrow(whole) ?? whole;
   };
+  return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planWithoutCode(changes, root) });
 }
 
 function resolveTestFile(argument: string, cwd: string): string {
@@ -73,15 +94,24 @@ function recordableDatabase({ database, project }: Lab): Database {
   return database;
 }
 
-async function record(lab: Lab, { scratches }: Database, { directory }: Recording, files: readonly string[]) {
+/** `choose` returns the test files: none for all, `undefined` to run no test. */
+async function record(
+  lab: Lab,
+  { scratches }: Database,
+  { directory }: Recording,
+  choose: (vm: Vm) => Promise<readonly string[] | undefined>,
+) {
+  let files: readonly string[] | undefined = [];
   const columns: Record<string, Columns> = {};
   let unrecorded: readonly string[] = [];
   let finished: Finished | undefined;
   const { output } = await lab.mixTest({
     // A fixed order, so that each shard of a CI matrix finds the same scenarios.
-    args: ['--seed', '0', ...files],
+    args: () => files && ['--seed', '0', ...files],
     beforeStart: async (vm) => {
       await watchChanges(vm, lab);
+      files = await choose(vm);
+      if (!files) return;
       for (const { id } of scratches) columns[id] = JSON.parse(await vm.call(query, { repo: id, sql: columnsQuery }));
       unrecorded = await vm.call(start, { directory, scratches, maxSnapshotBytes });
     },
@@ -89,6 +119,7 @@ async function record(lab: Lab, { scratches }: Database, { directory }: Recordin
       finished = await vm.call(finish, {});
     },
   });
+  if (!files) return undefined;
   if (!finished)
     throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
   return { output, columns, unrecorded, ...finished };

@@ -1,16 +1,19 @@
 defmodule Mix.Tasks.Netsplit.Build do
-  @moduledoc "Runs `mix compile` and describes the project to the CLI."
+  @moduledoc """
+  Runs `mix compile` and describes the project to the CLI. With `--then-test` it goes on to the
+  tests, unless it has compiled something: that runs code, which may have started anything.
+  """
   use Mix.Task
 
   @impl true
   @spec run([String.t()]) :: :ok
-  def run(_) do
+  def run(arguments) do
     paths = for {name, Mix.SCM.Path} <- Mix.Project.deps_scms(), do: name
     paths = Map.take(Mix.Project.deps_paths(), paths)
     sources = %{deps: Mix.Project.deps_path(), paths: Enum.sort(Map.values(paths))}
     Netsplit.Control.pause(:sources, sources)
 
-    Mix.Task.run("compile", [])
+    compiled? = not unchanged?(Mix.Task.run("compile", []))
     config = Mix.Project.config()
     own = Mix.Project.apps_paths() || %{config[:app] => "."}
     ebin = &Path.join([Mix.Project.build_path(), "lib", to_string(&1), "ebin"])
@@ -25,11 +28,21 @@ defmodule Mix.Tasks.Netsplit.Build do
       dependencies: Enum.map(Mix.Project.deps_apps() -- Map.keys(own), ebin),
       consolidated: Mix.Project.consolidation_path(),
       config: Path.expand(config[:config_path]),
-      aliases: Netsplit.Database.Aliases.read()
+      aliases: Netsplit.Database.Aliases.read(),
+      projectFile: Netsplit.ProjectFile.compile(),
+      waits: "--then-test" in arguments and not compiled?
     }
 
-    Netsplit.Control.emit(:built, Map.put(built, :projectFile, Netsplit.ProjectFile.compile()))
+    if built.waits do
+      Netsplit.Control.pause(:built, built)
+      Mix.Tasks.Netsplit.Test.run([])
+    else
+      Netsplit.Control.emit(:built, built)
+    end
   end
+
+  defp unchanged?([_ | _] = children), do: Enum.all?(children, &unchanged?/1)
+  defp unchanged?(result), do: match?({:noop, _}, result)
 end
 
 defmodule Mix.Tasks.Netsplit.Test do
@@ -38,12 +51,19 @@ defmodule Mix.Tasks.Netsplit.Test do
 
   @impl true
   @spec run([String.t()]) :: :ok
-  def run(arguments) do
+  def run(_) do
     Process.register(self(), __MODULE__)
     Mix.Task.run("app.config", [])
     Netsplit.Control.pause(:mix_paused, :loaded)
-    Mix.Task.run("netsplit.test_application", arguments)
+    Mix.Task.run("netsplit.test_application", :persistent_term.get(__MODULE__))
     Netsplit.Control.pause(:mix_paused, :tested)
+  end
+
+  @doc "Sets the arguments of `mix test`, during the first pause."
+  @spec put_arguments(%{arguments: [String.t()]}) :: nil
+  def put_arguments(%{arguments: arguments}) do
+    :persistent_term.put(__MODULE__, arguments)
+    nil
   end
 end
 

@@ -20,7 +20,7 @@ defmodule Netsplit.Node do
   @doc "Sets up the code path and the configuration as `mix run --no-start` does."
   @spec load(map) :: nil
   def load(%{paths: paths, config: config} = project) do
-    paths |> Enum.reverse() |> Enum.each(&Code.prepend_path/1)
+    prepend_paths(paths)
     Mix.start()
     Netsplit.ProjectFile.load(project.projectFile)
     configure(config)
@@ -28,6 +28,13 @@ defmodule Netsplit.Node do
     isolate(project)
     disable_endpoints(project().applications)
     nil
+  end
+
+  # Since OTP 26 the code server can list a directory once, rather than try it for each module.
+  defp prepend_paths(paths) do
+    reversed = for path <- Enum.reverse(paths), do: String.to_charlist(path)
+    cache = if function_exported?(:code, :add_pathsa, 2), do: [:cache], else: []
+    apply(:code, :add_pathsa, [reversed | cache])
   end
 
   @doc "Turns off discovery. `mix test` calls only this, because browser tests need their endpoint."

@@ -8,16 +8,18 @@ defmodule Netsplit.ProjectFile do
 
   @name "mix.exs"
 
-  @doc "The module in Base64, or nil. It replaces the loaded one, so Mix must be done with that."
+  @doc "The module in Base64, or nil. The loaded one stays."
   @spec compile() :: String.t() | nil
   def compile do
     with {:ok, text} <- File.read(@name),
          {:ok, {:defmodule, at, [name, [do: body]]}} <- Code.string_to_quoted(text),
          {[_], forms} <- Enum.split_with(Netsplit.Source.forms(body), &use?/1),
          true <- Enum.all?(forms, &constant?/1) do
-      Code.put_compiler_option(:ignore_module_conflict, true)
+      options = Code.compiler_options(ignore_module_conflict: true)
+      forms = [quote(do: @compile({:autoload, false})) | forms]
       module = {:defmodule, at, [name, [do: {:__block__, [], forms}]]}
       [{_, code}] = Code.compile_quoted(module, Path.expand(@name))
+      Code.compiler_options(options)
       Base.encode64(code)
     else
       _ -> nil

@@ -1,0 +1,37 @@
+/** The files that differ from a commit, of any kind: what `race --changed-since` selects by. */
+import path from 'node:path';
+import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
+import type { Changes } from '../../../lab/race/from-tests/changed/code';
+import { Failure } from '../failure';
+import { git, isBlob, mergeBase, readBlobs } from './files-at-commit';
+
+const isCode = (file: string) => /\.exs?$/.test(file);
+
+/** Files that git ignores, or is told to skip, do not count. A renamed file is one that is deleted and one that is new. */
+export function readChanges(reference: string, cwd: string): Changes {
+  const flag = `\`--changed-since ${reference}\``;
+  const { root, base } = mergeBase(reference, cwd, flag);
+  const list = (...args: readonly string[]) => {
+    const answer = git(root, flag, ['-c', 'core.fsmonitor=false', ...args]);
+    if (!answer) throw new Failure(`${flag}: git could not list the changed files.`);
+    return answer.toString().split('\0').slice(0, -1);
+  };
+  const untracked = list('ls-files', '-z', '--others', '--exclude-standard').filter((file) => !isFetchedOrBuilt(file));
+  const blobs = new Map<string, string>();
+  const changed = new Set(untracked);
+  const differences = list('diff-index', '-z', '--no-renames', base, '--');
+  for (let at = 0; at < differences.length; at += 2) {
+    // `:100644 100644 5f3c… 0000… M`, then the path. Git also lists a file of which only the time has changed.
+    const [[mode, , blob = ''], file] = [differences[at]?.split(' ') ?? [], differences[at + 1] ?? ''];
+    if (isBlob(blob, path.join(root, file))) changed.delete(file);
+    else changed.add(file);
+    if (changed.has(file) && isCode(file) && mode?.startsWith(':100')) blobs.set(file, blob);
+  }
+  const former = readBlobs(root, flag, blobs);
+  const files = [...changed].sort().map((file) => {
+    const source = former.get(file);
+    return { file: path.join(root, file), ...(source?.kind === 'text' && { before: source.text }) };
+  });
+  const sources = [...list('ls-files', '-z'), ...untracked].filter((file) => isCode(file) && !isFetchedOrBuilt(file));
+  return { since: reference, commit: base, files, sources: sources.map((file) => path.join(root, file)) };
+}

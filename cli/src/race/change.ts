@@ -1,0 +1,54 @@
+/** What `--changed-since` selected and left out, for people and for programs. */
+import { counted } from '../../../core/text/words';
+import type { Change } from '../../../lab/race/scenario';
+import type { Shown } from '../files/shown-paths';
+
+const mostNamed = 5;
+
+function some(names: readonly string[]): string {
+  const more = names.length > mostNamed ? ` and ${names.length - mostNamed} more, which --format json lists` : '';
+  return `${names.slice(0, mostNamed).join(', ')}${more}`;
+}
+
+/** For the headline. */
+export function describeChange({ since, files, selectsAll, tests }: Change, hasRun: boolean): string | undefined {
+  if (selectsAll !== undefined) return undefined;
+  if (files.length === 0) return `nothing has changed since ${since}`;
+  if (!tests?.recorded.length) return `no test reaches what has changed since ${since}`;
+  return `only what has changed since ${since} was ${hasRun ? 'raced' : 'looked for'}`;
+}
+
+export function changeLines({ since, files, code, selectsAll, tests, scenariosLeftOut }: Change, shown: Shown): readonly string[] {
+  if (files.length === 0) return [];
+  if (selectsAll !== undefined) {
+    const cause = files.includes(selectsAll) ? shown(selectsAll) : selectsAll;
+    return [`Changed since ${since}: ${cause}, which can affect any call, so all tests and scenarios are selected.`];
+  }
+  const { recorded = [], leftOut = [] } = tests ?? {};
+  const what = code.length > 0 ? some(code) : `${some(files.map((file) => shown(file)))}, but no code that the tests can run`;
+  const rivals = recorded.length > 0 ? ' Their calls are in no pair.' : '';
+  return [
+    `Changed since ${since}: ${what}.`,
+    ...(leftOut.length > 0
+      ? [
+          `Not recorded: ${leftOut.length} of ${counted(recorded.length + leftOut.length, 'test file')}, which cannot reach the change: ` +
+            `${some(leftOut.map((file) => shown(file)))}.${rivals}`,
+        ]
+      : []),
+    ...(scenariosLeftOut.length > 0
+      ? [
+          `Not raced: ${counted(scenariosLeftOut.length, 'scenario')} without changed code: ${some(scenariosLeftOut.map(({ name }) => name))}.`,
+        ]
+      : []),
+  ];
+}
+
+export function jsonChange({ files, selectsAll, tests, ...rest }: Change, shown: Shown): object {
+  const all = (paths: readonly string[]) => paths.map((file) => shown(file));
+  return {
+    ...rest,
+    files: all(files),
+    ...(selectsAll !== undefined && { selectsAll: files.includes(selectsAll) ? shown(selectsAll) : selectsAll }),
+    ...(tests && { tests: { recorded: all(tests.recorded), leftOut: all(tests.leftOut) } }),
+  };
+}

@@ -1,0 +1,138 @@
+defmodule Netsplit.Reach do
+  @moduledoc """
+  Describes the project's code, so that the CLI can tell which tests and calls reach a change. It
+  runs in the VM of `mix test`, before the application starts.
+  """
+
+  alias Netsplit.Cache
+  alias Netsplit.Reach.{Compiled, Written}
+  alias Netsplit.Record.Modules
+
+  @doc "`former` are the changed Elixir files as they were. Paths are relative to the project's root."
+  @spec describe(%{former: [%{path: Path.t(), text: String.t()}]}) :: map
+  def describe(%{former: former}) do
+    modules = Netsplit.Node.modules() |> in_parallel(&compiled/1) |> Enum.concat()
+    {tests, scripts} = test_files()
+    paths = Enum.uniq(for(%{path: path} <- modules, path =~ ~r/\.exs?$/, do: path) ++ scripts)
+    former = for %{path: path, text: text} <- former, do: Map.put(Written.read(text), :path, path)
+    removed = for %{units: units} <- former, unit <- units, do: unit.module
+    own = MapSet.new(Enum.map(modules, & &1.name) ++ removed)
+
+    %{
+      modules: Enum.map(modules, &only_own(&1, own)),
+      files: in_parallel(Enum.uniq(paths ++ tests), &written/1),
+      former: former,
+      tests: tests,
+      configured: configured(own),
+      starts: for(name <- own_applications(), {module, _} <- [mod(name)], do: inspect(module))
+    }
+  end
+
+  defp own_applications, do: Netsplit.Node.project().applications
+  defp mod(application), do: Application.spec(application, :mod)
+
+  defp in_parallel(items, fun),
+    do: for({:ok, result} <- Task.async_stream(items, fun, timeout: :infinity), do: result)
+
+  defp compiled(module) do
+    for {_, beam, _} <- [:code.get_object_code(module)] do
+      key = {:erlang.md5(beam), Compiled.module_info(:md5)}
+      found = Cache.fetch("#{module}.reach", key, fn -> Compiled.read(beam) end)
+      resources = Enum.map(found.resources, &resource(&1, module))
+      routes = if found.kind == :router, do: routes(module), else: []
+
+      Map.merge(found, %{path: Modules.relative(found.path), resources: resources, routes: routes})
+    end
+  end
+
+  # A relative path starts at the directory of the module's application.
+  defp resource(path, module) do
+    directory = Mix.Project.deps_paths()[Application.get_application(module)]
+    Modules.relative(Path.expand(path, directory || File.cwd!()))
+  end
+
+  defp written(path) do
+    text = with {:ok, text} <- File.read(path), do: text, else: (_ -> "")
+    key = {:erlang.md5(text), Written.module_info(:md5)}
+    name = "#{Base.encode16(:erlang.md5(path))}.written"
+    Map.put(Cache.fetch(name, key, fn -> Written.read(text) end), :path, path)
+  end
+
+  defp only_own(module, own) do
+    functions =
+      for function <- module.functions do
+        calls = for [name, _] = call <- function.calls, name in own, do: call
+        %{function | calls: calls, mentions: Enum.filter(function.mentions, &(&1 in own))}
+      end
+
+    %{module | functions: functions}
+  end
+
+  defp routes(router) do
+    for %{path: path, plug: plug} = route <- router.__routes__() do
+      view =
+        with live when is_tuple(live) <- route[:metadata][:phoenix_live_view], do: elem(live, 0)
+
+      modules = for module <- [plug, view], module != nil, do: inspect(module)
+      %{path: if(route[:verb] == :*, do: path <> "/*rest", else: path), modules: modules}
+    end
+  rescue
+    # It is not Phoenix's, so any request may reach all that it names.
+    _ -> []
+  end
+
+  defp configured(own) do
+    for {application, _, _} <- Application.loaded_applications(),
+        {key, value} <- Application.get_all_env(application),
+        modules = for(atom <- atoms(value), inspect(atom) in own, do: inspect(atom)),
+        modules != [] do
+      %{isOwn: application in own_applications(), key: inspect(key), modules: modules}
+    end
+  end
+
+  defp atoms(atom) when is_atom(atom), do: [atom]
+  defp atoms([head | tail]), do: atoms(head) ++ atoms(tail)
+  defp atoms(tuple) when is_tuple(tuple), do: atoms(Tuple.to_list(tuple))
+  defp atoms(%{} = map), do: atoms(Map.to_list(map))
+  defp atoms(fun) when is_function(fun), do: [Function.info(fun)[:module]]
+  defp atoms(_other), do: []
+
+  # The files that `mix test` runs, and the other scripts beside them, which tests may load.
+  defp test_files do
+    found =
+      case Mix.Project.apps_paths() do
+        nil ->
+          [own_test_files()]
+
+        paths ->
+          for {app, path} <- paths, do: Mix.Project.in_project(app, path, &own_test_files/1)
+      end
+
+    {tests, scripts} = Enum.unzip(found)
+    {Enum.concat(tests), Enum.concat(scripts)}
+  end
+
+  defp own_test_files(_project \\ nil) do
+    config = Mix.Project.config()
+
+    find =
+      &Enum.flat_map(config[:test_paths] || ["test"], fn at -> Path.wildcard("#{at}/**/#{&1}") end)
+
+    tests =
+      case config[:test_load_filters] do
+        nil -> find.(config[:test_pattern] || "*_test.exs")
+        filters -> Enum.filter(find.(config[:test_pattern] || "*.{ex,exs}"), &loads?(filters, &1))
+      end
+
+    relative = &Enum.map(&1, fn path -> Modules.relative(Path.expand(path)) end)
+    {relative.(tests), relative.(find.("*.{ex,exs}") -- tests)}
+  end
+
+  defp loads?(filters, file) do
+    Enum.any?(filters, fn
+      filter when is_function(filter) -> filter.(file)
+      filter when is_binary(filter) -> filter == file
+      filter -> file =~ filter
+    end)
+  end
+end

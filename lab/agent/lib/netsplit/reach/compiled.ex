@@ -1,0 +1,133 @@
+defmodule Netsplit.Reach.Compiled do
+  @moduledoc "What each function of a compiled module refers to, with its macros expanded."
+
+  # A message is a call of whichever server handles it.
+  @handlers %{
+    {GenServer, :call} => {:handle_call, 3},
+    {GenServer, :multi_call} => {:handle_call, 3},
+    {GenServer, :cast} => {:handle_cast, 2},
+    {GenServer, :abcast} => {:handle_cast, 2},
+    {:erlang, :send} => {:handle_info, 2},
+    {:erlang, :send_after} => {:handle_info, 2},
+    {Process, :send} => {:handle_info, 2},
+    {Process, :send_after} => {:handle_info, 2}
+  }
+
+  @spec read(binary) :: map
+  def read(beam) do
+    {:ok, {module, chunks}} =
+      :beam_lib.chunks(beam, [:exports, :imports, :attributes, :compile_info])
+
+    %{exports: exports, attributes: attributes} = Map.new(chunks)
+
+    functions =
+      for {name, references} <-
+            Enum.group_by(references(beam, chunks), &elem(&1, 0), &elem(&1, 1)) do
+        describe(name, Enum.uniq(Enum.concat(references)), exports)
+      end
+
+    %{
+      name: inspect(module),
+      path: to_string(chunks[:compile_info][:source]),
+      kind: kind(exports),
+      hasBehaviour: attributes[:behaviour] != nil or attributes[:behavior] != nil,
+      implements:
+        with(target when target != nil <- attributes[:__impl__][:for], do: inspect(target)),
+      resources:
+        for({:external_resource, paths} <- attributes, path <- paths, is_binary(path), do: path),
+      functions: functions
+    }
+  end
+
+  defp kind(exports) do
+    cond do
+      {:__routes__, 0} in exports -> :router
+      {:__sockets__, 0} in exports -> :endpoint
+      Netsplit.Record.Modules.web?(%{exports: exports}) -> :web
+      {:__struct__, 0} in exports -> :struct
+      true -> :plain
+    end
+  end
+
+  defp references(beam, chunks) do
+    case Netsplit.Rewrite.forms(beam) do
+      {:ok, forms} ->
+        for {:function, _, name, _, clauses} <- forms,
+            name != :__info__,
+            do: {name, walk(clauses, [])}
+
+      # Without debug info, each function may call all that the module does.
+      {:error, _} ->
+        calls = for {m, f, _} <- chunks[:imports], do: {:call, m, f}
+        for {name, _} <- chunks[:exports], do: {name, calls}
+    end
+  end
+
+  defp describe(name, references, exports) do
+    calls = for {:call, m, f} <- references, do: {m, f}
+
+    {modules, atoms} =
+      Enum.split_with(for({:atom, atom} <- references, do: inspect(atom)), &module?/1)
+
+    implied = Enum.flat_map(calls, &implied/1) -- exports
+    dynamic = for({:dynamic, f, arity} <- references, do: {f, arity}) ++ implied
+    names? = modules != [] or List.keymember?(calls, Application, 0)
+
+    %{
+      name: plain(name),
+      arities: for({^name, arity} <- exports, do: arity),
+      calls: for({m, f} <- calls, do: [inspect(m), Atom.to_string(f)]),
+      locals: for({:local, f} <- references, do: plain(f)),
+      mentions: modules ++ for({:text, text} <- references, do: text),
+      atoms: if(names?, do: atoms, else: []),
+      applies: for({:apply, m} <- references, do: inspect(m)),
+      dynamic: for({f, arity} <- dynamic, uniq: true, do: %{name: f, arity: arity}),
+      attaches: {:telemetry, :attach} in calls or {:telemetry, :attach_many} in calls
+    }
+  end
+
+  defp plain(name), do: String.replace_prefix(Atom.to_string(name), "MACRO-", "")
+  defp module?(text), do: match?(<<first, _::binary>> when first in ?A..?Z, text)
+
+  defp implied({Ecto.Changeset, f}) when f in [:cast_assoc, :cast_embed], do: [{:changeset, nil}]
+
+  defp implied({Phoenix.PubSub, f}),
+    do: if(Atom.to_string(f) =~ "broadcast", do: [{:handle_info, 2}], else: [])
+
+  defp implied(call), do: List.wrap(@handlers[call])
+
+  defp walk({:call, _, {:remote, _, {:atom, _, :erlang}, {:atom, _, f}}, [m, name, rest]}, acc)
+       when f in [:apply, :make_fun],
+       do: remote(m, name, nil, walk(rest, acc))
+
+  # `module.function` without parentheses, which is mostly the field of a map.
+  defp walk({:call, _, {:remote, _, _, {:atom, _, :no_parens_remote}}, [m, f]}, acc),
+    do: remote(m, f, 0, acc)
+
+  defp walk({:call, _, {:remote, _, m, f}, xs}, acc), do: remote(m, f, length(xs), walk(xs, acc))
+  defp walk({:call, _, {:atom, _, f}, xs}, acc), do: walk(xs, [{:local, f} | acc])
+  defp walk({:fun, _, {:function, m, f, _arity}}, acc), do: remote(m, f, nil, acc)
+  defp walk({:fun, _, {:function, f, _arity}}, acc), do: [{:local, f} | acc]
+
+  defp walk({:op, _, :!, to, message}, acc),
+    do: walk([to, message], [{:call, :erlang, :send} | acc])
+
+  defp walk({:atom, _, atom}, acc), do: [{:atom, atom} | acc]
+
+  # Oban names a worker by a string.
+  defp walk({:string, _, [first | _] = text}, acc) when first in ?A..?Z do
+    if Enum.all?(text, &(&1 in ?A..?Z or &1 in ?a..?z or &1 in ?0..?9 or &1 in ~c"._")),
+      do: [{:text, String.replace_prefix(to_string(text), "Elixir.", "")} | acc],
+      else: acc
+  end
+
+  defp walk({:string, _, _text}, acc), do: acc
+  defp walk(form, acc) when is_tuple(form), do: walk(Tuple.to_list(form), acc)
+  defp walk([head | tail], acc), do: walk(tail, walk(head, acc))
+  defp walk(_leaf, acc), do: acc
+
+  defp remote({:atom, _, m}, {:atom, _, f}, _arity, acc), do: [{:call, m, f} | acc]
+  defp remote({:atom, _, m}, f, _arity, acc), do: walk(f, [{:apply, m} | acc])
+  defp remote(m, {:atom, _, f}, arity, acc), do: walk(m, [{:dynamic, f, arity} | acc])
+  defp remote(m, f, _arity, acc), do: walk([m, f], [{:dynamic, nil, nil} | acc])
+end

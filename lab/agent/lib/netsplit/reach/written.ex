@@ -1,0 +1,182 @@
+defmodule Netsplit.Reach.Written do
+  @moduledoc """
+  Splits a source file into units, without compiling it: each clause of a function, each attribute,
+  each test, and each other form of a module's body. A unit has a digest that layout and comments
+  do not change, and the names that it uses, as they are written.
+  """
+
+  @public ~w(def defmacro defguard defdelegate)a
+  @private ~w(defp defmacrop defguardp)a
+  @prose ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
+  @requests ~w(get post put patch delete head options live follow_redirect dispatch)a
+  # These go wherever a page leads.
+  @browsing ~w(visit feature submit_form follow_trigger_action)a
+
+  @spec read(String.t()) :: map
+  def read(text) do
+    with true <- String.valid?(text), {:ok, code} <- Code.string_to_quoted(text) do
+      found = references(code, [])
+      quoted = references(for({:quote, _, block} <- Macro.prewalker(code), do: block), [])
+      %{units: units(code, "", nil), names: names(found), quoted: names(quoted), isBroken: false}
+    else
+      _ -> %{units: [], names: names([]), quoted: names([]), isBroken: true}
+    end
+  end
+
+  defp names(found) do
+    %{
+      aliases: for({:alias, short, full} <- found, uniq: true, do: [short, full]),
+      imports: for({:import, module} <- found, uniq: true, do: module)
+    }
+  end
+
+  defp units({:__block__, _, forms}, module, group),
+    do: Enum.flat_map(forms, &units(&1, module, group))
+
+  defp units({kind, _, [{:__aliases__, _, _} = name, [do: body]]}, outer, _group)
+       when kind in [:defmodule, :defprotocol] do
+    module =
+      String.trim_leading("#{outer}.#{String.replace(written(name), "__MODULE__.", "")}", ".")
+
+    [unit(module, "", :body, kind) | units(body, module, nil)]
+  end
+
+  defp units({:defimpl, _, [protocol | _]} = form, outer, _group),
+    do: [unit("#{outer}(#{written(protocol)})", "", :body, form)]
+
+  defp units({:describe, _, [name, [do: body]]}, module, _group), do: units(body, module, name)
+
+  defp units({kind, _, [name, _ | _]} = form, module, group) when kind in [:test, :property],
+    do: [unit(module, "test #{digest({group, name})}", :test, form)]
+
+  defp units({kind, _, [head | _]} = form, module, group)
+       when kind in @public or kind in @private do
+    case with({:when, _, [call | _]} <- head, do: call) do
+      {name, _, _} when is_atom(name) and name != :unquote ->
+        [unit(module, "#{name}", if(kind in @public, do: :public, else: :private), form)]
+
+      _computed ->
+        [unit(module, "", :body, {group, form})]
+    end
+  end
+
+  defp units({:@, _, [{name, _, _}]}, _module, _group) when name in @prose, do: []
+
+  defp units({:@, _, [{name, _, [value]}]}, module, _group) when is_atom(name),
+    do: [unit(module, "@#{name}", :attribute, value)]
+
+  defp units({kind, _, [_ | _]}, _module, _group) when kind in [:alias, :require], do: []
+  defp units(form, module, group), do: [unit(module, "", :body, {group, form})]
+
+  defp unit(module, name, kind, form) do
+    found = Enum.uniq(references(form, []))
+    lines = for {_, meta, _} <- Macro.prewalker(form), is_list(meta), meta[:line], do: meta[:line]
+
+    %{
+      module: module,
+      name: name,
+      kind: kind,
+      digest: digest(form),
+      lines: Tuple.to_list(Enum.min_max(lines, fn -> {1, 1} end)),
+      calls: for({:call, m, f} <- found, do: [m, "#{f}"]),
+      locals: for({:local, f} <- found, do: "#{f}"),
+      mentions: for({:mention, m} <- found, do: m),
+      atoms: for({:atom, atom} <- found, do: inspect(atom)),
+      dynamic: for({:dynamic, f} <- found, do: %{name: f, arity: nil}),
+      requests: for({:request, path, sure?} <- found, do: %{path: path, isSure: sure?})
+    }
+  end
+
+  defp digest(form) do
+    plain = Macro.prewalk(form, &Macro.update_meta(&1, fn _ -> [] end))
+    Base.encode64(:erlang.md5(:erlang.term_to_binary(plain)), padding: false)
+  end
+
+  defp written({:__aliases__, _, parts}), do: Enum.map_join(parts, ".", &written/1)
+  defp written({:__MODULE__, _, _}), do: "__MODULE__"
+  defp written({:unquote, _, [module]}), do: written(module)
+  defp written(atom) when is_atom(atom), do: Atom.to_string(atom)
+  defp written(_computed), do: "?"
+
+  defp references({:alias, _, [{{:., _, [base, :{}]}, _, members} | _]}, acc),
+    do: Enum.map(members, &aliased("#{written(base)}.#{written(&1)}", nil)) ++ acc
+
+  defp references({kind, _, [module | rest]}, acc) when kind in [:alias, :require] do
+    as = for [_ | _] = options <- rest, {:as, name} <- options, do: written(name)
+    [aliased(written(module), List.first(as)) | acc]
+  end
+
+  defp references({:import, _, [module | _]}, acc), do: [{:import, written(module)} | acc]
+
+  defp references({:use, _, [module | options]}, acc),
+    do: references(options, [{:call, written(module), :__using__} | acc])
+
+  defp references({:@, _, [{name, _, context}]}, acc) when is_atom(name) and is_atom(context),
+    do: [{:local, "@#{name}"} | acc]
+
+  defp references({:&, _, [{:/, _, [{name, _, context}, _]}]}, acc) when is_atom(context),
+    do: [{:local, name} | acc]
+
+  defp references({:|>, _, [value, {name, at, context}]}, acc) when is_atom(context),
+    do: references([value, {name, at, []}], acc)
+
+  defp references({:apply, _, [module, name, arguments]}, acc) do
+    dynamic = if written(module) == "?", do: [{:dynamic, if(is_atom(name), do: name)}], else: []
+    references([module, name, arguments], dynamic ++ acc)
+  end
+
+  defp references({:__aliases__, _, _} = module, acc), do: [{:mention, written(module)} | acc]
+
+  defp references({{:., _, [receiver, name]}, at, arguments}, acc) when is_atom(name) do
+    module = written(receiver)
+    http? = String.ends_with?(module, "Test") or Enum.any?(arguments, &url?/1)
+    acc = references(arguments, if(http?, do: requests(name, arguments), else: []) ++ acc)
+
+    cond do
+      module != "?" -> [{:call, module, name} | acc]
+      at[:no_parens] -> references(receiver, acc)
+      true -> references(receiver, [{:dynamic, name} | acc])
+    end
+  end
+
+  defp references({name, _, arguments}, acc) when is_atom(name) and is_list(arguments),
+    do: references(arguments, [{:local, name} | requests(name, arguments)] ++ acc)
+
+  defp references({_variable, _, context}, acc) when is_atom(context), do: acc
+  defp references({callee, _, arguments}, acc), do: references([callee, arguments], acc)
+  defp references({key, value}, acc) when is_atom(key), do: references(value, acc)
+  defp references({left, right}, acc), do: references([left, right], acc)
+  defp references([head | tail], acc), do: references(tail, references(head, acc))
+  defp references(atom, acc) when is_atom(atom), do: [{:atom, atom} | acc]
+  defp references(_literal, acc), do: acc
+
+  defp aliased(full, short), do: {:alias, short || List.last(String.split(full, ".")), full}
+
+  # A request without a path may go to any route. A path in a call of unknown meaning may be one.
+  defp requests(name, arguments) do
+    paths = Enum.flat_map(arguments, &path/1)
+
+    cond do
+      name in @browsing or Enum.any?(arguments, &url?/1) -> [{:request, nil, true}]
+      name in @requests and paths == [] -> [{:request, nil, true}]
+      name in @requests -> for path <- paths, do: {:request, path, true}
+      paths == [] or not helper?(Atom.to_string(name)) -> []
+      true -> for path <- paths, do: {:request, path, false}
+    end
+  end
+
+  defp helper?(name), do: name =~ ~r/\A(?!assert|refute|sigil_)[a-z]/
+
+  defp url?({:<<>>, _, [start | _]}), do: url?(start)
+
+  defp url?(text),
+    do: is_binary(text) and String.starts_with?(text, ["http://localhost", "http://127.0.0.1"])
+
+  # `*` stands for a part of one segment, and `**` for the rest of the path.
+  defp path({:sigil_p, _, [{:<<>>, _, parts}, _]}),
+    do: [Enum.map_join(parts, &if(is_binary(&1), do: &1, else: "*"))]
+
+  defp path({:<<>>, _, ["/" <> _ = start | _]}), do: [start <> "**"]
+  defp path("/" <> _ = path), do: [path]
+  defp path(_other), do: []
+end

@@ -1,0 +1,26 @@
+/** Which functions, attributes, tests and module bodies differ between two versions of some files. Code that only moved to another file does not. */
+import type { SourceFile } from './code';
+import { expand, unitNode } from './graph';
+
+function signatures(files: readonly SourceFile[]): ReadonlyMap<string, string> {
+  const found = new Map<string, string>();
+  for (const file of [...files].sort((a, b) => (a.path < b.path ? -1 : 1))) {
+    const attributes = new Map<string, string>();
+    for (const unit of file.units) {
+      const node = unitNode(file, unit);
+      // The same text means something else after another alias, or another value of an attribute.
+      const names = [...unit.calls.map(([module]) => module), ...unit.mentions];
+      const modules = names.flatMap((name) => [...expand(name, unit.module, file.names.aliases)].sort());
+      const values = unit.locals.flatMap((name) => attributes.get(`${unit.module} ${name}`) ?? []);
+      if (unit.kind === 'attribute') attributes.set(node, unit.digest);
+      found.set(node, `${found.get(node) ?? ''}${[unit.digest, ...modules, ...values].join()};`);
+    }
+  }
+  return found;
+}
+
+/** Returns nodes of the graph. */
+export function editedNodes(former: readonly SourceFile[], present: readonly SourceFile[]): readonly string[] {
+  const [before, now] = [signatures(former), signatures(present)];
+  return [...new Set([...now.keys(), ...before.keys()])].filter((node) => before.get(node) !== now.get(node));
+}

@@ -1,0 +1,73 @@
+/** What a changed file can affect, as far as its place tells. Paths are relative to the project's root, and may start with `..`. */
+import path from 'node:path';
+
+/** The directories of the project. */
+export interface Places {
+  /** Of the user's own applications; `.` is the root. */
+  readonly applications: readonly string[];
+  /** Of the fetched dependencies, and of each path dependency. */
+  readonly dependencies: readonly string[];
+  readonly config: string;
+}
+
+/**
+ * - `all`: every test and scenario.
+ * - `tests`: the tests of its application.
+ * - `code`: what its functions are part of.
+ * - `data`: the code that names it or was compiled from it, or else all.
+ * - `named`: only such code.
+ */
+export type Effect = 'all' | 'tests' | 'code' | 'data' | 'named' | 'none';
+
+export const isElixir = (file: string) => /\.exs?$/.test(file);
+
+/** Its path in `directory`, if it is there. */
+export function pathIn(directory: string, file: string): string | undefined {
+  const inner = path.relative(directory, file);
+  return inner === '..' || inner.startsWith('../') ? undefined : inner;
+}
+
+/** The innermost application that holds the file. */
+export function applicationOf(file: string, { applications }: Pick<Places, 'applications'>): string | undefined {
+  const holding = applications.filter((directory) => pathIn(directory, file) !== undefined);
+  return holding.sort((a, b) => (pathIn(a, file)?.length ?? 0) - (pathIn(b, file)?.length ?? 0))[0];
+}
+
+const isOfOtherEnvironment = (name: string) => /^(?:dev|prod|staging|releases)(?:\.secret)?\.exs$/.test(name);
+
+export function effectOf(file: string, places: Places): Effect {
+  const name = path.basename(file);
+  const application = applicationOf(file, places);
+  const inner = application === undefined ? pathIn('.', file) : pathIn(application, file);
+  // A submodule changes as one file.
+  if ([...places.applications, ...places.dependencies].some((directory) => pathIn(file, directory) !== undefined)) return 'all';
+  const dependency = places.dependencies.find((directory) => pathIn(directory, file) !== undefined);
+  const isInDependency = dependency !== undefined && (application === undefined || pathIn(dependency, application) === undefined);
+  if (isInDependency) return pathIn(dependency, file)?.startsWith('test/') || name.endsWith('.md') ? 'none' : 'all';
+  if (pathIn(places.config, file) !== undefined || inner?.startsWith('config/')) return isOfOtherEnvironment(name) ? 'named' : 'all';
+  const isAbove = pathIn(path.dirname(file), '.') !== undefined;
+  if ((isAbove || inner === name) && /^(?:mix\.lock|\.env(?:\.test|\.local|rc)?|\.tool-versions)$/.test(name)) return 'all';
+  if (inner === undefined) return 'named';
+  if (inner === 'mix.exs' || /^\d+_\w*\.exs$/.test(name)) return 'all';
+  if (inner.startsWith('test/netsplit/') || /\.(?:race|drill)\.exs$/.test(name)) return 'none';
+  if (name.endsWith('.ex') || name.endsWith('_test.exs')) return 'code';
+  if (inner.startsWith('test/')) return name.endsWith('.md') ? 'named' : 'tests';
+  if (/^priv\/(?:static|gettext|plts)\//.test(inner) || /\.(?:md|[hl]?eex)$/.test(name) || /seed/.test(inner)) return 'named';
+  if (/^(?:src|include|c_src|native)\//.test(inner) || (inner.startsWith('priv/') && /migrat|\.sql$/.test(inner))) return 'all';
+  return /^(?:lib|priv)\//.test(inner) ? 'data' : 'named';
+}
+
+/** Whether a file can matter only if code names it, wherever the applications and dependencies turn out to be. */
+export function isInert(file: string): boolean {
+  if (/(?:^|\/)(?:lib|priv|test|config|src|native)\//.test(file) || isElixir(file)) return false;
+  return /\.(?:md|txt|png|jpe?g|gif|svg)$/.test(file) || /(?:^|\/)(?:\.github|assets|docs)\//.test(file);
+}
+
+/** Whether the text of the Elixir file `source` has the name of `file` at the end of a string. */
+export function names(source: string, text: string, file: string): boolean {
+  const name = path.basename(file);
+  // The configuration names assets and other environments, and `mix.exs` the documentation.
+  if (/(?:^|\/)(?:assets|static)\//.test(file) || (path.basename(source) === 'mix.exs' && /\.md$|^LICENSE/.test(name))) return false;
+  if (isOfOtherEnvironment(name) && isOfOtherEnvironment(path.basename(source))) return false;
+  return text.includes(`"${name}"`) || text.includes(`/${name}"`);
+}

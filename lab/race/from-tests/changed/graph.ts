@@ -1,0 +1,244 @@
+/**
+ * What may run what, by function. A node is `Shop buy` for all arities of a function, `Shop @limit` for an attribute, and `Shop ` for the rest of the
+ * module's body, on which all its functions depend. Compiled code gives the calls; sources add macros, attributes and tests.
+ */
+import type { CompiledFunction, CompiledModule, Dynamic, ProjectCode, SourceFile, Unit } from './code';
+import { mayMatch } from './routes';
+
+export const nodeOf = (module: string, name = '') => `${module} ${name}`;
+
+export const moduleOfNode = (node: string) => node.slice(0, node.indexOf(' '));
+
+/** What is outside any module belongs to its file. */
+export const unitNode = ({ path }: SourceFile, { module, name }: Unit) => nodeOf(module || encodeURI(path), name);
+
+export class Edges {
+  readonly #forward = new Map<string, Set<string>>();
+  readonly #backward = new Map<string, Set<string>>();
+
+  add(from: string, to: string): void {
+    this.#forward.set(from, (this.#forward.get(from) ?? new Set()).add(to));
+    this.#backward.set(to, (this.#backward.get(to) ?? new Set()).add(from));
+  }
+
+  /** These nodes and all that they lead to. Only the edges that `follows` accepts count. */
+  from(nodes: Iterable<string>, follows?: (known: string, next: string) => boolean): Set<string> {
+    return closure(this.#forward, nodes, follows);
+  }
+
+  /** These nodes and all that lead to them. */
+  to(nodes: Iterable<string>, follows?: (known: string, next: string) => boolean): Set<string> {
+    return closure(this.#backward, nodes, follows);
+  }
+}
+
+function closure(
+  edges: ReadonlyMap<string, ReadonlySet<string>>,
+  nodes: Iterable<string>,
+  follows: (known: string, next: string) => boolean = () => true,
+): Set<string> {
+  const found = new Set(nodes);
+  for (const known of found) for (const next of edges.get(known) ?? []) if (follows(known, next)) found.add(next);
+  return found;
+}
+
+/** Nodes that stand for several functions: all public ones of a module, those that its macros generated, and those of one name. */
+const whole = (module: string) => nodeOf(module, '(whole)');
+const generated = (module: string) => nodeOf(module, '(generated)');
+const named = ({ name, arity }: Dynamic) => nodeOf('(any)', `${name ?? ''}/${arity ?? ''}`);
+const pipelines = nodeOf('(any)', 'request');
+const allRoutes = nodeOf('(any)', 'route');
+
+const isEntrance = (module?: CompiledModule) => module?.kind === 'router' || module?.kind === 'endpoint';
+
+/** The modules that a name may stand for in a file. */
+export function expand(name: string, module: string, aliases: SourceFile['names']['aliases']): readonly string[] {
+  const found = new Set([name]);
+  // An alias may start with another.
+  for (let round = 0; round < 3; round++)
+    for (const each of [...found])
+      for (const [short, full] of aliases) if (each === short || each.startsWith(`${short}.`)) found.add(full + each.slice(short.length));
+  return [...found].map((each) => each.replace(/^Elixir\./, '').replace('__MODULE__', module));
+}
+
+export class Graph {
+  /** Calls that are written out, and what a function is compiled from. */
+  readonly calls = new Edges();
+  /** Those, and all that may be called through a variable, a library, a message or a request. */
+  readonly all = new Edges();
+  /** What runs for every test and every call: the start of the application, telemetry handlers, and what dependencies are configured with. */
+  readonly ambient: ReadonlySet<string>;
+  readonly modules: ReadonlyMap<string, CompiledModule>;
+  /** The nodes that have source text. */
+  readonly written = new Set<string>();
+  /** The modules of tests and their support. */
+  readonly testing = new Set<string>();
+  readonly #defined = new Set<string>();
+  readonly #known: ReadonlySet<string>;
+  readonly #routes: CompiledModule['routes'];
+  readonly #quoted: SourceFile['names'];
+
+  constructor(private readonly code: ProjectCode) {
+    const { modules, files, former } = code;
+    this.modules = new Map(modules.map((module) => [module.name, module]));
+    this.#routes = modules.flatMap(({ routes }) => routes);
+    this.#known = new Set([...this.modules.keys(), ...[...files, ...former].flatMap(({ units }) => units.map(({ module }) => module))]);
+    this.#quoted = {
+      aliases: files.flatMap(({ quoted }) => quoted.aliases),
+      imports: files.flatMap(({ quoted, names, units }) =>
+        quoted.imports.flatMap((name) =>
+          [...new Set(units.map(({ module }) => module))].flatMap((module) => expand(name, module, names.aliases)),
+        ),
+      ),
+    };
+    const compiledFiles = new Set(modules.map(({ path }) => path));
+    for (const file of [...files, ...former])
+      for (const unit of file.units) {
+        const node = unitNode(file, unit);
+        this.written.add(node);
+        this.#defined.add(node);
+        const isScript = !compiledFiles.has(file.path) && file.path.endsWith('.exs');
+        if (isScript || /(?:^|\/)test\//.test(file.path.replace(/^lib\/.*|\/lib\/.*/, ''))) this.testing.add(moduleOfNode(node));
+      }
+    for (const { name, functions } of modules) for (const each of functions) this.#defined.add(nodeOf(name, each.name));
+
+    for (const module of modules) this.#addModule(module);
+    for (const file of files) this.#addFile(file);
+    // A callback may have been removed.
+    for (const { module, name, kind } of former.flatMap(({ units }) => units))
+      if (kind === 'public') this.all.add(whole(module), nodeOf(module, name));
+    for (const { modules: targets } of this.#routes) for (const target of targets) this.all.add(allRoutes, whole(target));
+    this.all.add(allRoutes, pipelines);
+    for (const { key, modules: values } of code.configured) for (const value of values) this.#mention(nodeOf(key), value);
+    this.ambient = this.#ambient();
+  }
+
+  isDefined(node: string): boolean {
+    return this.#defined.has(node);
+  }
+
+  #ambient(): ReadonlySet<string> {
+    const { modules, files, starts, configured } = this.code;
+    const attaching = modules.flatMap(({ name, functions }) =>
+      this.testing.has(name) ? [] : functions.flatMap((each) => (each.attaches ? [nodeOf(name, each.name)] : [])),
+    );
+    const helpers = files.flatMap(({ path }) => (path.endsWith('test_helper.exs') ? [nodeOf(encodeURI(path))] : []));
+    const given = nodeOf('(any)', 'dependency');
+    for (const { isOwn, modules: values } of configured) if (!isOwn) for (const value of values) this.#mention(given, value);
+    const roots = [...starts.map((module) => nodeOf(module, 'start')), ...attaching, ...helpers];
+    return new Set([...this.calls.from(roots), ...this.all.from([given])]);
+  }
+
+  #call(from: string, to: string): void {
+    this.calls.add(from, to);
+    this.all.add(from, to);
+  }
+
+  /** A library may call any function of a module that it is given. Of a struct it calls only those that macros have generated. */
+  #mention(from: string, name: string, atoms: readonly string[] = [], isWeak = this.modules.get(name)?.kind === 'struct'): void {
+    const module = this.modules.get(name);
+    // Verified routes name these everywhere, but only a request runs them.
+    if (isEntrance(module) && (moduleOfNode(from) === name || !isEntrance(this.modules.get(moduleOfNode(from))))) return;
+    this.all.add(from, isWeak && !module?.hasBehaviour ? generated(name) : whole(name));
+    for (const atom of atoms) if (this.#defined.has(nodeOf(name, atom.slice(1)))) this.all.add(from, nodeOf(name, atom.slice(1)));
+  }
+
+  #addModule(module: CompiledModule): void {
+    const { name, implements: type } = module;
+    this.all.add(whole(name), generated(name));
+    this.all.add(generated(name), nodeOf(name));
+    if (type !== null) this.all.add(generated(type), whole(name));
+    if (isEntrance(module)) this.all.add(pipelines, whole(name));
+    // Only a request for one of its routes leads to a controller or a LiveView. A router that another forwards to has paths of its own.
+    const isForwarded = this.#routes.some(({ modules }) => modules.includes(name));
+    const routed = new Set(module.routes.flatMap(({ modules }) => modules));
+    if (isForwarded) for (const target of routed) this.all.add(whole(name), whole(target));
+    for (const each of module.functions) this.#addFunction(module, each, routed);
+  }
+
+  #addFunction(module: CompiledModule, compiled: CompiledFunction, routed: ReadonlySet<string>): void {
+    const { name, arities, calls, locals, mentions, atoms, applies, dynamic } = compiled;
+    const node = nodeOf(module.name, name);
+    const isWritten = this.written.has(node);
+    const isWeb = module.kind === 'web' || isEntrance(module);
+    this.#call(node, nodeOf(module.name));
+    if (arities.length > 0) this.all.add(isWritten ? whole(module.name) : generated(module.name), node);
+    if (!isWeb || (isWritten && !name.startsWith('handle_'))) for (const arity of arities) this.#export(node, name, arity);
+    for (const local of locals) this.#call(node, nodeOf(module.name, local));
+    // A router has a function that names each action for the compiler to check.
+    for (const [target, called] of calls) if (!routed.has(target) || !name.startsWith('__')) this.#call(node, nodeOf(target, called));
+    for (const target of applies) this.all.add(node, whole(target));
+    if (isWritten || !isWeb) for (const call of dynamic) this.all.add(node, named(call));
+    for (const target of mentions) {
+      // `Logger` names the module in which it is used. Generated code that names it hands it to a library.
+      if (target === module.name) this.#mention(node, target, atoms, isWritten || name.startsWith('__'));
+      else if (!routed.has(target)) this.#mention(node, target, atoms);
+    }
+    for (const { isOwn, key, modules } of this.code.configured)
+      if (isOwn && atoms.includes(key)) for (const value of modules) this.#mention(node, value);
+  }
+
+  #export(node: string, name: string, arity: number | null): void {
+    for (const call of [
+      { name, arity },
+      { name, arity: null },
+      { name: null, arity: null },
+    ])
+      this.all.add(named(call), node);
+  }
+
+  #addFile(file: SourceFile): void {
+    const read = new Set(file.units.flatMap(({ module, locals }) => locals.map((name) => nodeOf(module, name))));
+    const resolved = new Map<string, readonly string[]>();
+    const aliases = [...file.names.aliases, ...this.#quoted.aliases];
+    const resolve = (name: string, module: string) => {
+      const outer = module.split('.').map((_, index, parts) => `${parts.slice(0, index + 1).join('.')}.${name}`);
+      const found =
+        resolved.get(nodeOf(module, name)) ?? [...expand(name, module, aliases), ...outer].filter((each) => this.#known.has(each));
+      resolved.set(nodeOf(module, name), found);
+      return found;
+    };
+    const imports = [...new Set([...file.names.imports, ...this.#quoted.imports])];
+    for (const unit of file.units) {
+      const node = unitNode(file, unit);
+      const module = moduleOfNode(node);
+      this.#call(node, nodeOf(module));
+      // A macro reads what the module's own code does not.
+      if (unit.kind === 'attribute' && !read.has(node)) this.#call(nodeOf(module), node);
+      if (!this.modules.has(module) && unit.kind !== 'test') {
+        this.all.add(whole(module), node);
+        if (unit.kind === 'public') for (let arity = 0; arity < 10; arity++) this.#export(node, unit.name, arity);
+      }
+      this.#addUnit(node, unit, (name) => resolve(name, unit.module), imports);
+    }
+    // A module that a macro defines, such as the implementation of a protocol, depends on the bodies around it.
+    for (const { name, path } of this.code.modules)
+      if (path === file.path && !file.units.some(({ module }) => module === name))
+        for (const unit of file.units) if (unit.kind === 'body') this.#call(nodeOf(name), unitNode(file, unit));
+  }
+
+  #addUnit(node: string, unit: Unit, resolve: (name: string) => readonly string[], imports: readonly string[]): void {
+    const module = moduleOfNode(node);
+    const isTesting = this.testing.has(module);
+    // `setup :log_in`
+    const locals = isTesting && unit.kind === 'body' ? [...unit.locals, ...unit.atoms.map((atom) => atom.slice(1))] : unit.locals;
+    const homes = [module, ...imports.flatMap(resolve)];
+    const targets = [
+      ...unit.calls.flatMap(([name, called]) => resolve(name).map((target) => nodeOf(target, called))),
+      ...locals.flatMap((name) => homes.map((home) => nodeOf(home, name)).filter((each) => this.#defined.has(each))),
+    ];
+    for (const target of targets) this.#call(node, target);
+    if (!isTesting) return;
+
+    for (const call of unit.dynamic) this.all.add(node, named(call));
+    for (const target of unit.mentions.flatMap(resolve)) this.#mention(node, target, unit.atoms);
+    if (targets.some((target) => isEntrance(this.modules.get(moduleOfNode(target))) && / (?:call|url)$/.test(target)))
+      this.all.add(node, allRoutes);
+    for (const { path, isSure } of unit.requests) {
+      const routes = path === null ? [] : this.#routes.filter((route) => mayMatch(route.path, path));
+      // A plug may rewrite the path.
+      if (routes.length > 0 || isSure) this.all.add(node, routes.length > 0 ? pipelines : allRoutes);
+      for (const target of routes.flatMap(({ modules }) => modules)) this.all.add(node, whole(target));
+    }
+  }
+}

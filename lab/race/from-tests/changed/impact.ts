@@ -1,0 +1,147 @@
+/** Which tests and calls can reach a change. What cannot be told is selected. */
+import type { Place } from '../../../history/place';
+import type { CallEvent } from '../recording';
+import type { ProjectCode, SourceFile } from './code';
+import { editedNodes } from './edits';
+import { applicationOf, effectOf, type Places } from './files';
+import { Graph, moduleOfNode, nodeOf, unitNode } from './graph';
+
+export interface ChangedFile {
+  readonly path: string;
+  /** The Elixir files that have its name in a string. */
+  readonly namedBy: readonly string[];
+}
+
+/** `Shop.buy` or `Shop.buy/2` */
+const nodeOfName = (name: string) => name.replace(/\/\d+$/, '').replace(/\.(?=[^.]*$)/, ' ');
+
+function nameOfNode(node: string): string {
+  const [module, name] = [moduleOfNode(node), node.slice(node.indexOf(' ') + 1)];
+  return name === '' || name.startsWith('test ') ? module : name.startsWith('@') ? node : `${module}.${name}`;
+}
+
+export class Impact {
+  /** The file or the function whose change selects all. */
+  readonly all: string | undefined;
+  /** The changed functions and attributes, and the modules that changed otherwise. */
+  readonly changed: readonly string[];
+  /** The test files that can reach the change. */
+  readonly tests: readonly string[];
+  readonly #graph: Graph;
+  readonly #changed = new Set<string>();
+  readonly #reaching: ReadonlySet<string>;
+  /** What changed controllers, LiveViews and plugs call. They are not replayed themselves. */
+  readonly #entered: ReadonlySet<string>;
+  /** The tests, setups and fixtures that have changed, or that use such. */
+  readonly #changedTests: ReadonlySet<string>;
+  readonly #files: ReadonlyMap<string, SourceFile>;
+
+  constructor(
+    private readonly code: ProjectCode,
+    changedFiles: readonly ChangedFile[],
+    private readonly places: Places,
+  ) {
+    const graph = new Graph(code);
+    this.#graph = graph;
+    this.#files = new Map(code.files.map((file) => [file.path, file]));
+    const paths = new Set(changedFiles.map(({ path }) => path));
+    const present = code.files.filter(({ path }) => paths.has(path));
+    const former = code.former.filter(({ path }) => this.#files.has(path) || effectOf(path, places) === 'code');
+    for (const node of editedNodes(former, present)) this.#changed.add(node);
+    const [global] = changedFiles.filter((file) => this.#addFile(file));
+    const ambient = [...this.#changed].find((node) => graph.ambient.has(node));
+    this.all = global?.path ?? (ambient && nameOfNode(ambient));
+    this.changed = [...new Set([...this.#changed].map(nameOfNode))].sort();
+
+    this.#reaching = graph.all.to(this.#changed);
+    this.tests = code.tests.filter((path) => {
+      const file = this.#files.get(path);
+      return this.all !== undefined || !file || file.isBroken || file.units.some((unit) => this.#reaching.has(unitNode(file, unit)));
+    });
+    const isTesting = (node: string) => graph.testing.has(moduleOfNode(node));
+    this.#changedTests = graph.all.to([...this.#changed].filter(isTesting), (_, next) => isTesting(next));
+    const web = [...this.#touched()].filter((node) => this.#isWeb(node));
+    this.#entered = graph.calls.from(web, (known) => this.#isWeb(known));
+  }
+
+  /** Marks the code that a file changes other than by its functions. Returns whether it can affect all. */
+  #addFile({ path, namedBy }: ChangedFile, isNamed = false): boolean {
+    const { code, places } = this;
+    const isSource = code.tests.includes(path) || code.modules.some((module) => module.path === path && /\.exs?$/.test(path));
+    const effect = isSource ? 'code' : effectOf(path, places);
+    // A file of test support that is not compiled is loaded by the test helper, which may do anything with it.
+    if (effect === 'tests' || (!isSource && this.#files.has(path))) {
+      const application = applicationOf(path, places);
+      for (const test of code.tests) if (application === undefined || applicationOf(test, places) === application) this.#addWhole(test);
+      return false;
+    }
+    if (effect === 'code' && (isNamed || this.#files.get(path)?.isBroken)) this.#addWhole(path);
+    if (effect === 'all' || effect === 'none' || isNamed) return effect === 'all';
+    const compiled = code.modules.filter(({ resources }) => resources.includes(path));
+    for (const { name } of compiled) this.#changed.add(nodeOf(name));
+    if (effect === 'code') return false;
+    const globals = namedBy.filter((source) => this.#addFile({ path: source, namedBy: [] }, true));
+    return globals.length > 0 || (effect === 'data' && compiled.length + namedBy.length === 0);
+  }
+
+  #addWhole(path: string): void {
+    const file = this.#files.get(path);
+    for (const unit of file?.units ?? []) if (file && unit.kind === 'body') this.#changed.add(unitNode(file, unit));
+  }
+
+  /** What changed, with the functions of the same module that use it. */
+  #touched(): ReadonlySet<string> {
+    return this.#graph.calls.to(this.#changed, (known, next) => moduleOfNode(known) === moduleOfNode(next));
+  }
+
+  #isWeb(node: string): boolean {
+    const module = this.#graph.modules.get(moduleOfNode(node));
+    if (!module) return false;
+    const isPlug = module.functions.some(({ name, arities }) => (name === 'call' && arities.includes(2)) || name === 'on_mount');
+    return isPlug || (module.kind !== 'plain' && module.kind !== 'struct');
+  }
+
+  /** Whether a function can run changed code: `Shop.buy`. So can one that is not the project's, such as a library's. */
+  reaches(name: string): boolean {
+    const node = nodeOfName(name);
+    return this.all !== undefined || this.#reaching.has(node) || !this.#graph.isDefined(node);
+  }
+
+  /** Whether a recorded call can run changed code, or has arguments and rows that changed code made. */
+  selects({ module, function: name, check, writers, place, argumentsText }: CallEvent): boolean {
+    const called = [`${module}.${name}`, ...(check ? [check.name] : [])];
+    if ([...called, ...writers].some((each) => this.reaches(each))) return true;
+    if (called.some((each) => this.#entered.has(nodeOfName(each)))) return true;
+    // Arguments that cannot be written down may hold a function of the test. The caller of a get-or-create is not known.
+    return typeof argumentsText !== 'string' || Boolean(check) || this.#isInChangedTest(place);
+  }
+
+  #isInChangedTest(place: Place | null | undefined): boolean {
+    const file = place && this.#files.get(place.path);
+    if (!file) return this.#changedTests.size > 0;
+    const around = file.units.filter(({ kind, lines: [first, last] }) => kind === 'test' && first <= place.line && place.line <= last);
+    return (around.length > 0 ? around : file.units).some((unit) => this.#changedTests.has(unitNode(file, unit)));
+  }
+
+  /**
+   * The changed public functions that write through one of `writers`, and changed no row. `seen` were running when a row changed.
+   * A controller or the like is never seen, and is listed if no test can reach it.
+   */
+  untested(writers: readonly string[], seen: ReadonlySet<string>): readonly (Place & { readonly name: string })[] {
+    const graph = this.#graph;
+    const writing = graph.calls.to(writers.map(nodeOfName), (_, next) => !next.endsWith(' '));
+    const tests = this.code.files.filter(({ path }) => this.tests.includes(path));
+    const tested = graph.all.from(tests.flatMap((file) => file.units.map((unit) => unitNode(file, unit))));
+    const touched = this.#touched();
+    const found = this.code.files.flatMap((file) =>
+      file.units.flatMap((unit) => {
+        const node = unitNode(file, unit);
+        if (unit.kind !== 'public' || !touched.has(node) || !writing.has(node) || graph.testing.has(unit.module)) return [];
+        if (this.#isWeb(node) ? tested.has(node) : seen.has(nameOfNode(node))) return [];
+        const arities = graph.modules.get(unit.module)?.functions.find(({ name }) => name === unit.name)?.arities ?? [];
+        return arities.length > 0 ? [{ name: `${nameOfNode(node)}/${Math.max(...arities)}`, path: file.path, line: unit.lines[0] }] : [];
+      }),
+    );
+    return found.filter(({ name }, index) => found.findIndex((other) => other.name === name) === index);
+  }
+}

@@ -1,0 +1,15 @@
+/** Which routes a test's request can take. */
+
+const segmentsOf = (path: string) => (path.split(/[?#]/)[0] ?? '').split('/').filter(Boolean);
+
+/** `route` is as in a router: `/items/:id/*rest`. `requested` may have the wildcards of `Unit.requests`. */
+export function mayMatch(route: string, requested: string): boolean {
+  const [expected, given] = [segmentsOf(route), segmentsOf(requested)];
+  for (let index = 0; index < Math.max(expected.length, given.length); index++) {
+    const [wanted, segment] = [expected[index], given[index]];
+    if (wanted?.includes('*') || segment?.includes('**')) return true;
+    if (wanted === undefined || segment === undefined) return false;
+    if (wanted !== segment && !wanted.includes(':') && !segment.includes('*')) return false;
+  }
+  return true;
+}
