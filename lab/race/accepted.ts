@@ -10,10 +10,21 @@ export function acceptedKinds({ accept, a }: Pick<Scenario, 'accept' | 'a'>): re
   return accept ?? (a.kind === 'recorded' ? ['hangs', 'raises', 'answers'] : []);
 }
 
-type Calls = Pick<Scenario, 'accept' | 'a' | 'b'>;
+type Calls = Pick<Scenario, 'accept' | 'a' | 'b' | 'derived'>;
 
 export function isAccepted(scenario: Calls, failed: Failed): boolean {
-  return acceptedKinds(scenario).includes(failed.kind) && twoSuccesses(scenario, failed) !== 'harmful';
+  return (
+    acceptedKinds(scenario).includes(failed.kind) && twoSuccesses(scenario, failed) !== 'harmful' && !failsValidRequest(scenario, failed)
+  );
+}
+
+/** An optimistic lock, a serializable transaction and a lock that does not wait raise by design, for the caller to try again. */
+const asksForRetry = /stale|serializ|lock_not_available|lock_timeout|query_canceled|\bbusy\b|is locked/i;
+
+/** Such as two new rows that get one slug. A double delete or a double submit loses nothing: any serial order leaves the rows of one call too. */
+function failsValidRequest({ accept }: Calls, { losesRequest, run }: Failed): boolean {
+  const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));
+  return accept === undefined && losesRequest === true && exceptions.some((text) => !asksForRetry.test(text));
 }
 
 /**
@@ -22,14 +33,18 @@ export function isAccepted(scenario: Calls, failed: Failed): boolean {
  * that in its rows, so the rest is unclear. Undefined for other failures, and with an explicit `accept`.
  */
 export function twoSuccesses(
-  { accept, a, b }: Calls,
+  { accept, a, b, derived }: Calls,
   { kind, bothSucceed, written }: Failed,
 ): 'harmful' | 'unclear' | 'harmless' | undefined {
   if (accept !== undefined || kind !== 'answers' || !bothSucceed || a.kind !== 'recorded' || b.kind !== 'recorded') return undefined;
   const { isWinnerStored, handsOut, refusals } = bothSucceed;
-  if (isWinnerStored || a.module !== b.module || a.function !== b.function || isUsedUp(a.function, written, refusals)) return 'harmful';
-  if (managing.test(a.function) || marking.test(a.function)) return handsOut ? 'unclear' : 'harmless';
-  return handsOut || differInArguments(a, b) ? 'harmful' : 'unclear';
+  // Rivals that leave the same rows in either order are one request by two names, such as `cancel(order)` and `move(order, :cancelled)`.
+  const areSynonyms = derived === 'rival';
+  const names = [a.function, b.function];
+  if (isWinnerStored || (!areSynonyms && (a.module !== b.module || a.function !== b.function))) return 'harmful';
+  if (names.every((name) => isUsedUp(name, written, refusals))) return 'harmful';
+  if (names.some((name) => managing.test(name) || marking.test(name))) return handsOut ? 'unclear' : 'harmless';
+  return handsOut || (!areSynonyms && differInArguments(a, b)) ? 'harmful' : 'unclear';
 }
 
 /**

@@ -15,6 +15,7 @@ import { functionCalled, functionsIn, readCode } from './own-code';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Plan, Scenario } from './scenario';
+import { screen } from './screen';
 
 /** `node` boots the nodes if they are not up yet, and returns the first. The application is not started. */
 export interface Planner {
@@ -52,8 +53,11 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     let booting: Promise<Runner> | undefined;
     const boot = () => (booting ??= Runner.boot(lab));
     const plan = await planner({ lab, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
-    const scenarios = plan.scenarios.filter(({ id }) => isInShard(id, options.shard)).map((scenario) => withOptions(scenario, options));
-    options.onEvent?.({ type: 'planned', root, scenarios });
+    let scenarios: readonly Scenario[] = plan.scenarios
+      .filter(({ id }) => isInShard(id, options.shard))
+      .map((scenario) => withOptions(scenario, options));
+    const hasDerived = scenarios.some(({ derived }) => derived);
+    if (!hasDerived) options.onEvent?.({ type: 'planned', root, scenarios });
     const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
     const functionsOf = (id: string) => [...(ran.get(id) ?? [])];
     if (scenarios.length === 0) {
@@ -69,6 +73,13 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const unpaused = await runner.instrument(dependencies);
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
+    if (hasDerived) {
+      options.progress?.('Trying pairs that no test makes');
+      const screened = await screen(scenarios, (scenario, limits) => runner.stage(scenario, limits), options);
+      scenarios = screened.scenarios;
+      notes.push(...screened.notes);
+      options.onEvent?.({ type: 'planned', root, scenarios });
+    }
     const modules = new Set(code.modules);
     const stage = async (scenario: Scenario, limits: Limits) =>
       notingFunctions(await runner.stage(scenario, limits), scenario, modules, ran.get(scenario.id) ?? new Set());

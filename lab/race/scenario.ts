@@ -58,6 +58,13 @@ export interface Limits {
   readonly scenarioMs?: number;
 }
 
+/**
+ * - `sibling`: a call, and the same call on a similar row.
+ * - `rival`: two requests of different tests, on one row.
+ * - `limit`: two calls that start one row below a limit.
+ */
+export type Derivation = 'sibling' | 'rival' | 'limit';
+
 export interface Scenario {
   /** Unique in a run and the same in every run: `--shard` divides by it. */
   readonly id: string;
@@ -91,6 +98,8 @@ export interface Scenario {
   readonly limits?: Partial<Limits>;
   /** Nobody wrote this pair down: if it cannot run, shares no state or exceeds a limit, it is skipped and counted. */
   readonly optional?: boolean;
+  /** No test makes this pair. It is dropped without a result, unless its answers depend on the serial order. */
+  readonly derived?: Derivation;
   /** One of all pairs of a list of calls: it is skipped if its two calls share no state. */
   readonly isOfList?: boolean;
   /** Skip the scenario if `b`, run alone, changes no row. */

@@ -5,7 +5,7 @@ import { type Comparison, differences, observedText } from './differences';
 import { effectOf } from './effect';
 import { handsOut } from './handout';
 import { harmOf } from './harm';
-import { outcomesOf, sameKinds, sides } from './outcome';
+import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
 import { createHider } from './secrets';
 import type { FailureKind, Verdict } from './verdict';
 
@@ -51,6 +51,10 @@ export function serializable(history: History, run: Run): Verdict {
       harm: nearest.harm,
       ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
+      ...(kind === 'raises' &&
+        sameState.length === 0 &&
+        refusals.flat().length === 0 &&
+        leavesTrace(serial, history) && { losesRequest: true }),
       ...(bothSucceed && {
         bothSucceed: { refusals: refusals.flat(), isWinnerStored: ab[0]?.state !== ba[0]?.state, handsOut: handsOut(run, history) },
       }),
@@ -74,6 +78,10 @@ export function serializable(history: History, run: Run): Verdict {
   const areWriters = losers.every((side) => alone[side]?.state !== alone['']?.state);
   return leftNoTrace && areWriters ? { status: 'pass', because: 'refused' } : fail('answers');
 }
+
+/** A toggle that runs twice does not. */
+const leavesTrace = (serial: readonly Outcome[], { keys }: History): boolean =>
+  serial.every(({ tables, before }) => changesOf(tables, before, keys).length > 0);
 
 /** Whether an answer is an exception, or a tag other than success that the call does not give when it comes first. */
 function isRefusal(kind: string, asFirst: string): boolean {

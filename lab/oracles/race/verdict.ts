@@ -17,6 +17,8 @@ export interface Failed {
   readonly effect?: string;
   /** What the calls changed in the rows, in this run or in a serial order. */
   readonly written: readonly Change[];
+  /** A call raises and its write is missing, although in any serial order both calls succeed and write. */
+  readonly losesRequest?: true;
   /** Both calls answer as if they came first, although any serial order refuses the second. */
   readonly bothSucceed?: {
     /** The answers of the refused calls. */

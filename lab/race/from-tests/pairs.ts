@@ -1,13 +1,14 @@
 /** Chooses the pairs of recorded calls that are worth racing. Memory grows with the distinct pairs, not with the calls. */
-import type { WriteGroup } from '../scenario';
+import type { Derivation, WriteGroup } from '../scenario';
 import type { CallEvent, RecordedEvent } from './recording';
 
 /**
  * - `self`: a writing call, twice.
  * - `refused`: a writing call, and the test's next call, which was refused.
  * - `next`: a writing call, and the test's next writing call.
+ * - The others are in no single test, and come from `derived`.
  */
-export type PairKind = 'self' | 'refused' | 'next';
+export type PairKind = 'self' | 'refused' | 'next' | Derivation;
 
 export interface Pair {
   /** Calls that did the same have the same key, in every run. */
@@ -46,7 +47,7 @@ export const nameOf = (call: CallEvent): string => `${functionOf(call)}/${call.a
 export const titleOf = (call: CallEvent): string =>
   call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : nameOf(call);
 
-function accessOf(sql: string): Access {
+export function accessOf(sql: string): Access {
   const tables = [...sql.matchAll(/\b(?:FROM|JOIN|INTO|UPDATE) ([\w".]+)/gi)].map(([, name = '']) =>
     name.replaceAll('"', '').toLowerCase(),
   );
@@ -54,7 +55,7 @@ function accessOf(sql: string): Access {
 }
 
 const isRefused = (call: CallEvent) => typeof call.refusal === 'string';
-const skipReason = (call: CallEvent) => call.skipped ?? (call.statementCount > maxStatements ? 'too-many-statements' : undefined);
+export const skipReason = (call: CallEvent) => call.skipped ?? (call.statementCount > maxStatements ? 'too-many-statements' : undefined);
 
 /** `read` returns the content of a file of the recording. `knownWriters` are the functions whose code writes: `Shop.buy`. */
 export async function selectPairs(

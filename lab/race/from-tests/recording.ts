@@ -1,5 +1,6 @@
 /** What `Netsplit.Record` writes while the tests run: a log with one event a line, and the files that it names. */
-import { createReadStream, existsSync, readFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import type { EffectKind } from '../../history/effects';
@@ -80,6 +81,17 @@ export class Recording {
 
   read(name: string): string {
     return readFileSync(this.file(name), 'utf8');
+  }
+
+  bytes(name: string): Buffer {
+    return readFileSync(this.file(name));
+  }
+
+  /** Adds a file, named by its content as the agent's are, and returns the name. */
+  store(content: Buffer): string {
+    const name = createHash('md5').update(content).digest('hex');
+    writeFileSync(this.file(name), content);
+    return name;
   }
 
   async *events(): AsyncGenerator<RecordedEvent> {

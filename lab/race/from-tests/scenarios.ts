@@ -3,6 +3,7 @@ import { counted } from '../../../core/text/words';
 import type { Place } from '../../history/place';
 import { listed, type PublicFunction } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
+import type { Derived } from './derived/derive';
 import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent } from './recording';
 import { clock, hasTimes, relativeTimes } from './times';
@@ -19,6 +20,7 @@ export interface Finished {
 export interface Context extends Finished {
   /** The modules that could not be wrapped. */
   readonly unrecorded: readonly string[];
+  readonly derived?: Derived;
   /** The times in its source are still marked. */
   stateOf(call: CallEvent): RecordedState;
   /** Whether the rows before the call have this string in a column that holds no times. */
@@ -29,7 +31,8 @@ export interface Context extends Finished {
 /** One large call, such as an import, must not hold up the others. */
 const limits = { steps: 300, schedules: 200, scenarioMs: 60_000 };
 
-export function planOf(selection: Selection, { functions, writes: outside, tables, unrecorded, stateOf, isText, fileOf }: Context): Plan {
+export function planOf(selection: Selection, context: Context): Plan {
+  const { functions, writes: outside, tables, unrecorded, derived = { pairs: [], untried: 0 }, stateOf, isText, fileOf } = context;
   const places = new Map(functions.map(({ name, arity, path, line }): [string, Place] => [`${name}/${arity}`, { path, line }]));
   const seen = new Set([...selection.writers, ...outside.flatMap(({ name }) => name?.replace(/\/\d+$/, '') ?? [])]);
   const writers = listed(functions.filter(({ name, writes }) => writes || seen.has(name)));
@@ -65,14 +68,14 @@ export function planOf(selection: Selection, { functions, writes: outside, table
 
   const scenarioOf = ({ key, kind, a, b }: Pair): Scenario => ({
     id: key,
-    name: `${titleOf(a)} with ${kind === 'self' ? 'itself' : titleOf(b)}`,
+    name: `${titleOf(a)} with ${partnerOf(kind, a, b)}`,
     ...(b.place && { place: b.place }),
     setup: setupOf(a, b),
     a: callOf(a, a),
     b: callOf(b, a),
     limits,
     optional: true,
-    requiresWrite: kind !== 'self',
+    ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' }),
     // A call that its test refused writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
       (name) => arities.get(name) ?? (name === functionOf(b) ? nameOf(b) : name),
@@ -88,7 +91,15 @@ export function planOf(selection: Selection, { functions, writes: outside, table
     return { ...group, ...(place && { place }), ...(group.reason === 'library' && { isOwnTable: group.tables.some(isOwn) }) };
   });
 
-  return { scenarios: selection.pairs.map(scenarioOf), code: { writers }, writes, unexercised, notes: notesOf(selection, unrecorded) };
+  const scenarios = [...selection.pairs, ...derived.pairs].map(scenarioOf);
+  return { scenarios, code: { writers }, writes, unexercised, notes: notesOf(selection, unrecorded, derived) };
+}
+
+function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
+  if (kind === 'self') return 'itself';
+  if (kind === 'sibling') return 'itself on a similar row';
+  if (kind === 'limit') return 'itself, one below a limit';
+  return kind === 'rival' && titleOf(a) === titleOf(b) ? 'itself with other arguments' : titleOf(b);
 }
 
 function sourceOf({ module, function: name, argumentsText, check }: CallEvent): string | undefined {
@@ -100,10 +111,11 @@ function sourceOf({ module, function: name, argumentsText, check }: CallEvent): 
     : undefined;
 }
 
-function notesOf({ tests, failedTests, writingCalls }: Selection, unrecorded: readonly string[]): readonly string[] {
+function notesOf({ tests, failedTests, writingCalls }: Selection, unrecorded: readonly string[], { untried }: Derived): readonly string[] {
   const some = (names: readonly string[]) => `${names.slice(0, 5).join(', ')}${names.length > 5 ? ` and ${names.length - 5} more` : ''}`;
   return [
     `Recorded ${counted(writingCalls, 'writing call')} in ${counted(tests, 'test')}${failedTests > 0 ? `, of which ${failedTests} failed` : ''}.`,
+    ...(untried > 0 ? [`Not tried: ${counted(untried, 'less likely pair')} that no test makes. Name fewer test files to reach them.`] : []),
     ...(unrecorded.length > 0 ? [`Not recorded, because they cannot be compiled again from their debug info: ${some(unrecorded)}.`] : []),
   ];
 }

@@ -53,7 +53,7 @@ export function isStoredAsText(text: string, snapshot: Snapshot, columns: Readon
 }
 
 /** A table that a test has created has its types in the statement that creates it. */
-function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
+export function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
   const names = recorded.columns?.[table];
   if (!names) return migrated[table] ?? [];
   const create = recorded.additions?.flatMap(({ create }) => create ?? []).find((sql) => sql?.startsWith(`CREATE TABLE ${table} (`)) ?? '';
@@ -117,7 +117,7 @@ function literal(value: string | null): string {
 }
 
 /** Parses PostgreSQL's text form of a row: `(1,"a ""b""",)`. */
-function fieldsOf(row: string): readonly (string | null)[] {
+export function fieldsOf(row: string): readonly (string | null)[] {
   const fields: (string | null)[] = [];
   let field: string | null = null;
   let isQuoted = false;

@@ -1,0 +1,119 @@
+/** The pairs that no single test makes: siblings, rivals and limits. They are guesses, which `screen.ts` tries in both orders. Start here. */
+import { functionOf, type Pair } from '../pairs';
+import type { CallEvent, RecordedEvent } from '../recording';
+import type { Columns } from '../setup-source';
+import type { Candidate, Changed, Draft, RowsOf } from './candidate';
+import { limitsOf } from './limits';
+import { rivalsOf } from './rivals';
+import { Rows } from './rows';
+import { compareText, samplesOf } from './samples';
+import { siblingsOf } from './siblings';
+import { substituteSource, substituteTerm } from './substitution';
+
+/** The files of a recording. */
+export interface Files {
+  bytes(name: string): Buffer;
+  /** Returns the name. */
+  store(content: Buffer): string;
+}
+
+export interface Derived {
+  readonly pairs: readonly Pair[];
+  /** Candidates beyond the limit. */
+  readonly untried: number;
+}
+
+/** A project gets as many as its tests make pairs, so that they take a part of the time, but at least this many. */
+const leastPairs = 100;
+
+export async function derivePairs(
+  events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
+  files: Files,
+  columns: Readonly<Record<string, Columns>>,
+  made: readonly Pair[],
+): Promise<Derived> {
+  const all = await samplesOf(events);
+  const samples = all.filter(({ call, writes }) => typeof call.refusal !== 'string' && writes.size > 0);
+  const refusals = all.filter(({ call, writes }) => typeof call.refusal === 'string' && writes.size === 0);
+  const refusing = new Set(
+    [...refusals.map(({ call }) => call), ...made.flatMap(({ kind, b }) => (kind === 'refused' ? [b] : []))].map(functionOf),
+  );
+  const rowsOf = cachedRows(files, columns);
+  const candidates = [
+    ...limitsOf(samples, refusals, rowsOf),
+    ...siblingsOf(samples, rowsOf),
+    ...rivalsOf(samples, ({ call }) => refusing.has(functionOf(call)), rowsOf),
+  ].sort((x, y) => x.rank - y.rank || compareText(x.key, y.key));
+
+  const tried = candidates.slice(0, Math.max(leastPairs, made.length));
+  const known = new Set(made.map(contentOf));
+  const isNew = (pair: Pair) => !known.has(contentOf(pair)) && known.add(contentOf(pair));
+  const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));
+  return { pairs: pairs.filter(isNew), untried: candidates.length - tried.length };
+}
+
+/** Files are named by their content. */
+const contentOf = ({ a, b }: Pair): string =>
+  JSON.stringify([a.snapshot, [a, b].map((call) => `${functionOf(call)} ${call.arguments}`).sort()]);
+
+function pairOf(
+  { key, kind }: Candidate,
+  { start, without, ...calls }: Draft,
+  index: number,
+  files: Files,
+  rowsOf: RowsOf,
+): readonly Pair[] {
+  const [a, b] = [substituted(calls.a, files), substituted(calls.b, files)];
+  if (!a || !b) return [];
+  const rest = without && Object.entries(rowsOf(start).without(without(rowsOf(start))));
+  const snapshot = rest ? Object.fromEntries(rest.map(([repo, text]) => [repo, files.store(Buffer.from(text))])) : start.snapshot;
+  const { time, environment, environmentText = null } = start;
+  // No single test leads to a pair of two.
+  const place = [a, b].every(({ test }) => test === start.test) && kind !== 'limit' ? (start.place ?? null) : null;
+  return [
+    {
+      key: index === 0 ? key : `${key} (${index + 1})`,
+      kind,
+      a: { ...a, snapshot, time, environment, environmentText },
+      b: { ...b, place },
+    },
+  ];
+}
+
+function substituted({ call, substitution }: Changed, files: Files): CallEvent | undefined {
+  if (!substitution || [...substitution].every(([old, value]) => old === value)) return call;
+  const term = substituteTerm(files.bytes(call.arguments), substitution);
+  const inSources = <T extends object>(part: T): T =>
+    Object.fromEntries(
+      Object.entries(part).map(([name, value]) => [
+        name,
+        name.endsWith('Text') && typeof value === 'string' ? substituteSource(value, substitution) : value,
+      ]),
+    ) as T;
+  return term && { ...inSources(call), ...(call.check && { check: inSources(call.check) }), arguments: files.store(term) };
+}
+
+/** Parsed rows take some twenty times the size of their text. */
+const mostCachedBytes = 1_000_000;
+
+function cachedRows(files: Files, columns: Readonly<Record<string, Columns>>): RowsOf {
+  const cache = new Map<string, { readonly rows: Rows; readonly size: number }>();
+  let bytes = 0;
+  return ({ snapshot, size }) => {
+    const key = JSON.stringify(snapshot);
+    const known = cache.get(key);
+    if (known) return known.rows;
+    for (const [oldest, entry] of cache) {
+      if (bytes <= mostCachedBytes || cache.size < 2) break;
+      cache.delete(oldest);
+      bytes -= entry.size;
+    }
+    const rows = new Rows(
+      Object.fromEntries(Object.entries(snapshot).map(([repo, name]) => [repo, files.bytes(name).toString()])),
+      columns,
+    );
+    cache.set(key, { rows, size });
+    bytes += size;
+    return rows;
+  };
+}

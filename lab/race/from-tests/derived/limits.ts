@@ -1,0 +1,80 @@
+/** A test shows a refusal at a limit that is checked by counting. Two calls then start one row below it. */
+import { functionOf } from '../pairs';
+import type { Candidate, Changed, Draft, RowsOf } from './candidate';
+import { stateName, stringsOf } from './literals';
+import { isId, type Row, type Rows, renaming } from './rows';
+import { groupedBy, type Sample } from './samples';
+import { transplant } from './transplant';
+
+/** The refusal may come from the function that inserts, or from a check that it shares with it, such as `can_create?`. */
+export function limitsOf(samples: readonly Sample[], refusals: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+  const inserting = samples.flatMap((writer) =>
+    writer.checks.flatMap((check) => {
+      const table = check.tables.find((name) => writer.writes.has(name) && !writer.alters.has(name));
+      return table === undefined ? [] : [{ writer, check, table }];
+    }),
+  );
+  const byCheck = new Map(groupedBy(inserting, ({ check }) => String(check.id)).map((group) => [group[0].check.id, group]));
+  const found = refusals.flatMap((refusal) =>
+    refusal.checks.flatMap(({ id }) =>
+      groupedBy(byCheck.get(id) ?? [], ({ writer }) => writer.request).flatMap(([{ writer, check, table }]) => {
+        // A query that does not count may still be counted by its caller. With one row it is a check for a duplicate.
+        const isLimit = countedBy(refusal, table, rowsOf(refusal.call)).length > (check.counts ? 0 : 1);
+        return isLimit ? [{ refusal, writer, table, rank: check.counts ? 0 : 2 }] : [];
+      }),
+    ),
+  );
+  const keyOf = ({ refusal, writer, table }: (typeof found)[number]) => `limit ${writer.request} ${table} ${refusal.call.refusal}`;
+  return groupedBy(found, keyOf).map((group) => {
+    const best = group.find(({ refusal, writer }) => functionOf(refusal.call) === functionOf(writer.call)) ?? group[0];
+    return { key: keyOf(best), kind: 'limit', rank: best.rank, drafts: () => draftsOf(best.refusal, best.writer, best.table, rowsOf) };
+  });
+}
+
+/** The rows of the table that belong to the most rows that the call names, and that it does not name itself. */
+function countedBy({ call }: Sample, table: string, rows: Rows): readonly Row[] {
+  const named = rows.namedBy(call).map(({ row }) => row);
+  const ids = new Set([...call.identifiers, ...named.map(({ id }) => id)]);
+  const others = rows.inTable(table).filter((row) => !named.includes(row));
+  const ties = others.map(({ parents }) => [...parents.values()].filter((id) => ids.has(id)).length);
+  const most = ties.reduce((x, y) => Math.max(x, y), 0);
+  return others.filter((_, index) => ties[index] === most);
+}
+
+function draftsOf(refusal: Sample, writer: Sample, table: string, rowsOf: RowsOf): readonly Draft[] {
+  const { call: start } = refusal;
+  const rows = rowsOf(start);
+  const without = (all: Rows) => countedBy(refusal, table, all).slice(-1);
+  const [gone] = without(rows);
+  if (!gone) return [];
+
+  /** A unique index must not take the second call for the first, so each has names of its own. */
+  const renamed = ({ call, substitution = new Map() }: Changed, mark: string): Changed => {
+    const holders = (text: string) => rows.inTable(table).filter(({ values }) => [...values.values()].includes(text)).length;
+    const isState = (text: string) => [...gone.values].some(([column, value]) => value === text && stateName.test(column));
+    const keys = rowsOf(call)
+      .namedBy(call)
+      .flatMap(({ row, column }) => (column && row.table !== table ? [row.values.get(column)] : []));
+    const names = stringsOf(call.argumentsText ?? '').filter(
+      (text) => /[a-z]/i.test(text) && !isId(text) && !keys.includes(text) && holders(text) < 2 && !isState(text),
+    );
+    const marked = names.map((text) => [text, text.includes('@') ? mark + text : text + mark] as const);
+    return { call, substitution: new Map([...substitution, ...marked]) };
+  };
+
+  const isRefusedItself = functionOf(start) === functionOf(writer.call);
+  const moved = isRefusedItself ? new Map<string, string>() : transplant(writer, start, rowsOf)?.substitution;
+  if (!moved) return [];
+  const call = isRefusedItself ? start : writer.call;
+
+  // The second call is that of whoever had the row that is gone. What both rows belong to stays.
+  const owners = [...gone.parents.values()].flatMap((id) => rows.withId(id) ?? []);
+  const references = rowsOf(call).namedBy(call);
+  const named = references.map(({ row }) => rows.withId(moved.get(row.id ?? '') ?? row.id));
+  const other = references.flatMap((reference, index) => {
+    const owner = owners.find((row) => row.table === reference.row.table && !named.includes(row));
+    return owner && !owners.some((row) => row === named[index]) ? renaming(reference, owner) : [];
+  });
+  const a = isRefusedItself ? { call } : renamed({ call, substitution: moved }, 'a');
+  return [{ start, without, a, b: renamed({ call, substitution: new Map([...moved, ...other]) }, 'b') }];
+}

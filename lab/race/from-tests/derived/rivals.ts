@@ -1,0 +1,86 @@
+/** Two requests that different tests make, on the rows of one of them: accept against decline. */
+import type { Candidate, Draft, RowsOf } from './candidate';
+import { stateName } from './literals';
+import { otherState, stateOf } from './rows';
+import { cheapest, groupedBy, overlaps, type Sample } from './samples';
+import { transplant } from './transplant';
+
+const mostWritersOfTable = 40;
+const mostStates = 4;
+
+interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> {
+  readonly name: string;
+  readonly isGuarded: boolean;
+  /** One for each state of the rows that it names. */
+  starts(): readonly Sample[];
+}
+
+/** `samples` are calls that succeeded, and `refused` the names of the functions that a test saw refuse. */
+export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
+  const readers = samples.filter(({ reads }) => reads.size > 0);
+  const requests = groupedBy(readers, ({ request }) => request).map((own) => requestOf(own, refused(own[0]), rowsOf));
+  requests.sort((x, y) => Number(setsState(y)) - Number(setsState(x)));
+  const writers = requests.flatMap((request) => [...request.writes].map((table) => ({ table, request })));
+  const kept = groupedBy(writers, ({ table }) => table).map((group) => group.slice(0, mostWritersOfTable));
+  const byTable = new Map(kept.map((group) => [group[0]?.table, group.map(({ request }) => request)]));
+  return [...new Set([...byTable.values()].flat())].flatMap((x) =>
+    // Without a cycle, in which each reads what the other writes, every interleaving equals a serial order.
+    [...new Set([...x.reads].flatMap((table) => byTable.get(table) ?? []))].flatMap((y): Candidate[] => {
+      const rank = x.name < y.name && overlaps(x.writes, y.reads) ? rankOf(x, y) : undefined;
+      return rank === undefined ? [] : [{ key: `rival ${x.name} ${y.name}`, kind: 'rival', rank, drafts: () => draftsOf(x, y, rowsOf) }];
+    }),
+  );
+}
+
+function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rowsOf: RowsOf): Request {
+  const all = (part: 'writes' | 'reads' | 'queries' | 'sets') => new Set(own.flatMap((sample) => [...sample[part]]));
+  const statesOf = ({ call }: Sample) =>
+    rowsOf(call)
+      .namedBy(call)
+      .map(({ row }) => stateOf(row))
+      .join();
+  let starts: readonly Sample[] | undefined;
+  return {
+    name: own[0].request,
+    isGuarded,
+    writes: all('writes'),
+    reads: all('reads'),
+    queries: all('queries'),
+    sets: all('sets'),
+    starts: () => {
+      starts ??= groupedBy(own, statesOf)
+        .slice(0, mostStates)
+        .flatMap((group) => cheapest(group, ({ call }) => call.size) ?? []);
+      return starts;
+    },
+  };
+}
+
+const isState = (name: string) => stateName.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
+const setsState = ({ sets }: Request) => [...sets].some(isState);
+
+/** Undefined if nothing suggests that one call makes the other refuse. */
+function rankOf(x: Request, y: Request): number | undefined {
+  const shared = [...x.sets].filter((column) => y.sets.has(column));
+  if (shared.some(isState)) return 1;
+  const checksOther = (one: Request, other: Request) => one.isGuarded && overlaps(one.queries, other.writes);
+  if (shared.length > 0 || (setsState(x) && setsState(y)) || checksOther(x, y) || checksOther(y, x)) return 3;
+  return setsState(x) || setsState(y) || (x.isGuarded && y.isGuarded) ? 4 : undefined;
+}
+
+/** If neither test has the other's state, only a run tells from which both calls succeed. */
+function draftsOf(x: Request, y: Request, rowsOf: RowsOf): readonly Draft[] {
+  const onto = (hosts: Request, guests: Request) => {
+    const fits = hosts.starts().flatMap(({ call: host }) =>
+      guests.starts().flatMap((guest) => {
+        const found = transplant(guest, host, rowsOf);
+        return found ? [{ ...found, host, guest: guest.call }] : [];
+      }),
+    );
+    return cheapest(fits, ({ distance }) => distance) ?? [];
+  };
+  const both = [onto(x, y), onto(y, x)].flat().sort((p, q) => p.distance - q.distance);
+  return both
+    .slice(0, (both[0]?.distance ?? 0) < otherState ? 1 : 2)
+    .map(({ host, guest, substitution }) => ({ start: host, a: { call: host }, b: { call: guest, substitution } }));
+}

@@ -1,0 +1,155 @@
+/** The rows before a recorded call: which of them it names, how they refer to each other, and how alike two are. */
+import type { Snapshot } from '../../../database/database';
+import type { Contents } from '../../../database/sql';
+import { idRange } from '../../../history/ids';
+import type { CallEvent } from '../recording';
+import { type Columns, columnsOf, fieldsOf } from '../setup-source';
+import { stateName, stringsOf } from './literals';
+
+export interface Row {
+  /** As statements name it: `items`, `audit.events`. */
+  readonly table: string;
+  readonly values: ReadonlyMap<string, string | null>;
+  /** The ids of the rows that it refers to, by column. */
+  readonly parents: Map<string, string>;
+  id?: string;
+}
+
+/** An argument that names a row: by its id, or by the value of a column such as `slug`. */
+export interface Reference {
+  readonly row: Row;
+  readonly column?: string;
+}
+
+const keyName = /(?:^|_)(?:id|uuid|key|code|slug|token|ref|reference|number|email|name|username|handle|login|sku)$/;
+const mostReferences = 6;
+
+export const isId = (text: string | null | undefined): text is string =>
+  /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text ?? '') || (Number(text) >= idRange.first && Number(text) < idRange.end);
+
+const plainName = (name: string) => name.replaceAll('"', '').toLowerCase();
+
+export const tableName = (name: string): string => plainName(name).replace(/^public\./, '');
+
+function append<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
+  if (!lists.get(key)?.push(value)) lists.set(key, [value]);
+}
+
+export class Rows {
+  readonly #tables = new Map<string, Row[]>();
+  readonly #byId = new Map<string, Row>();
+  readonly #byKey = new Map<string, Required<Reference>[]>();
+  readonly #children = new Map<string, Row[]>();
+  /** In the order of the snapshot. */
+  readonly #all: Row[] = [];
+
+  constructor(
+    private readonly snapshot: Snapshot,
+    columns: Readonly<Record<string, Columns>>,
+  ) {
+    for (const [repo, text] of Object.entries(snapshot)) {
+      const contents: Contents = JSON.parse(text);
+      for (const [name, list] of Object.entries(contents.tables ?? {})) {
+        const names = columnsOf(name, contents, columns[repo] ?? {}).map((column) => column && plainName(column.name));
+        for (const row of list) {
+          const values = new Map(fieldsOf(row).flatMap((value, index) => (names[index] ? [[names[index], value] as const] : [])));
+          this.#all.push({ table: tableName(name), values, parents: new Map() });
+        }
+      }
+    }
+    for (const row of this.#all) this.#identify(row, row.values.get('id'));
+    // A key with another name comes first. In a join table that is the id of another row, which is taken by now.
+    for (const row of this.#all) if (!row.values.has('id')) this.#identify(row, [...row.values.values()][0]);
+    for (const row of this.#all) this.#index(row);
+  }
+
+  #identify(row: Row, id: string | null | undefined): void {
+    if (!isId(id) || this.#byId.has(id)) return;
+    row.id = id;
+    this.#byId.set(id, row);
+  }
+
+  #index(row: Row): void {
+    append(this.#tables, row.table, row);
+    for (const [column, value] of row.values) {
+      if (value === null || value === row.id) continue;
+      if (isId(value) && (this.#byId.has(value) || column.endsWith('_id'))) {
+        row.parents.set(column, value);
+        append(this.#children, value, row);
+      } else if (keyName.test(column)) append(this.#byKey, value, { row, column });
+    }
+  }
+
+  /** The oldest first, unless they were updated. */
+  inTable(table: string): readonly Row[] {
+    return this.#tables.get(table) ?? [];
+  }
+
+  withId(id: string | undefined): Row | undefined {
+    return this.#byId.get(id ?? '');
+  }
+
+  childrenOf({ id = '' }: Row): readonly Row[] {
+    return this.#children.get(id) ?? [];
+  }
+
+  namedBy({ identifiers, argumentsText }: CallEvent): readonly Reference[] {
+    const byId = identifiers.flatMap((id) => this.#byId.get(id) ?? []);
+    const byKey = [...new Set([...identifiers, ...stringsOf(argumentsText ?? '')])].flatMap((text) => {
+      const [only, ...more] = this.#byKey.get(text) ?? [];
+      return only && more.length === 0 && !byId.includes(only.row) && !/^\d{1,8}$/.test(text) ? [only] : [];
+    });
+    return [...byId.map((row) => ({ row })), ...byKey].slice(0, mostReferences);
+  }
+
+  /** The snapshot without these rows and those that refer to them. */
+  without(rows: readonly Row[]): Snapshot {
+    const gone = new Set(rows);
+    for (const row of gone) for (const child of this.childrenOf(row)) gone.add(child);
+    let index = 0;
+    const isKept = () => !gone.has(this.#all[index++] as Row);
+    const parts = Object.entries(this.snapshot).map(([repo, text]) => {
+      const contents: Contents = JSON.parse(text);
+      const tables = Object.entries(contents.tables ?? {}).map(([name, list]) => [name, list.filter(isKept)] as const);
+      return [repo, JSON.stringify({ ...contents, tables: Object.fromEntries(tables.filter(([, list]) => list.length > 0)) })];
+    });
+    return Object.fromEntries(parts);
+  }
+}
+
+/** A status, a role or a flag as it is, and of any other column only whether it is NULL. */
+const stateIn = (column: string, value: string | null | undefined): string =>
+  typeof value !== 'string' ? '-' : /^[tf]$/.test(value) || (stateName.test(column) && !isId(value)) ? value : '+';
+
+export const stateOf = ({ table, values }: Row): string => `${table}(${[...values].map(([column, value]) => stateIn(column, value))})`;
+
+/** What another status or role adds to a distance. Another NULL adds 1. */
+export const otherState = 5;
+
+export function distanceOf(x: Row, y: Row): number {
+  let distance = 0;
+  for (const [column, value] of x.values) {
+    const states = [stateIn(column, value), stateIn(column, y.values.get(column))];
+    if (states[0] !== states[1]) distance += states.every((state) => state === '-' || state === '+') ? 1 : otherState;
+  }
+  return distance;
+}
+
+const mostChildren = 50;
+
+/** The kinds of rows in `tables` that refer to this one. They are part of its state: a user is an owner through a membership. */
+export function linksOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
+  const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
+  const kindOf = ({ table, values }: Row) =>
+    `${table}(${[...values].map(([column, value]) => stateIn(column, value)).filter((state) => state !== '-' && state !== '+')})`;
+  return [...new Set(children.slice(-mostChildren).map(kindOf))].sort();
+}
+
+export const differenceOf = (x: readonly string[], y: readonly string[]): number =>
+  x.filter((item) => !y.includes(item)).length + y.filter((item) => !x.includes(item)).length;
+
+/** What to replace so that a call names `to` where it named a row. */
+export function renaming({ row, column }: Reference, to: Row): readonly (readonly [string, string])[] {
+  const [old, value] = column === undefined ? [row.id, to.id] : [row.values.get(column), to.values.get(column)];
+  return old && value && !/["\\#\p{C}]/u.test(value) ? [[old, value]] : [];
+}

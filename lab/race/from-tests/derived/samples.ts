@@ -1,0 +1,105 @@
+/** A few recorded calls of each kind. Neither the order of the log nor the number of tests decides which, or how many. */
+import { checksum } from '../../../../core/text/checksum';
+import { accessOf, skipReason, titleOf } from '../pairs';
+import type { CallEvent, RecordedEvent } from '../recording';
+import { variantOf } from './literals';
+import { tableName } from './rows';
+
+export interface Sample {
+  readonly call: CallEvent;
+  /** The function, and what its arguments ask for. It is part of ids, so it shows no argument. */
+  readonly request: string;
+  /** The tables in which it changed rows. */
+  readonly writes: ReadonlySet<string>;
+  /** Those of them in which it changed or deleted rows that were there. */
+  readonly alters: ReadonlySet<string>;
+  /** The tables that it queries. */
+  readonly queries: ReadonlySet<string>;
+  /** All that may decide its answer: the tables that it queries, alters, or has arguments from. */
+  readonly reads: ReadonlySet<string>;
+  /** `orders.status`, without the times of the last change. */
+  readonly sets: ReadonlySet<string>;
+  /** Its queries, by their number in the log. */
+  readonly checks: readonly { readonly id: number; readonly tables: readonly string[]; readonly counts: boolean }[];
+}
+
+const mostVariants = 8;
+const mostCalls = 8;
+
+export const compareText = (x: string, y: string): number => (x < y ? -1 : Number(x > y));
+
+const placeOf = ({ place }: CallEvent) => `${place?.path ?? '~'}:${String(place?.line ?? 0).padStart(6, '0')}`;
+
+/** The samples are in the order of their requests and tests. */
+export async function samplesOf(events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>): Promise<readonly Sample[]> {
+  const statements = new Map<number, string>();
+  const kinds = new Map<string, Map<string, Map<string, CallEvent>>>();
+  for await (const event of events) {
+    if (event.type === 'statement') statements.set(event.id, event.sql);
+    if (event.type !== 'call' || skipReason(event) || event.statementCount === 0) continue;
+    const kind = `${titleOf(event)} ${event.refusal ?? ''} ${[...new Set(event.statements.map(({ id }) => id))]}`;
+    const variants = kinds.get(kind) ?? new Map<string, Map<string, CallEvent>>();
+    const variant = variantOf(event.argumentsText ?? '');
+    const calls = variants.get(variant) ?? new Map<string, CallEvent>();
+    if (event.size < (calls.get(placeOf(event))?.size ?? Number.POSITIVE_INFINITY)) calls.set(placeOf(event), event);
+    kinds.set(kind, keepFirst(variants.set(variant, keepFirst(calls, mostCalls)), mostVariants));
+  }
+  const samples = [...kinds.values()].flatMap((variants) =>
+    [...variants].flatMap(([variant, calls]) => [...calls.values()].map((call) => sampleOf(call, variant, statements))),
+  );
+  const sqlOf = ({ call }: Sample) => call.statements.map(({ id }) => statements.get(id)).join();
+  return samples.sort(
+    (x, y) => compareText(x.request, y.request) || compareText(placeOf(x.call), placeOf(y.call)) || compareText(sqlOf(x), sqlOf(y)),
+  );
+}
+
+function keepFirst<T>(map: Map<string, T>, most: number): Map<string, T> {
+  for (const key of map.size > most ? [...map.keys()].sort().slice(most) : []) map.delete(key);
+  return map;
+}
+
+function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<number, string>): Sample {
+  const ran = [...new Map(call.statements.map((statement) => [`${statement.id} ${statement.wrote}`, statement])).values()].map(
+    ({ id, wrote, tables: changed }) => {
+      const sql = statements.get(id) ?? '';
+      const { verb, tables } = accessOf(sql);
+      const named = tables.map(tableName);
+      const written = wrote ? (changed?.length ? changed.map(tableName) : named.slice(0, 1)) : [];
+      return { id, sql, verb, written, queried: wrote ? named.slice(1) : named };
+    },
+  );
+  const alters = ran.flatMap(({ verb, written }) => (verb === 'INSERT' ? [] : written));
+  const queries = ran.flatMap(({ queried }) => queried);
+  return {
+    call,
+    request: variant === '' ? titleOf(call) : `${titleOf(call)} ${checksum(variant)}`,
+    writes: new Set(ran.flatMap(({ written }) => written)),
+    alters: new Set(alters),
+    queries: new Set(queries),
+    reads: new Set([...queries, ...alters, ...(call.loads ?? []).map(tableName)]),
+    sets: new Set(ran.flatMap(({ sql, written: [table] }) => (table ? columnsSetBy(sql).map((column) => `${table}.${column}`) : []))),
+    checks: ran.flatMap(({ id, sql, written, queried }) =>
+      written.length === 0 ? [{ id, tables: queried, counts: /\b(?:count|sum)\(/i.test(sql) }] : [],
+    ),
+  };
+}
+
+function columnsSetBy(sql: string): readonly string[] {
+  const [assignments = ''] = sql.split(/ SET /i, 2)[1]?.split(/ (?:WHERE|FROM|RETURNING) /i, 1) ?? [];
+  const columns = assignments.split(',').flatMap((part) => /^ ?"?(\w+)"? ?=/.exec(part)?.[1]?.toLowerCase() ?? []);
+  return columns.filter((column) => !/^(?:updated|modified)_at$/.test(column));
+}
+
+export const overlaps = (x: ReadonlySet<string>, y: ReadonlySet<string>): boolean => [...x].some((item) => y.has(item));
+
+export function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
+  const groups = new Map<string, [T, ...T[]]>();
+  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
+  return [...groups.values()];
+}
+
+/** The first of those with the least cost. */
+export function cheapest<T>(items: readonly T[], costOf: (item: T) => number): T | undefined {
+  const costs = items.map(costOf);
+  return items[costs.indexOf(costs.reduce((least, cost) => Math.min(least, cost), Number.POSITIVE_INFINITY))];
+}

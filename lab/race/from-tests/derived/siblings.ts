@@ -1,0 +1,89 @@
+/** A call, and the same call on a row like the one that it names: two owners remove each other. */
+import { checksum } from '../../../../core/text/checksum';
+import type { Candidate, Draft, RowsOf } from './candidate';
+import { differenceOf, distanceOf, linksOf, otherState, type Reference, type Row, type Rows, renaming, stateOf } from './rows';
+import { cheapest, compareText, groupedBy, overlaps, type Sample } from './samples';
+import type { Substitution } from './substitution';
+
+const mostCompared = 20;
+const mostOfRequest = 4;
+
+interface Found {
+  readonly key: string;
+  readonly distance: number;
+  readonly counts: boolean;
+  readonly drafts: readonly Draft[];
+}
+
+/** `samples` are calls that succeeded. */
+export function siblingsOf(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+  return groupedBy(samples, ({ request }) => request).flatMap((own) => {
+    const found = own.flatMap((sample) => (overlaps(sample.reads, sample.writes) ? foundIn(sample, rowsOf) : []));
+    const best = groupedBy(found, ({ key }) => key).flatMap((group) => cheapest(group, ({ distance }) => distance) ?? []);
+    best.sort((x, y) => Number(y.counts) - Number(x.counts) || x.distance - y.distance || compareText(x.key, y.key));
+    return best
+      .slice(0, mostOfRequest)
+      .map(({ key, counts, drafts }): Candidate => ({ key, kind: 'sibling', rank: counts ? 0 : 2, drafts: () => drafts }));
+  });
+}
+
+function foundIn({ call, request, reads, writes, alters, queries, checks }: Sample, rowsOf: RowsOf): readonly Found[] {
+  const rows = rowsOf(call);
+  const references = rows.namedBy(call);
+  const looksAround = overlaps(queries, writes);
+  const counts = checks.some((check) => check.counts && check.tables.some((table) => writes.has(table)));
+  const found = references.flatMap((reference, index) => {
+    const { row } = reference;
+    // Calls that see only the row that they change do not meet on two rows.
+    if (!looksAround && alters.has(row.table) && !references.some((other) => other !== reference && other.row.table === row.table))
+      return [];
+    const links = linksOf(row, rows, reads);
+    const others = nearby(row, rows, references).flatMap((other) => {
+      const distance = distanceOf(row, other) + 3 * differenceOf(links, linksOf(other, rows, reads));
+      const isApart = differenceOf(contextOf(row, rows, reads), contextOf(other, rows, reads));
+      return distance < 2 * otherState ? [{ other, distance: distance + Math.min(isApart, 4) }] : [];
+    });
+    const nearest = cheapest(others, ({ distance }) => distance);
+    const substitution = nearest && exchange(reference, nearest.other, references, rows);
+    if (!nearest || !substitution?.size) return [];
+    const draft: Draft = { start: call, a: { call }, b: { call, substitution } };
+    // A rule such as "one must remain" shows only on the last two.
+    const isNamed = (other: Row) => other === nearest.other || references.some((named) => named.row === other);
+    const spare = others.flatMap(({ other, distance }) => (distance === nearest.distance && !isNamed(other) ? (other.id ?? []) : []));
+    const lastTwo: Draft = { ...draft, without: (all) => spare.flatMap((id) => all.withId(id) ?? []) };
+    const drafts = spare.length > 0 && looksAround && alters.size > 0 ? [draft, lastTwo] : [draft];
+    const key = `sibling ${request} ${index} ${checksum([stateOf(row), ...links, counts].join())}`;
+    return [{ key, distance: nearest.distance, counts, drafts, exchanged: JSON.stringify([...substitution].sort()) }];
+  });
+  return groupedBy(found, ({ exchanged }) => exchanged).map(([first]) => first);
+}
+
+/** The other rows of its table: those that the call names, then the newest. */
+function nearby(row: Row, rows: Rows, references: readonly Reference[]): readonly Row[] {
+  const named = references.flatMap((reference) => (reference.row.table === row.table ? [reference.row] : []));
+  return [...new Set([...named, ...rows.inTable(row.table).slice(-mostCompared)])].filter((other) => other !== row);
+}
+
+/** What a row belongs to, also through the rows that refer to it: the organization of a user. */
+function contextOf(row: Row, rows: Rows, tables: ReadonlySet<string>): readonly string[] {
+  const children = rows.childrenOf(row).filter(({ table }) => tables.has(table));
+  return [...new Set([row, ...children.slice(-mostCompared)].flatMap(({ parents }) => [...parents.values()]))].filter(
+    (id) => id !== row.id,
+  );
+}
+
+/** The rows that the two refer to go with them. A call that names both, such as an actor and a target, gets each in the place of the other. */
+function exchange(reference: Reference, sibling: Row, references: readonly Reference[], rows: Rows): Substitution {
+  const pairs: (readonly [Row | undefined, Row | undefined])[] = [
+    [reference.row, sibling],
+    ...[...reference.row.parents].map(([column, id]) => [rows.withId(id), rows.withId(sibling.parents.get(column))] as const),
+  ];
+  const partners = new Map<Row, Row>();
+  for (const [x, y] of pairs) if (x && y && x !== y && !partners.has(x) && !partners.has(y)) partners.set(x, y).set(y, x);
+  return new Map(
+    references.flatMap((named) => {
+      const partner = partners.get(named.row);
+      return partner ? renaming(named, partner) : [];
+    }),
+  );
+}

@@ -1,0 +1,62 @@
+/** Moves a call to the rows of another test. */
+import type { CallEvent } from '../recording';
+import type { RowsOf } from './candidate';
+import { stringsOf } from './literals';
+import { differenceOf, distanceOf, isId, linksOf, otherState, type Row, renaming } from './rows';
+import { cheapest, type Sample } from './samples';
+import type { Substitution } from './substitution';
+
+export interface Transplant {
+  readonly substitution: Substitution;
+  /** How much the rows differ from those that the call had. */
+  readonly distance: number;
+}
+
+const mostCompared = 20;
+
+/** Undefined if the host has no row of a table in which the guest names one by its id. */
+export function transplant({ call: guest, reads, alters }: Sample, host: CallEvent, rowsOf: RowsOf): Transplant | undefined {
+  const [own, rows] = [rowsOf(guest), rowsOf(host)];
+  const references = own.namedBy(guest);
+  const hosts = rows.namedBy(host).map(({ row }) => row);
+  const related = hosts.flatMap((row) => [
+    ...[...row.parents.values()].flatMap((id) => rows.withId(id) ?? []),
+    ...rows.childrenOf(row).slice(-mostCompared),
+  ]);
+  const partners = new Map<Row, Row>();
+  const isTaken = (row: Row) => [...partners.values()].includes(row);
+  const unlikeness = (from: Row, to: Row) => distanceOf(from, to) + differenceOf(linksOf(from, own, reads), linksOf(to, rows, reads));
+
+  /** The seller of one offer is the seller of the other. */
+  const assign = (from: Row, to: Row): void => {
+    partners.set(from, to);
+    for (const [column, id] of from.parents) {
+      const [x, y] = [own.withId(id), rows.withId(to.parents.get(column))];
+      if (x && y && x.table === y.table && !partners.has(x)) assign(x, y);
+    }
+  };
+
+  let distance = 0;
+  for (const { row, column } of [...references].sort((x, y) => Number(alters.has(y.row.table)) - Number(alters.has(x.row.table)))) {
+    // The calls must meet on the row that they change, whatever its state.
+    const remoteness = (other: Row) => (hosts.includes(other) ? 0 : related.includes(other) ? 1 : 2) * (alters.has(row.table) ? 100 : 1);
+    const pool = [...hosts, ...related, ...rows.inTable(row.table).slice(-mostCompared)].filter(({ table }) => table === row.table);
+    const partner =
+      partners.get(row) ?? cheapest(pool, (other) => unlikeness(row, other) + remoteness(other) + (isTaken(other) ? 1000 : 0));
+    if (!partner && column === undefined) return undefined;
+    if (!partner) continue;
+    distance += unlikeness(row, partner) + Number(!hosts.includes(partner) && !related.includes(partner));
+    assign(row, partner);
+  }
+
+  // A token whose hash is stored names a row too, but not one that can be looked up here.
+  const [tokens = [], hostTokens = []] = [guest, host].map(({ argumentsText }) =>
+    stringsOf(argumentsText ?? '').filter((text) => /^[\w+/=.-]{20,}$/.test(text) && !isId(text)),
+  );
+  const substitution = new Map([
+    ...tokens.flatMap((token, index) => (hostTokens[index] ? [[token, hostTokens[index]] as const] : [])),
+    ...[...partners].flatMap(([row, partner]) => renaming({ row }, partner)),
+    ...references.flatMap((reference) => (partners.has(reference.row) ? renaming(reference, partners.get(reference.row) as Row) : [])),
+  ]);
+  return { substitution, distance: distance + 4 * otherState * tokens.filter((token) => !substitution.has(token)).length };
+}

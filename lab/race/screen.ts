@@ -1,0 +1,87 @@
+/** Keeps a derived pair only if one of its calls can make the other refuse. That takes one or two serial runs, before any scenario is announced. */
+import { counted } from '../../core/text/words';
+import type { History, Run, Side } from '../history/race';
+import { isValueChange, writtenIn } from '../oracles/race/changes';
+import { outcomesOf, sides } from '../oracles/race/outcome';
+import { defaultLimits } from './examine';
+import { type Runner, ScenarioError } from './runner';
+import type { Scenario } from './scenario';
+import { Trials } from './trials';
+
+export interface Screened {
+  readonly scenarios: readonly Scenario[];
+  readonly notes: readonly string[];
+}
+
+/** Of a time budget. It does not count against it, as the recording does not. */
+const shareOfBudget = 0.25;
+
+export async function screen(
+  all: readonly Scenario[],
+  stage: Runner['stage'],
+  { signal, budgetMs = Number.POSITIVE_INFINITY }: { readonly signal?: AbortSignal | undefined; readonly budgetMs?: number | undefined },
+): Promise<Screened> {
+  const start = performance.now();
+  const scenarios: Scenario[] = [];
+  const counts = { tried: 0, kept: 0, untried: 0 };
+  for (const scenario of all) {
+    signal?.throwIfAborted();
+    if (!scenario.derived) scenarios.push(scenario);
+    else if (performance.now() - start > budgetMs * shareOfBudget) counts.untried++;
+    else {
+      counts.tried++;
+      if (!(await isContested(scenario, stage))) continue;
+      counts.kept++;
+      scenarios.push(scenario);
+    }
+  }
+  const { tried, kept, untried } = counts;
+  const notes = [
+    ...(tried > 0 ? [`Of ${counted(tried, 'pair')} that no test makes, kept ${kept} in which one call makes the other refuse.`] : []),
+    ...(untried > 0 ? [`Not tried within the time budget: ${counted(untried, 'pair')} that no test makes.`] : []),
+  ];
+  return { scenarios, notes };
+}
+
+async function isContested(scenario: Scenario, stageOf: Runner['stage']): Promise<boolean> {
+  const limits = { ...defaultLimits, ...scenario.limits };
+  const nodes = scenario.nodes?.includes(2) === false ? 1 : 2;
+  try {
+    const trials = new Trials(scenario, await stageOf(scenario, limits), limits, () => {});
+    [trials.localPauses, trials.keepsMemory] = [false, true];
+    // Call b is the one that has not run on these rows.
+    for (const order of ['ba', 'ab'] as const) {
+      const run = await trials.run({ nodes, order });
+      trials.add([run]);
+      if (!firstSucceeds(trials.history, run)) return false;
+    }
+    return dependsOnOrder(trials.history);
+  } catch (error) {
+    if (error instanceof ScenarioError) return false;
+    throw error;
+  }
+}
+
+const firstOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');
+
+export function firstSucceeds(history: History, run: Run): boolean {
+  const kind = outcomesOf(history).of(run).kinds[firstOf(run)];
+  return (
+    !/^(?:\*\* |(?:\{:ok, )?\{?:error\b)/.test(kind) && run.steps.some(({ side, effect }) => side === firstOf(run) && effect === 'write')
+  );
+}
+
+/** `history` has both serial orders. */
+export function dependsOnOrder(history: History): boolean {
+  const outcomes = outcomesOf(history);
+  const [ab, ba] = ['ab', 'ba'].map((order) => history.runs.find((run) => run.order === order));
+  if (!ab || !ba) return false;
+  const asSecond = { a: ba, b: ab };
+  const losers = sides.filter((side) => outcomes.of(ab).kinds[side] !== outcomes.of(ba).kinds[side]);
+  const [loser] = losers;
+  if (loser === undefined || losers.length === 2) return loser !== undefined;
+  // An edit and a delete of one row have no rule between them: the edit only finds nothing.
+  const run = asSecond[loser];
+  const deletes = writtenIn(run, history).some((change) => !isValueChange(change) && change.got < change.wanted);
+  return !(deletes && /^(?:nil$|\{:error, :not_found\}|\*\* \([\w.]*(?:NoResults|NotFound|Stale))/.test(outcomes.of(run).answers[loser]));
+}
