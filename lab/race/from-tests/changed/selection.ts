@@ -109,7 +109,9 @@ export class ChangeSelection {
   narrow(plan: Plan): Plan {
     const isSelected = ({ a, b }: Scenario) =>
       [a, b].some((call) => call.kind !== 'recorded' || this.#selected.has(`${call.module}.${call.function}`));
-    const leftOut = new Map(plan.scenarios.flatMap((scenario) => (isSelected(scenario) ? [] : [[scenario.id, scenario.name] as const])));
+    // A derived pair is no scenario until it has been screened.
+    const made = plan.scenarios.filter(({ derived }) => !derived);
+    const leftOut = new Map(made.flatMap((scenario) => (isSelected(scenario) ? [] : [[scenario.id, scenario.name] as const])));
     const writes = plan.writes?.map((group): WriteGroup => {
       const scenarios = group.scenarios?.filter((id) => !leftOut.has(id)) ?? [];
       if (scenarios.length === (group.scenarios?.length ?? 0)) return group;
@@ -126,7 +128,7 @@ export class ChangeSelection {
       .filter((one) => !idle.some(({ name }) => withoutArity(name) === withoutArity(one.name)));
     return {
       ...plan,
-      scenarios: plan.scenarios.filter(({ id }) => !leftOut.has(id)),
+      scenarios: plan.scenarios.filter(isSelected),
       ...(writes && { writes }),
       unexercised: [...untested, ...idle],
       change: { ...this.#change, scenariosLeftOut: [...leftOut].map(([id, name]) => ({ id, name })) },
