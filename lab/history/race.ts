@@ -70,6 +70,10 @@ export interface Step {
   readonly target: string | null;
   /** The tables that an SQL statement names or changes. */
   readonly tables?: readonly string[];
+  /** Set if an SQL statement changed rows: their tables, where the server names them. */
+  readonly changed?: readonly string[];
+  /** Set if an SQL statement is in a transaction, or ends it. It tells apart those that one process has open in several Repos. */
+  readonly transaction?: number;
   /** Innermost first. */
   readonly stack: readonly Frame[];
   /** If the step loads an argument of the call: where the called function first uses each field of it, in order. */
@@ -93,6 +97,10 @@ export interface Run {
   /** The calls, where they ran one after the other: `ab`, `ba`, one alone, or none. Absent for an interleaving. */
   readonly order?: '' | 'a' | 'b' | 'ab' | 'ba';
   readonly steps: readonly Step[];
+  /** Call `a` was killed after this many steps, and `b` is its retry. */
+  readonly diedAfter?: number;
+  /** In a serial order: the calls that are a worker's `perform/1`, and whether the job has another attempt. */
+  readonly jobs?: Readonly<Partial<Record<Side, 'retried' | 'last'>>>;
   /** Whether the steps began as the schedule asked. */
   readonly followed: boolean;
   readonly answers: Readonly<Partial<Record<Side, Answer>>>;

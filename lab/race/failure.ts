@@ -21,16 +21,20 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
   const { message, ...problem } = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, evidence.calls);
-  const raceFile = raceFileOf({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls);
   return {
     ...problem,
     message: message + cause,
     rank: -harm,
     ...evidence,
     differences: [...failed.differences, ...exceptions(run)],
-    ...(raceFile && { raceFile }),
-    ...(raceFile && !scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }),
+    ...savedAs({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls, run),
   };
+}
+
+export function savedAs(scenario: Scenario, names: Names, run: Run): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
+  const raceFile = raceFileOf(scenario, names);
+  if (!raceFile) return {};
+  return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
 }
 
 /** It has no race file, since that would pass. */
@@ -128,7 +132,7 @@ function scheduleProblem({ kind, bothSucceed, effect, run }: Failed, names: Name
 
 const placeOf = ({ path, line }: Frame): Place => ({ path, line });
 
-function shownStep({ side, node, process, label, uses, stack: [frame] }: Step): ShownStep {
+export function shownStep({ side, node, process, label, uses, stack: [frame] }: Step): ShownStep {
   return {
     side,
     node: sides[node] ?? 'a',

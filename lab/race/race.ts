@@ -9,6 +9,7 @@ import { isInShard, type Shard } from '../shard';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import { watchChanges } from './changes';
 import { coverageOf, unexercisedOf } from './coverage';
+import { Crashes } from './crashes';
 import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NothingShared } from './examine';
 import { functionCalled, functionsIn, readCode } from './own-code';
@@ -31,6 +32,8 @@ export interface RaceOptions extends LabOptions {
   /** These are added to every scenario's own. */
   readonly ignore?: readonly string[];
   readonly pauseIn?: readonly string[];
+  /** False: no call is crashed. */
+  readonly crashes?: boolean;
   readonly shard?: Shard | undefined;
   /** Counts from the first scenario. */
   readonly budgetMs?: number | undefined;
@@ -52,7 +55,8 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   try {
     let booting: Promise<Runner> | undefined;
     const boot = () => (booting ??= Runner.boot(lab));
-    const plan = await planner({ lab, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
+    const planned = await planner({ lab, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
+    const plan = options.crashes === false ? withoutCrashes(planned) : planned;
     let scenarios: readonly Scenario[] = plan.scenarios
       .filter(({ id }) => isInShard(id, options.shard))
       .map((scenario) => withOptions(scenario, options));
@@ -108,6 +112,12 @@ function notingFunctions(stage: Stage, scenario: Scenario, modules: ReadonlySet<
   return Object.assign(Object.create(stage), { run });
 }
 
+/** A written scenario that only crashes stays in the plan, and is skipped. */
+function withoutCrashes(plan: Plan): Plan {
+  const kept = plan.scenarios.filter(({ crashes, optional }) => !(crashes === 'only' && optional));
+  return { ...plan, scenarios: kept.map(({ crashes, ...scenario }) => (crashes === 'only' ? { ...scenario, crashes } : scenario)) };
+}
+
 function withOptions(scenario: Scenario, { overrides, ignore = [], pauseIn = [] }: RaceOptions): Scenario {
   return {
     ...scenario,
@@ -134,7 +144,7 @@ function dependenciesToPause({ project }: Lab, names: ReadonlySet<string>): read
 async function runScenarios(
   stage: Runner['stage'],
   scenarios: readonly Scenario[],
-  { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent }: RaceOptions,
+  { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent, crashes: mayCrash = true }: RaceOptions,
 ): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
   const start = performance.now();
   const results: ScenarioResult[] = [];
@@ -144,9 +154,11 @@ async function runScenarios(
     const limits: Limits = { ...defaultLimits, ...scenario.limits };
     const began = performance.now();
     let examination: Examination | undefined;
+    let crashes: Crashes | undefined;
     let runs = 0;
     const result = (status: Status, reason?: string): ScenarioResult => {
-      const summary = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
+      const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
+      const summary = crashes?.addedTo(raced) ?? raced;
       const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
       const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
       return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };
@@ -165,11 +177,15 @@ async function runScenarios(
 
     if (stop) return result('not-run', stop.message);
     onEvent?.({ type: 'started', scenario });
+    if (scenario.crashes && !mayCrash) return result('skipped', 'crashes are turned off.');
     const undecided = scenario.optional ? 'skipped' : 'inconclusive';
     try {
-      examination = new Examination(scenario, await stage(scenario, limits), limits, beforeRun);
-      await examination.run();
-      const { doubt } = examination;
+      const loaded = await stage(scenario, limits);
+      if (scenario.crashes) crashes = new Crashes(scenario, limits, beforeRun);
+      if (scenario.crashes !== 'only') examination = new Examination(scenario, crashes?.watching(loaded) ?? loaded, limits, beforeRun);
+      await examination?.run();
+      await crashes?.run(loaded, stage);
+      const doubt = examination?.doubt ?? crashes?.doubt;
       return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
     } catch (error) {
       const asked = stopOf(error, signal);

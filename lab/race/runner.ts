@@ -24,6 +24,10 @@ export interface RunRequest {
   readonly nodes: NodeCount;
   readonly order?: NonNullable<Run['order']>;
   readonly prefix?: readonly string[];
+  /** Call `b` is the retry of call `a`: a job has its next attempt, and rows among the arguments are loaded again. */
+  readonly isRetry?: boolean;
+  /** In a serial order: kill call `a` after this many steps, unless it has returned. */
+  readonly crashAfter?: number;
   /** Restart the application even if no write to its memory was seen. */
   readonly restart: boolean;
   /** Do not restart the application although its memory was written. */
@@ -50,7 +54,8 @@ export interface Stage {
 
 type Text = { text: string; quoted: string | undefined } | undefined;
 type Names = Partial<Record<Side, string | null>>;
-type Conducted = Pick<Run, 'steps' | 'answers' | 'followed'> & { ending: 'returned' | 'timeout' | 'too_many_steps' };
+type Conducted = Pick<Run, 'steps' | 'answers' | 'followed'> &
+  Required<Pick<Run, 'jobs'>> & { died: boolean; ending: 'returned' | 'timeout' | 'too_many_steps' };
 type Conduct = {
   nodes: string[];
   calls: string[];
@@ -59,11 +64,14 @@ type Conduct = {
   max_steps: number;
   timeout: number;
   linger: number;
+  retry: boolean;
+  crash_after: number | null;
 };
 
 const init = request('Netsplit.Race', 'init');
 const instrument = request<{ dependencies: readonly string[] }, readonly Unpaused[]>('Netsplit.Race.Instrument', 'load');
 const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
+const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
 const clean = request<NoArgument, boolean>('Netsplit.Race', 'clean');
 const isDown = request<NoArgument, boolean>('Netsplit.Race', 'down?');
 const begin = request<{ run: number; local_pauses: boolean }>('Netsplit.Race', 'begin');
@@ -120,6 +128,8 @@ export class Runner {
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {
     const names = await this.#compile(scenario);
+    if (scenario.crashes && sides.some((side) => scenario[side].text?.includes('perform_job')))
+      for (const node of this.nodes) await node.call(watchJobs, {});
     const state = scenario.setup?.kind === 'recorded' ? scenario.setup : undefined;
     const snapshot: Snapshot | undefined =
       state?.snapshotFile === undefined ? undefined : JSON.parse(readFileSync(state.snapshotFile, 'utf8'));
@@ -134,7 +144,8 @@ export class Runner {
     let isRestored = false;
     let wroteMemory = false;
 
-    const run = async ({ nodes: count, order, prefix = [], restart, keepsMemory, localPauses, lingerMs }: RunRequest): Promise<Run> => {
+    const run = async (asked: RunRequest): Promise<Run> => {
+      const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, restart, keepsMemory, localPauses, lingerMs } = asked;
       const live = this.nodes.slice(0, count);
       const nodes = live.map(({ name }) => name);
       const dirty = (await Promise.all(this.nodes.map((node) => node.call(clean, {})))).includes(true);
@@ -159,7 +170,13 @@ export class Runner {
 
       const calls = [...(order ?? 'ab')];
       const serial = order !== undefined;
-      const options = { max_steps: limits.steps, timeout: limits.callMs + lingerMs, linger: lingerMs };
+      const options = {
+        max_steps: limits.steps,
+        timeout: limits.callMs + lingerMs,
+        linger: lingerMs,
+        retry: isRetry,
+        crash_after: crashAfter,
+      };
       const done = await first.call(conduct, { nodes, calls, serial, prefix: serial ? calls.slice(0, 1) : prefix, ...options });
       // Whatever is still running may hold locks and connections.
       if (done.ending !== 'returned') this.#running = 0;
@@ -170,7 +187,8 @@ export class Runner {
       const answers = Object.fromEntries(calls.map((side) => [side, this.#located(done.answers[side as Side] ?? { timeout: true })]));
       const found = await tables.afterCalls(done.steps.map((step): Step => this.#located(step)));
       checkSize(found.rows, limits);
-      return { nodes: count, ...(serial && { order }), followed: done.followed, answers, observed, ...found };
+      const death = done.died && crashAfter !== null && { diedAfter: crashAfter };
+      return { nodes: count, ...(serial && { order, jobs: done.jobs }), ...death, followed: done.followed, answers, observed, ...found };
     };
 
     const checkCompared = () => {

@@ -12,6 +12,7 @@ import type { Planner } from '../race';
 import type { Code, RecordedState } from '../scenario';
 import type { Changes } from './changed/code';
 import { ChangeSelection, planWithoutCode } from './changed/selection';
+import { selectCrashes } from './crashes';
 import { derivePairs } from './derived/derive';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
@@ -66,8 +67,9 @@ export function planFromTests(testFiles: readonly string[], cwd: string, changes
       );
     const stateOf = (call: CallEvent) => recordedState(call, recording, database.initial, columns);
     const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
+    const crashes = await selectCrashes(recording.events());
     const derived = await derivePairs(recording.events(), recording, columns, selection.pairs);
-    const whole = planOf(selection, { ...found, derived, stateOf, isText, fileOf: (name) => recording.file(name) });
+    const whole = planOf(selection, { ...found, derived, crashes, stateOf, isText, fileOf: (name) => recording.file(name) });
     return narrowed?.narrow(whole) ?? whole;
   };
   return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planWithoutCode(changes, root) });

@@ -29,6 +29,8 @@ export interface CallEvent {
   readonly refusal?: string | null;
   /** A getter or a validation would have ended like this too, so it is a refusal only if the function can write. */
   readonly mayBeReader?: boolean;
+  /** The call is a worker's `perform/1`, and its job has another attempt or not. */
+  readonly job?: 'retried' | 'last' | null;
   /** The first statements that it ran, whether each changed a row, and in which tables. */
   readonly statements: readonly { readonly id: number; readonly wrote: boolean; readonly tables?: readonly string[] | null }[];
   readonly statementCount: number;

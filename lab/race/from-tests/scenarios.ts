@@ -3,6 +3,7 @@ import { counted } from '../../../core/text/words';
 import type { Place } from '../../history/place';
 import { listed, type PublicFunction } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
+import { type CrashSelection, crashScenario } from './crashes';
 import type { Derived } from './derived/derive';
 import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent } from './recording';
@@ -20,6 +21,7 @@ export interface Finished {
 export interface Context extends Finished {
   /** The modules that could not be wrapped. */
   readonly unrecorded: readonly string[];
+  readonly crashes?: CrashSelection;
   readonly derived?: Derived;
   /** The times in its source are still marked. */
   stateOf(call: CallEvent): RecordedState;
@@ -91,8 +93,10 @@ export function planOf(selection: Selection, context: Context): Plan {
     return { ...group, ...(place && { place }), ...(group.reason === 'library' && { isOwnTable: group.tables.some(isOwn) }) };
   });
 
-  const scenarios = [...selection.pairs, ...derived.pairs].map(scenarioOf);
-  return { scenarios, code: { writers }, writes, unexercised, notes: notesOf(selection, unrecorded, derived) };
+  const crashed = context.crashes?.pairs.map((pair) => crashScenario(scenarioOf(pair), pair.a)) ?? [];
+  const scenarios = [...selection.pairs.map(scenarioOf), ...crashed, ...derived.pairs.map(scenarioOf)];
+  const notes = [...notesOf(selection, unrecorded, derived), ...(context.crashes?.notes ?? [])];
+  return { scenarios, code: { writers }, writes, unexercised, notes };
 }
 
 function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {

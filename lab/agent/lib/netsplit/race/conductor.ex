@@ -4,10 +4,12 @@ defmodule Netsplit.Race.Conductor do
 
   It follows the prefix that the CLI chose. After that the same process goes on, then another of the
   same call, then the other call. Each step lists the processes that could have run instead.
+
+  With `crash_after`, call `a` is killed after that many steps, unless it has returned.
   """
 
   alias Netsplit.Control
-  alias Netsplit.Race.{Pause, Probe, Program, Statement}
+  alias Netsplit.Race.{Pause, Probe, Program, Statement, Transactions}
 
   # How long the nodes may fail to settle before another process is released all the same.
   @patience 2_000
@@ -39,12 +41,14 @@ defmodule Netsplit.Race.Conductor do
         last: nil,
         followed: true,
         locked?: false,
+        died?: false,
         moved_at: now()
       })
 
     # The setup may have left work behind, such as casts.
     {_, state} = settle(state)
     for node <- nodes, do: :erpc.call(node, Pause, :put_in_run, [:conductor, self()])
+    if options.retry, do: :erpc.multicall(nodes, Pause, :put_in_run, [:retry, calls])
     {ending, state} = calls |> Enum.reduce(%{state | moved_at: now()}, &add_call/2) |> loop()
     for node <- nodes, do: :erpc.call(node, Pause, :put_in_run, [:conductor, nil])
     Process.unregister(__MODULE__)
@@ -53,6 +57,8 @@ defmodule Netsplit.Race.Conductor do
       ending: ending,
       steps: Enum.reverse(state.steps),
       answers: state.answers,
+      died: state.died?,
+      jobs: if(options.serial, do: jobs(state), else: %{}),
       followed: state.followed and state.prefix == []
     }
   end
@@ -62,6 +68,13 @@ defmodule Netsplit.Race.Conductor do
   def lock_waits(%{count: count}) do
     if conductor = Process.whereis(__MODULE__), do: send(conductor, {:lock_waits, count})
     nil
+  end
+
+  defp jobs(state) do
+    for {pid, side} <- state.roots,
+        job = :erpc.call(node(pid), Pause, :get_in_run, [{:job, side}]),
+        into: %{},
+        do: {side, job}
   end
 
   defp add_call(name, state) do
@@ -86,6 +99,7 @@ defmodule Netsplit.Race.Conductor do
     waited = now() - state.moved_at
 
     cond do
+      allowed != [] and dies?(state) -> state |> crash() |> loop()
       allowed != [] and state.count >= state.max_steps -> {:too_many_steps, state}
       wanted -> state |> release(wanted, ready) |> loop()
       state.prefix != [] and waited < @lateness -> state |> await(5) |> loop()
@@ -96,6 +110,23 @@ defmodule Netsplit.Race.Conductor do
       waited > state.timeout -> {if(all_returned?(state), do: :returned, else: :timeout), state}
       true -> state |> await(10) |> loop()
     end
+  end
+
+  defp dies?(state), do: state.count == state.crash_after and not is_map_key(state.answers, :a)
+
+  # The call's tasks die with it, and by their links whatever else it started. Servers go on.
+  defp crash(state) do
+    root = for {pid, :a} <- state.roots, do: pid
+    tasks = for {pid, %{process: "Task"}} <- state.paused, node(pid) == node(), do: pid
+    Enum.each(root ++ tasks, &Transactions.abandon/1)
+    Enum.each(root ++ tasks, &Process.exit(&1, :kill))
+    await_deaths(%{state | died?: true, moved_at: now()}, tasks)
+  end
+
+  defp await_deaths(state, tasks) do
+    if is_map_key(state.answers, :a) and not Enum.any?(tasks, &is_map_key(state.paused, &1)),
+      do: state,
+      else: state |> await(:infinity) |> await_deaths(tasks)
   end
 
   defp all_returned?(state), do: map_size(state.answers) == map_size(state.roots)
@@ -239,7 +270,8 @@ defmodule Netsplit.Race.Conductor do
       {:changed, pid, side, process, tables} ->
         {actor, state} = actor(state, pid, side, process)
         {later, own} = Enum.split_while(state.steps, &(&1.actor != actor))
-        %{state | steps: later ++ List.update_at(own, 0, &Statement.changed(&1, tables))}
+        changed = &Map.put(Statement.changed(&1, tables), :changed, tables)
+        %{state | steps: later ++ List.update_at(own, 0, changed)}
 
       {:returned, side, answer} ->
         %{state | answers: Map.put(state.answers, side, answer), moved_at: now()}

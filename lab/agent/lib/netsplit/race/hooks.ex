@@ -2,7 +2,7 @@ defmodule Netsplit.Race.Hooks do
   @moduledoc "What rewritten code calls in place of its operations on shared state."
 
   alias Netsplit.Changes
-  alias Netsplit.Race.{Operations, Pause, Statement, Uses}
+  alias Netsplit.Race.{Operations, Pause, Statement, Transactions, Uses}
 
   # A longer sleep is a timer rather than a part of the call.
   @longest_sleep 1_000
@@ -172,10 +172,11 @@ defmodule Netsplit.Race.Hooks do
 
   @doc "Pauses before a statement and before the end of a transaction, in the process that sends it."
   @spec database(module, atom, [term]) :: term
-  def database(holder, :handle, [_pool, callback, parameters, _options] = arguments) do
+  def database(holder, :handle, [pool, callback, parameters, _options] = arguments) do
     sql = Pause.side() && statement(callback, parameters)
-    held? = sql && Pause.pause(fn -> describe(sql, parameters) end)
+    held? = sql && Pause.pause(fn -> Transactions.add(describe(sql, parameters), pool) end)
     reply = Pause.under_way(:statements, fn -> apply(holder, :handle, arguments) end)
+    Transactions.follow(holder, pool, callback, sql)
 
     case Changes.sql(callback, parameters) do
       nil ->

@@ -6,7 +6,7 @@ defmodule Netsplit.Race.Uses do
   It reads debug info, and follows the argument through variables and into the project's functions.
   """
 
-  alias Netsplit.Race.Pause
+  alias Netsplit.Race.{Pause, Retry}
 
   @depth 4
   @getters ~w(get fetch fetch! get_field fetch_field fetch_field! map_get)a
@@ -18,7 +18,7 @@ defmodule Netsplit.Race.Uses do
   @spec loading(mfa, non_neg_integer, (() -> result)) :: result when result: term
   def loading(function, index, load) do
     Process.put(__MODULE__, {function, index})
-    load.()
+    Retry.argument(function, load.())
   after
     Process.delete(__MODULE__)
   end
@@ -42,6 +42,8 @@ defmodule Netsplit.Race.Uses do
 
       {callee, meta,
        Enum.with_index(arguments, fn code, index ->
+         code = reloaded(code)
+
          quote do:
                  Netsplit.Race.Uses.loading(unquote(mfa), unquote(index), fn -> unquote(code) end)
        end)}
@@ -51,6 +53,11 @@ defmodule Netsplit.Race.Uses do
   end
 
   defp mark(code, _env), do: code
+
+  defp reloaded({name, _, context} = variable) when is_atom(name) and is_atom(context),
+    do: quote(do: Netsplit.Race.Retry.reloaded(unquote(variable)))
+
+  defp reloaded(code), do: code
 
   defp own?(module), do: is_atom(module) and match?({_, true}, Pause.get({:source, module}))
 

@@ -1,0 +1,66 @@
+defmodule Netsplit.Race.Retry do
+  @moduledoc """
+  Makes call `b` the retry of call `a`: a request loads its rows again, and a job has its next
+  attempt. In other runs it only notes which calls are jobs.
+  """
+
+  alias Netsplit.{Job, Patch, Replay}
+  alias Netsplit.Race.Pause
+
+  @doc "An argument of the function that a call names."
+  @spec argument(mfa, term) :: term
+  def argument({worker, :perform, 1}, %{__struct__: Oban.Job} = job), do: attempt(worker, job)
+  def argument(_function, value), do: value
+
+  @doc "Lets a call name its job through `Oban.Testing.perform_job`, where that can be wrapped."
+  @spec watch_jobs(map) :: nil
+  def watch_jobs(_) do
+    unless Patch.wrapped?(Oban.Testing),
+      do: Patch.wrap(Oban.Testing, [perform_job: 2], {__MODULE__, :perform_job})
+
+    nil
+  rescue
+    _ -> nil
+  end
+
+  @doc false
+  @spec perform_job(atom, list, function) :: term
+  def perform_job(_name, [%{__struct__: Oban.Job} = job, options], original),
+    do: original.(attempt(Module.concat([job.worker]), job), options)
+
+  def perform_job(_name, arguments, original), do: apply(original, arguments)
+
+  defp attempt(worker, job) do
+    side = Pause.side()
+    Pause.put_in_run({:job, side}, if(Job.retried?(worker, job), do: :retried, else: :last))
+
+    case Pause.get_in_run(:retry) do
+      nil ->
+        job
+
+      calls ->
+        # A job that a test builds lacks the id and the attempt that it has in production.
+        earlier = if side == :b and "a" in calls, do: 1, else: 0
+        %{job | id: job.id || 1, attempt: max(job.attempt, 1) + earlier}
+    end
+  end
+
+  @doc "Loads the columns of the Ecto structs in a value of the setup again."
+  @spec reloaded(value) :: value when value: term
+  def reloaded(value),
+    do: if(Pause.get_in_run(:retry), do: Replay.map_structs(value, &reload/1), else: value)
+
+  defp reload(%{__meta__: %{state: :loaded}} = struct),
+    do: Enum.find_value(Pause.get(:repos, []), struct, &reload(struct, &1))
+
+  defp reload(struct), do: struct
+
+  defp reload(%schema{__meta__: %{prefix: prefix}} = struct, repo) do
+    key = for field <- schema.__schema__(:primary_key), do: {field, Map.fetch!(struct, field)}
+    stored = key != [] && repo.get_by(schema, key, if(prefix, do: [prefix: prefix], else: []))
+    stored && Map.merge(struct, Map.take(stored, schema.__schema__(:query_fields)))
+  rescue
+    # The table is another Repo's, or the Repo requires an option.
+    _ -> nil
+  end
+end

@@ -1,0 +1,57 @@
+defmodule Netsplit.Race.Transactions do
+  @moduledoc """
+  Follows the transactions that a process has open: one for each Repo at most, since a nested
+  `Repo.transaction` is part of the outer one.
+  """
+
+  @doc "Adds `:transaction` to a step that runs in one. It tells those of one process apart."
+  @spec add(map, term) :: map
+  def add(step, connection) do
+    case Enum.find_index(Process.get(__MODULE__, []), &(elem(&1, 1) == connection)) do
+      nil -> step
+      index -> Map.put(step, :transaction, index)
+    end
+  end
+
+  @doc "Notes a callback of DBConnection that has run. `sql` is its statement, if it has one."
+  @spec follow(module, term, atom, String.t() | nil) :: term
+  def follow(holder, connection, callback, sql) do
+    others = List.delete(Process.get(__MODULE__, []), {holder, connection})
+
+    cond do
+      callback == :handle_begin or starts?(sql, ["BEGIN", "START TRANSACTION"]) ->
+        Process.put(__MODULE__, others ++ [{holder, connection}])
+
+      starts?(sql, ["COMMIT", "ROLLBACK"]) and not starts?(sql, ["ROLLBACK TO"]) ->
+        Process.put(__MODULE__, others)
+
+      true ->
+        nil
+    end
+  end
+
+  defp starts?(nil, _words), do: false
+
+  defp starts?(sql, words),
+    do: sql |> binary_slice(0, 20) |> String.upcase(:ascii) |> String.starts_with?(words)
+
+  @doc """
+  Rolls back for a waiting process that is about to be killed. The server would do so too, but at a
+  time that nothing reports, and until then a retry would find the locks taken.
+  """
+  @spec abandon(pid) :: :ok
+  def abandon(pid) do
+    with {:dictionary, entries} <- Process.info(pid, :dictionary),
+         {_, open} <- List.keyfind(entries, __MODULE__, 0),
+         do: Enum.each(open, &roll_back/1)
+
+    :ok
+  end
+
+  defp roll_back({holder, connection}) do
+    holder.handle(connection, :handle_rollback, [], [])
+  catch
+    # The connection was lost earlier, and its transaction with it.
+    _, _ -> nil
+  end
+end

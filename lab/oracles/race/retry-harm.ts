@@ -1,0 +1,59 @@
+/** How much the damage of a crash matters. What a maintainer would shrug at, or what something else may yet finish, is information. */
+import { effectKindOf } from '../../history/effects';
+import { isValueChange } from './changes';
+import type { Damage, Damaged } from './retry';
+
+export type Gravity = 'error' | 'warning' | 'info';
+
+export interface Harm {
+  readonly damage: Damage;
+  readonly severity: Gravity;
+  /** Of two harms, the higher is reported. */
+  readonly weight: number;
+  /** The column of a lease, or the table of pending work, through which the work may still be finished. */
+  readonly resumedBy?: string;
+}
+
+const ranks: Readonly<Record<Gravity, number>> = { info: 1, warning: 2, error: 3 };
+
+/** A row too many or too few in these misleads nobody for long. */
+const diary =
+  /(?:^|[._:])(?:(?:logs?|audits?)(?:_|$)|(?:versions|activities|attempts|history|histories|metrics|snapshots|(?:job|sync|task)_runs)$)/;
+const lease = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
+
+/** The worst of a run. */
+export function harmOfRetry(damaged: Damaged): Harm {
+  const resumedBy = resumer(damaged);
+  const harms = damaged.damages.map((damage): Harm => {
+    const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
+    const severity = isResumed ? 'info' : severityOf(damage, damaged);
+    const isCount = damage.changes.some((change) => !isValueChange(change));
+    return { damage, severity, weight: 2 * ranks[severity] + Number(isCount), ...(isResumed && { resumedBy }) };
+  });
+  return harms.reduce((worst, harm) => (harm.weight > worst.weight ? harm : worst));
+}
+
+function severityOf({ fault, table }: Damage, { run, actual }: Damaged): Gravity {
+  if (table === undefined) return 'warning';
+  const kind = effectKindOf(table);
+  if (kind === undefined) return diary.test(table) ? 'info' : 'error';
+  if (kind !== 'mail') return 'warning';
+  if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
+  // Whoever submits a form again is told that the row exists, and can ask for the mail.
+  return !run.jobs?.a && actual.answers.b.startsWith('{:error, %Ecto.Changeset{') ? 'info' : 'warning';
+}
+
+/** The dead call has left a lease, which expires, or a job or a row of an outbox, which a whole run takes back. */
+function resumer({ actual, expected }: Damaged): string | undefined {
+  for (const [table, rows] of Object.entries(actual.tables)) {
+    const [before = [], whole = []] = [expected.before[table], expected.tables[table]];
+    const isQueue = effectKindOf(table) === 'job' || table.includes('outbox');
+    if (isQueue && rows.length > Math.max(before.length, whole.length) && whole.length <= before.length) return table;
+    const held = (list: typeof rows, column: string) => list.filter((row) => row[column] !== 'NULL').length;
+    const column = Object.keys(rows[0] ?? {}).find(
+      (name) => lease.test(name) && held(rows, name) > Math.max(held(before, name), held(whole, name)),
+    );
+    if (column) return `${table}.${column}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,149 @@
+/** A confirmed failure of a crash and its retry as it is reported: its rule, its message, its place and its steps. */
+import { effectKindOf, effectNameOf, effectNoun } from '../history/effects';
+import type { Place } from '../history/place';
+import type { Frame, Step } from '../history/race';
+import { isValueChange, referencedTable } from '../oracles/race/changes';
+import { differences, shownValue, tellingChanges } from '../oracles/race/differences';
+import { type Durable, durableSteps, writesTo } from '../oracles/race/durable';
+import type { Damage, Damaged } from '../oracles/race/retry';
+import type { Harm } from '../oracles/race/retry-harm';
+import { createHider, hidden, maskSource } from '../oracles/race/secrets';
+import { causeOf } from './culprit';
+import { savedAs, shownStep } from './failure';
+import type { RaceFailure, ShownStep } from './reported';
+import type { Scenario } from './scenario';
+import { isOperation } from './search';
+
+type Hide = (text: string) => string;
+
+/** `scenario` has the one call on both sides. */
+export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, name: string): RaceFailure {
+  const { run, whole } = damaged;
+  const { damage, severity, weight } = harm;
+  const hide = createHider([run, whole]);
+  const calls = { a: maskSource(name), b: maskSource(name) };
+  const blame = blameOf(damaged, damage);
+  const fallback = scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 };
+  const place = placeOf(blame.frame) ?? fallback;
+  const write = placeOf(blame.durable?.step.stack.find(({ own }) => own)) ?? place;
+  return {
+    rule: `race-${damage.fault}`,
+    severity,
+    kind: 'state',
+    message: `${problem(calls.a, damaged, damage, blame, hide)}: ${consequence(damaged, damage, hide)}. ${advice(damaged, harm, blame)}`,
+    place,
+    ...((write.path !== place.path || write.line !== place.line) && { write }),
+    nodes: run.nodes,
+    isRetry: true,
+    calls,
+    steps: stepsOf(damaged),
+    differences: differencesOf(damaged, hide),
+    rank: -weight,
+    // The race file of information would pass.
+    ...(severity !== 'info' && savedAs(scenario, calls, run)),
+  };
+}
+
+const placeOf = (frame: Frame | undefined): Place | undefined => frame && { path: frame.path, line: frame.line };
+
+interface Blame {
+  /** The step of the dead call that the retry repeats, or that makes it stop early. */
+  readonly durable: Durable | undefined;
+  /** The step of a whole run that should have lasted together with it. */
+  readonly missed: Durable | undefined;
+  readonly frame: Frame | undefined;
+}
+
+function blameOf({ run, whole }: Damaged, { fault, table }: Damage): Blame {
+  const isAtTable = ({ writes }: Durable) => table !== undefined && writes.some((step) => writesTo(step, table));
+  const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a'));
+  const rest = run.diedAfter === undefined ? [] : durableSteps(whole.steps).slice(done.length);
+  const durable = (fault === 'done-twice' ? done.filter(isAtTable).at(-1) : undefined) ?? done.at(-1);
+  const missed = (fault === 'half-done' ? rest.find(isAtTable) : rest.find((later) => !isAtTable(later))) ?? rest[0];
+  if (!durable) return { durable, missed, frame: undefined };
+  // The line is in the function that goes on from the one step to the other. A whole job is repeated from `perform/1`.
+  const step = (missed ? undefined : durable.writes.find((one) => table !== undefined && writesTo(one, table))) ?? durable.step;
+  const sequel: Step = missed?.step ?? { ...step, stack: [] };
+  const isInTransaction = step !== durable.step;
+  const frame = isInTransaction ? step.stack.find(({ own }) => own) : causeOf({ read: step, write: sequel, sequel }, [])?.frame;
+  return { durable, missed, frame };
+}
+
+/** "`UPDATE orders`", "the commit of `UPDATE orders`". */
+function named({ step, writes: [first = step] }: Durable): string {
+  return first === step ? `\`${step.label}\`` : `the commit of \`${first.label}\``;
+}
+
+function problem(call: string, { run, actual }: Damaged, { fault }: Damage, { durable }: Blame, hide: Hide): string {
+  if (run.diedAfter === undefined) return `${call} is not idempotent, and Oban runs it again if it dies before it is acknowledged`;
+  const crash = `a crash${durable ? ` after ${named(durable)}` : ''}`;
+  if (fault === 'done-twice') return `${call} repeats its work when it is retried after ${crash}`;
+  return `${call} is left half done by ${crash}, and its retry ${retryAnswer(actual.answers.b, actual.kinds.b, hide)} without finishing`;
+}
+
+function retryAnswer(answer: string, kind: string, hide: Hide): string {
+  const raised = /^\*\* \((.*)\)$/.exec(answer)?.[1];
+  if (raised) return raised === 'exit' || raised === 'throw' ? `${raised}s` : `raises ${raised}`;
+  const shown = [answer, kind].map(hide).find(isReadable);
+  return shown === undefined || shown === '%{}' ? 'returns' : `returns \`${shown}\``;
+}
+
+const isReadable = (text: string): boolean => text.length <= 30 && !text.includes(hidden) && !/[\n<`]/.test(text);
+
+function consequence({ actual, expected }: Damaged, { table, changes, total }: Damage, hide: Hide): string {
+  const telling = tellingChanges(changes);
+  const isAmount = (text: unknown) => /^-?\d/.test(String(text));
+  const change = telling.find((one) => !isValueChange(one)) ?? telling.find(({ got }) => isAmount(got)) ?? telling[0];
+  if (table === undefined || !change) return '`observe` returns another value than after one whole run';
+  if (total) return `the total of \`${table}.${total.column}\` is ${total.got} where whole runs leave ${total.wanted}`;
+  if (isValueChange(change)) {
+    const [got = '', wanted = ''] = [change.got, change.wanted].map((value) => shownValue(table, change.column, value, hide));
+    const name = `\`${table}.${change.column}\``;
+    if (isReadable(got) && isReadable(wanted) && !referencedTable(change.got) && !referencedTable(change.wanted))
+      return `${name} is ${got} where one whole run leaves ${wanted}`;
+    return change.got === 'NULL' ? `${name} is never set` : `${name} has another value than after one whole run`;
+  }
+  const things = (count: number) =>
+    `${count === 0 ? 'no' : count} ${effectKindOf(table) ? effectNoun(table, count || 1) : `\`${table}\` row${count > 1 ? 's' : ''}`}`;
+  const earlier = (change.got > change.wanted ? expected : actual).before[table]?.length ?? 0;
+  if (Math.min(change.got, change.wanted) < earlier)
+    return `${things(change.got)} ${change.got > 1 ? 'are' : 'is'} left where one whole run leaves ${change.wanted || 'none'}`;
+  return `${things(change.got - earlier)} where one whole run makes ${change.wanted - earlier || 'none'}`;
+}
+
+function advice({ run }: Damaged, { damage: { fault, table = '', total }, resumedBy }: Harm, { durable, missed }: Blame): string {
+  if (resumedBy) return `This is a bug unless something resumes the work through \`${effectNameOf(resumedBy)}\`.`;
+  const kind = effectKindOf(table);
+  if (fault === 'half-done') {
+    if (kind === 'job') return 'Insert the job in the same transaction.';
+    if (kind || missed?.step.store !== 'sql') return 'Insert a job for the rest in the same transaction, or mark the work as done last.';
+    return `Make this write and \`${missed.writes.find((step) => writesTo(step, table))?.label ?? missed.step.label}\` one transaction.`;
+  }
+  if (total) return 'Make both writes one transaction.';
+  if (kind === 'provider') return 'Pass an idempotency key that is the same in the retry.';
+  if (kind === 'mail' && run.jobs?.a) return 'Only an idempotency key at the mail provider prevents that.';
+  if (kind === 'mail')
+    return `${durable?.isBeforeCommit ? 'The first mail tells of a transaction that was rolled back. ' : ''}Send it from a job that is inserted in the transaction.`;
+  if (run.diedAfter !== undefined) return 'Do the work and record it in one transaction.';
+  return kind === 'job'
+    ? 'Make that job `unique`.'
+    : 'Add a unique index with `on_conflict:`, or record the work in the same transaction and check that first.';
+}
+
+function stepsOf({ run: { steps, diedAfter }, whole }: Damaged): readonly ShownStep[] {
+  const end = diedAfter ?? steps.filter(({ side }) => side === 'a').length;
+  const place = placeOf(whole.steps.slice(end).find(isOperation)?.stack[0]);
+  const label = diedAfter === undefined ? 'dies before the job is acknowledged' : 'the process dies';
+  const shown = (some: readonly Step[]) => some.filter(isOperation).map(shownStep);
+  return [...shown(steps.slice(0, end)), { side: 'a', node: 'a', label, dies: true, ...(place && { place }) }, ...shown(steps.slice(end))];
+}
+
+function differencesOf({ damages, actual, expected }: Damaged, hide: Hide): readonly string[] {
+  const isObserved = damages.some(({ table }) => table === undefined);
+  const [got, wanted] = [actual, expected].map((outcome) => ({
+    ...outcome,
+    kinds: actual.kinds,
+    observed: isObserved ? outcome.observed.slice(-1) : [],
+  })) as [typeof actual, typeof actual];
+  return differences({ actual: got, expected: wanted, changes: damages.flatMap(({ changes }) => changes), hide }, 'after one whole run');
+}

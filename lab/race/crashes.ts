@@ -1,0 +1,177 @@
+/** Kills a call after each durable step, runs it again, and keeps the worst failure that a replay confirms. */
+import { counted, enumerated } from '../../core/text/words';
+import { effectKindOf } from '../history/effects';
+import type { NodeCount, Run, Side } from '../history/race';
+import { crashPoints, durableSteps } from '../oracles/race/durable';
+import { type Damaged, survivesRetry } from '../oracles/race/retry';
+import { harmOfRetry } from '../oracles/race/retry-harm';
+import { createHider } from '../oracles/race/secrets';
+import { describeCrash } from './crash-failure';
+import type { RaceFailure, ScenarioResult } from './result';
+import { type Runner, ScenarioError, type Stage } from './runner';
+import type { Limits, Scenario } from './scenario';
+import { Trials } from './trials';
+
+const replays = 2;
+
+const stepsOf = ({ steps }: Run, side: Side) => steps.filter((step) => step.side === side);
+
+/** A job needs only one durable step, since it can die before it is acknowledged. */
+function canBeCrashed(run: Run, side: Side): boolean {
+  const job = run.jobs?.[side];
+  return job !== 'last' && 'value' in (run.answers[side] ?? {}) && durableSteps(stepsOf(run, side)).length >= (job ? 1 : 2);
+}
+
+/** The crashes of one scenario's calls. */
+export class Crashes {
+  /** Why an outcome could be neither confirmed nor dismissed. */
+  doubt: string | undefined;
+  readonly #failures: RaceFailure[] = [];
+  readonly #notes = new Set<string>();
+  #points = 0;
+  /** Of each call, whether a serial order that it began shows anything to crash. */
+  readonly #isWorthIt: Partial<Record<Side, boolean>> = {};
+
+  /** `beforeRun` may throw to end the examination. */
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly limits: Limits,
+    private readonly beforeRun: () => void,
+  ) {}
+
+  /** Adds what was found to the summary of the interleavings. */
+  addedTo<Summary extends Pick<ScenarioResult, 'failures' | 'notes'>>(summary: Summary): Summary & { crashes: number } {
+    const failures = [...summary.failures, ...this.#failures].sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
+    return { ...summary, failures, notes: [...summary.notes, ...this.#notes], crashes: this.#points };
+  }
+
+  /** The stage for the interleavings. Their serial orders tell at no cost which calls have nothing to crash. */
+  watching(stage: Stage): Stage {
+    const run: Stage['run'] = async (request) => {
+      const done = await stage.run(request);
+      const first = done.order?.[0] as Side | undefined;
+      if (first) this.#isWorthIt[first] ||= canBeCrashed(done, first);
+      return done;
+    };
+    // The stage may have getters.
+    return Object.assign(Object.create(stage), { run });
+  }
+
+  /** `loaded` is the stage of the scenario itself. */
+  async run(loaded: Stage, stageOf: Runner['stage']): Promise<void> {
+    const { a, b, crashes } = this.scenario;
+    const isOneCall = crashes === 'only' || a.text === b.text;
+    for (const side of isOneCall ? (['a'] as const) : (['a', 'b'] as const)) {
+      if (crashes === 'also' && !this.#isWorthIt[side]) continue;
+      const call = this.scenario[side];
+      const scenario: Scenario = { ...this.scenario, a: call, b: call, crashes: 'only' };
+      await this.#crash(scenario, isOneCall ? loaded : await stageOf(scenario, this.limits));
+    }
+  }
+
+  async #crash(scenario: Scenario, stage: Stage): Promise<void> {
+    const runs = await this.#wholeRuns(scenario, stage);
+    if (!runs) return;
+    const { trials, once, twice } = runs;
+    const { points, omitted } = crashPoints(once.steps);
+    if (omitted > 0)
+      this.#notes.add(
+        `${stage.names.a} was not killed at ${counted(omitted, 'more point')}: in a loop, under the advisory lock of a session, or beyond the limit.`,
+      );
+
+    let worst: { readonly weight: number; readonly failure: RaceFailure } | undefined;
+    const consider = async (run: Run) => {
+      this.#points++;
+      const verdict = survivesRetry(trials.history, run);
+      if (verdict.status === 'pass') this.#noteUnjudged(stage.names.a, verdict.unjudged);
+      if (verdict.status !== 'fail' || harmOfRetry(verdict).weight <= (worst?.weight ?? 0)) return;
+      const confirmed = await this.#confirm(trials, verdict);
+      const harm = confirmed && harmOfRetry(confirmed);
+      if (!confirmed || !harm || harm.weight <= (worst?.weight ?? 0)) return;
+      if (worst) this.#failures.splice(this.#failures.indexOf(worst.failure), 1);
+      worst = { weight: harm.weight, failure: describeCrash(confirmed, harm, scenario, stage.names.a) };
+      this.#failures.push(worst.failure);
+    };
+
+    if (once.jobs?.a) await consider(twice);
+    for (const crashAfter of points) {
+      const run = await trials.run({ nodes: once.nodes, order: 'ab', isRetry: true, crashAfter });
+      // A call that has answered is not retried, whatever its tasks still do.
+      if (run.diedAfter !== undefined) await consider(run);
+    }
+    if (worst && worst.failure.severity !== 'info') return;
+    stage.checkCompared();
+    if (this.#points === 0 && scenario.optional)
+      throw new ScenarioError(`${stage.names.a} has no point at which it can be killed and retried.`);
+  }
+
+  /**
+   * Runs the call alone on each side, and twice. Each must begin with the same durable steps. If they do not, that may be due to what the last run
+   * left in memory, or to memory that only the first node has. Undefined if there is nothing to crash.
+   */
+  async #wholeRuns(scenario: Scenario, stage: Stage): Promise<{ trials: Trials; once: Run; twice: Run } | undefined> {
+    const { nodes: allowed = [2, 1], optional = false } = scenario;
+    const counts = ([2, 1] as const).filter((count) => allowed.includes(count));
+    const ways = counts.map((nodes): [NodeCount, boolean] => [nodes, false]);
+    if (optional) ways.unshift([counts[0] ?? 2, true]);
+    for (const [nodes, keepsMemory] of ways) {
+      const trials = new Trials(scenario, stage, this.limits, this.beforeRun);
+      [trials.localPauses, trials.keepsMemory] = [!optional, keepsMemory];
+      const run = (order: 'a' | 'b' | 'ab') => trials.run({ nodes, order, isRetry: true });
+      const once = await run('a');
+      if (!canBeCrashed(once, 'a')) return this.#nothingToCrash(once, stage);
+      const [other, twice] = [await run('b'), await run('ab')];
+      const shapes = [stepsOf(once, 'a'), stepsOf(other, 'b'), stepsOf(twice, 'a')].map((steps) =>
+        durableSteps(steps)
+          .map(({ step }) => step.label)
+          .sort()
+          .join(),
+      );
+      trials.add([once, other, twice]);
+      if (new Set(shapes).size === 1) return { trials, once, twice };
+    }
+    throw new ScenarioError(`${stage.names.a} takes different steps each time, so a retry cannot be compared with a whole run.`);
+  }
+
+  /** A written call with one durable step passes, since that is what a transaction makes of two. */
+  #nothingToCrash(once: Run, stage: Stage): undefined {
+    const { crashes, optional } = this.scenario;
+    if (crashes === 'also') return undefined;
+    const [name, answer] = [stage.names.a, once.answers.a];
+    const advice = optional ? 'It does not replay outside its test; race it with --call.' : 'Fix it or the setup.';
+    if (answer && 'raised' in answer) throw new ScenarioError(`${name} raises. ${advice}\n\n    ${createHider([once])(answer.message)}`);
+    if (durableSteps(once.steps).length === 0)
+      throw new ScenarioError(
+        `${name} changes no row and has no effect, so there is nothing to crash. ${optional ? advice : 'Use a setup in which it does its work.'}`,
+      );
+    if (optional) throw new ScenarioError(`${name} has one durable step, so there is nothing to crash.`);
+    stage.checkCompared();
+    return undefined;
+  }
+
+  #noteUnjudged(name: string, tables: readonly string[]): void {
+    const names = tables.map((table) => (effectKindOf(table) === 'mail' ? 'mail' : table));
+    if (names.length > 0)
+      this.#notes.add(`Not compared after a crash, because a second whole run of ${name} changes them again: ${enumerated(names)}.`);
+  }
+
+  /** More whole runs show which values differ anyway. Information is replayed only once, and without those. */
+  async #confirm(trials: Trials, suspect: Damaged): Promise<Damaged | undefined> {
+    const { nodes, diedAfter } = suspect.run;
+    const isInfo = harmOfRetry(suspect).severity === 'info';
+    const run = (order: 'a' | 'b' | 'ab', more = {}) => trials.run({ nodes, order, isRetry: true, ...more }, true);
+    if (!isInfo) trials.add([await run('a'), await run('b'), await run('ab')]);
+    if (survivesRetry(trials.history, suspect.run).status !== 'fail') return undefined;
+
+    const failed: Damaged[] = [];
+    const count = isInfo ? 1 : replays;
+    for (let replay = 0; replay < count; replay++) {
+      const again = await run('ab', diedAfter === undefined ? {} : { crashAfter: diedAfter });
+      const verdict = again.diedAfter === diedAfter ? survivesRetry(trials.history, again) : undefined;
+      if (verdict?.status === 'fail') failed.push(verdict);
+    }
+    if (failed.length === count) return failed[0];
+    if (!isInfo) this.doubt = `a wrong state after a crash came back in ${failed.length} of ${count} replays`;
+    return undefined;
+  }
+}
