@@ -3,12 +3,12 @@
  *
  * | Table | A row for each | Columns |
  * | --- | --- | --- |
- * | `mail:Shop.Mailer` | mail that was delivered | `to`, `subject` |
+ * | `mail:sent` | mail that was delivered | `to`, `subject` |
  * | `provider:Shop.BankMock.charge/2`, `provider:POST api.example.com/charges` | thing that a call created; repeats of an idempotent call are one | `arguments` |
  * | `job:Shop.Reminder` | job of that worker, which `oban_jobs` then lacks | those of `oban_jobs` |
  *
- * A mail or a call of a provider is also a step with that store. If it is an effect, the step is a `write` whose `target` is the table.
- * A call that only reads is a `read`. A job is inserted by an SQL step, and so can be rolled back.
+ * A mail or a call of a provider is also a step with that store: a `write` whose `target` is the table. If it fails, it leaves no row.
+ * A call that only reads is no step. A job is inserted by an SQL step, and so can be rolled back.
  */
 
 export type EffectKind = 'mail' | 'provider' | 'job';
@@ -20,7 +20,7 @@ export const effectTable = (kind: EffectKind, name: string): string => `${kind}:
 /** Undefined for a table of the database. */
 export const effectKindOf = (table: string): EffectKind | undefined => kinds.find((kind) => table.startsWith(`${kind}:`));
 
-/** The mailer, the provider's function or request, or the worker. */
+/** The provider's function or request, or the worker. */
 export const effectNameOf = (table: string): string => table.slice(table.indexOf(':') + 1);
 
 /** What `count` rows of a table of effects are, without the number: "mails", "calls of `Bank.charge/2`", "`Shop.Reminder` jobs". */

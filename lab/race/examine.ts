@@ -18,7 +18,7 @@ export const defaultLimits: Limits = { steps: 500, schedules: 1000, rows: 10_000
 /** Unless it is asked for, a second switch is tried only if that takes at most this many schedules. */
 const mostOptionalSchedules = 120;
 /** What these hold is the same wherever the calls run. */
-const clusterWide: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock'];
+const clusterWide: readonly Store[] = ['sql', 'redis', 'pubsub', 'lock', 'mail', 'provider'];
 
 const isInMemory = (step: Step): boolean => isOperation(step) && !clusterWide.includes(step.store);
 
@@ -106,7 +106,11 @@ export class Examination {
   /** Restarts are slow, and needed only if what one run left in memory changes the next. */
   async #serialWithMemory(nodes: NodeCount, first: readonly Run[]): Promise<readonly Run[]> {
     const shapeOf = (runs: readonly Run[]) =>
-      runs.flatMap(({ steps }) => steps.filter(({ store }) => store === 'sql').map(({ side, label }) => side + label)).join();
+      runs
+        .flatMap(({ steps }) =>
+          steps.filter(({ store }) => ['sql', 'mail', 'provider'].includes(store)).map(({ side, label }) => side + label),
+        )
+        .join();
     // Both rounds stay in the history, where they show which values differ anyway.
     const second = await this.#serial(nodes);
     this.#trials.keepsMemory = shapeOf(first) === shapeOf(second) && !first.some(isRefusedFirst);

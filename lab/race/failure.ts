@@ -6,7 +6,7 @@ import type { Tie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
 import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
-import { acceptedKinds } from './accepted';
+import { acceptedKinds, twoSuccesses } from './accepted';
 import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
 import { raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
@@ -23,6 +23,7 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
   const { message, ...problem } = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, evidence.calls);
   return {
     ...problem,
+    ...(isMinor(failed, scenario) && { severity: 'warning' as const }),
     message: message + cause,
     rank: -harm,
     ...evidence,
@@ -35,6 +36,12 @@ export function savedAs(scenario: Scenario, names: Names, run: Run): Pick<RaceFa
   const raceFile = raceFileOf(scenario, names);
   if (!raceFile) return {};
   return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
+}
+
+/** A mail too many is no error, unless two successes are one by themselves. */
+function isMinor(failed: Failed, scenario: Scenario): boolean {
+  if (!failed.isOnlyMail) return false;
+  return !failed.bothSucceed || /harmless|unclear/.test(twoSuccesses(scenario, { ...failed, kind: 'answers' }) ?? '');
 }
 
 /** It has no race file, since that would pass. */

@@ -9,6 +9,7 @@ import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { sides } from '../oracles/race/outcome';
+import { collectEffects, watchEffects, whyUnanswered, withEffects } from './outside';
 import type { Call, Limits, Scenario, Source } from './scenario';
 import { Tables } from './tables';
 
@@ -74,7 +75,7 @@ const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 
 const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
 const clean = request<NoArgument, boolean>('Netsplit.Race', 'clean');
 const isDown = request<NoArgument, boolean>('Netsplit.Race', 'down?');
-const begin = request<{ run: number; local_pauses: boolean }>('Netsplit.Race', 'begin');
+const begin = request<{ run: number; local_pauses: boolean; has_effects: boolean }>('Netsplit.Race', 'begin');
 const restore = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
 const compile = request<{ prelude: Text; setup: Text; parts: object; file: string }, { code: string; names: Names } | { error: string }>(
@@ -118,7 +119,9 @@ export class Runner {
   /** Puts pauses into the project and these `ebin` directories. The second node loads what the first has compiled. */
   async instrument(dependencies: readonly string[]): Promise<readonly Unpaused[]> {
     await this.nodes[0].call(instrument, { dependencies });
-    return this.nodes[1].call(instrument, { dependencies });
+    const unpaused = await this.nodes[1].call(instrument, { dependencies });
+    await this.nodes[0].call(watchEffects, {});
+    return [...unpaused, ...(await this.nodes[1].call(watchEffects, {}))];
   }
 
   /** Returns false if Oban's version is not recognised. Call it after `instrument`, which may reload Oban's modules. */
@@ -136,11 +139,14 @@ export class Runner {
     const recorded = Object.fromEntries(
       sides.flatMap((side) => {
         const call = scenario[side];
-        return call.kind === 'recorded' ? [[side, { module: call.module, function: call.function, arguments: call.argumentsFile }]] : [];
+        return call.kind === 'recorded'
+          ? [[side, { module: call.module, function: call.function, arguments: call.argumentsFile, answers: call.answersFile }]]
+          : [];
       }),
     );
     const [first] = this.nodes;
     const tables = new Tables(this.lab.database, scenario.setup?.kind !== 'source');
+    const { hasEffects = false, ignore = [] } = scenario;
     let isRestored = false;
     let wroteMemory = false;
 
@@ -157,7 +163,7 @@ export class Runner {
         await Promise.all(running.map((node) => node.call(restore, { code: state.codeDirectory, environment: state.environmentFile })));
       isRestored = true;
       const id = ++this.#runs;
-      await Promise.all(live.map((node) => node.call(begin, { run: id, local_pauses: localPauses })));
+      await Promise.all(live.map((node) => node.call(begin, { run: id, local_pauses: localPauses, has_effects: hasEffects })));
       const setupMs = Math.max(limits.callMs, leastSetupMs);
       const failed = await first.call(setup, { compiled: names !== undefined, recorded, timeout: setupMs });
       if (failed)
@@ -185,7 +191,18 @@ export class Runner {
       const isComplete = done.ending === 'returned';
       const observed = scenario.observe && isComplete ? await first.call(observe, { nodes, timeout: limits.callMs }) : [];
       const answers = Object.fromEntries(calls.map((side) => [side, this.#located(done.answers[side as Side] ?? { timeout: true })]));
-      const found = await tables.afterCalls(done.steps.map((step): Step => this.#located(step)));
+      const [stored, effects] = await Promise.all([
+        tables.afterCalls(done.steps.map((step): Step => this.#located(step))),
+        hasEffects ? first.call(collectEffects, { nodes }) : undefined,
+      ]);
+      if (effects?.unanswered.length) throw new ScenarioError(whyUnanswered(effects.unanswered, scenario));
+      const found = effects
+        ? {
+            steps: stored.steps,
+            before: withEffects(stored.before, [], ignore, tables.keys),
+            rows: withEffects(stored.rows, effects.rows, ignore, tables.keys),
+          }
+        : stored;
       checkSize(found.rows, limits);
       const death = done.died && crashAfter !== null && { diedAfter: crashAfter };
       return { nodes: count, ...(serial && { order, jobs: done.jobs }), ...death, followed: done.followed, answers, observed, ...found };

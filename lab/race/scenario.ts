@@ -22,6 +22,8 @@ export interface RecordedCall {
   readonly arity: number;
   /** Absolute path of a file with the list of arguments, in the external term format. */
   readonly argumentsFile: string;
+  /** Absolute path of a file with what its mocks answered. It exists only if any did. */
+  readonly answersFile?: string;
   /** The call as Elixir source, where its arguments can be written down. A saved race file needs it. */
   readonly text?: string;
   /** Where the function is defined. */
@@ -40,7 +42,7 @@ export interface RecordedState {
   /** Absolute path of a directory with the .beam files of test modules, which closures and stubs among the arguments need. */
   readonly codeDirectory?: string;
   /** Elixir source that creates the same state. A saved race file needs it. */
-  source?(): string;
+  source?(): string | undefined;
 }
 
 export type { FailureKind };

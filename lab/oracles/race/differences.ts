@@ -1,8 +1,10 @@
 /** How an outcome differs from an expected one: a line for each difference, without secrets. */
 
 import { counted } from '../../../core/text/words';
+import { effectKindOf } from '../../history/effects';
 import { type Change, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
 import { type Outcome, sides } from './outcome';
+import { subjectOf, withoutCodes } from './outside';
 import { hidden, isSecretColumn, isTelling } from './secrets';
 
 export interface Comparison {
@@ -27,8 +29,13 @@ export function differences(comparison: Comparison, where: string): readonly str
   const term = (subject: string, got: string, wanted: string) => (got === wanted ? [] : [line(subject, hide(got), hide(wanted))]);
   const changes = tellingChanges(comparison.changes);
   const rows = changes.slice(0, mostLines).flatMap((change) => {
+    const kind = effectKindOf(change.table);
+    if (kind && !(kind === 'job' && isValueChange(change))) {
+      const shown = (value: string | number) => withoutCodes(hide(`${value}`));
+      return [line(subjectOf(change, comparison), shown(change.got), shown(change.wanted))];
+    }
     if (!isValueChange(change)) return [line(change.table, counted(change.got, 'row'), `${change.wanted}`)];
-    const subject = `${change.table}.${change.column}`;
+    const subject = kind ? subjectOf(change, comparison) : `${change.table}.${change.column}`;
     const target = referencedTable(change.got);
     const which = rowName(change, comparison);
     if (target && referencedTable(change.wanted)) return [`${subject}${which}: refers to another row of ${target} than ${where}`];

@@ -3,6 +3,7 @@ import { type Change, type CountChange, isValueChange, referencedTable, type Val
 import { type Comparison, observedText, shownValue, tellingChanges } from './differences';
 import { weightOf, weights } from './harm';
 import type { Outcome, Row, Tables } from './outcome';
+import { outsideEffect } from './outside';
 import { hidden } from './secrets';
 
 export interface Evidence {
@@ -23,6 +24,8 @@ export function effectOf(evidence: Evidence): string {
   if (!worst || (observesOther && weightOf(worst) < weights.value)) return observedEffect(evidence);
   const isSame = (other: Change) => other.table === worst.table && other.column === worst.column && other.wanted === worst.wanted;
   const serial = evidence.comparisons.every((comparison) => comparison.changes.some(isSame)) ? 'any serial order' : 'a serial order';
+  const outside = outsideEffect(worst, actual.before[worst.table]?.length ?? 0, serial, numeral);
+  if (outside) return outside;
   return isValueChange(worst) ? valueEffect(worst, evidence, serial) : countEffect(worst, actual.before, serial);
 }
 

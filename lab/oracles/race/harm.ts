@@ -1,10 +1,21 @@
 /** How much a failure matters. */
+import { effectKindOf } from '../../history/effects';
 import type { History, Run } from '../../history/race';
 import { type Change, isNumber, isValueChange } from './changes';
 import type { FailureKind } from './verdict';
 
 /** A failure weighs the sum of what it shows. Each outweighs all below it. */
-export const weights = { answers: 1, raises: 2, cosmetic: 4, hangs: 8, value: 16, bothSucceed: 32, number: 64, rows: 128 } as const;
+export const weights = {
+  answers: 1,
+  raises: 2,
+  cosmetic: 4,
+  hangs: 8,
+  mail: 16,
+  value: 32,
+  bothSucceed: 64,
+  number: 128,
+  rows: 256,
+} as const;
 
 /** The search goes on to longer schedules after such a failure. */
 export const isHarmless = (harm: number): boolean => harm < weights.hangs;
@@ -15,6 +26,7 @@ export function harmOf(kind: FailureKind, changes: readonly Change[], observesOt
 }
 
 export function weightOf(change: Change): number {
+  if (effectKindOf(change.table) === 'mail') return weights.mail;
   if (/(?:^|[._])(?:logs?|audits?|versions|activities)$/.test(change.table)) return weights.cosmetic;
   if (!isValueChange(change)) return weights.rows;
   const { table, column, got, wanted } = change;

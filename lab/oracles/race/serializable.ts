@@ -6,6 +6,7 @@ import { effectOf } from './effect';
 import { handsOut } from './handout';
 import { harmOf } from './harm';
 import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
+import { isOnlyMail } from './outside';
 import { createHider } from './secrets';
 import type { FailureKind, Verdict } from './verdict';
 
@@ -49,6 +50,7 @@ export function serializable(history: History, run: Run): Verdict {
       run,
       differences: differences(nearest, 'in a serial order'),
       harm: nearest.harm,
+      ...(isOnlyMail(nearest.changes) && observedText(actual) === observedText(nearest.expected) && { isOnlyMail: true as const }),
       ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
       ...(kind === 'raises' &&

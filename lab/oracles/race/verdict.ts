@@ -15,6 +15,8 @@ export interface Failed {
   readonly harm: number;
   /** What is wrong with the state, as a clause. */
   readonly effect?: string;
+  /** The rows are sound, and only the mail differs. */
+  readonly isOnlyMail?: true;
   /** What the calls changed in the rows, in this run or in a serial order. */
   readonly written: readonly Change[];
   /** A call raises and its write is missing, although in any serial order both calls succeed and write. */

@@ -10,7 +10,7 @@ import type { SkipReason } from '../scenario';
 /** The start or the end of a transaction, or an effect. `after` is the number of the call's statements before it. */
 export type Moment =
   | { readonly after: number; readonly kind: 'begin' | 'commit' | 'rollback' }
-  /** `table` is as in lab/history/effects.ts. A `job` is one that Oban ran inline; any other is a statement on `oban_jobs`. */
+  /** `table` is as in lab/history/effects.ts. A job is a statement on `oban_jobs`, also if Oban ran it inline. */
   | { readonly after: number; readonly kind: EffectKind; readonly table: string };
 
 /** An outermost call of the application that changed rows or was refused. */
@@ -45,6 +45,10 @@ export interface CallEvent {
   readonly skipped?: SkipReason;
   readonly arguments: string;
   readonly argumentsText?: string | null;
+  /** Lines of Elixir that fill the process dictionary as the caller had it. */
+  readonly dictionaryText?: string;
+  /** Names the files `….answers` and `….stubs`, which exist if a mock answered the call. */
+  readonly answers?: string;
   /** In a get-or-create of a plug or the like: the call before this one, and the result that led to the write. They are replayed together. */
   readonly check?: {
     readonly name: string;

@@ -7,6 +7,7 @@ import { type CrashSelection, crashScenario } from './crashes';
 import type { Derived } from './derived/derive';
 import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent } from './recording';
+import { readAnswered, stubsSource } from './stubs';
 import { clock, hasTimes, relativeTimes } from './times';
 
 /** What the agent knows after the last test. */
@@ -47,7 +48,10 @@ export function planOf(selection: Selection, context: Context): Plan {
     const { source: marked, ...state } = stateOf(a);
     if (!marked) return state;
     const source = () => {
-      const rows = marked();
+      const [first = [], second = []] = [...new Set([a.answers, b.answers])].map((id) => readAnswered(fileOf(`${id}.stubs`)));
+      const stubs = stubsSource(first, second);
+      if (stubs === undefined) return undefined;
+      const rows = `${marked()}\n\n${stubs}`.trimEnd();
       return [rows, sourceOf(a), sourceOf(b)].some(hasTimes) ? `${clock}\n\n${relative(rows, a)}` : rows;
     };
     return { ...state, source };
@@ -63,6 +67,7 @@ export function planOf(selection: Selection, context: Context): Plan {
       function: name,
       arity,
       argumentsFile: fileOf(call.arguments),
+      answersFile: fileOf(`${call.answers}.answers`),
       ...(text !== undefined && { text: relative(text, first) }),
       ...(place && { place }),
     };
@@ -77,6 +82,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     b: callOf(b, a),
     limits,
     optional: true,
+    hasEffects: true,
     ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' }),
     // A call that its test refused writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
@@ -106,12 +112,12 @@ function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
   return kind === 'rival' && titleOf(a) === titleOf(b) ? 'itself with other arguments' : titleOf(b);
 }
 
-function sourceOf({ module, function: name, argumentsText, check }: CallEvent): string | undefined {
+function sourceOf({ module, function: name, argumentsText, check, dictionaryText = '' }: CallEvent): string | undefined {
   if (typeof argumentsText !== 'string') return undefined;
   const text = `${module}.${name}(${argumentsText})`;
-  if (!check) return text;
+  if (!check) return dictionaryText + text;
   return typeof check.argumentsText === 'string'
-    ? `with(${check.result} <- ${check.name}(${check.argumentsText}), do: ${text})`
+    ? `${dictionaryText}with(${check.result} <- ${check.name}(${check.argumentsText}), do: ${text})`
     : undefined;
 }
 

@@ -26,10 +26,11 @@ defmodule Netsplit.Race do
   @spec down?(map) :: boolean
   def down?(_), do: Netsplit.TestHelper.missing?(Netsplit.Database.Guard.repos())
 
-  @spec begin(%{run: integer, local_pauses: boolean}) :: nil
-  def begin(%{run: run, local_pauses: local_pauses?}) do
+  @spec begin(%{run: integer, local_pauses: boolean, has_effects: boolean}) :: nil
+  def begin(%{run: run, local_pauses: local_pauses?, has_effects: effects?}) do
     Pause.begin(run)
     Pause.put_in_run(:local_pauses, local_pauses?)
+    Pause.put_in_run(:has_effects, effects?)
     Program.find_leaders()
     nil
   end

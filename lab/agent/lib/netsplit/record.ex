@@ -32,10 +32,13 @@ defmodule Netsplit.Record do
       Patch.wrap(repo, functions, {Calls, :repo})
     end
 
+    unfollowed = Netsplit.Record.Outside.start(others)
+
     reaching
     |> Enum.reject(&Modules.web?/1)
     |> Task.async_stream(&wrap/1, timeout: :infinity)
     |> Enum.flat_map(fn {:ok, failed} -> failed end)
+    |> Enum.concat(unfollowed)
   end
 
   defp modules(repos),

@@ -11,11 +11,22 @@ defmodule Netsplit.Replay do
     defstruct [:check, :empty, :arguments]
   end
 
+  defmodule Within do
+    @moduledoc "The arguments of a call whose caller had these entries in its process dictionary."
+    defstruct [:dictionary, :arguments]
+  end
+
   # What they hold was derived from their struct as it was.
   @opaque_structs [Ecto.Changeset, Ecto.Multi, Ecto.Query, MapSet]
 
   @doc "A call whose row has been deleted is refused, as its caller's lookup would be."
   @spec call(module, atom, list | struct) :: term
+  def call(module, name, %Within{dictionary: dictionary, arguments: arguments}) do
+    load_closures(dictionary)
+    for {key, value} <- dictionary, do: Process.put(key, value)
+    call(module, name, arguments)
+  end
+
   def call(module, name, %Checked{check: {m, f, xs}, empty: empty, arguments: arguments}) do
     with ^empty <- call(m, f, xs), do: call(module, name, arguments)
   end

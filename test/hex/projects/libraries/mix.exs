@@ -19,7 +19,10 @@ defmodule Shop.MixProject do
         {:mox, "~> 1.2"},
         {:oban, "~> 2.20"},
         {:phoenix_pubsub, "~> 2.1"},
+        {:plug, "~> 1.16"},
         {:redix, "~> 1.5"},
+        {:req, "~> 0.5"},
+        {:swoosh, "~> 1.19"},
         {:syn, "~> 3.3"}
       ],
       aliases: [test: ["ecto.create --quiet", "ecto.migrate --quiet", "test"]]

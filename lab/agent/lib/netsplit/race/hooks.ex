@@ -97,6 +97,13 @@ defmodule Netsplit.Race.Hooks do
 
   defp remember(key, undo), do: Pause.put(:undo, Map.put_new(Pause.get(:undo, %{}), key, undo))
 
+  @doc "Sets a value of the application environment until `undo/0`."
+  @spec put_env_for_schedule(atom, atom, term) :: :ok
+  def put_env_for_schedule(app, key, value) do
+    remember_original(Application, :put_env, [app, key])
+    Application.put_env(app, key, value)
+  end
+
   @doc "Undoes what the calls did to `:persistent_term` and the application environment."
   @spec undo() :: true
   def undo do

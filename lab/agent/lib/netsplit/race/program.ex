@@ -3,7 +3,7 @@ defmodule Netsplit.Race.Program do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Pause, Rewrite, Term, Uses}
+  alias Netsplit.Race.{Pause, Rewrite, Stubs, Term, Uses}
   alias Netsplit.Source
 
   @module Netsplit.Race.Scenario
@@ -95,6 +95,7 @@ defmodule Netsplit.Race.Program do
   @spec setup(map) :: map | nil
   def setup(%{compiled: compiled?, recorded: recorded, timeout: timeout}) do
     setup = fn ->
+      Stubs.share(recorded)
       written = if compiled?, do: apply(@module, :__scenario__, []), else: %{}
 
       Pause.put_in_run(

@@ -8,13 +8,26 @@ defmodule Netsplit.Record.Calls do
   """
 
   alias Netsplit.Changes
-  alias Netsplit.Record.{Arguments, Check, Log, Modules, State, Writes}
-  alias Netsplit.Replay.Checked
+
+  alias Netsplit.Record.{
+    Answers,
+    Arguments,
+    Check,
+    Dictionary,
+    Log,
+    Modules,
+    Outside,
+    State,
+    Writes
+  }
+
+  alias Netsplit.Replay.{Checked, Within}
 
   @key :netsplit_recorded_call
   @last_write :netsplit_last_write
   @connections [Plug.Conn, Phoenix.LiveView.Socket, Phoenix.Socket, Absinthe.Resolution]
   @max_statements 200
+  @transactions %{handle_begin: :begin, handle_commit: :commit, handle_rollback: :rollback}
 
   @doc "Wraps a public function of the application."
   @spec application(atom, list, function) :: term
@@ -73,8 +86,13 @@ defmodule Netsplit.Record.Calls do
       args: args,
       stack: [function],
       state: nil,
-      check: nil
+      check: nil,
+      id: System.unique_integer([:positive]),
+      dictionary: Process.get(),
+      timeline: []
     }
+
+    outer = Answers.open(call.id)
 
     Process.put(
       @key,
@@ -94,6 +112,7 @@ defmodule Netsplit.Record.Calls do
         Check.note(call, result)
         result
     after
+      Answers.open(outer)
       Process.delete(@key)
     end
   end
@@ -104,6 +123,7 @@ defmodule Netsplit.Record.Calls do
     cond do
       reason && call.repo -> finish(call, reason)
       reason -> declined(call, reason)
+      call.repo && Outside.guarded?(elem(call.function, 0), call.timeline) -> finish(call, nil)
       result == false -> declined(call, "false")
       Process.get(@last_write)[:function] == call.function -> declined(call, "no write")
       true -> :ok
@@ -178,6 +198,7 @@ defmodule Netsplit.Record.Calls do
   @spec statement(atom, list, function) :: term
   def statement(_, [_, callback, parameters | _] = args, body) do
     reply = apply(body, args)
+    if kind = @transactions[callback], do: update(&add_moment(&1, %{kind: kind}))
 
     if sql = Changes.sql(callback, parameters) do
       {tables, reply} = Changes.take(reply, sql)
@@ -193,6 +214,44 @@ defmodule Netsplit.Record.Calls do
       reply
     else
       reply
+    end
+  end
+
+  @doc "Notes a mail, or a call that changes something at a provider."
+  @spec note(map) :: term
+  def note(effect) do
+    case Process.get(@key) do
+      %{} = call -> Process.put(@key, add_moment(call, effect))
+      _ -> Answers.effect(effect)
+    end
+  end
+
+  defp add_moment(call, _moment) when length(call.timeline) >= @max_statements, do: call
+
+  defp add_moment(call, moment),
+    do: %{call | timeline: [Map.put(moment, :after, call.count) | call.timeline]}
+
+  @doc "How many statements of the running call have changed rows."
+  @spec writes() :: non_neg_integer
+  def writes, do: with(%{writes: all} <- Process.get(@key), do: length(all), else: (_ -> 0))
+
+  @doc "In production the call only inserts the job. What the job does is a call of its own."
+  @spec inline_job(module, (() -> result)) :: result when result: term
+  def inline_job(repo, run) do
+    case Process.get(@key) do
+      %{} = call ->
+        call = save(%{call | repo: call.repo || repo})
+        call = add_statement(call, Log.statement(~s(INSERT INTO "oban_jobs")), ["oban_jobs"])
+        Process.delete(@key)
+
+        try do
+          run.()
+        after
+          Process.put(@key, call)
+        end
+
+      _ ->
+        run.()
     end
   end
 
@@ -239,18 +298,29 @@ defmodule Netsplit.Record.Calls do
       caller: Writes.calling_library(),
       statements: Enum.reverse(call.statements ++ check.statements),
       statementCount: call.count + check.count,
+      timeline: timeline(call, check.count),
+      answers: Integer.to_string(call.id),
       writes: length(call.writes),
       tables: call.writes |> Enum.flat_map(& &1.tables) |> Enum.uniq(),
       writers: for({m, f} <- call.writers, do: "#{inspect(m)}.#{f}")
     }
 
-    Log.call(module, entry |> Map.merge(arguments(args, call.check)) |> Map.merge(call.state))
+    Log.call(module, entry |> Map.merge(arguments(args, call)) |> Map.merge(call.state))
     Enum.each(call.writers, &Log.note_called(elem(&1, 0)))
     Writes.finished(call.writes)
   end
 
-  defp arguments(args, check) do
+  # The effects of its tasks come last.
+  defp timeline(call, earlier) do
+    others = for effect <- Answers.logged(call.id), do: Map.put(effect, :after, call.count)
+
+    for moment <- Enum.reverse(others ++ call.timeline),
+        do: %{moment | after: moment.after + earlier}
+  end
+
+  defp arguments(args, %{check: check} = call) do
     all = [args, check[:args]]
+    dictionary = Dictionary.portable(call.dictionary)
 
     cond do
       not Arguments.portable?(all) ->
@@ -262,14 +332,18 @@ defmodule Netsplit.Record.Calls do
 
       true ->
         %{
-          arguments: Log.store(:erlang.term_to_binary(checked(args, check))),
-          identifiers: Arguments.identifiers(all),
+          arguments: Log.store(:erlang.term_to_binary(within(checked(args, check), dictionary))),
+          identifiers: Arguments.identifiers([all, dictionary]),
+          dictionaryText: Dictionary.source(dictionary),
           loads: Arguments.tables(args),
           argumentsText: Arguments.source(args),
           check: check && describe(check)
         }
     end
   end
+
+  defp within(args, []), do: args
+  defp within(args, dictionary), do: %Within{dictionary: dictionary, arguments: args}
 
   defp checked(args, nil), do: args
 

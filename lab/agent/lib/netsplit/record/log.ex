@@ -74,9 +74,9 @@ defmodule Netsplit.Record.Log do
     name
   end
 
-  @spec write([String.t()], iodata) :: :ok
-  def write(segments, content) do
+  @spec write([String.t()], iodata, [:append]) :: :ok
+  def write(segments, content, modes \\ []) do
     directory = :ets.lookup_element(__MODULE__, :directory, 2)
-    File.write!(Path.join([directory | segments]), content, [:raw])
+    File.write!(Path.join([directory | segments]), content, [:raw | modes])
   end
 end

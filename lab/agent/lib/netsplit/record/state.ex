@@ -11,7 +11,7 @@ defmodule Netsplit.Record.State do
       for %{id: id, repos: repos, snapshotQuery: sql} <- scratches,
           do: {id, Enum.map(repos, &Module.concat([&1])), sql}
 
-    baseline = Map.new(Netsplit.Node.project().applications, &{&1, Application.get_all_env(&1)})
+    baseline = Map.new(settings())
     :persistent_term.put(__MODULE__, %{queries: queries, baseline: baseline, max: max_bytes})
   end
 
@@ -54,14 +54,38 @@ defmodule Netsplit.Record.State do
 
   # Tests switch features on. Only what differs from the configuration is kept.
   defp environment(baseline) do
-    changes =
-      for {application, before} <- baseline,
-          changed = Application.get_all_env(application) -- before,
-          changed = Enum.filter(changed, &Arguments.portable?/1),
-          changed != [],
-          do: {application, Enum.sort(changed)}
+    own = Netsplit.Node.project().applications
 
+    {kept, lost} =
+      for(
+        {{application, key} = name, value} <- Enum.sort(settings()),
+        Map.fetch(baseline, name) != {:ok, value},
+        application in own or (application != :ex_unit and stand_in?(value)),
+        do: {application, {key, value}}
+      )
+      |> Enum.split_with(&Arguments.portable?/1)
+
+    changes = kept |> Enum.group_by(&elem(&1, 0), &elem(&1, 1)) |> Enum.sort()
     text = Arguments.source(changes)
-    %{environment: Log.store(:erlang.term_to_binary(changes)), environmentText: text}
+
+    # Without its stand-in, the call might reach the real provider.
+    if stand_in?(lost),
+      do: %{skipped: "process-argument"},
+      else: %{environment: Log.store(:erlang.term_to_binary(changes)), environmentText: text}
   end
+
+  # One scan, where `Application.get_all_env/1` takes one for each application.
+  defp settings,
+    do: :ets.select(:ac_tab, [{{{:env, :"$1", :"$2"}, :"$3"}, [], [{{{{:"$1", :"$2"}}, :"$3"}}]}])
+
+  # A mock or a stub, which a test may also give to a library, as with `Req.default_options/1`.
+  defp stand_in?({key, _value}) when key in [:plug, :adapter], do: true
+
+  defp stand_in?(name) when is_atom(name),
+    do: name == Req.Test or function_exported?(name, :__mock_for__, 0)
+
+  defp stand_in?([head | tail]), do: stand_in?(head) or stand_in?(tail)
+  defp stand_in?(tuple) when is_tuple(tuple), do: stand_in?(Tuple.to_list(tuple))
+  defp stand_in?(%{} = map), do: stand_in?(Map.to_list(map))
+  defp stand_in?(_leaf), do: false
 end

@@ -1,0 +1,134 @@
+defmodule Netsplit.Outside do
+  @moduledoc """
+  Where a call reaches the world outside: a mailer, a mock of Mox, or a stub of `Req.Test`.
+
+  The recording and the nodes wrap the same functions, and see each such call as a `t:crossing/0`.
+  """
+
+  alias Netsplit.Outside.Provider
+  alias Netsplit.Patch
+
+  @typedoc "What one stub answers: a function of a mock, or a route."
+  @type key :: {module, atom, arity} | {:request, term, String.t(), [String.t() | nil]}
+  @type crossing :: %{key: key, arguments: [term], meaning: Provider.meaning()}
+  @type outcome :: {:returned, term} | {:error | :exit | :throw, term}
+
+  @mail_table "mail:sent"
+  @mailers [
+    {Swoosh.Mailer, [deliver: 2, deliver_many: 2]},
+    {Bamboo.Mailer, [deliver_now: 3, deliver_now: 4, deliver_later: 3]}
+  ]
+
+  @doc """
+  Wraps the mailers with `handler.mail/3`, and each of `others` with its hook. Returns the libraries
+  whose version is not recognised.
+  """
+  @spec wrap(module, [{module, keyword(arity), atom}]) :: [module]
+  def wrap(handler, others) do
+    mailers = for {module, functions} <- @mailers, do: {module, functions, :mail}
+
+    for {module, functions, hook} <- mailers ++ others,
+        Patch.exists?(module),
+        not wrapped?(module, functions, {handler, hook}),
+        do: module
+  end
+
+  defp wrapped?(module, functions, hook) do
+    Patch.wrap(module, functions, hook) == :ok
+  rescue
+    _ -> false
+  end
+
+  @spec mail_table() :: String.t()
+  def mail_table, do: @mail_table
+
+  @spec table(crossing) :: String.t()
+  def table(%{meaning: %{name: name}}), do: "provider:" <> name
+
+  @doc "A row for each mail among the arguments of a mailer."
+  @spec mails([term]) :: [map]
+  def mails(arguments) do
+    for %{to: to, subject: subject} <- arguments |> Enum.take(2) |> List.flatten() do
+      %{to: Enum.map_join(List.wrap(to), ", ", &address/1), subject: inspect(subject)}
+    end
+  end
+
+  defp address({_name, address}), do: address(address)
+  defp address(%{email: address}), do: address(address)
+
+  defp address(address),
+    do: if(is_binary(address) and String.valid?(address), do: address, else: inspect(address))
+
+  @doc "From the arguments of `Mox.__dispatch__/4`."
+  @spec call([term]) :: crossing
+  def call([mock, name, arity, arguments]) do
+    meaning = Provider.of_call(mock, name, arguments)
+    %{key: {mock, name, arity}, arguments: arguments, meaning: meaning}
+  end
+
+  @doc "From the arguments of `Req.Test.call/2`."
+  @spec request([term]) :: crossing
+  def request([conn, name]) do
+    body = if is_struct(conn.body_params), do: %{}, else: conn.body_params
+    uri = %{URI.parse("//#{conn.host}") | path: conn.request_path}
+    raw = with {_, %{raw_body: raw}} when body == %{} <- conn.adapter, do: raw, else: (_ -> body)
+
+    %{
+      key: {:request, name, conn.method, Provider.route(conn.request_path)},
+      arguments: [conn.request_path, conn.query_string],
+      meaning: Provider.of_request(conn.method, uri, [conn.req_headers, body], [raw])
+    }
+  end
+
+  @doc "What a stub made of a connection, as plain data."
+  @spec response(map) :: {:ok, map} | {:error, term}
+  def response(%{private: %{req_test_exception: %{reason: reason}}}), do: {:error, reason}
+
+  def response(%{status: status, resp_headers: headers, resp_body: body}) do
+    body = IO.iodata_to_binary(body || "")
+    headers = List.keydelete(headers, "cache-control", 0)
+    json = {"content-type", "application/json; charset=utf-8"}
+
+    case json in headers && apply(Jason, :decode, [body]) do
+      {:ok, data} -> {:ok, %{status: status, headers: headers -- [json], json?: true, body: data}}
+      _ -> {:ok, %{status: status, headers: headers, json?: false, body: body}}
+    end
+  end
+
+  @doc "The reverse of `response/1`."
+  @spec respond(map, {:ok, map} | {:error, term}) :: map
+  def respond(conn, {:error, reason}), do: apply(Req.Test, :transport_error, [conn, reason])
+
+  def respond(conn, {:ok, %{status: status, headers: headers, json?: json?, body: body}}) do
+    conn = %{conn | status: status, resp_headers: conn.resp_headers ++ headers}
+
+    if json?,
+      do: apply(Req.Test, :json, [conn, body]),
+      else: apply(Plug.Conn, :send_resp, [conn, status, body])
+  end
+
+  @doc "Whether an exception says that nobody has stubbed the call."
+  @spec unstubbed?(term) :: boolean
+  def unstubbed?(%{__struct__: Mox.UnexpectedCallError, message: text}),
+    do: String.starts_with?(text, "no expectation defined")
+
+  def unstubbed?(%RuntimeError{message: text}),
+    do: String.starts_with?(text, "cannot find mock/stub")
+
+  def unstubbed?(_reason), do: false
+
+  @doc """
+  Runs `fun`, and tells it whether this is the outermost crossing. A mail that leaves through a stub
+  is one effect, and not two.
+  """
+  @spec once((boolean -> result)) :: result when result: term
+  def once(fun) do
+    inside? = Process.put(__MODULE__, true) == true
+
+    try do
+      fun.(not inside?)
+    after
+      unless inside?, do: Process.delete(__MODULE__)
+    end
+  end
+end

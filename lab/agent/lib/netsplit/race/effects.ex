@@ -1,0 +1,167 @@
+defmodule Netsplit.Race.Effects do
+  @moduledoc """
+  Makes a step and a row of each mail and each call that changes something at a provider, as
+  `lab/history/effects.ts` describes them, and has Oban insert the jobs that it would run inline.
+  """
+
+  alias Netsplit.Outside
+  alias Netsplit.Outside.Provider
+  alias Netsplit.Race.{Pause, Stubs}
+
+  @mox [__dispatch__: 4, caller_pids: 0, ok_or_remote: 1, defmock: 2, validate_mock!: 1]
+
+  @doc "Returns the libraries that cannot be followed."
+  @spec watch(map) :: [map]
+  def watch(_) do
+    libraries = [
+      {Mox, @mox, :mox},
+      {Req.Test, [call: 2, __fetch_plug__: 1], :request},
+      {Oban.Config, [get_engine: 1], :engine}
+    ]
+
+    for module <- Outside.wrap(__MODULE__, libraries),
+        do: %{module: inspect(module), reason: "its version is not recognised"}
+  end
+
+  @doc "The rows of this schedule on all `nodes`, and the calls that nothing answered."
+  @spec collect(%{nodes: [String.t()]}) :: %{rows: [map], unanswered: [String.t()]}
+  def collect(%{nodes: nodes}) do
+    all = Enum.flat_map(nodes, &:erpc.call(String.to_atom(&1), __MODULE__, :noted, []))
+    once = for {:sets, row} <- all, uniq: true, do: row
+
+    %{
+      rows: for({:creates, row} <- all, do: row) ++ once,
+      unanswered: for({:unanswered, name} <- all, uniq: true, do: name)
+    }
+  end
+
+  @doc false
+  @spec noted() :: [{atom, term}]
+  def noted do
+    for index <- 1..Pause.get_in_run(__MODULE__, 0)//1,
+        entry = Pause.get_in_run({__MODULE__, index}),
+        do: entry
+  end
+
+  defp note(kind, what),
+    do: Pause.put_in_run({__MODULE__, Pause.count(__MODULE__, 1)}, {kind, what})
+
+  defp side do
+    side = Pause.side()
+    if side in [:a, :b] and Pause.get_in_run(:has_effects), do: side
+  end
+
+  defp step(store, label, table),
+    do: Pause.pause(fn -> %{store: store, effect: :write, label: label, target: table} end)
+
+  @doc false
+  @spec engine(atom, list, function) :: module
+  def engine(_name, [conf], original), do: if(side(), do: conf.engine, else: original.(conf))
+
+  @doc false
+  @spec mail(atom, list, function) :: term
+  def mail(_name, arguments, original) do
+    arguments = if Stubs.recorded?(), do: undelivered(arguments), else: arguments
+    table = Outside.mail_table()
+
+    Outside.once(fn outermost? ->
+      counts? = outermost? and side() != nil
+      if counts?, do: step(:mail, "send mail", table)
+      answer = apply(original, arguments)
+
+      if counts? and not Provider.refusal?(answer),
+        do: Enum.each(Outside.mails(arguments), &note(:creates, %{table: table, row: &1}))
+
+      answer
+    end)
+  end
+
+  # The test has sent its mail once, or to something that only it has, such as a server of its own.
+  defp undelivered([mail, config]) do
+    if remote?(config[:adapter]),
+      do: [mail, Keyword.put(config, :adapter, Swoosh.Adapters.Test)],
+      else: [mail, config]
+  end
+
+  defp undelivered([adapter | rest]),
+    do: [if(remote?(adapter), do: Bamboo.TestAdapter, else: adapter) | rest]
+
+  defp remote?(adapter) do
+    case :application.get_application(adapter) do
+      {:ok, app} ->
+        app not in Netsplit.Node.project().applications and not (inspect(adapter) =~ ".Local")
+
+      :undefined ->
+        false
+    end
+  end
+
+  @doc false
+  @spec mox(atom, list, function) :: term
+  def mox(:__dispatch__, arguments, original) do
+    if side = side(),
+      do:
+        cross(side, Outside.call(arguments), fn -> apply(original, arguments) end, {& &1, & &1}),
+      else: apply(original, arguments)
+  end
+
+  def mox(name, arguments, original), do: Stubs.mox(name, arguments, original)
+
+  @doc false
+  @spec request(atom, list, function) :: term
+  def request(:__fetch_plug__, [name], original), do: Stubs.fetch_plug(name, original)
+
+  def request(:call, [conn, _name] = arguments, original) do
+    ask = fn -> apply(original, arguments) end
+
+    if side = side(),
+      do:
+        cross(
+          side,
+          Outside.request(arguments),
+          ask,
+          {&Outside.response/1, &Outside.respond(conn, &1)}
+        ),
+      else: ask.()
+  end
+
+  # `plain` makes data of an answer, and `restore` an answer of that.
+  defp cross(side, %{meaning: meaning} = crossing, ask, {plain, restore}) do
+    Outside.once(fn outermost? ->
+      counts? = outermost? and meaning.kind != :reads
+      table = Outside.table(crossing)
+      if counts?, do: step(:provider, meaning.name, table)
+
+      answer =
+        case Stubs.recorded(side, crossing) do
+          nil -> stubbed(meaning.name, ask)
+          {:returned, value} -> restore.(own(value, side, meaning))
+          {kind, reason} -> :erlang.raise(kind, reason, stack())
+        end
+
+      if counts? and not Provider.refusal?(plain.(answer)),
+        do: note(meaning.kind, %{table: table, row: %{arguments: meaning.arguments}})
+
+      answer
+    end)
+  end
+
+  defp stack, do: elem(Process.info(self(), :current_stacktrace), 1)
+
+  # By side and not by turn, so that a call gets the same id in every schedule.
+  defp own(value, :b, %{kind: :creates, arguments: given}), do: Provider.renamed(value, given)
+  defp own(value, _side, _meaning), do: value
+
+  defp stubbed(name, ask) do
+    ask.()
+  catch
+    :error, reason ->
+      if Outside.unstubbed?(reason) or no_clause?(reason, __STACKTRACE__),
+        do: note(:unanswered, name)
+
+      :erlang.raise(:error, reason, __STACKTRACE__)
+  end
+
+  defp no_clause?(reason, stack),
+    do: reason == :function_clause and match?([{Netsplit.Race.Scenario, _, _, _} | _], stack)
+end

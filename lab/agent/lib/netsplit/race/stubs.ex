@@ -1,0 +1,142 @@
+defmodule Netsplit.Race.Stubs do
+  @moduledoc """
+  Where a mock gets its answer on a node: from the recording of a test, or from a stub that the setup
+  made with Mox or `Req.Test`. The stubs of the setup hold for all processes of both nodes.
+  """
+
+  alias Netsplit.Outside
+  alias Netsplit.Race.{Hooks, Pause}
+
+  @doc "Runs in the process of the setup. `recorded` has the recorded calls, by side."
+  @spec share(map) :: :ok
+  def share(recorded) do
+    answers = Map.new(recorded, fn {side, call} -> {side, read(call[:answers])} end)
+    shared = %{setup: self(), answers: answers}
+    everywhere(Pause, :put_in_run, [__MODULE__, shared])
+  end
+
+  defp read(file) do
+    case file && File.read(file) do
+      {:ok, bytes} -> for <<size::32, term::binary-size(size) <- bytes>>, do: term
+      _ -> []
+    end
+  end
+
+  defp everywhere(module, function, arguments) do
+    :erpc.multicall([node() | Node.list()], module, function, arguments)
+    :ok
+  end
+
+  defp shared, do: Pause.get_in_run(__MODULE__, %{setup: nil, answers: %{}})
+
+  @doc "Whether the calls are those of a test."
+  @spec recorded?() :: boolean
+  def recorded?, do: shared().answers != %{}
+
+  @doc """
+  The answers that the test gave to these arguments, or else to any, come in their order, and the
+  last one repeats. A call that its test refused borrows those of the other call.
+  """
+  @spec recorded(Pause.side(), Outside.crossing()) :: Outside.outcome() | nil
+  def recorded(side, %{key: key, arguments: arguments}) do
+    {own, others} = Map.pop(shared().answers, side, [])
+    hash = :erlang.phash2(arguments)
+
+    of_key = fn terms ->
+      for {^key, asked, outcome} <- Enum.map(terms, &:erlang.binary_to_term/1),
+          do: {asked, outcome}
+    end
+
+    with [_ | _] = all <- with([] <- of_key.(own), do: of_key.(Enum.concat(Map.values(others)))) do
+      turn = Pause.count({:answer, side, key}, 1)
+
+      {answers, turn} =
+        case Enum.filter(all, &(elem(&1, 0) == hash)) do
+          [] -> {all, turn}
+          same -> {same, Pause.count({:answer, side, key, hash}, 1)}
+        end
+
+      elem(Enum.at(answers, min(turn, length(answers)) - 1), 1)
+    else
+      [] -> nil
+    end
+  end
+
+  @doc "Wraps those functions of Mox that tie a stub to one process and one node."
+  @spec mox(atom, list, function) :: term
+  def mox(:caller_pids, [], original), do: original.() ++ List.wrap(shared().setup)
+
+  # Both nodes have the code of the scenario.
+  def mox(:ok_or_remote, _arguments, _original), do: :ok
+
+  def mox(:defmock, [mock, options], original) do
+    unless Code.ensure_loaded?(mock) do
+      Netsplit.Compiler.load()
+      original.(mock, options)
+      :erpc.multicall(Node.list(), Mox, :defmock, [mock, options])
+    end
+
+    mock
+  end
+
+  def mox(:validate_mock!, [mock], original) do
+    if self() == shared().setup, do: Enum.each(of_helper(), &set_up(&1, mock))
+    original.(mock)
+  end
+
+  defp set_up({:defmock, [mock, options]}, mock), do: apply(Mox, :defmock, [mock, options])
+
+  defp set_up({:put_env, [app, key, mock]}, mock),
+    do: everywhere(Hooks, :put_env_for_schedule, [app, key, mock])
+
+  defp set_up(_call, _mock), do: :ok
+
+  # The test helper does not run on a node. These are its lines that define a mock or put one in place.
+  defp of_helper do
+    with nil <- Pause.get({__MODULE__, :helper}) do
+      files = Enum.flat_map(["", "apps/*/"], &Path.wildcard(&1 <> "test/test_helper.exs"))
+      tap(Enum.flat_map(files, &mock_lines/1), &Pause.put({__MODULE__, :helper}, &1))
+    end
+  end
+
+  defp mock_lines(file) do
+    forms = file |> File.read!() |> Code.string_to_quoted!() |> Netsplit.Source.forms()
+    aliases = Enum.filter(forms, &match?({:alias, _, _}, &1))
+
+    for {callee, _, arguments} <- forms,
+        name = with({:., _, [_, name]} <- callee, do: name),
+        name in [:defmock, :put_env] and Macro.quoted_literal?(arguments),
+        do: {name, elem(Code.eval_quoted({:__block__, [], aliases ++ [arguments]}), 0)}
+  end
+
+  @doc "Wraps `Req.Test.__fetch_plug__/1`. Each node has stubs of its own."
+  @spec fetch_plug(term, function) :: term
+  def fetch_plug(name, original) do
+    original.(name)
+  rescue
+    error in RuntimeError ->
+      setup = shared().setup
+
+      with true <-
+             Outside.unstubbed?(error) and setup not in [nil | Process.get(:"$callers", [])],
+           {:ok, plug} <- :erpc.call(node(setup), __MODULE__, :plug_of, [setup, name]) do
+        plug
+      else
+        _ -> reraise error, __STACKTRACE__
+      end
+  end
+
+  @doc false
+  @spec plug_of(pid, term) :: {:ok, term} | :error
+  def plug_of(setup, name) do
+    callers = Process.put(:"$callers", [setup])
+
+    try do
+      {:ok, apply(Req.Test, :__fetch_plug__, [name])}
+    rescue
+      RuntimeError -> :error
+    after
+      if callers, do: Process.put(:"$callers", callers), else: Process.delete(:"$callers")
+    end
+  end
+end

@@ -1,0 +1,136 @@
+defmodule Netsplit.Record.Answers do
+  @moduledoc """
+  Records what mocks and stubs answer to a call, in the call's own process or in one that works for it.
+
+  A task may ask after the call has returned, so the answers are not in the log. They are appended
+  to two files in `data/`: `ID.answers` has the terms, and `ID.stubs` their source, as lines of JSON.
+  """
+
+  alias Netsplit.Outside
+  alias Netsplit.Record.{Arguments, Log}
+
+  # A clock may be asked thousands of times.
+  @most 50
+
+  @spec init() :: :ok
+  def init do
+    {:ok, _} = Agent.start(fn -> :ets.new(__MODULE__, [:named_table, :public]) end)
+    :ok
+  end
+
+  @doc "Makes `id` the call that this process runs, and returns the one before."
+  @spec open(pos_integer | nil) :: pos_integer | nil
+  def open(id) do
+    [{_, outer, logged}] = with [] <- :ets.lookup(__MODULE__, self()), do: [{self(), nil, nil}]
+    :ets.insert(__MODULE__, {self(), id, logged})
+    outer
+  end
+
+  @doc "Lets the tasks of a call go on answering for it. Returns the effects that they have had."
+  @spec logged(pos_integer) :: [map]
+  def logged(id) do
+    :ets.update_element(__MODULE__, self(), {3, id})
+    for {_, moments} <- :ets.take(__MODULE__, {:effects, id}), moment <- moments, do: moment
+  end
+
+  @doc "Notes an effect of a process that works for a call."
+  @spec effect(map) :: :ok
+  def effect(moment) do
+    for id <- calls() do
+      earlier = for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), m <- moments, do: m
+      :ets.insert(__MODULE__, {{:effects, id}, Enum.take([moment | earlier], @most)})
+    end
+
+    :ok
+  end
+
+  defp calls do
+    case :ets.lookup(__MODULE__, self()) do
+      [{_, open, _}] ->
+        List.wrap(open)
+
+      [] ->
+        for {pid, open, logged} <- served(),
+            Process.alive?(pid),
+            id <- [open, logged],
+            id,
+            uniq: true,
+            do: id
+    end
+  end
+
+  # A server names no caller. It gets answers only if it is allowed to, or its test runs alone.
+  defp served do
+    callers = Enum.flat_map(Process.get(:"$callers", []), &:ets.lookup(__MODULE__, &1))
+
+    if callers == [] and Process.get(:"$initial_call") != nil,
+      do: :ets.match_object(__MODULE__, {:_, :_, :_}),
+      else: Enum.take(callers, 1)
+  end
+
+  @spec add(Outside.crossing(), Outside.outcome()) :: :ok
+  def add(%{key: key, arguments: arguments}, outcome) do
+    for id <- calls(),
+        :ets.update_counter(__MODULE__, {id, key}, 1, {{id, key}, 0}) <= @most,
+        Arguments.portable?([key, outcome]) do
+      term = :erlang.term_to_binary({key, :erlang.phash2(arguments), outcome})
+      stub = Map.merge(stub(key, outcome), %{arguments: Enum.map(arguments, &pattern/1)})
+      Log.write(["data", "#{id}.answers"], [<<byte_size(term)::32>>, term], [:append])
+      Log.write(["data", "#{id}.stubs"], [Netsplit.JSON.encode(stub), ?\n], [:append])
+    end
+
+    :ok
+  end
+
+  defp pattern(term) when is_atom(term) or is_number(term), do: inspect(term)
+  defp pattern(text) when is_binary(text) and byte_size(text) < 200, do: inspect(text)
+  defp pattern(_term), do: nil
+
+  defp stub({:request, name, method, route}, outcome) do
+    path = Enum.map_join(route, ", ", &if(&1, do: inspect(&1), else: "_"))
+    request = "method: #{inspect(method)}, path_info: [#{path}]"
+    %{owner: source(name), request: request, answer: answer(outcome, &response/1)}
+  end
+
+  defp stub({mock, name, _arity}, outcome) do
+    answer = answer(outcome, &source/1)
+    %{owner: inspect(mock), function: inspect(name), answer: answer, definition: definition(mock)}
+  end
+
+  # A mock of the test helper exists only in memory.
+  defp definition(mock) do
+    behaviours = mock.__mock_for__()
+    callbacks = Enum.flat_map(behaviours, & &1.behaviour_info(:optional_callbacks))
+    skipped = Enum.reject(callbacks, fn {f, n} -> function_exported?(mock, f, n) end)
+    options = if skipped == [], do: "", else: ", skip_optional_callbacks: #{inspect(skipped)}"
+    behaviour = with [only] <- behaviours, do: only
+
+    unless match?([_ | _], :code.which(mock)),
+      do: "Mox.defmock(#{inspect(mock)}, for: #{inspect(behaviour)}#{options})"
+  end
+
+  defp answer({:returned, value}, write), do: write.(value)
+  defp answer({:error, %{__exception__: true} = error}, _), do: call("raise", [error])
+  defp answer({:error, reason}, _write), do: call(":erlang.error", [reason])
+  defp answer({kind, reason}, _write), do: call("#{kind}", [reason])
+
+  defp response({:error, reason}), do: "Req.Test.transport_error(conn, #{inspect(reason)})"
+
+  defp response({:ok, %{status: status, headers: headers, json?: json?, body: body}}) do
+    steps =
+      for({name, value} <- headers, do: call("Plug.Conn.put_resp_header", [name, value])) ++
+        cond do
+          not json? -> [call("Plug.Conn.send_resp", [status, body])]
+          status == 200 -> [call("Req.Test.json", [body])]
+          true -> [call("Plug.Conn.put_status", [status]), call("Req.Test.json", [body])]
+        end
+
+    case steps do
+      [only] when only != nil -> String.replace(only, "(", "(conn, ", global: false)
+      _ -> if nil not in steps, do: Enum.join(["conn" | steps], "\n|> ")
+    end
+  end
+
+  defp call(name, arguments), do: if(text = Arguments.source(arguments), do: "#{name}(#{text})")
+  defp source(term), do: Arguments.source([term])
+end

@@ -1,0 +1,56 @@
+defmodule Netsplit.Record.Dictionary do
+  @moduledoc "The entries of a caller's process dictionary that a replayed call needs, such as its tenant."
+
+  alias Netsplit.Record.Arguments
+
+  # The runtime, the test and its tools keep their own state there.
+  @foreign ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_)
+  @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban)
+  @max_bytes 20_000
+
+  @doc "Those of `Process.get/0` that mean the same on another node."
+  @spec portable([{term, term}]) :: [{term, term}]
+  def portable(entries) do
+    for {key, value} <- Enum.sort_by(entries, &elem(&1, 0)),
+        not foreign?(key),
+        entry = {key, named(key, value)},
+        :erlang.external_size(entry) <= @max_bytes and Arguments.portable?(entry),
+        not Enum.any?(
+          Arguments.closures(entry),
+          &Netsplit.Patch.wrapped?(Function.info(&1)[:module])
+        ),
+        do: entry
+  end
+
+  defp foreign?(key) when tuple_size(key) > 0, do: foreign?(elem(key, 0))
+
+  defp foreign?(key) when is_atom(key) do
+    case String.split(Atom.to_string(key), ".") do
+      ["Elixir", root | _] -> root in @libraries
+      [name | _] -> String.starts_with?(name, @foreign)
+    end
+  end
+
+  defp foreign?(_key), do: false
+
+  defp named({_repo, :dynamic_repo}, pid) when is_pid(pid) and node(pid) == node() do
+    case Process.info(pid, :registered_name) do
+      {:registered_name, name} when is_atom(name) -> name
+      _ -> pid
+    end
+  end
+
+  defp named(_key, value), do: value
+
+  @doc "A line of Elixir for each entry that can be written down."
+  @spec source([{term, term}]) :: String.t()
+  def source(entries), do: Enum.map_join(entries, &line/1)
+
+  defp line({{repo, :dynamic_repo}, name}) when is_atom(repo) and is_atom(name),
+    do: "#{inspect(repo)}.put_dynamic_repo(#{inspect(name)})\n"
+
+  defp line({key, value}) do
+    text = Arguments.source([{key, value}])
+    text && "Process.put(#{String.slice(text, 1..-2//1)})\n"
+  end
+end

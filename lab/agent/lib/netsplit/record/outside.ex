@@ -1,0 +1,92 @@
+defmodule Netsplit.Record.Outside do
+  @moduledoc "Follows a recorded call to its mail, its mocks and stubs, and the jobs that Oban runs inline."
+
+  alias Netsplit.Outside
+  alias Netsplit.Record.{Answers, Calls, Log}
+
+  @memory [:ets, :persistent_term, :atomics, :counters, Agent, Cachex, ConCache]
+
+  @doc "`own` are the modules of the application. Returns the libraries that cannot be followed."
+  @spec start([Netsplit.Record.Modules.t()]) :: [String.t()]
+  def start(own) do
+    Answers.init()
+
+    using = fn targets ->
+      for m <- own, Enum.any?(m.imports, &(elem(&1, 0) in targets)), do: m.module
+    end
+
+    :persistent_term.put(__MODULE__, using.(@memory ++ using.(@memory)))
+
+    libraries = [
+      {Mox, [__dispatch__: 4, define_mock_module: 3], :mox},
+      {Req.Test, [call: 2], :request},
+      {Oban.Engines.Inline, [execute_job: 2], :job}
+    ]
+
+    Enum.map(Outside.wrap(__MODULE__, libraries), &inspect/1)
+  end
+
+  @doc """
+  Whether a call that changed no row is worth a race. The rows tell a second call what they told the
+  first, so only a guard in memory can keep it from repeating an effect.
+  """
+  @spec guarded?(module, [map]) :: boolean
+  def guarded?(module, timeline),
+    do:
+      Enum.any?(timeline, &is_map_key(&1, :table)) and module in :persistent_term.get(__MODULE__)
+
+  @doc false
+  @spec mail(atom, list, function) :: term
+  def mail(_name, arguments, original) do
+    Outside.once(fn outermost? ->
+      if outermost?, do: Calls.note(%{kind: :mail, table: Outside.mail_table()})
+      apply(original, arguments)
+    end)
+  end
+
+  @doc false
+  @spec mox(atom, list, function) :: term
+  def mox(:__dispatch__, arguments, original),
+    do: cross(Outside.call(arguments), fn -> apply(original, arguments) end, & &1)
+
+  # No compiler tracer sees a mock, and the nodes need those of the test helper.
+  def mox(:define_mock_module, arguments, original) do
+    with {:module, mock, code, _} = created <- apply(original, arguments) do
+      Log.write(["code", "#{mock}.beam"], code)
+      created
+    end
+  end
+
+  @doc false
+  @spec request(atom, list, function) :: term
+  def request(_name, arguments, original),
+    do:
+      cross(Outside.request(arguments), fn -> apply(original, arguments) end, &Outside.response/1)
+
+  defp cross(crossing, ask, plain) do
+    Outside.once(fn outermost? ->
+      if outermost? and crossing.meaning.kind != :reads,
+        do: Calls.note(%{kind: :provider, table: Outside.table(crossing)})
+
+      writes = Calls.writes()
+
+      try do
+        ask.()
+      catch
+        kind, reason ->
+          unless Outside.unstubbed?(reason), do: Answers.add(crossing, {kind, reason})
+          :erlang.raise(kind, reason, __STACKTRACE__)
+      else
+        answer ->
+          # A stub that changes rows does more than answer, so it cannot be replayed.
+          if Calls.writes() == writes, do: Answers.add(crossing, {:returned, plain.(answer)})
+          answer
+      end
+    end)
+  end
+
+  @doc false
+  @spec job(atom, list, function) :: term
+  def job(_name, [conf, _changeset] = arguments, original),
+    do: Calls.inline_job(conf.repo, fn -> apply(original, arguments) end)
+end

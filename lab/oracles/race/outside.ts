@@ -1,0 +1,35 @@
+/** A difference in mail, in jobs or at a provider, in words. */
+import { effectKindOf, effectNoun } from '../../history/effects';
+import { type Change, isValueChange, surplus } from './changes';
+import type { Comparison } from './differences';
+import { hidden } from './secrets';
+
+export const isOnlyMail = (changes: readonly Change[]): boolean =>
+  changes.length > 0 && changes.every(({ table }) => effectKindOf(table) === 'mail');
+
+/** Mail and arguments have no column whose name would tell a key or a code from other text. */
+export const withoutCodes = (text: string): string =>
+  text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? hidden : word));
+
+/** What a line of differences calls the table of a change: `mails ("Welcome" to ann@example.com)`. */
+export function subjectOf(change: Change, { actual, expected, hide }: Comparison): string {
+  const { table } = change;
+  const noun = effectNoun(table, 2).replaceAll('`', '');
+  if (isValueChange(change)) return `${noun}, ${change.column}`;
+  const [got = [], wanted = []] = [actual.tables[table], expected.tables[table]];
+  const [mail] = got.length > wanted.length ? surplus(got, wanted, JSON.stringify) : surplus(wanted, got, JSON.stringify);
+  if (effectKindOf(table) !== 'mail' || !mail) return noun;
+  return `${noun} (${withoutCodes(hide(mail.subject ?? '').replace(/\d{4,}/g, hidden))} to ${hide(mail.to ?? '')})`;
+}
+
+/** "two mails where any serial order sends one". `numeral` writes a count; `earlier` is the number of rows before the calls. */
+export function outsideEffect(change: Change, earlier: number, serial: string, numeral: (count: number) => string): string | undefined {
+  const { table } = change;
+  const kind = effectKindOf(table);
+  if (!kind) return undefined;
+  if (isValueChange(change)) return `the ${effectNoun(table, 2)} differ in \`${change.column}\` from those of ${serial}`;
+  if (Math.min(change.got, change.wanted) < earlier) return undefined;
+  const [got, wanted] = [change.got - earlier, change.wanted - earlier];
+  const verb = { mail: 'sends', job: 'inserts', provider: 'makes' }[kind];
+  return `${got === 0 ? 'no' : numeral(got)} ${effectNoun(table, got)} where ${serial} ${verb} ${numeral(wanted)}`;
+}

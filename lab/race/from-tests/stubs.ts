@@ -1,0 +1,76 @@
+/** Writes what mocks answered in a test as the stubs of a race file. They match no more of a call than it takes to tell its answers apart. */
+import { existsSync, readFileSync } from 'node:fs';
+
+/** One answer, as `Netsplit.Record.Answers` writes it. All strings are Elixir source. */
+export interface Answered {
+  /** The mock, or the name of the `Req.Test` stub. */
+  readonly owner: string | null;
+  readonly function?: string;
+  /** Defines a mock that is not compiled with the project. */
+  readonly definition?: string | null;
+  /** The fields of a connection that name the route. */
+  readonly request?: string;
+  /** A pattern for each argument that has a short one. Of a request: its path and its query. */
+  readonly arguments: readonly (string | null)[];
+  readonly answer: string | null;
+}
+
+export function readAnswered(file: string): readonly Answered[] {
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
+}
+
+/** Undefined if an answer cannot be written down. */
+export function stubsSource(a: readonly Answered[], b: readonly Answered[]): string | undefined {
+  const all = [...a, ...b];
+  if (all.some(({ owner, answer }) => owner === null || answer === null)) return undefined;
+  const definitions = new Set(all.flatMap(({ definition }) => definition ?? []));
+  const stubs = grouped(all, (one) => (one.request ? `${one.owner}` : `${one.owner} ${one.function} ${one.arguments.length}`)).map(
+    (own) => {
+      const [first] = own;
+      const clauses = grouped(own, ({ request }) => request ?? '').flatMap((route) => clausesOf(route, a));
+      const head = first.request ? `Req.Test.stub(${first.owner}` : `Mox.stub(${first.owner}, ${first.function}`;
+      const [only = ''] = clauses;
+      const isShort = clauses.length === 1 && !only.includes('\n');
+      return isShort ? `${head}, fn ${only} end)` : `${head}, fn\n${indented(clauses.join('\n'))}\nend)`;
+    },
+  );
+  return [...definitions, ...stubs].join('\n');
+}
+
+type Group = readonly [Answered, ...Answered[]];
+
+function grouped(items: readonly Answered[], keyOf: (item: Answered) => string): readonly Group[] {
+  const groups = new Map<string, [Answered, ...Answered[]]>();
+  for (const item of items) if (!groups.get(keyOf(item))?.push(item)) groups.set(keyOf(item), [item]);
+  return [...groups.values()];
+}
+
+const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
+const agree = (group: readonly Answered[]): boolean => group.every(({ answer }) => answer === group[0]?.answer);
+
+/** The last clause takes any arguments. `firsts` are the answers of call a. */
+function clausesOf(route: Group, firsts: readonly Answered[]): readonly string[] {
+  const [first] = route;
+  const clause = (body: string, index = -1, pattern: string | null = null) => {
+    const field = index < 0 ? '' : `, ${index === 0 ? 'request_path' : 'query_string'}: ${pattern}`;
+    const patterns = first.arguments.map((_, at) => (at === index ? pattern : '_')).join(', ');
+    const head = `${first.request ? `%{${first.request}${field}} = conn` : patterns} ->`.trim();
+    return body.includes('\n') ? `${head}\n${indented(body)}` : `${head} ${body}`;
+  };
+  if (agree(route)) return [clause(`${first.answer}`)];
+
+  const byArgument = (index: number) => grouped(route, (one) => `${one.arguments[index]}`);
+  const index = first.arguments.findIndex((_, at) => route.every((one) => one.arguments[at] !== null) && byArgument(at).every(agree));
+  if (index >= 0)
+    return byArgument(index).map(([one], at, { length }) =>
+      at === length - 1 ? clause(`${one.answer}`) : clause(`${one.answer}`, index, one.arguments[index]),
+    );
+
+  const own = route.filter((one) => firsts.includes(one));
+  const turns = own.length > 0 ? own : route;
+  if (agree(turns)) return [clause(`${turns[0]?.answer}`)];
+  const key = `{${first.owner}, ${first.request ? JSON.stringify(first.request.replace(/[^\w ]|method: |path_info: /g, '')) : first.function}}`;
+  const cases = turns.map(({ answer }, turn) => `${turn === turns.length - 1 ? '_' : turn} ->\n${indented(`${answer}`)}`);
+  return [clause(`turn = Process.get(${key}, 0)\nProcess.put(${key}, turn + 1)\n\ncase turn do\n${indented(cases.join('\n'))}\nend`)];
+}
