@@ -15,9 +15,9 @@ interface Request extends Pick<Sample, 'writes' | 'reads' | 'queries' | 'sets'> 
   starts(): readonly Sample[];
 }
 
-/** `samples` are calls that succeeded, and `refused` the names of the functions that a test saw refuse. */
+/** `samples` are calls that succeeded, and `refused` says whether a test saw their function refuse. */
 export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) => boolean, rowsOf: RowsOf): readonly Candidate[] {
-  const readers = samples.filter(({ reads }) => reads.size > 0);
+  const readers = samples.filter((sample) => sample.reads.size > 0 && !isBookkeeping(sample));
   const requests = groupedBy(readers, ({ request }) => request).map((own) => requestOf(own, refused(own[0]), rowsOf));
   requests.sort((x, y) => Number(setsState(y)) - Number(setsState(x)));
   const writers = requests.flatMap((request) => [...request.writes].map((table) => ({ table, request })));
@@ -29,6 +29,16 @@ export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) =
       const rank = x.name < y.name && overlaps(x.writes, y.reads) ? rankOf(x, y) : undefined;
       return rank === undefined ? [] : [{ key: `rival ${x.name} ${y.name}`, kind: 'rival', rank, drafts: () => draftsOf(x, y, rowsOf) }];
     }),
+  );
+}
+
+/** A call that only sends a token again, or notes a visit, takes no decision that another could contradict. */
+function isBookkeeping({ writes, alters, sets }: Sample): boolean {
+  const columns = [...sets].map((name) => name.slice(name.lastIndexOf('.') + 1));
+  const isSet = (table: string) => [...sets].some((name) => name.startsWith(`${table}.`));
+  return (
+    columns.every((column) => /token|otp|nonce|^last_|(?:seen|_sent)_at$/.test(column)) &&
+    [...writes].every((table) => isSet(table) || (!alters.has(table) && /(?:tokens|jobs|logs)$/.test(table)))
   );
 }
 

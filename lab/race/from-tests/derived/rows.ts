@@ -24,7 +24,7 @@ export interface Reference {
 const keyName = /(?:^|_)(?:id|uuid|key|code|slug|token|ref|reference|number|email|name|username|handle|login|sku)$/;
 const mostReferences = 6;
 
-export const isId = (text: string | null | undefined): text is string =>
+export const isId = (text: string | null | undefined): boolean =>
   /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text ?? '') || (Number(text) >= idRange.first && Number(text) < idRange.end);
 
 const plainName = (name: string) => name.replaceAll('"', '').toLowerCase();
@@ -64,7 +64,7 @@ export class Rows {
   }
 
   #identify(row: Row, id: string | null | undefined): void {
-    if (!isId(id) || this.#byId.has(id)) return;
+    if (!id || !isId(id) || this.#byId.has(id)) return;
     row.id = id;
     this.#byId.set(id, row);
   }
