@@ -13,4 +13,4 @@ export function clause(keyword: string, source: string | undefined, name?: strin
   return [`  ${head} do`, indented, '  end'];
 }
 
-const closesItsQuotes = (line: string): boolean => !/["'~]/.test(line.replace(/"(?:[^"\\#]|\\.)*"/g, ''));
+const closesItsQuotes = (line: string): boolean => !/["'~]/.test(line.replace(/"(?:[^"\\#]|\\.)*"|~[DTNU]\[[^[\]]*\]/g, ''));

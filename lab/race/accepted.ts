@@ -80,7 +80,9 @@ function isUsedUp(name: string, written: readonly Change[], refusals: readonly s
   if (managing.test(name)) return false;
   const shrunk = written.flatMap((change) => (!isValueChange(change) && change.got < change.wanted ? [change] : []));
   const set = values.filter(({ got }) => got !== 'NULL');
-  const reasons = refusals.flatMap((answer) => /^(?:\{:ok, )?(?:\{:error, )?(:\w+|"[^"]*")/.exec(answer)?.[1] ?? []);
+  const reasons = refusals.flatMap(
+    (answer) => /^(?:\{:ok, )?(?:\{:error, )?(?:%Ash[\w.]+\{errors: \[)?(:\w+|"[^"]*")/.exec(answer)?.[1] ?? [],
+  );
   return (
     [name, ...reasons, ...set.flatMap(({ column, got }) => (/^\w+$/.test(got) ? [column, got] : [column]))].some((text) =>
       usingUp.test(text),

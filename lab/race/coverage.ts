@@ -76,7 +76,7 @@ function whyUnchecked(plan: Plan, { results, stopped }: Examined, functions: rea
   const isEmptyShard = results.length === 0 && (plan.scenarios.length > 0 || !writes);
   if (isEmptyShard) return undefined;
 
-  // As in an Ash application: its logic is in the library's actions, and what was raced is the small rest.
+  // The application's logic is then in what the library runs, and what was raced is the small rest.
   const hidden = writes?.leftOut.filter(({ reason, isOwnTable }) => reason === 'library' && isOwnTable) ?? [];
   const libraries = [...new Set(hidden.flatMap(({ library }) => library ?? []))];
   // A callback of such a library is only a piece of an action.

@@ -69,6 +69,9 @@ export function staleReadOf(steps: readonly Step[]): StaleRead | undefined {
   return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };
 }
 
+/** An action of Ash has no arity. */
+export const isAction = (name: string): boolean => !/\/\d+$/.test(name);
+
 export function runsTransaction({ path, line }: Frame, steps: readonly Step[]): boolean {
   return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);
 }
@@ -110,4 +113,4 @@ function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame |
   return parting ?? caller ?? outermost ?? own.at(-1) ?? read[0];
 }
 
-const getter = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)\/\d+$/;
+const getter = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)(?:\/\d+)?$/;

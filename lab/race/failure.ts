@@ -7,7 +7,7 @@ import { sides } from '../oracles/race/outcome';
 import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
 import { acceptedKinds, twoSuccesses } from './accepted';
-import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
+import { type Cause, causeOf, isAction, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
 import { raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
@@ -97,6 +97,7 @@ function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps
   const when = write ? `by the time of \`${write.label}\`` : 'before the call returns';
   if (!argument && read.effect !== 'read')
     return `The other call runs between \`${read.label}\` here and ${write ? `\`${write.label}\`` : 'the next step'}.`;
+  if (!argument && isAction(frame.function)) return `In this action, \`${read.label}\` is stale ${when}.`;
   // The steps of an `Ecto.Multi` have only the line that runs it.
   if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
   if (!argument) return `What is read here is stale ${when}.`;

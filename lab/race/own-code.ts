@@ -9,7 +9,8 @@ import type { Code, Scenario } from './scenario';
 export interface PublicFunction extends Place {
   /** `Shop.buy` */
   readonly name: string;
-  readonly arity: number;
+  /** Null for an action of Ash. */
+  readonly arity: number | null;
   /** Whether it calls a writing function of a Repo or runs raw SQL that may write, itself or through private functions. */
   readonly writes: boolean;
 }
@@ -21,11 +22,14 @@ export async function readCode(node: Pick<Vm, 'call'>): Promise<Code> {
   return { modules, writers: listed(functions.filter(({ writes }) => writes)) };
 }
 
+/** `Shop.buy/2`, or for an action `Shop.Item.sell`. */
+export const withArity = (name: string, arity: number | null): string => (arity === null ? name : `${name}/${arity}`);
+
 /** In the order of the source. A function with default arguments is listed once. */
 export function listed(functions: readonly PublicFunction[]): Code['writers'] {
-  const byArity = [...functions].sort((x, y) => x.arity - y.arity);
+  const byArity = [...functions].sort((x, y) => (x.arity ?? 0) - (y.arity ?? 0));
   return [...new Map(byArity.map((found) => [`${found.name} ${found.line}`, found])).values()]
-    .map(({ name, arity, path, line }) => ({ name: `${name}/${arity}`, path, line }))
+    .map(({ name, arity, path, line }) => ({ name: withArity(name, arity), path, line }))
     .sort((x, y) => (x.path === y.path ? x.line - y.line : x.path < y.path ? -1 : 1));
 }
 

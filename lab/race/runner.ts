@@ -10,6 +10,7 @@ import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { sides } from '../oracles/race/outcome';
 import { collectEffects, watchEffects, whyUnanswered, withEffects } from './outside';
+import { withArity } from './own-code';
 import type { Call, Limits, Scenario, Source } from './scenario';
 import { Tables } from './tables';
 
@@ -295,6 +296,6 @@ function checkSize(rows: Rows, limits: Limits): void {
 }
 
 function nameOf(call: Call, compiled: string | null | undefined): string {
-  if (call.kind === 'recorded') return `${call.module}.${call.function}/${call.arity}`;
+  if (call.kind === 'recorded') return withArity(`${call.module}.${call.function}`, call.arity);
   return compiled ?? `\`${shortened(call.text.trim(), 30)}\``;
 }

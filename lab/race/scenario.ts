@@ -19,7 +19,8 @@ export interface RecordedCall {
   /** As Elixir prints it: `Shop.Orders`. */
   readonly module: string;
   readonly function: string;
-  readonly arity: number;
+  /** Null for an action of Ash: `module` is its resource, and `function` its name. */
+  readonly arity: number | null;
   /** Absolute path of a file with the list of arguments, in the external term format. */
   readonly argumentsFile: string;
   /** Absolute path of a file with what its mocks answered. It exists only if any did. */

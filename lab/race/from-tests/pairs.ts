@@ -1,4 +1,5 @@
 /** Chooses the pairs of recorded calls that are worth racing. Memory grows with the distinct pairs, not with the calls. */
+import { withArity } from '../own-code';
 import type { Derivation, WriteGroup } from '../scenario';
 import type { CallEvent, RecordedEvent } from './recording';
 
@@ -42,7 +43,7 @@ interface Access {
 
 export const functionOf = (call: CallEvent): string => `${call.module}.${call.function}`;
 
-export const nameOf = (call: CallEvent): string => `${functionOf(call)}/${call.arity}`;
+export const nameOf = (call: CallEvent): string => withArity(functionOf(call), call.arity);
 
 export const titleOf = (call: CallEvent): string =>
   call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : nameOf(call);

@@ -22,8 +22,9 @@ export interface CallEvent {
   readonly place?: Place | null;
   readonly module: string;
   readonly function: string;
-  readonly arity: number;
-  /** The library that made the call, as Ash calls a change. */
+  /** Null for an action of Ash: `module` is its resource, `function` its name, and `argumentsText` the whole call. */
+  readonly arity: number | null;
+  /** The library that made the call, as it calls a callback. */
   readonly caller?: string | null;
   /** The reason of an `{:error, reason}` result. Without a write also `false`, `raised`, or `no write` for a repeat of the last writing function. */
   readonly refusal?: string | null;

@@ -1,7 +1,7 @@
 /** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
 import { counted } from '../../../core/text/words';
 import type { Place } from '../../history/place';
-import { listed, type PublicFunction } from '../own-code';
+import { listed, type PublicFunction, withArity } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
 import { type CrashSelection, crashScenario } from './crashes';
 import type { Derived } from './derived/derive';
@@ -36,7 +36,7 @@ const limits = { steps: 300, schedules: 200, scenarioMs: 60_000 };
 
 export function planOf(selection: Selection, context: Context): Plan {
   const { functions, writes: outside, tables, unrecorded, derived = { pairs: [], untried: 0 }, stateOf, isText, fileOf } = context;
-  const places = new Map(functions.map(({ name, arity, path, line }): [string, Place] => [`${name}/${arity}`, { path, line }]));
+  const places = new Map(functions.map(({ name, arity, path, line }): [string, Place] => [withArity(name, arity), { path, line }]));
   const seen = new Set([...selection.writers, ...outside.flatMap(({ name }) => name?.replace(/\/\d+$/, '') ?? [])]);
   const writers = listed(functions.filter(({ name, writes }) => writes || seen.has(name)));
   const arities = new Map(writers.map(({ name }) => [name.replace(/\/\d+$/, ''), name]));
@@ -112,12 +112,13 @@ function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
   return kind === 'rival' && titleOf(a) === titleOf(b) ? 'itself with other arguments' : titleOf(b);
 }
 
-function sourceOf({ module, function: name, argumentsText, check, dictionaryText = '' }: CallEvent): string | undefined {
+function sourceOf({ module, function: name, arity, argumentsText, check, dictionaryText = '' }: CallEvent): string | undefined {
   if (typeof argumentsText !== 'string') return undefined;
-  const text = `${module}.${name}(${argumentsText})`;
-  if (!check) return dictionaryText + text;
+  const text = arity === null ? argumentsText : `${module}.${name}(${argumentsText})`;
+  const before = text.includes('Ash.Expr.expr(') ? `require Ash.Expr\n\n${dictionaryText}` : dictionaryText;
+  if (!check) return before + text;
   return typeof check.argumentsText === 'string'
-    ? `${dictionaryText}with(${check.result} <- ${check.name}(${check.argumentsText}), do: ${text})`
+    ? `${before}with(${check.result} <- ${check.name}(${check.argumentsText}), do: ${text})`
     : undefined;
 }
 

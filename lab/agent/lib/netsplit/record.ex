@@ -2,7 +2,9 @@ defmodule Netsplit.Record do
   @moduledoc "Records the calls that a project's tests make, in the VM of `mix test`."
 
   alias Netsplit.Patch
-  alias Netsplit.Record.{Calls, Check, Log, Modules, State, Writes}
+  alias Netsplit.Record.{Actions, Calls, Check, Log, Modules, State, Writes}
+
+  @clients [Ecto.Adapters.SQL, Oban, Ash, Ash.CodeInterface, AshPhoenix.Form]
 
   @doc "Runs before the application starts. Returns the modules that cannot be recorded."
   @spec start(%{directory: Path.t(), scratches: [map], maxSnapshotBytes: pos_integer}) :: [
@@ -17,7 +19,7 @@ defmodule Netsplit.Record do
 
     repos = for %{repos: names} <- scratches, name <- names, do: Module.concat([name])
     {others, vendored} = modules(repos)
-    reaching = Modules.reaching(others ++ vendored, [Ecto.Adapters.SQL, Oban | repos]) -- vendored
+    reaching = Modules.reaching(others ++ vendored, @clients ++ repos) -- vendored
     :persistent_term.put(__MODULE__, {repos, others})
     Writes.init(others, vendored, repos)
     Check.init(Enum.map(reaching, & &1.module))
@@ -26,6 +28,8 @@ defmodule Netsplit.Record do
 
     if Patch.exists?(Ecto.Adapters.SQL),
       do: Patch.wrap(Ecto.Adapters.SQL, [query: 4], {Calls, :adapter})
+
+    if Patch.exists?(Ash), do: Actions.install()
 
     for repo <- repos do
       functions = Enum.filter(repo.__info__(:functions), &Modules.query?(elem(&1, 0)))
@@ -71,7 +75,7 @@ defmodule Netsplit.Record do
           table <- source(module),
           do: table
 
-    %{functions: functions(matter, repos), writes: writes, tables: tables}
+    %{functions: functions(matter, repos) ++ actions(own), writes: writes, tables: tables}
   end
 
   defp source(schema) do
@@ -87,8 +91,11 @@ defmodule Netsplit.Record do
     repos = Netsplit.Database.Guard.repos()
     {own, _vendored} = modules(repos)
     writing = Enum.filter(own, &Modules.writes?(&1, repos))
-    %{modules: Enum.map(own, &inspect(&1.module)), functions: functions(writing, repos)}
+    functions = functions(writing, repos) ++ actions(own)
+    %{modules: Enum.map(own, &inspect(&1.module)), functions: functions}
   end
+
+  defp actions(modules), do: Enum.flat_map(modules, &Netsplit.Actions.Places.actions/1)
 
   defp functions(modules, repos) do
     modules

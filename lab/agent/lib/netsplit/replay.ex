@@ -2,8 +2,17 @@ defmodule Netsplit.Replay do
   @moduledoc "Repeats a recorded call on a node."
 
   defmodule Row do
-    @moduledoc "An argument that the call loads from the database. `kept` overrides its fields."
-    defstruct [:repo, :schema, :key, options: [], kept: []]
+    @moduledoc """
+    An argument that the call loads from the database, through Ash if `ash` has options for that.
+    `kept` overrides its fields.
+    """
+    defstruct [:repo, :schema, :key, :ash, options: [], kept: []]
+  end
+
+  defmodule Built do
+    @moduledoc "An argument that the call computes, such as a changeset of Ash, from its first argument."
+    defstruct [:module, :function, :arguments]
+    @type t :: %__MODULE__{module: module, function: atom, arguments: list}
   end
 
   defmodule Checked do
@@ -17,7 +26,8 @@ defmodule Netsplit.Replay do
   end
 
   # What they hold was derived from their struct as it was.
-  @opaque_structs [Ecto.Changeset, Ecto.Multi, Ecto.Query, MapSet]
+  @opaque_structs [Ecto.Changeset, Ecto.Multi, Ecto.Query, MapSet] ++
+                    [Ash.Changeset, Ash.ActionInput, Ash.Query]
 
   @doc "A call whose row has been deleted is refused, as its caller's lookup would be."
   @spec call(module, atom, list | struct) :: term
@@ -41,8 +51,14 @@ defmodule Netsplit.Replay do
   catch
     {__MODULE__, :not_found} -> {:error, :not_found}
   else
-    loaded -> apply(module, name, loaded)
+    [%Built{module: Ash} = action] -> build(action)
+    loaded -> apply(module, name, Enum.map(loaded, &build/1))
   end
+
+  defp build(%Built{module: module, function: name, arguments: [first | rest]}),
+    do: apply(module, name, [build(first) | rest])
+
+  defp build(argument), do: argument
 
   # A closure runs only in the version of its module that made it, and the node has rewritten that.
   # Its name is [] while that version is not loaded.
@@ -54,8 +70,12 @@ defmodule Netsplit.Replay do
   end
 
   defp load(%Row{} = row) do
-    stored = row.repo.get_by(row.schema, row.key, row.options) || throw({__MODULE__, :not_found})
-    Map.merge(stored, Map.new(row.kept))
+    stored =
+      if row.ash,
+        do: Netsplit.Actions.Records.get(row.schema, row.key, row.ash),
+        else: row.repo.get_by(row.schema, row.key, row.options)
+
+    Map.merge(stored || throw({__MODULE__, :not_found}), Map.new(row.kept))
   end
 
   defp load(struct), do: struct

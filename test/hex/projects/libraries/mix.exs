@@ -10,6 +10,7 @@ defmodule Shop.MixProject do
         {:postgrex, "~> 0.21"},
         {:jason, "~> 1.4"},
         {:ash, "~> 3.5"},
+        {:ash_phoenix, "~> 2.3"},
         {:ash_postgres, "~> 2.6"},
         {:con_cache, "~> 1.1"},
         {:delta_crdt, "~> 0.6"},

@@ -37,6 +37,7 @@ defmodule Netsplit.Race.Instrument do
       {:ok, {:error, module, reason}} -> [%{module: inspect(module), reason: reason}]
       {:ok, :ok} -> []
     end)
+    |> tap(fn _ -> Netsplit.Actions.Places.install() end)
   end
 
   @doc "Makes the original of a rewritten module its old code, so that closures made from it can run."

@@ -143,10 +143,24 @@ defmodule Netsplit.Race.Pause do
     Enum.find_value([self() | Process.get(:"$callers", [])], [], fn pid ->
       with true <- is_pid(pid) and node(pid) == node(),
            {:current_stacktrace, frames} <- Process.info(pid, :current_stacktrace),
-           [_ | _] = places <- places(frames),
-           do: places,
+           inner = Enum.take_while(frames, &(not match?({__MODULE__, :in_frame, _, _}, &1))),
+           [_ | _] = places <- places(inner) ++ get_in_run({:frames, pid}, []),
+           do: Enum.take(places, @frames),
            else: (_ -> nil)
     end)
+  end
+
+  @doc "Runs `fun` with one more frame on its stack, for code of the user that is data and leaves none."
+  @spec in_frame(map, (() -> result)) :: result when result: term
+  def in_frame(frame, fun) do
+    outer = get_in_run({:frames, self()}, [])
+    put_in_run({:frames, self()}, Enum.dedup([frame | stack()]))
+
+    try do
+      fun.()
+    after
+      put_in_run({:frames, self()}, outer)
+    end
   end
 
   @spec places(Exception.stacktrace()) :: [map]

@@ -70,12 +70,17 @@ defmodule Netsplit.Race.Program do
 
   defp closure(code), do: quote(do: fn -> Uses.marked(unquote(code)) end)
 
-  defp name({{:., _, [module, function]}, _, arguments})
+  defp name(code) do
+    action = Netsplit.Actions.Source.action(code)
+    if action, do: Netsplit.Actions.name(action), else: function_name(code)
+  end
+
+  defp function_name({{:., _, [module, function]}, _, arguments})
        when is_atom(module) or elem(module, 0) == :__aliases__,
        do: "#{Macro.to_string(module)}.#{function}/#{length(arguments)}"
 
-  defp name({:with, _, [_check, [do: write]]}), do: name(write)
-  defp name(_code), do: nil
+  defp function_name({:with, _, [_check, [do: write]]}), do: name(write)
+  defp function_name(_code), do: nil
 
   @spec load(%{code: String.t(), file: String.t() | nil}) :: nil
   def load(%{code: code, file: file}) do

@@ -15,8 +15,14 @@ defmodule Netsplit.Race.Term do
     do: %{struct: "Ecto.Changeset", map: [[encode(:errors), encode(Keyword.keys(errors))]]}
 
   def encode(%struct{} = map) do
-    fields = Map.drop(map, [:__struct__, :__meta__, :__exception__])
-    Map.put(encode(fields), :struct, inspect(struct))
+    case Netsplit.Actions.Results.plain(map) do
+      %^struct{} = plain ->
+        fields = Map.drop(plain, [:__struct__, :__meta__, :__exception__])
+        Map.put(encode(fields), :struct, inspect(struct))
+
+      other ->
+        encode(other)
+    end
   end
 
   def encode(%{} = map), do: %{map: for({key, value} <- map, do: [encode(key), encode(value)])}

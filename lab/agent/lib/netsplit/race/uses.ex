@@ -6,10 +6,11 @@ defmodule Netsplit.Race.Uses do
   It reads debug info, and follows the argument through variables and into the project's functions.
   """
 
+  alias Netsplit.Actions
   alias Netsplit.Race.{Pause, Retry}
 
   @depth 4
-  @getters ~w(get fetch fetch! get_field fetch_field fetch_field! map_get)a
+  @getters ~w(get fetch fetch! get_field fetch_field fetch_field! map_get get_attribute get_data)a
 
   @typedoc "The first use of a field, or with `nil` of the whole argument."
   @type use :: %{field: atom, stack: [map]}
@@ -24,7 +25,17 @@ defmodule Netsplit.Race.Uses do
   end
 
   @doc "Puts `loading/3` around the arguments of the call with which `code` ends."
-  defmacro marked(code), do: mark(code, __CALLER__)
+  defmacro marked(code) do
+    case Actions.Source.action(code) do
+      {resource, name} -> Actions.Source.map_loads(code, &marked(&1, {resource, name, 1}, 0))
+      nil -> mark(code, __CALLER__)
+    end
+  end
+
+  defp marked(code, function, index) do
+    mfa = Macro.escape(function)
+    quote do: Netsplit.Race.Uses.loading(unquote(mfa), unquote(index), fn -> unquote(code) end)
+  end
 
   defp mark({:__block__, meta, [_ | _] = forms}, env),
     do: {:__block__, meta, List.update_at(forms, -1, &mark(&1, env))}
@@ -38,15 +49,8 @@ defmodule Netsplit.Race.Uses do
 
     if own?(module) and Code.ensure_loaded?(module) and
          function_exported?(module, function, arity) do
-      mfa = Macro.escape({module, function, arity})
-
-      {callee, meta,
-       Enum.with_index(arguments, fn code, index ->
-         code = reloaded(code)
-
-         quote do:
-                 Netsplit.Race.Uses.loading(unquote(mfa), unquote(index), fn -> unquote(code) end)
-       end)}
+      mfa = {module, function, arity}
+      {callee, meta, Enum.with_index(arguments, &marked(reloaded(&1), mfa, &2))}
     else
       call
     end
@@ -80,7 +84,27 @@ defmodule Netsplit.Race.Uses do
 
   # In the order of the source. The head of the function stands in for a use that is out of sight.
   @spec of(mfa, non_neg_integer) :: [use]
-  defp of(function, index) do
+  defp of({module, name, _} = function, index) do
+    case Actions.behind(module, name) do
+      nil ->
+        of_function(function, index)
+
+      action ->
+        action
+        |> Actions.Places.readers()
+        |> Enum.flat_map(&of_reader/1)
+        |> Enum.uniq_by(& &1.field)
+    end
+  end
+
+  # Each change passes its changeset on as a whole, which says nothing.
+  defp of_reader({{_, _, _} = function, outer}),
+    do:
+      for(use <- inside(function, [0], @depth), use.field, do: %{use | stack: use.stack ++ outer})
+
+  defp of_reader({field, stack}), do: [%{field: field, stack: stack}]
+
+  defp of_function(function, index) do
     head =
       for {meta, _, _, _} <- Enum.take(clauses(function), 1),
           do: %{field: nil, stack: [frame(function, meta[:line])]}

@@ -1,8 +1,10 @@
 defmodule Netsplit.Record.Arguments do
   @moduledoc "Prepares the arguments of a recorded call for another node, and for a race file."
 
+  alias Netsplit.Actions.{Records, Source}
+  alias Netsplit.Record.Actions
   alias Netsplit.Replay
-  alias Netsplit.Replay.Row
+  alias Netsplit.Replay.{Built, Row}
 
   @uuid ~r/[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/
   @time ~r/\A\d{4}-\d\d-\d\d([T ]\d\d:\d\d(:\d\d(\.\d{1,6})?)?Z?)?\z/
@@ -16,17 +18,24 @@ defmodule Netsplit.Record.Arguments do
   would hide the other call's write in a serial order.
   """
   @spec detach(list, module) :: list
-  def detach(args, repo), do: Replay.map_structs(args, &row(&1, repo))
+  def detach(args, repo),
+    do: args |> Enum.map(&Actions.built/1) |> Replay.map_structs(&row(&1, repo))
 
   defp row(%schema{__meta__: %{state: :loaded, prefix: prefix}} = struct, repo) do
     key = for field <- schema.__schema__(:primary_key), do: {field, Map.fetch!(struct, field)}
     options = if prefix, do: [prefix: prefix], else: []
 
-    case key != [] && repo.get_by(schema, key, options ++ [log: false, telemetry_event: nil]) do
+    row = %Row{repo: repo, schema: schema, key: key, options: options}
+    quiet = [log: false, telemetry_event: nil]
+
+    case key != [] && (Records.reload(struct, key) || repo.get_by(schema, key, options ++ quiet)) do
+      {ash, kept} ->
+        %{row | ash: ash, kept: kept}
+
       %{} = stored ->
         kept = Enum.reject(Map.to_list(struct), fn {k, v} -> Map.get(stored, k) == v end)
         kept = Keyword.drop(kept, [:__meta__ | schema.__schema__(:query_fields)])
-        %Row{repo: repo, schema: schema, key: key, options: options, kept: kept}
+        %{row | kept: kept}
 
       _ ->
         struct
@@ -37,6 +46,11 @@ defmodule Netsplit.Record.Arguments do
   end
 
   defp row(struct, _repo), do: struct
+
+  @doc "Nil for an action of Ash, whose one argument is the call that runs it."
+  @spec arity(list) :: arity | nil
+  def arity([%Built{module: Ash}]), do: nil
+  def arity(args), do: length(args)
 
   @doc "The tables from which detached arguments are loaded."
   @spec tables(term) :: [String.t()]
@@ -96,10 +110,10 @@ defmodule Netsplit.Record.Arguments do
   end
 
   defp code(%Row{} = row) do
-    options = if row.options == [], do: "", else: ", " <> pairs(row.options)
-    load = "#{inspect(row.repo)}.get_by!(#{inspect(row.schema)}, #{code(row.key)}#{options})"
-    if row.kept == [], do: load, else: "%{#{load} | #{pairs(row.kept)}}"
+    if row.kept == [], do: load(row), else: "%{#{load(row)} | #{pairs(row.kept)}}"
   end
+
+  defp code(%Built{} = built), do: Source.pipeline(built, &code/1)
 
   defp code(%struct{calendar: Calendar.ISO, year: year} = value)
        when struct in [Date, NaiveDateTime, DateTime] and year in 0..9999 do
@@ -144,6 +158,16 @@ defmodule Netsplit.Record.Arguments do
     do: inspect(term, @inspect)
 
   defp code(_), do: throw(:no_source)
+
+  defp load(%Row{ash: nil} = row) do
+    options = if row.options == [], do: "", else: ", " <> pairs(row.options)
+    "#{inspect(row.repo)}.get_by!(#{inspect(row.schema)}, #{code(row.key)}#{options})"
+  end
+
+  defp load(%Row{} = row) do
+    id = with [{_, value}] <- row.key, do: value
+    "Ash.get!(#{inspect(row.schema)}, #{code(id)}, #{pairs(row.ash)})"
+  end
 
   defp items(list), do: Enum.map_join(list, ", ", &code/1)
 

@@ -7,6 +7,7 @@ defmodule Netsplit.Record.Calls do
   of its calls could not happen.
   """
 
+  alias Netsplit.Actions.Results
   alias Netsplit.Changes
 
   alias Netsplit.Record.{
@@ -31,9 +32,11 @@ defmodule Netsplit.Record.Calls do
 
   @doc "Wraps a public function of the application."
   @spec application(atom, list, function) :: term
-  def application(name, args, body) do
-    module = module_of(body)
+  def application(name, args, body), do: follow({module_of(body), name}, args, body)
 
+  @doc "Runs `body` as a call of this function, or of this action of Ash."
+  @spec follow({module, atom}, list, function) :: term
+  def follow({module, name}, args, body) do
     case Process.get(@key) do
       nil ->
         web? = Enum.any?(args, &connection?/1)
@@ -117,6 +120,8 @@ defmodule Netsplit.Record.Calls do
     end
   end
 
+  defp returned(%{handed_over: true}, _result), do: :ok
+
   defp returned(%{writers: []} = call, result) do
     reason = refusal(result)
 
@@ -124,7 +129,7 @@ defmodule Netsplit.Record.Calls do
       reason && call.repo -> finish(call, reason)
       reason -> declined(call, reason)
       call.repo && Outside.guarded?(elem(call.function, 0), call.timeline) -> finish(call, nil)
-      result == false -> declined(call, "false")
+      result == false or match?(%{records: []}, result) -> declined(call, "false")
       Process.get(@last_write)[:function] == call.function -> declined(call, "no write")
       true -> :ok
     end
@@ -145,8 +150,8 @@ defmodule Netsplit.Record.Calls do
 
   defp refusal(:error), do: "error"
   defp refusal({:error, reason}) when is_atom(reason), do: inspect(reason)
-  defp refusal(result) when elem(result, 0) == :error, do: "error"
-  defp refusal(_), do: nil
+  defp refusal(result) when elem(result, 0) == :error, do: Results.refusal(result) || "error"
+  defp refusal(result), do: Results.refusal(result)
 
   @doc "Wraps the functions of a Repo. Reading changes nothing, so the state is saved only before a write."
   @spec repo(atom, list, function) :: term
@@ -274,11 +279,46 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp add_write(%{function: {module, name}} = call, tables) do
-    write = Writes.unfinished({module, name, length(call.args)}, tables)
+    write = Writes.unfinished({module, name, Arguments.arity(call.args)}, tables)
     # A write that went around the Repo came before the state could be saved.
     state = call.state || %{skipped: "unreadable-state"}
     writers = Enum.uniq(call.stack ++ call.writers)
     %{call | writes: [write | call.writes], writers: writers, state: state}
+  end
+
+  @doc "Runs `body` so that no call starts in it. One that is under way goes on."
+  @spec suspended((() -> result)) :: result when result: term
+  def suspended(body) do
+    if Process.get(@key) do
+      body.()
+    else
+      try do
+        Process.put(@key, :suspended)
+        body.()
+      after
+        Process.delete(@key)
+      end
+    end
+  end
+
+  @doc "Keeps the outermost call out of the log, and returns what it has done, for `take_over/1`."
+  @spec hand_over() :: map | nil
+  def hand_over do
+    case Process.get(@key) do
+      %{stack: [_]} = call -> Process.put(@key, Map.put(call, :handed_over, true))
+      _ -> nil
+    end
+  end
+
+  @doc "Makes an earlier call the beginning of the outermost one."
+  @spec take_over(map | nil) :: term
+  def take_over(begun) do
+    with %{} <- begun, %{stack: [_]} = call <- Process.get(@key) do
+      Process.put(@key, :suspended)
+      args = if begun.state, do: Arguments.detach(call.args, begun.repo), else: call.args
+      Answers.open(begun.id)
+      Process.put(@key, %{begun | args: args})
+    end
   end
 
   defp update(fun), do: with(%{} = call <- Process.get(@key), do: Process.put(@key, fun.(call)))
@@ -292,7 +332,7 @@ defmodule Netsplit.Record.Calls do
       place: Writes.place_in_test(call.test),
       module: inspect(module),
       function: Atom.to_string(name),
-      arity: length(args),
+      arity: Arguments.arity(args),
       refusal: refusal,
       mayBeReader: Map.has_key?(call, :unsure),
       caller: Writes.calling_library(),

@@ -4,8 +4,8 @@ defmodule Netsplit.Record.Dictionary do
   alias Netsplit.Record.Arguments
 
   # The runtime, the test and its tools keep their own state there.
-  @foreign ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_)
-  @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban)
+  @foreign ~w($ netsplit rand_seed random_seed logger_ elixir_ ex_unit plug_ phoenix_ oban_ ash_)
+  @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban Ash)
   @max_bytes 20_000
 
   @doc "Those of `Process.get/0` that mean the same on another node."

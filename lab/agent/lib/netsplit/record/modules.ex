@@ -3,7 +3,8 @@ defmodule Netsplit.Record.Modules do
   Finds the modules whose calls are recorded, and the functions that write.
 
   Only modules that can reach a Repo are compiled again, and the web layer is not: a controller
-  or a LiveView is recorded through the functions that it calls.
+  or a LiveView is recorded through the functions that it calls. Code interfaces and changes of
+  Ash are recorded through their actions.
   """
 
   alias Netsplit.Changes
@@ -16,6 +17,7 @@ defmodule Netsplit.Record.Modules do
   @raw ~w(query query! query_many query_many!)a
   @may_write @writes ++ @raw ++ ~w(transaction transact checkout)a
   @reads ~w(all all_by one one! get get! get_by get_by! exists? aggregate reload reload!)a
+  @chunks [:imports, :exports, :compile_info, :attributes]
   @web [__live__: 0, __components__: 0, __routes__: 0, __sockets__: 0, __intercepts__: 0]
 
   @doc "The modules of the applications, without those that are compiled from a test directory."
@@ -23,10 +25,41 @@ defmodule Netsplit.Record.Modules do
   def own do
     for module <- Netsplit.Node.modules(),
         {_, beam, _} <- [:code.get_object_code(module)],
-        {:ok, {_, chunks}} <- [:beam_lib.chunks(beam, [:imports, :exports, :compile_info])],
+        {:ok, {_, chunks}} <- [:beam_lib.chunks(beam, @chunks)],
         path = to_string(chunks[:compile_info][:source]),
         not test_support?(path),
-        do: %{module: module, path: path, imports: chunks[:imports], exports: chunks[:exports]}
+        exports = exports(module, beam, chunks),
+        do: %{module: module, path: path, imports: chunks[:imports], exports: exports}
+  end
+
+  # Without the functions that a DSL of Spark generates, and the callbacks that Ash calls.
+  defp exports(module, beam, chunks) do
+    {plain, others} = Enum.split_with(chunks[:exports], &plain?(elem(&1, 0)))
+    behaviours = chunks[:attributes] |> Keyword.get_values(:behaviour) |> Enum.concat()
+
+    cond do
+      {:spark_is, 0} in plain ->
+        names =
+          Netsplit.Cache.fetch("#{module}.written", :erlang.md5(beam), fn -> written(beam) end)
+
+        Enum.filter(plain, &(elem(&1, 0) in names)) ++ others
+
+      Enum.any?(behaviours, &String.starts_with?(inspect(&1), "Ash.")) ->
+        others
+
+      true ->
+        chunks[:exports]
+    end
+  end
+
+  defp written(beam) do
+    case :beam_lib.chunks(beam, [:debug_info]) do
+      {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} ->
+        for {{name, _}, :def, meta, _} <- all, meta[:context] == nil, do: name
+
+      _ ->
+        []
+    end
   end
 
   defp test_support?(path) do
@@ -105,7 +138,7 @@ defmodule Netsplit.Record.Modules do
   end
 
   defp read(%{module: module, exports: public}, repos) do
-    forms = forms(module)
+    forms = if Enum.any?(public, &plain?(elem(&1, 0))), do: forms(module), else: []
     calls = calls_by_function(forms)
     private = Map.drop(calls, public)
 

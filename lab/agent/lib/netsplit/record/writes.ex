@@ -1,7 +1,7 @@
 defmodule Netsplit.Record.Writes do
   @moduledoc "Counts the statements that change rows but are in no logged call, by their reason and place."
 
-  alias Netsplit.Record.{Log, Modules}
+  alias Netsplit.Record.{Actions, Log, Modules}
 
   @type write :: %{
           :reason => atom,
@@ -50,10 +50,11 @@ defmodule Netsplit.Record.Writes do
   end
 
   @doc "Counts a write of a recorded call until `finished/1`, since the call may raise or be killed."
-  @spec unfinished(mfa, [String.t()]) :: write
+  @spec unfinished({module, atom, arity | nil}, [String.t()]) :: write
   def unfinished({module, name, arity}, tables) do
     Log.note_called(module)
-    write = %{reason: :raised, name: "#{inspect(module)}.#{name}/#{arity}", tables: tables}
+    name = Enum.join(["#{inspect(module)}.#{name}" | List.wrap(arity)], "/")
+    write = %{reason: :raised, name: name, tables: tables}
     tap(write, &Log.count(&1, 1))
   end
 
@@ -64,6 +65,26 @@ defmodule Netsplit.Record.Writes do
   @spec outside(:test | :startup | :process, [String.t()]) :: integer
   def outside(process, tables) do
     frames = Enum.flat_map(stack(), &classify/1)
+
+    write =
+      case Actions.current() do
+        nil -> explain(frames, process)
+        :fixture -> Map.put(where_in_test(frames), :reason, :fixture)
+        action -> Map.put(of_action(process), :name, Netsplit.Actions.name(action))
+      end
+
+    Log.count(Map.put(write, :tables, tables), 1)
+  end
+
+  defp of_action(:test), do: through({:library, "Ash"})
+  defp of_action(process), do: %{reason: process}
+
+  defp where_in_test(frames) do
+    {kind, frame} = List.keyfind(frames, :test, 0, {nil, nil})
+    where(kind, frame)
+  end
+
+  defp explain(frames, process) do
     {inner, rest} = Enum.split_while(frames, &match?({:library, _}, &1))
     {kind, frame} = List.first(rest, {nil, nil})
     caller = Enum.find(rest, &(elem(&1, 0) != :own))
@@ -78,13 +99,14 @@ defmodule Netsplit.Record.Writes do
         true -> %{reason: :unrecorded}
       end
 
-    Log.count(reason |> Map.merge(where(kind, frame)) |> Map.put(:tables, tables), 1)
+    Map.merge(reason, where(kind, frame))
   end
 
-  @doc "The library that called the recorded function, if one did."
+  @doc "The library that called the recorded function, if one did. An action is whole, whoever calls it."
   @spec calling_library() :: String.t() | nil
   def calling_library do
-    with {:library, name} <- Enum.find_value(stack(), &List.first(classify(&1))),
+    with nil <- Actions.current(),
+         {:library, name} <- Enum.find_value(stack(), &List.first(classify(&1))),
          do: name,
          else: (_ -> nil)
   end

@@ -1,0 +1,140 @@
+defmodule Netsplit.Actions do
+  @moduledoc """
+  Follows the actions of Ash. Code interfaces, forms and extensions all end in two kinds of
+  function: one builds a changeset or an input for an action, and one of `Ash` runs it. These are
+  wrapped, for `Netsplit.Record.Actions` in the tests and for `Netsplit.Actions.Places` on a node.
+  """
+
+  @compile {:no_warn_undefined, [Ash.Domain.Info, Ash.Resource.Info]}
+
+  alias Netsplit.Patch
+
+  @typedoc "A resource and the name of one of its actions."
+  @type t :: {module, atom}
+  @type call :: {module, atom, list}
+  @typedoc "A function that `:edits` takes or returns a changeset, an input or a query."
+  @type role :: :runs | :builds | :edits | :seeds
+
+  @runners ~w(create update destroy run_action bulk_create bulk_update bulk_destroy update_many)a
+  @builders ~w(for_create for_update for_destroy for_action)a
+  @queries ~w(new for_read do_filter filter_input sort limit lock set_tenant set_context)a
+  @seeders ~w(seed! seed_many! upsert! update! generate generate_many)a
+
+  @doc "Makes the functions of those `modules` that exist call `handler.around/3`."
+  @spec install(module, [module]) :: :ok
+  def install(handler, modules) do
+    :persistent_term.put(__MODULE__, handler)
+
+    for module <- modules, Patch.exists?(module) do
+      functions = for {name, _} = f <- module.__info__(:functions), role(module, name), do: f
+      functions = Enum.filter(functions, &(elem(&1, 1) > 0))
+      if functions != [], do: Patch.wrap(module, functions, {__MODULE__, :call})
+    end
+
+    :ok
+  end
+
+  @doc "What the wrapped functions call."
+  @spec call(atom, list, function) :: term
+  def call(name, args, body) do
+    {:module, module} = Function.info(body, :module)
+    :persistent_term.get(__MODULE__).around(role(module, name), {module, name, args}, body)
+  end
+
+  @spec role(module, atom) :: role | nil
+  def role(Ash, name) when name in @runners, do: :runs
+
+  def role(module, name) when module in [Ash.Changeset, Ash.ActionInput],
+    do: if(name in @builders, do: :builds, else: :edits)
+
+  def role(Ash.Query, name) when name in @queries, do: :edits
+  def role(module, name) when module in [Ash.Seed, Ash.Generator] and name in @seeders, do: :seeds
+  def role(_module, _name), do: nil
+
+  @doc "The action that a call builds or runs, if its arguments are valid and tell."
+  @spec of(call) :: t | nil
+  def of({_module, name, [subject | rest]}) do
+    options = rest |> Enum.filter(&Keyword.keyword?/1) |> Enum.concat()
+
+    case rest do
+      [resource, action | _] when name in [:bulk_create, :update_many] ->
+        find(resource, action)
+
+      [action | _] when name in [:bulk_update, :bulk_destroy | @builders] ->
+        find(options[:resource] || resource(subject), action)
+
+      _ ->
+        find(resource(subject), chosen(subject) || options[:action] || {:primary, name})
+    end
+  end
+
+  def of(_call), do: nil
+
+  defp resource([first | _]), do: resource(first)
+
+  defp resource(%struct{} = subject),
+    do: if(resource?(struct), do: struct, else: Map.get(subject, :resource))
+
+  defp resource(other), do: other
+
+  defp chosen(%struct{action: action}) when struct in [Ash.Changeset, Ash.ActionInput], do: action
+  defp chosen(_subject), do: nil
+
+  defp find(resource, action) do
+    with true <- resource?(resource) and not Ash.Resource.Info.embedded?(resource),
+         %{name: name} <- entity(resource, action),
+         do: {resource, name},
+         else: (_ -> nil)
+  end
+
+  defp entity(resource, {:primary, type}), do: Ash.Resource.Info.primary_action(resource, type)
+  defp entity(resource, name) when is_atom(name), do: Ash.Resource.Info.action(resource, name)
+  defp entity(_resource, action), do: action
+
+  @doc "The action that a function of a domain or a resource is the code interface or the name of."
+  @spec behind(module, atom) :: t | nil
+  def behind(module, function) do
+    name = function |> Atom.to_string() |> String.trim_trailing("!") |> String.to_atom()
+
+    found =
+      for {resource, %{name: ^name} = interface} <- interfaces(module),
+          do: find(resource, Map.get(interface, :action) || name)
+
+    find(module, function) || List.first(found)
+  end
+
+  defp interfaces(module) do
+    case kind(module) do
+      Ash.Resource ->
+        for interface <- Ash.Resource.Info.interfaces(module), do: {module, interface}
+
+      Ash.Domain ->
+        for reference <- Ash.Domain.Info.resource_references(module),
+            interface <- reference.definitions,
+            do: {reference.resource, interface}
+
+      _ ->
+        []
+    end
+  end
+
+  @doc "As Ash names it in its errors: `Shop.Item.sell`."
+  @spec name(t) :: String.t()
+  def name({resource, action}), do: "#{inspect(resource)}.#{action}"
+
+  @spec resource?(term) :: boolean
+  def resource?(module), do: kind(module) == Ash.Resource
+
+  @doc "Whether this is a resource whose records are rows of a Repo."
+  @spec stored?(term) :: boolean
+  def stored?(module) do
+    resource?(module) and
+      Ash.Resource.Info.data_layer(module) in [AshPostgres.DataLayer, AshSqlite.DataLayer]
+  end
+
+  defp kind(module) do
+    if is_atom(module) and Code.ensure_loaded?(module) and
+         function_exported?(module, :spark_is, 0),
+       do: module.spark_is()
+  end
+end

@@ -1,0 +1,76 @@
+defmodule Netsplit.Actions.Records do
+  @moduledoc """
+  Loads a record of Ash again as its caller did: in its tenant, and with the relationships,
+  aggregates and calculations that it had, since an action may decide on those too.
+  """
+
+  @compile {:no_warn_undefined, [Ash, Ash.Expr, Ash.Resource.Info, Ash.ToTenant]}
+
+  alias Ash.Resource.Info
+  alias Netsplit.Actions
+
+  @doc """
+  The options with which `get/3` loads the record, and the fields that this does not load. Nil for
+  any other struct, and if the primary read action is missing or does not find it.
+  """
+  @spec reload(struct, keyword) :: {keyword, keyword} | nil
+  def reload(%resource{} = record, key) do
+    with true <- Actions.stored?(resource),
+         options = [authorize?: false, tenant: tenant(record), load: loads(record)],
+         options = Enum.reject(options, &(elem(&1, 1) in [nil, []])),
+         %{} = stored <- get(resource, key, options) do
+      kept =
+        for {field, value} <- Map.from_struct(record),
+            loaded?(value) and Info.attribute(resource, field) == nil,
+            not loaded?(Map.get(stored, field)) or
+              (field in [:calculations, :aggregates] and value != %{}),
+            do: {field, value}
+
+      {options, kept}
+    else
+      _ -> nil
+    end
+  catch
+    _, _ -> nil
+  end
+
+  @spec get(module, keyword, keyword) :: struct | nil
+  def get(resource, key, options), do: Ash.get!(resource, key, [error?: false] ++ options)
+
+  defp tenant(%resource{__metadata__: %{tenant: tenant}}) when tenant != nil,
+    do: Ash.ToTenant.to_tenant(tenant, resource)
+
+  defp tenant(%resource{} = record) do
+    case Info.multitenancy_strategy(resource) do
+      :attribute -> Map.get(record, Info.multitenancy_attribute(resource))
+      :context -> record.__meta__.prefix
+      nil -> nil
+    end
+  end
+
+  defp loads(%resource{} = record) do
+    had? = &loaded?(Map.get(record, &1.name, %{__struct__: Ash.NotLoaded}))
+    values = Info.aggregates(resource) ++ Enum.filter(Info.calculations(resource), &of_rows?/1)
+
+    related =
+      for relationship <- Info.relationships(resource),
+          had?.(relationship) and Map.get(relationship, :manual) == nil,
+          Actions.stored?(relationship.destination) do
+        case Enum.flat_map(Enum.take(List.wrap(Map.get(record, relationship.name)), 1), &loads/1) do
+          [] -> relationship.name
+          inner -> {relationship.name, inner}
+        end
+      end
+
+    Enum.sort_by(for(value <- values, had?.(value), do: value.name) ++ related, &is_tuple/1)
+  end
+
+  # Any other needs what the record does not tell, or runs code that may call a mock.
+  defp of_rows?(%{calculation: {Ash.Resource.Calculation.Expression, options}, arguments: []}),
+    do: not Ash.Expr.template_references_actor?(options[:expr])
+
+  defp of_rows?(_calculation), do: false
+
+  defp loaded?(%struct{}), do: struct not in [Ash.NotLoaded, Ash.ForbiddenField]
+  defp loaded?(_value), do: true
+end

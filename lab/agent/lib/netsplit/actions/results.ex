@@ -1,0 +1,66 @@
+defmodule Netsplit.Actions.Results do
+  @moduledoc "What an action returns, without the changesets and stacks that Ash puts into it."
+
+  @classes [Ash.Error.Invalid, Ash.Error.Forbidden, Ash.Error.Framework, Ash.Error.Unknown]
+  @internal [:__metadata__, :__order__, :__lateral_join_source__]
+
+  @doc "Why Ash refused: the name of the first error, and its field."
+  @spec refusal(term) :: String.t() | nil
+  def refusal({:error, %class{errors: errors}}) when class in [Ash.Changeset | @classes],
+    do: reason(errors)
+
+  def refusal(%{__struct__: Ash.BulkResult, status: :error, errors: errors}), do: reason(errors)
+  def refusal(_result), do: nil
+
+  defp reason(errors) do
+    case leaves(errors) do
+      [error | _] -> Enum.join([name(error) | List.wrap(field(error))], " ")
+      [] -> "error"
+    end
+  end
+
+  @doc "A term to compare and show in place of a struct of Ash, or else the struct."
+  @spec plain(struct) :: term
+  def plain(%class{errors: errors}) when class in [Ash.Changeset | @classes],
+    do: %{__struct__: class, errors: Enum.map(leaves(errors), &text/1)}
+
+  # The tag lets a bulk action be refused like any other.
+  def plain(%{__struct__: Ash.BulkResult, status: status, records: records, errors: errors}) do
+    cond do
+      status != :success -> {status, Enum.map(leaves(errors), &text/1)}
+      records == [] -> {:no_records, []}
+      true -> {:ok, records || []}
+    end
+  end
+
+  def plain(%{__struct__: Ash.CiString, string: string}), do: string
+  def plain(%{__struct__: Ash.NotLoaded}), do: %{__struct__: Ecto.Association.NotLoaded}
+
+  def plain(%{__struct__: Ash.Notifier.Notification} = notification),
+    do: Map.take(notification, [:__struct__, :resource, :data])
+
+  def plain(%{__metadata__: _, __order__: _} = record), do: Map.drop(record, @internal)
+  def plain(struct), do: struct
+
+  defp leaves(%class{errors: errors}) when class in [Ash.Changeset | @classes], do: leaves(errors)
+  defp leaves(%_{} = error), do: [error]
+  defp leaves(errors) when is_list(errors), do: Enum.flat_map(errors, &leaves/1)
+  defp leaves(_other), do: []
+
+  defp text(error) do
+    message =
+      Enum.find([Map.get(error, :message), Map.get(error, :error)], name(error), &is_binary/1)
+
+    message =
+      for {key, value} when is_atom(value) or is_number(value) <- Map.get(error, :vars) || [],
+          reduce: message,
+          do: (text -> String.replace(text, "%{#{key}}", to_string(value)))
+
+    Enum.join(List.wrap(field(error)) ++ [message], ": ")
+  end
+
+  defp name(%module{}), do: module |> inspect() |> String.split(".") |> List.last()
+
+  defp field(%{field: field}) when is_atom(field), do: field
+  defp field(_error), do: nil
+end

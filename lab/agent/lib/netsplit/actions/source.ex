@@ -1,0 +1,108 @@
+defmodule Netsplit.Actions.Source do
+  @moduledoc "An action as Elixir source: writes a recorded one, and recognises it in a race file."
+
+  alias Netsplit.Actions
+  alias Netsplit.Replay.Built
+
+  @operators ~w(== != < > <= >= + - * / in <> && ||)a
+  @functions ~w(is_nil now today ago from_now contains)a
+  @expressions [Ash.Query.BooleanExpression, Ash.Query.Call, Ash.Query.Not]
+
+  @doc "A pipeline. `code` writes any other term."
+  @spec pipeline(Built.t(), (term -> String.t())) :: String.t()
+  def pipeline(%Built{module: module, function: name, arguments: [first | rest]}, code) do
+    arguments =
+      for {argument, from_end} <- Enum.zip(rest, length(rest)..1//-1) do
+        cond do
+          is_struct(argument) and argument.__struct__ in @expressions ->
+            "Ash.Expr.expr(#{expression(argument, code)})"
+
+          from_end == 1 and argument != [] and Keyword.keyword?(argument) ->
+            String.slice(code.(argument), 1..-2//1)
+
+          true ->
+            code.(argument)
+        end
+      end
+
+    "#{code.(first)}\n|> #{inspect(module)}.#{name}(#{Enum.join(arguments, ", ")})"
+  end
+
+  defp expression(%{__struct__: Ash.Query.BooleanExpression} = it, code),
+    do: "#{operand(it.left, code)} #{it.op} #{operand(it.right, code)}"
+
+  defp expression(%{__struct__: Ash.Query.Not, expression: inner}, code),
+    do: "not #{operand(inner, code)}"
+
+  defp expression(%{__struct__: Ash.Query.Call, name: name, args: [left, right]}, code)
+       when name in @operators,
+       do: "#{operand(left, code)} #{name} #{operand(right, code)}"
+
+  defp expression(%{__struct__: Ash.Query.Call, name: name, relationship_path: []} = it, code)
+       when name in @functions,
+       do: "#{name}(#{Enum.map_join(it.args, ", ", &expression(&1, code))})"
+
+  defp expression(%{__struct__: Ash.Query.Ref, attribute: name} = ref, code) when is_atom(name) do
+    path = ref.relationship_path ++ [name]
+    plain? = Enum.all?(path, &(Macro.classify_atom(&1) == :identifier))
+    if plain?, do: Enum.join(path, "."), else: "^#{code.(ref)}"
+  end
+
+  defp expression(value, code) when is_atom(value) or is_number(value), do: code.(value)
+  defp expression(value, code), do: "^#{code.(value)}"
+
+  defp operand(%struct{} = inner, code) when struct in @expressions,
+    do: "(#{expression(inner, code)})"
+
+  defp operand(inner, code), do: expression(inner, code)
+
+  @doc "The action that quoted code ends with, if it names the resource in full."
+  @spec action(Macro.t()) :: Actions.t() | nil
+  def action({:__block__, _, [_ | _] = forms}), do: action(List.last(forms))
+
+  def action(code) do
+    with {Ash, _, _} = last <- call(unpiped(code), :runs) do
+      built = code |> unpiped() |> Macro.prewalker() |> Enum.find_value(&call(&1, :builds))
+      {module, name, arguments} = built || last
+      Actions.of({module, name, Enum.map(arguments, &value/1)})
+    end
+  end
+
+  defp call({{:., _, [{:__aliases__, _, _} = module, name]}, _, arguments}, role) do
+    module = expanded(module)
+    if Actions.role(module, name) == role, do: {module, name, arguments}
+  end
+
+  defp call(_code, _role), do: nil
+
+  defp value(code) do
+    resource =
+      code |> Macro.prewalker() |> Stream.map(&expanded/1) |> Enum.find(&Actions.resource?/1)
+
+    if Keyword.keyword?(code), do: Keyword.take(code, [:action]), else: resource || code
+  end
+
+  defp expanded({:__aliases__, _, parts}),
+    do: if(Enum.all?(parts, &is_atom/1), do: Module.concat(parts))
+
+  defp expanded(_code), do: nil
+
+  @doc "Maps the calls in quoted code that load a record."
+  @spec map_loads(Macro.t(), (Macro.t() -> Macro.t())) :: Macro.t()
+  def map_loads(code, fun) do
+    Macro.postwalk(unpiped(code), fn
+      {{:., _, [{:__aliases__, _, [:Ash]}, :get!]}, _, [_, _ | _]} = load -> fun.(load)
+      other -> other
+    end)
+  end
+
+  defp unpiped(code) do
+    Macro.postwalk(code, fn
+      {:|>, _, [left, {{:., _, _} = callee, meta, arguments}]} ->
+        {callee, meta, [left | arguments]}
+
+      other ->
+        other
+    end)
+  end
+end

@@ -1,0 +1,21 @@
+defmodule Shop.MixProject do
+  use Mix.Project
+
+  def project do
+    [
+      app: :shop,
+      version: "0.1.0",
+      deps: [
+        {:ecto_sql, "~> 3.13"},
+        {:postgrex, "~> 0.21"},
+        {:jason, "~> 1.4"},
+        {:ash, "~> 3.5"},
+        {:ash_phoenix, "~> 2.3"},
+        {:ash_postgres, "~> 2.6"}
+      ],
+      aliases: [test: ["ecto.create --quiet", "ecto.migrate --quiet", "test"]]
+    ]
+  end
+
+  def application, do: [mod: {Shop.Application, []}, extra_applications: [:logger]]
+end
