@@ -31,14 +31,14 @@ test('two people who both redeem a single-use voucher are an error', async () =>
 
 test('a finding points at the stale check, not at the atomic update after it', async () => {
   const root = project('wrong-line');
-  const { findings, text } = await fromTests(root, 1);
+  const { findings, text } = await fromTests(root, 1, '--no-crashes');
   const lines = findings.map(({ path: file, range }) => readFileSync(path.join(root, file), 'utf8').split('\n')[range.start.line - 1]);
   assert.equal(lines.length, 1, text);
   assert.match(lines[0] ?? '', /def finish|job\.state == "open"/);
 });
 
 test('a lost toggle does not hide the duplicated row at the same line', async () => {
-  assert.match((await fromTests(project('masked-failure'), 1)).text, /chores.*\brows?\b|duplicate/);
+  assert.match((await fromTests(project('masked-failure'), 1, '--no-crashes')).text, /chores.*\brows?\b|duplicate/);
 });
 
 test('a write in raw SQL is raced, also behind a comment, in a function and in a CTE', async () => {

@@ -121,7 +121,7 @@ test('tables are compared whoever creates them, and a write to one that is not d
 });
 
 test('a recorded call is raced in the schema that its test created', async () => {
-  const { stdout, stderr } = await netsplit(root, ['race', '--from-tests', '--save', '--format', 'json'], { env });
+  const { stdout, stderr } = await netsplit(root, ['race', '--from-tests', '--no-crashes', '--save', '--format', 'json'], { env });
   assert.notEqual(stdout, '', stderr);
   const { actual } = verdicts(JSON.parse(stdout).scenarios, 'lib/shop.ex', shop);
   assert.ok(actual.includes(`Shop.bump/1 with itself failed at ${lostUpdate}`), actual.join('\n'));

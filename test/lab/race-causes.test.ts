@@ -68,6 +68,7 @@ test('failures are ranked, placed and worded', async (t) => {
   const reportOf = (stdout: string) => JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
   const { status, stdout, stderr } = await race(
     '--from-tests',
+    '--no-crashes',
     '--save',
     '--output-file',
     'pretty:out.txt',

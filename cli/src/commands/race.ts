@@ -54,7 +54,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
     lab.race(planner, { ...asked, ...options }),
   );
-  const result = { ...ran, areCrashesOff: !asked.crashes };
+  const result = { ...ran, areCrashesOff: asked.crashes === false };
   const { unchecked } = result.checked;
   const { report, status } = await labRun.report({
     root: result.root,

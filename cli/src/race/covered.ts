@@ -15,7 +15,7 @@ export function coveredLines(results: readonly ScenarioResult[], areCrashesOff: 
   return [
     ...(interleaved.length > 0 ? [schedulesLine(interleaved)] : []),
     ...(areCrashesOff ? ['Crashes were not tried, because of --no-crashes.'] : crashLines(results, passed)),
-    notCoveredLine(passed),
+    notCoveredLine(passed, crashPointsIn(results) > 0),
   ];
 }
 
@@ -40,7 +40,7 @@ function crashLines(results: readonly ScenarioResult[], passed: readonly Scenari
     ];
   if (whyNot.length === passed.length) return untried;
   if (passed.some(({ crashes }) => crashes === 0))
-    return ['Tried 0 crash points, since no durable step is followed by another.', ...untried];
+    return ['Tried 0 crash points. A call is killed only between two commits, writes or effects.', ...untried];
   // A recorded call is crashed in a scenario of its own, which may have failed, been skipped or be in another shard.
   return crashPointsIn(results) === 0 ? ['Tried 0 crash points.', ...untried] : untried;
 }
@@ -51,11 +51,11 @@ function whyUncrashed({ crashes, hasEffects, isOfList, a, b }: Scenario): string
   return hasEffects ? 'because of `crashes false`' : 'because a race file needs `version 2` for it';
 }
 
-function notCoveredLine(passed: readonly ScenarioResult[]): string {
+function notCoveredLine(passed: readonly ScenarioResult[], hasCrashed: boolean): string {
   const gaps = [
     'other arguments and starting states',
     passed.some(isInterleaved) ? 'three calls at once' : 'calls that overlap',
-    crashPointsIn(passed) > 0 ? 'a second crash' : 'crashes',
+    hasCrashed ? 'a second crash' : 'crashes',
     'partitions',
     'the inside of dependencies without --pause-in',
     passed.every(({ scenario }) => scenario.hasEffects) ? 'effects other than mail, jobs and calls of mocks' : 'effects such as mail',

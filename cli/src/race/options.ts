@@ -36,7 +36,7 @@ export const ownFlags: Flags = {
   ...bootFlags,
 };
 
-export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> & { readonly crashes: boolean } {
+export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {
   const nodes = wholeNumber(parsed, 'nodes', 2) as 1 | 2 | undefined;
   const switches = wholeNumber(parsed, 'switches', 3);
   const limits = {

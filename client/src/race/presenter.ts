@@ -41,7 +41,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     reasonOf: ({ reason }) => reason,
     durationOf: ({ durationMs }) => durationMs,
     linesOf: ({ name, status, reason, failures, schedules, crashes, notes }) => [
-      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${schedules} runs${crashes ? `, with ${counted(crashes, 'crash point')}` : ''}` : `: ${reason}`}`,
+      `${name}: ${status === 'passed' ? 'no failure' : status.replace('-', ' ')}${reason === undefined ? ` after ${sizeOf(schedules, crashes)}` : `: ${reason}`}`,
       ...failures.flatMap((failure) => [failure.message, ...stepLines(failure), ...failure.differences]),
       ...notes,
     ],
@@ -89,9 +89,14 @@ function triedIn({ status, schedules, switches, crashes, nodes, accepted }: Race
   ];
 }
 
+function sizeOf(schedules: number, crashes = 0): string {
+  const points = counted(crashes, 'crash point');
+  return schedules === 0 ? points : `${schedules} runs${crashes > 0 ? ` and ${points}` : ''}`;
+}
+
 function describeCrashes(points: number | undefined): string {
   if (points === undefined) return 'Crashes were not tried in this scenario.';
-  if (points === 0) return 'There is no crash point: no durable step is followed by another.';
+  if (points === 0) return 'No crash point was tried. A call is killed only between two commits, writes or effects.';
   return `${counted(points, 'crash point')} ${points === 1 ? 'was' : 'were'} tried, with a retry.`;
 }
 

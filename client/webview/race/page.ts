@@ -63,7 +63,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
     <header>
       ${eyebrow('Prove', html`${failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
       ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
-      <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, then the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
+      <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, ${failure.isRetry ? 'through' : 'then'} the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
       <div class="actions">
         ${canSave ? html`<vscode-button @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
         <vscode-button ?secondary=${canSave} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
@@ -100,7 +100,7 @@ function stepsView(page: Page, failure: Failure): TemplateResult {
 function marksOf({ steps, write, isRetry, ...place }: Failure): ReadonlyMap<number, string> {
   const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>
     steps.map((step, index) => step.path === path && step.line === line && fits(step, index)).lastIndexOf(true);
-  if (isRetry) return new Map([[lastAt(place, ({ dies }) => !dies), 'Reported here']]);
+  if (isRetry) return new Map([[lastAt(write ?? place, ({ side, dies }) => side === 'a' && !dies), write ? 'The write' : 'Reported here']]);
   if (!write) return new Map([[lastAt(place), 'Reported here']]);
   const written = lastAt(write);
   const read = lastAt(place, ({ side }, index) => written < 0 || (side === steps[written]?.side && index < written));

@@ -1,4 +1,4 @@
-version 1
+version 2
 
 race "two votes at once" do
   setup do
