@@ -76,9 +76,9 @@ function named({ step, writes: [first = step] }: Durable): string {
 
 function problem(call: string, { run, actual }: Damaged, { fault }: Damage, { durable }: Blame, hide: Hide): string {
   if (run.diedAfter === undefined) return `${call} is not idempotent, and Oban runs it again if it dies before it is acknowledged`;
-  const crash = `a crash${durable ? ` after ${named(durable)}` : ''}`;
-  if (fault === 'done-twice') return `${call} repeats its work when it is retried after ${crash}`;
-  return `${call} is left half done by ${crash}, and its retry ${retryAnswer(actual.answers.b, actual.kinds.b, hide)} without finishing`;
+  const dies = `if it dies ${durable ? `after ${named(durable)}` : 'halfway'}`;
+  if (fault === 'done-twice') return `${call} does its work twice ${dies} and is retried`;
+  return `${call} stays half done ${dies}, since its retry ${retryAnswer(actual.answers.b, actual.kinds.b, hide)} without finishing`;
 }
 
 function retryAnswer(answer: string, kind: string, hide: Hide): string {
@@ -108,10 +108,11 @@ function consequence({ actual, expected }: Damaged, { table, changes, total }: D
   const earlier = (change.got > change.wanted ? expected : actual).before[table]?.length ?? 0;
   if (Math.min(change.got, change.wanted) < earlier)
     return `${things(change.got)} ${change.got > 1 ? 'are' : 'is'} left where one whole run leaves ${change.wanted || 'none'}`;
-  return `${things(change.got - earlier)} where one whole run makes ${change.wanted - earlier || 'none'}`;
+  if (change.got === earlier) return `${things(change.wanted - earlier)} ${change.wanted - earlier > 1 ? 'are' : 'is'} lost`;
+  return `${things(change.got - earlier)} instead of ${change.wanted - earlier || 'none'}`;
 }
 
-function advice({ run }: Damaged, { damage: { fault, table = '', total }, resumedBy }: Harm, { durable, missed }: Blame): string {
+function advice({ run }: Damaged, { damage: { fault, table = '', total, changes }, resumedBy }: Harm, { durable, missed }: Blame): string {
   if (resumedBy) return `This is a bug unless something resumes the work through \`${effectNameOf(resumedBy)}\`.`;
   const kind = effectKindOf(table);
   if (fault === 'half-done') {
@@ -125,9 +126,9 @@ function advice({ run }: Damaged, { damage: { fault, table = '', total }, resume
   if (kind === 'mail')
     return `${durable?.isBeforeCommit ? 'The first mail tells of a transaction that was rolled back. ' : ''}Send it from a job that is inserted in the transaction.`;
   if (run.diedAfter !== undefined) return 'Do the work and record it in one transaction.';
-  return kind === 'job'
-    ? 'Make that job `unique`.'
-    : 'Add a unique index with `on_conflict:`, or record the work in the same transaction and check that first.';
+  if (kind === 'job') return 'Make that job `unique`.';
+  if (changes.every(isValueChange)) return 'Record the work in the same transaction, and skip what is recorded.';
+  return 'Add a unique index, and insert with `on_conflict:`.';
 }
 
 function stepsOf({ run: { steps, diedAfter }, whole }: Damaged): readonly ShownStep[] {

@@ -1,6 +1,6 @@
 /** Kills a call after each durable step, runs it again, and keeps the worst failure that a replay confirms. */
 import { counted, enumerated } from '../../core/text/words';
-import { effectKindOf } from '../history/effects';
+import { effectKindOf, effectNoun } from '../history/effects';
 import type { NodeCount, Run, Side } from '../history/race';
 import { crashPoints, durableSteps } from '../oracles/race/durable';
 import { type Damaged, survivesRetry } from '../oracles/race/retry';
@@ -149,10 +149,12 @@ export class Crashes {
     return undefined;
   }
 
+  /** Recorded calls are many, and share one note. */
   #noteUnjudged(name: string, tables: readonly string[]): void {
-    const names = tables.map((table) => (effectKindOf(table) === 'mail' ? 'mail' : table));
-    if (names.length > 0)
-      this.#notes.add(`Not compared after a crash, because a second whole run of ${name} changes them again: ${enumerated(names)}.`);
+    if (tables.length === 0) return;
+    const names = tables.map((table) => (effectKindOf(table) ? effectNoun(table, 2) : table));
+    const what = this.scenario.optional ? 'the call changes again.' : `${name} changes again: ${enumerated(names)}.`;
+    this.#notes.add(`Not compared after a crash: what a second whole run of ${what}`);
   }
 
   /** More whole runs show which values differ anyway. Information is replayed only once, and without those. */

@@ -125,7 +125,7 @@ test('the calls of tests are crashed and saved, and a saved race passes once its
   });
   const [loop, , repeatable] = scenarios;
   assert.deepEqual([loop?.crashes, loop?.notes.length], [4, 1]);
-  assert.match(repeatable?.notes.join() ?? '', /Not compared after a crash, .*: accounts and notes\./);
+  assert.match(repeatable?.notes.join() ?? '', /Not compared after a crash: .*: accounts and notes\./);
 });
 
 test('both calls of the command line are crashed, and a struct of the setup is loaded again', async () => {

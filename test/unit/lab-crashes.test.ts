@@ -107,17 +107,14 @@ test('a failure says where the call died, what is wrong and what to do', () => {
   const lost = reported(['check', 'mark', 'set']);
   assert.equal(
     lost.message,
-    'Shop.call/0 is left half done by a crash after `WRITE events`, and its retry returns `:ok` without finishing: `accounts.plan` is free where one whole run leaves pro. Make this write and `WRITE accounts` one transaction.',
+    'Shop.call/0 stays half done if it dies after `WRITE events`, since its retry returns `:ok` without finishing: `accounts.plan` is free where one whole run leaves pro. Make this write and `WRITE accounts` one transaction.',
   );
   assert.deepEqual(
     lost.steps.map(({ side, label, place }) => `${side} ${label} ${place?.line}`),
     ['a SELECT events 1', 'a WRITE events 2', 'a the process dies 3', 'b SELECT events 1'],
   );
   assert.match(lost.raceFile?.text ?? '', /\n {2}crash Shop\.call\(\)\n/);
-  assert.match(
-    reported(['check', 'begin', 'mark', 'mail', 'commit']).message,
-    /2 mails where one whole run makes 1\. .* was rolled back\./,
-  );
+  assert.match(reported(['check', 'begin', 'mark', 'mail', 'commit']).message, /2 mails instead of 1\. .* was rolled back\./);
   assert.match(reported(['take', 'add']).message, /the total of `wallets.balance` is 25 where whole runs leave 30\./);
   assert.deepEqual(reported(['insert'], true).differences, ['fees: 2 rows; after one whole run: 1']);
 });
@@ -154,18 +151,17 @@ function recorded(name: string, writes: string, timeline: readonly Moment[] = []
 
 test('a recorded call is crashed if it has two durable steps, once for each set of statements that changed rows', async () => {
   const [begin, commit] = [{ after: 0, kind: 'begin' } as const, { after: 2, kind: 'commit' } as const];
-  const [mail, job] = (['mail', 'job'] as const).map((kind) => ({ after: 2, kind, table: `${kind}:Shop` })) as [Moment, Moment];
+  const mail = { after: 2, kind: 'mail', table: 'mail:sent' } as const;
   const timelines = [
     [],
     [begin, commit],
-    [begin, job, commit],
-    [begin, commit, job],
+    [begin, { ...commit, after: 1 }],
     [begin, mail, commit],
     [begin, { ...commit, kind: 'rollback' as const }],
   ];
   assert.deepEqual(
     timelines.map((timeline) => durableStepsIn(recorded('call', '11', timeline))),
-    [2, 1, 1, 2, 2, 0],
+    [2, 1, 2, 2, 0],
   );
   const events: RecordedEvent[] = [
     ...[0, 1, 2].map((id) => ({ type: 'statement' as const, id, sql: `UPDATE "t${id}" SET x = 1` })),

@@ -26,8 +26,7 @@ export function durableStepsIn({ statements, timeline = [] }: CallEvent): number
   };
   for (const { after, kind } of timeline) {
     passStatements(after);
-    if (kind === 'job') write();
-    else if (kind === 'begin') depth++;
+    if (kind === 'begin') depth++;
     else if (kind === 'mail' || kind === 'provider') count++;
     else if (depth > 0) {
       // An inner transaction is another Repo's.

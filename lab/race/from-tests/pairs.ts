@@ -132,6 +132,8 @@ export async function selectPairs(
       counts.tests += event.total - event.excluded - event.skipped;
       counts.failedTests += event.failures;
     } else {
+      // It is logged for its effects, to be run twice.
+      if (event.job && event.writes === 0 && !isRefused(event)) continue;
       if (event.writes > 0) addWrites(event);
       const previous = lastWrites.get(event.test);
       if (previous) addSuccessive(previous, event);

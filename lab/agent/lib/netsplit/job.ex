@@ -1,22 +1,21 @@
 defmodule Netsplit.Job do
-  @moduledoc "What the lab knows of Oban's workers and jobs."
+  @moduledoc "Tells whether a call runs a job of Oban, and whether Oban would run that again."
 
   # Also what a job has that a test builds without its worker.
   @default_attempts 20
 
-  @doc "Whether a module with these exports is a worker."
-  @spec worker?(keyword(arity)) :: boolean
-  def worker?(exports), do: {:perform, 1} in exports and {:__opts__, 0} in exports
+  @doc "`nil` for any call but a worker's `perform/1`."
+  @spec attempt({module, atom}, list) :: :retried | :last | nil
+  def attempt({worker, :perform}, [%{__struct__: Oban.Job} = job]),
+    do: if(max(job.attempt, 1) < max_attempts(worker, job), do: :retried, else: :last)
 
-  @doc "Whether Oban runs the job again if this attempt is not acknowledged."
-  @spec retried?(module, map) :: boolean
-  def retried?(worker, %{attempt: attempt, max_attempts: most}) do
-    options =
-      if Code.ensure_loaded?(worker) and function_exported?(worker, :__opts__, 0),
-        do: worker.__opts__(),
-        else: []
+  def attempt(_function, _arguments), do: nil
 
-    most = if most == @default_attempts, do: options[:max_attempts] || most, else: most
-    max(attempt, 1) < most
+  defp max_attempts(worker, %{max_attempts: @default_attempts}) do
+    if Code.ensure_loaded?(worker) and function_exported?(worker, :__opts__, 0),
+      do: Keyword.get(worker.__opts__(), :max_attempts, @default_attempts),
+      else: @default_attempts
   end
+
+  defp max_attempts(_worker, job), do: job.max_attempts
 end

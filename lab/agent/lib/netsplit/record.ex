@@ -4,7 +4,7 @@ defmodule Netsplit.Record do
   alias Netsplit.Patch
   alias Netsplit.Record.{Actions, Calls, Check, Log, Modules, State, Writes}
 
-  @clients [Ecto.Adapters.SQL, Oban, Ash, Ash.CodeInterface, AshPhoenix.Form]
+  @clients [Ecto.Adapters.SQL, Oban, Oban.Worker, Ash, Ash.CodeInterface, AshPhoenix.Form]
 
   @doc "Runs before the application starts. Returns the modules that cannot be recorded."
   @spec start(%{directory: Path.t(), scratches: [map], maxSnapshotBytes: pos_integer}) :: [

@@ -32,7 +32,7 @@ defmodule Netsplit.Race.Retry do
 
   defp attempt(worker, job) do
     side = Pause.side()
-    Pause.put_in_run({:job, side}, if(Job.retried?(worker, job), do: :retried, else: :last))
+    Pause.put_in_run({:job, side}, Job.attempt({worker, :perform}, [job]))
 
     case Pause.get_in_run(:retry) do
       nil ->

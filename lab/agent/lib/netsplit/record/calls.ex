@@ -90,6 +90,7 @@ defmodule Netsplit.Record.Calls do
       stack: [function],
       state: nil,
       check: nil,
+      job: Netsplit.Job.attempt(function, args),
       id: System.unique_integer([:positive]),
       dictionary: Process.get(),
       timeline: []
@@ -129,6 +130,7 @@ defmodule Netsplit.Record.Calls do
       reason && call.repo -> finish(call, reason)
       reason -> declined(call, reason)
       call.repo && Outside.guarded?(elem(call.function, 0), call.timeline) -> finish(call, nil)
+      call.job && Enum.any?(timeline(call, 0), &is_map_key(&1, :table)) -> finish(call, nil)
       result == false or match?(%{records: []}, result) -> declined(call, "false")
       Process.get(@last_write)[:function] == call.function -> declined(call, "no write")
       true -> :ok
@@ -334,6 +336,7 @@ defmodule Netsplit.Record.Calls do
       function: Atom.to_string(name),
       arity: Arguments.arity(args),
       refusal: refusal,
+      job: call.job,
       mayBeReader: Map.has_key?(call, :unsure),
       caller: Writes.calling_library(),
       statements: Enum.reverse(call.statements ++ check.statements),
