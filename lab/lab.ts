@@ -41,7 +41,7 @@ export interface LabUse {
   readonly mixEnv: string;
   /** The scratch databases are only templates, of which each `NodeGroup` gets a copy. `Lab.database` is then `undefined`. */
   readonly inGroups: boolean;
-  /** `mixTest` will be called, and may continue in the VM that has checked the build. */
+  /** `mixTest` may continue in the VM that has checked the build. The lab opens before its databases are ready: see `Lab.isolated`. */
   readonly runsTests?: boolean;
 }
 
@@ -55,6 +55,8 @@ export interface BootOptions {
 export interface MixTestOptions {
   /** The arguments of `mix test`, with paths relative to the project's root. A function is asked after `beforeStart`, and may decide to run no test. */
   readonly args: readonly string[] | (() => readonly string[] | undefined);
+  /** Runs after the code and the configuration are loaded. It must not connect to a database. */
+  readonly beforeGuard?: (vm: Vm) => Promise<unknown>;
   /** Runs after the code, the configuration and the database guard are loaded, before the application starts. */
   readonly beforeStart?: (vm: Vm) => Promise<unknown>;
   /** Runs after the last test, while the VM still answers requests. */
@@ -89,8 +91,10 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
     );
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
-    const isolation = await isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
-    return new Lab(run, project, isolation, options.nodeNames ?? []);
+    const isolating = isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
+    const lab = new Lab(run, project, isolating, options.nodeNames ?? []);
+    if (!use.runsTests) await lab.isolated;
+    return lab;
   } catch (error) {
     await run.stop(error);
     run.removeDirectory();
@@ -114,6 +118,9 @@ function checkNodeNames(names: readonly string[]): void {
 export class Lab {
   readonly #cookie = randomBytes(24).toString('hex');
   readonly #nodes: LabNode[] = [];
+  /** Ends when the scratch databases are migrated. Until then only `boot` and `mixTest` may be called, which wait for it. */
+  readonly isolated: Promise<void>;
+  #isolation: Isolation | undefined;
   #booted = 0;
   readonly #workingCopies: WorkingCopy[] = [];
   /** Ends when no files are being copied for a node. */
@@ -122,9 +129,20 @@ export class Lab {
   constructor(
     private readonly run: Run,
     readonly project: Project,
-    private readonly isolation: Isolation,
+    isolating: Promise<Isolation>,
     private readonly nodeNames: readonly string[],
-  ) {}
+  ) {
+    this.isolated = isolating.then(
+      (isolation) => void (this.#isolation = isolation),
+      (error) => Promise.reject(diskError(error)),
+    );
+    this.isolated.catch(() => {});
+  }
+
+  private get isolation(): Isolation {
+    if (!this.#isolation) throw new Error('The scratch databases are not ready.');
+    return this.#isolation;
+  }
 
   /** `undefined` if the project configures no Ecto Repo. */
   get database(): Database | undefined {
@@ -187,6 +205,7 @@ export class Lab {
       const node = await LabNode.boot(this.run, this.project, label, name, installation);
       this.#nodes.push(node);
       void node.vm.exited.then(() => this.#nodes.splice(this.#nodes.indexOf(node), 1));
+      await this.isolated;
       await this.isolation.guard(node.vm, 'node');
       await beforeStart?.(node);
       return node;
@@ -213,10 +232,17 @@ export class Lab {
 
   /** Runs `mix test` without its aliases, in the mirror, against the scratch databases. */
   mixTest(options: MixTestOptions): Promise<{ status: number | null; output: string }> {
-    return this.project.exclusively(() => this.#mixTest(options));
+    // What is wrong with the configuration or the database explains why Mix has failed.
+    return this.project.exclusively(() => this.#mixTest(options)).finally(() => this.isolated);
   }
 
-  async #mixTest({ args, beforeStart, afterTests, onOutput }: MixTestOptions): Promise<{ status: number | null; output: string }> {
+  async #mixTest({
+    args,
+    beforeGuard,
+    beforeStart,
+    afterTests,
+    onOutput,
+  }: MixTestOptions): Promise<{ status: number | null; output: string }> {
     const { project, run } = this;
     const waiting = await project.takeMix();
     const vm = waiting ?? run.startVm('mix test', { ...mixCommand(run, project, ['netsplit.test']), onOutput });
@@ -225,6 +251,8 @@ export class Lab {
     const prepare = async () => {
       const applications = project.applications.map(({ name }) => name);
       await vm.call(isolate, { applications, root: project.compiledIn, cache: project.cache });
+      await beforeGuard?.(vm);
+      await this.isolated;
       await this.isolation.guard(vm, 'mix test');
       await beforeStart?.(vm);
       await this.#copying;
@@ -254,7 +282,7 @@ export class Lab {
   /** Halts the nodes, drops the scratch databases and removes the temporary directory. */
   async close(): Promise<void> {
     await this.run.stop(new LabError('the lab is closed.'));
-    await this.#copying;
+    await Promise.allSettled([this.isolated, this.#copying]);
     this.run.removeDirectory();
   }
 }

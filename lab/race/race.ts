@@ -18,9 +18,9 @@ import { Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Plan, Scenario } from './scenario';
 import { screen } from './screen';
 
-/** `node` boots the nodes if they are not up yet, and returns the first. The application is not started. */
+/** `node` boots the nodes if they are not up yet, and returns the first. `warmUp` prepares them meanwhile. Neither starts the application. */
 export interface Planner {
-  (context: { readonly lab: Lab; node(): Promise<LabNode>; progress(message: string): void }): Promise<Plan>;
+  (context: { readonly lab: Lab; node(): Promise<LabNode>; warmUp(): void; progress(message: string): void }): Promise<Plan>;
   readonly runsTests?: boolean;
   /** A plan without scenarios, if that is known before the project is compiled. */
   withoutLab?(root: string): Plan | undefined;
@@ -55,7 +55,16 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   try {
     let booting: Promise<Runner> | undefined;
     const boot = () => (booting ??= Runner.boot(lab));
-    const planned = await planner({ lab, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
+    let warming: ReturnType<Runner['instrument']> | undefined;
+    const warmUp = () => {
+      warming = boot().then(async (runner) => {
+        await lab.connect(runner.nodes);
+        return runner.instrument(dependenciesToPause(lab, new Set(options.pauseIn)));
+      });
+      // Its error counts only if there are scenarios.
+      warming.catch(() => {});
+    };
+    const planned = await planner({ lab, warmUp, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
     const plan = options.crashes === false ? withoutCrashes(planned) : planned;
     let scenarios: readonly Scenario[] = plan.scenarios
       .filter(({ id }) => isInShard(id, options.shard))
@@ -72,9 +81,9 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
     options.progress?.('Starting two nodes');
     const runner = await boot();
+    const unpaused = await (warming ?? runner.instrument(dependencies));
     await watchChanges(runner.nodes[0], lab);
     const code = plan.code ?? (await readCode(runner.nodes[0]));
-    const unpaused = await runner.instrument(dependencies);
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
     if (hasDerived) {

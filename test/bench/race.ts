@@ -1,80 +1,94 @@
-// npm run bench:race [-- PROJECT [ARGUMENT…]]: the time of `netsplit race --from-tests` as a ratio to `mix test`, and its memory.
+// npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]: `netsplit race --from-tests`, after a change to one context and whole, as ratios to `mix test`.
+//   --change FILE[:LINE]   the context, or its function around that line (default: the writing module of median size)
+//   --only changed|whole   one of the two runs
+//   --rounds N             report the median of N rounds (default: 3)
+//   --reuse                go on in the last copy of PROJECT, whose builds are warm, without a first run
 import assert from 'node:assert/strict';
 import path from 'node:path';
+import { parseArgs } from 'node:util';
 import type { Environment } from '../../lab/nodes/child';
-import { labEnv, mixExs, writeProject } from '../support/lab';
-import { ectoDependency, ectoFiles, migration, psql } from '../support/lab-database';
+import { labEnv } from '../support/lab';
+import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
+import { change, committed, copyProject, generatedProject, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { recording: 2, whole: 20, megabytes: 400, timePerScenario: 1.5 };
-const header = `| Project | Scenarios | mix test | Recording | Whole run | Per scenario | Peak memory |\n${'| --- '.repeat(7)}|`;
+const limits = { changed: 1.5, whole: 8, megabytes: 400, timePerScenario: 1.5 };
+const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { change: { type: 'string' }, only: { type: 'string' }, rounds: { type: 'string' }, reuse: { type: 'boolean' } },
+});
+const parts = (['changed', 'whole'] as const).filter((part) => (values.only ?? part) === part);
+const rounds = Number(values.rounds ?? 3);
+assert.ok(parts.length > 0, '--only takes `changed` or `whole`.');
+assert.ok(Number.isInteger(rounds) && rounds > 0, '--rounds takes a whole number.');
 
 type Print = (line: string) => void;
 
-async function measure(name: string, cwd: string, files: readonly string[], env: Environment, print: Print) {
-  const race = (...more: string[]) => timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
-  const mixTest = () => timed('mix', ['test', '--seed', '0', ...files], cwd, env);
-  await mixTest();
-  await race('--time-budget', '1ms');
+const columns = ['Project', 'Run', 'Test files', 'Scenarios', '`mix test`: wall, CPU', 'Wall', 'CPU', 'Per scenario', 'Peak memory'];
+const row = (cells: readonly (string | number)[]) => `| ${cells.join(' | ')} |`;
+const median = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0;
 
-  const plain = await mixTest();
-  assert.match(plain.stdout, /Finished in/, plain.stderr);
-  const { seconds, megabytes, stdout, stderr } = await race();
-  assert.notEqual(stdout, '', stderr);
-  const scenarios: readonly { readonly durationMs: number }[] = JSON.parse(stdout).scenarios;
-  const msEach = scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0) / scenarios.length;
-  const recording = Number(/Recorded \d+ tests? in ([\d.]+) s/.exec(stderr)?.[1]) / plain.seconds;
-  const whole = seconds / plain.seconds;
-  const ratios = [recording, whole].map((ratio) => `${ratio.toFixed(1)}×`).join(' | ');
-  print(
-    `| ${name} | ${scenarios.length} | ${plain.seconds.toFixed(1)} s | ${ratios} | ${Math.round(msEach)} ms | ${Math.round(megabytes)} MB |`,
-  );
-  return { msEach, isWithinLimits: recording <= limits.recording && whole <= limits.whole && megabytes < limits.megabytes };
+/** Prints a row for each part. Returns the time of a scenario in the whole run. */
+async function measure(name: string, cwd: string, files: readonly string[], env: Environment, isWarm: boolean, print: Print) {
+  const changed = change(cwd, values.change);
+  const race = async (...more: readonly string[]) => {
+    const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
+    assert.notEqual(run.stdout, '', run.stderr);
+    const report: { scenarios: { durationMs: number }[]; changed?: { tests?: Record<'recorded' | 'leftOut', string[]> } } = JSON.parse(
+      run.stdout,
+    );
+    return { ...run, ...report };
+  };
+  const mixTest = async () => {
+    const run = await timed('mix', ['test', '--seed', '0', ...files], cwd, env);
+    assert.match(run.stdout, /Finished in/, run.stderr);
+    return run;
+  };
+  if (!isWarm) await mixTest();
+  for (const part of isWarm ? [] : parts) await race(...flags[part], '--time-budget', '1ms');
+
+  const measured = [];
+  for (let round = 0; round < rounds; round++) {
+    const plain = await mixTest();
+    for (const part of parts) measured.push({ part, plain, run: await race(...flags[part]) });
+  }
+  let [isWithinLimits, msEach] = [true, 0];
+  for (const part of parts) {
+    const own = measured.filter((each) => each.part === part);
+    const [wall = 0, cpu = 0] = (['seconds', 'cpuSeconds'] as const).map((key) =>
+      median(own.map(({ run, plain }) => run[key] / plain[key])),
+    );
+    const base = (['seconds', 'cpuSeconds'] as const).map((key) => `${median(own.map(({ plain }) => plain[key])).toFixed(1)} s`);
+    const megabytes = Math.max(...own.map(({ run }) => run.megabytes));
+    const { scenarios = [], changed: { tests } = {} } = own[0]?.run ?? {};
+    msEach = scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0) / Math.max(scenarios.length, 1);
+    print(
+      row([
+        name,
+        part === 'changed' ? `after a change to ${changed}` : 'whole',
+        tests ? `${tests.recorded.length} of ${tests.recorded.length + tests.leftOut.length}` : 'all',
+        scenarios.length,
+        base.join(', '),
+        `${wall.toFixed(1)}×`,
+        `${cpu.toFixed(1)}×`,
+        `${Math.round(msEach)} ms`,
+        `${Math.round(megabytes)} MB`,
+      ]),
+    );
+    isWithinLimits &&= wall <= limits[part] && megabytes < limits.megabytes;
+  }
+  return { isWithinLimits, msEach: parts.includes('whole') ? msEach : 0 };
 }
 
-/** Runs the project's own `mix test` too, with its aliases and on its test database. */
+/** Works in a copy. It runs the project's own `mix test` there, with its aliases and on its test database. */
 async function measureProject(directory: string, testFiles: readonly string[], print: Print): Promise<boolean> {
-  print(header);
-  return (await measure(path.basename(path.resolve(directory)), directory, testFiles, process.env, print)).isWithinLimits;
-}
-
-const table = 'CREATE TABLE items (id serial PRIMARY KEY, stock int)';
-
-/** Each context gives three scenarios and has nine tests, about the proportion of public Phoenix applications. One in ten has a race. */
-function generatedProject(contexts: number): string {
-  const files = Array.from({ length: contexts }, (_, n) => [
-    [
-      `lib/context${n}.ex`,
-      `defmodule Context${n} do
-        def add, do: one("INSERT INTO items (stock) VALUES (1) RETURNING id", [])
-        def stock(id), do: one("SELECT stock FROM items WHERE id = $1 ${n % 10 === 0 ? '' : 'FOR UPDATE'}", [id])
-        def sell(id), do: Shop.Repo.transaction(fn -> set(id, stock(id) - 1) end)
-        def restock(id), do: one("UPDATE items SET stock = stock + 1 WHERE id = $1 RETURNING id", [id])
-        defp set(id, stock), do: one("UPDATE items SET stock = $2 WHERE id = $1 RETURNING id", [id, stock])
-        defp one(sql, values), do: hd(hd(Shop.Repo.query!(sql, values).rows))
-      end`,
-    ],
-    [
-      `test/context${n}_test.exs`,
-      `defmodule Context${n}Test do
-        use ExUnit.Case
-        setup do: (Shop.Repo.query!("DELETE FROM items"); [id: Context${n}.add()])
-        for i <- 1..3, f <- [:stock, :sell, :restock], do: test("#{f} #{i}", %{id: id}, do: assert(Context${n}.unquote(f)(id)))
-      end`,
-    ],
-  ]);
-  return writeProject({
-    ...ectoFiles,
-    ...Object.fromEntries(files.flat()),
-    'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
-    'config/config.exs':
-      'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
-    'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
-      defmodule Shop, do: def(start(_, _), do: Supervisor.start_link([Shop.Repo], strategy: :one_for_one))`,
-    'priv/repo/migrations/1_items.exs': migration('Items', table),
-    'test/test_helper.exs': 'Ecto.Adapters.Postgres.ensure_all_started([], :temporary)\nExUnit.start()',
-  });
+  const name = path.basename(path.resolve(directory));
+  const copy = path.resolve('out/bench/race', name);
+  if (!values.reuse) copyProject(path.resolve(directory), copy);
+  return (await measure(name, copy, testFiles, process.env, values.reuse ?? false, print)).isWithinLimits;
 }
 
 /** Two generated projects, one four times the size of the other, on a scratch PostgreSQL with Debian's driver. */
@@ -84,14 +98,15 @@ async function measureGenerated(print: Print): Promise<boolean> {
     psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
     psql(postgres, 'shop_test', table);
     const env = { ...labEnv, ...postgres.env };
-    print(header);
-    const small = await measure('10 contexts', generatedProject(10), [], env, print);
-    const large = await measure('40 contexts', generatedProject(40), [], env, print);
+    const generated = (contexts: number) => measure(`${contexts} contexts`, committed(generatedProject(contexts)), [], env, false, print);
+    const small = await generated(10);
+    const large = await generated(40);
     return small.isWithinLimits && large.isWithinLimits && large.msEach <= small.msEach * limits.timePerScenario;
   } finally {
     await postgres.stop();
   }
 }
 
-const [project, ...testFiles] = process.argv.slice(2);
+const [project, ...testFiles] = positionals;
+console.log(`${row(columns)}\n${row(columns.map(() => '---'))}`);
 process.exitCode = (await (project ? measureProject(project, testFiles, console.log) : measureGenerated(console.log))) ? 0 : 1;

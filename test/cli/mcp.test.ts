@@ -96,6 +96,8 @@ test('race and drill refuse bad arguments before anything runs', async (t) => {
   for (const [args, expected] of [
     [{}, /no race files/],
     [{ calls: [':ok'], fromTests: true }, /`calls` cannot be combined/],
+    [{ since: 'HEAD' }, /`since` requires `fromTests`/],
+    [{ fromTests: true, since: 'HEAD' }, /not in a git repository/],
     [{ setup: 'x = 1' }, /require `calls`/],
     [{ calls: [':ok'], timeBudget: 0 }, /timeBudget/],
     [{ path: elsewhere }, /outside of the project/],

@@ -32,27 +32,21 @@ const maxSnapshotBytes = 2_000_000;
 /** `testFiles` are as for `mix test`, relative to `cwd`. With `changes`, only what can reach them is recorded and raced. */
 export function planFromTests(testFiles: readonly string[], cwd: string, changes?: Changes): Planner {
   const files = testFiles.map((argument) => resolveTestFile(argument, cwd));
-  const plan: Planner = async ({ lab, node, progress }) => {
-    const { root } = lab.project;
-    const database = recordableDatabase(lab);
+  const plan: Planner = async ({ lab, warmUp, progress }) => {
+    const { root, mixEnv } = lab.project;
+    if (mixEnv !== 'test') throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
     const recording = new Recording(path.join(lab.directory, 'recording'));
     const args = files.map((file) => path.relative(root, file) || '.');
-    const began = performance.now();
     let narrowed: ChangeSelection | undefined;
-    let code: Code = { writers: [] };
-    const recorded = await record(lab, database, recording, async (vm) => {
+    const recorded = await record(lab, recording, progress, async (vm) => {
       narrowed = changes && (await ChangeSelection.of(vm, changes, lab.project, args));
-      if (narrowed?.args.length === 0) {
-        code = await readCode(vm);
-        return undefined;
-      }
-      progress('Recording the calls of mix test');
-      // The nodes boot while the tests run. Whoever needs them gets the error.
-      node().catch(() => {});
+      if (narrowed?.args.length === 0) return undefined;
+      warmUp();
       return narrowed?.args ?? args;
     });
-    if (!recorded) return narrowed?.withoutTests(code) ?? { scenarios: [] };
-    const { output, columns, ...found } = recorded;
+    if ('code' in recorded) return narrowed?.withoutTests(recorded.code) ?? { scenarios: [] };
+    const { output, columns, began, ...found } = recorded;
+    const database = recordableDatabase(lab);
     const events = () => narrowed?.noting(recording.events()) ?? recording.events();
     const writers = found.functions.flatMap(({ name, writes }) => (writes ? [name] : []));
     const selection = await selectPairs(events(), (name) => recording.read(name), writers);
@@ -83,9 +77,7 @@ function resolveTestFile(argument: string, cwd: string): string {
   return [realpathSync(file), ...lines].join(':');
 }
 
-function recordableDatabase({ database, project }: Lab): Database {
-  if (project.mixEnv !== 'test')
-    throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${project.mixEnv}. Unset MIX_ENV.`);
+function recordableDatabase({ database }: Lab): Database {
   if (!database)
     throw new LabError(
       '--from-tests replays calls from the rows that a test had, and this project has no Ecto Repo. For state in memory, name the calls and ' +
@@ -98,24 +90,32 @@ function recordableDatabase({ database, project }: Lab): Database {
   return database;
 }
 
-/** `choose` returns the test files: none for all, `undefined` to run no test. */
+/** `choose` returns the test files: none for all. After `undefined` no test runs, and only the code is read. */
 async function record(
   lab: Lab,
-  { scratches }: Database,
   { directory }: Recording,
+  progress: (message: string) => void,
   choose: (vm: Vm) => Promise<readonly string[] | undefined>,
 ) {
-  let files: readonly string[] | undefined = [];
+  let files: readonly string[] | undefined;
+  let code: Code | undefined;
+  let began = 0;
   const columns: Record<string, Columns> = {};
   let unrecorded: readonly string[] = [];
   let finished: Finished | undefined;
   const { output } = await lab.mixTest({
     // A fixed order, so that each shard of a CI matrix finds the same scenarios.
     args: () => files && ['--seed', '0', ...files],
-    beforeStart: async (vm) => {
-      await watchChanges(vm, lab);
+    beforeGuard: async (vm) => {
       files = await choose(vm);
-      if (!files) return;
+    },
+    beforeStart: async (vm) => {
+      const { scratches } = recordableDatabase(lab);
+      await watchChanges(vm, lab);
+      code = files ? undefined : await readCode(vm);
+      if (code) return;
+      progress('Recording the calls of mix test');
+      began = performance.now();
       for (const { id } of scratches) columns[id] = JSON.parse(await vm.call(query, { repo: id, sql: columnsQuery }));
       unrecorded = await vm.call(start, { directory, scratches, maxSnapshotBytes });
     },
@@ -123,10 +123,10 @@ async function record(
       finished = await vm.call(finish, {});
     },
   });
-  if (!files) return undefined;
+  if (code) return { code };
   if (!finished)
     throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
-  return { output, columns, unrecorded, ...finished };
+  return { output, columns, began, unrecorded, ...finished };
 }
 
 const snapshotOf = (call: CallEvent, recording: Recording): Snapshot =>

@@ -43,16 +43,18 @@ defmodule Netsplit.ProjectFile do
 
   defp use?(form), do: match?({:use, _, [{:__aliases__, _, [:Mix, :Project]}]}, form)
 
-  defp constant?({:@, _, [{name, _, [value]}]}) do
+  @doc "Whether a form of a module's body compiles to the same code wherever and whenever it does."
+  @spec constant?(Macro.t()) :: boolean
+  def constant?({:@, _, [{name, _, [value]}]}) do
     name not in [:after_compile, :after_verify, :before_compile, :on_definition, :on_load] and
       Macro.quoted_literal?(value)
   end
 
   # These run code while the file is compiled, or say where that was.
-  defp constant?({kind, _, _} = form) when kind in [:def, :defp] do
+  def constant?({kind, _, _} = form) when kind in [:def, :defp] do
     words = [:unquote, :unquote_splicing, :require, :import, :use, :__DIR__, :__ENV__]
     Enum.all?(for {name, _, _} <- Macro.prewalker(form), do: name not in words)
   end
 
-  defp constant?(_form), do: false
+  def constant?(_form), do: false
 end

@@ -43,7 +43,7 @@ export interface CompiledFunction extends References {
 export interface CompiledModule {
   readonly name: string;
   readonly path: string;
-  /** `web` is a controller, a LiveView, a component or a channel. */
+  /** `web` is a controller, a LiveView, a component, a channel or a plug. */
   readonly kind: 'router' | 'endpoint' | 'web' | 'struct' | 'plain';
   readonly hasBehaviour: boolean;
   /** The type for which it implements a protocol. */

@@ -43,7 +43,7 @@ function closure(
 }
 
 /** Nodes that stand for several functions: all public ones of a module, those that its macros generated, and those of one name. */
-const whole = (module: string) => nodeOf(module, '(whole)');
+export const whole = (module: string) => nodeOf(module, '(whole)');
 const generated = (module: string) => nodeOf(module, '(generated)');
 const named = ({ name, arity }: Dynamic) => nodeOf('(any)', `${name ?? ''}/${arity ?? ''}`);
 const pipelines = nodeOf('(any)', 'request');

@@ -4,7 +4,7 @@ import type { CallEvent } from '../recording';
 import type { ProjectCode, SourceFile } from './code';
 import { editedNodes } from './edits';
 import { applicationOf, effectOf, type Places } from './files';
-import { Graph, moduleOfNode, nodeOf, unitNode } from './graph';
+import { Graph, moduleOfNode, nodeOf, unitNode, whole } from './graph';
 
 export interface ChangedFile {
   readonly path: string;
@@ -80,7 +80,8 @@ export class Impact {
     const compiled = code.modules.filter(({ resources }) => resources.includes(path));
     for (const { name } of compiled) this.#changed.add(nodeOf(name));
     if (effect === 'code') return false;
-    const globals = namedBy.filter((source) => this.#addFile({ path: source, namedBy: [] }, true));
+    const readers = namedBy.filter((source) => !compiled.some((module) => module.path === source));
+    const globals = readers.filter((source) => this.#addFile({ path: source, namedBy: [] }, true));
     return globals.length > 0 || (effect === 'data' && compiled.length + namedBy.length === 0);
   }
 
@@ -95,16 +96,17 @@ export class Impact {
   }
 
   #isWeb(node: string): boolean {
-    const module = this.#graph.modules.get(moduleOfNode(node));
-    if (!module) return false;
-    const isPlug = module.functions.some(({ name, arities }) => (name === 'call' && arities.includes(2)) || name === 'on_mount');
-    return isPlug || (module.kind !== 'plain' && module.kind !== 'struct');
+    const kind = this.#graph.modules.get(moduleOfNode(node))?.kind;
+    return kind === 'web' || kind === 'router' || kind === 'endpoint';
   }
 
   /** Whether a function can run changed code: `Shop.buy`. So can one that is not the project's, such as a library's. */
   reaches(name: string): boolean {
     const node = nodeOfName(name);
-    return this.all !== undefined || this.#reaching.has(node) || !this.#graph.isDefined(node);
+    const module = moduleOfNode(node);
+    if (this.all !== undefined || this.#reaching.has(node) || !this.#graph.modules.has(module)) return true;
+    // A library runs the action of a resource, with all that its module declares.
+    return !this.#graph.isDefined(node) && this.#reaching.has(whole(module));
   }
 
   /** Whether a recorded call can run changed code, or has arguments and rows that changed code made. */

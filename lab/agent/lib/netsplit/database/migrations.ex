@@ -12,7 +12,7 @@ defmodule Netsplit.Database.Migrations do
 
   @spec run(plan) :: %{found: boolean, empty: [Path.t()], others: [Path.t()]}
   def run(%{repo: name, priv: priv, structure: structure, steps: steps}) do
-    Netsplit.Compiler.load()
+    Netsplit.Database.MigrationCache.install()
     repo = Module.concat([name])
     loaded? = structure != nil and load(repo, priv, structure)
 

@@ -29,7 +29,7 @@ defmodule Netsplit.Reach.Compiled do
     %{
       name: inspect(module),
       path: to_string(chunks[:compile_info][:source]),
-      kind: kind(exports),
+      kind: kind(exports, chunks[:imports]),
       hasBehaviour: attributes[:behaviour] != nil or attributes[:behavior] != nil,
       implements:
         with(target when target != nil <- attributes[:__impl__][:for], do: inspect(target)),
@@ -39,11 +39,13 @@ defmodule Netsplit.Reach.Compiled do
     }
   end
 
-  defp kind(exports) do
+  defp kind(exports, imports) do
     cond do
       {:__routes__, 0} in exports -> :router
       {:__sockets__, 0} in exports -> :endpoint
       Netsplit.Record.Modules.web?(%{exports: exports}) -> :web
+      [init: 1, call: 2] -- exports == [] or {:on_mount, 4} in exports -> :web
+      List.keymember?(imports, Plug.Conn, 0) -> :web
       {:__struct__, 0} in exports -> :struct
       true -> :plain
     end
@@ -112,6 +114,13 @@ defmodule Netsplit.Reach.Compiled do
   defp walk({:op, _, :!, to, message}, acc),
     do: walk([to, message], [{:call, :erlang, :send} | acc])
 
+  # A module in a pattern or a comparison is not called, but a struct is compiled from its module.
+  defp walk({:clause, _, patterns, _guards, body}, acc), do: walk(body, structs(patterns, acc))
+  defp walk({:match, _, pattern, value}, acc), do: walk(value, structs(pattern, acc))
+
+  defp walk({:op, _, operator, left, right}, acc) when operator in [:==, :"=:=", :"/=", :"=/="],
+    do: walk(Enum.reject([left, right], &match?({:atom, _, _}, &1)), acc)
+
   defp walk({:atom, _, atom}, acc), do: [{:atom, atom} | acc]
 
   # Oban names a worker by a string.
@@ -125,6 +134,13 @@ defmodule Netsplit.Reach.Compiled do
   defp walk(form, acc) when is_tuple(form), do: walk(Tuple.to_list(form), acc)
   defp walk([head | tail], acc), do: walk(tail, walk(head, acc))
   defp walk(_leaf, acc), do: acc
+
+  defp structs({:map_field_exact, _, {:atom, _, :__struct__}, {:atom, _, m}}, acc),
+    do: [{:atom, m} | acc]
+
+  defp structs(form, acc) when is_tuple(form), do: structs(Tuple.to_list(form), acc)
+  defp structs([head | tail], acc), do: structs(tail, structs(head, acc))
+  defp structs(_leaf, acc), do: acc
 
   defp remote({:atom, _, m}, {:atom, _, f}, _arity, acc), do: [{:call, m, f} | acc]
   defp remote({:atom, _, m}, f, _arity, acc), do: walk(f, [{:apply, m} | acc])

@@ -1,0 +1,65 @@
+defmodule Netsplit.Database.MigrationCache do
+  @moduledoc """
+  Compiling the migrations takes longer than running them, so a migration that only defines functions
+  and constants is compiled once. Any other is compiled in each run.
+  """
+
+  alias Netsplit.{Cache, Compiler, Patch, ProjectFile, Source}
+
+  @doc "Call it before `Ecto.Migrator` runs."
+  @spec install() :: term
+  def install do
+    with false <- Patch.wrapped?(Ecto.Migrator),
+         {_, beam, _} <- :code.get_object_code(Ecto.Migrator),
+         {:ok, {_, [locals: locals]}} <- :beam_lib.chunks(beam, [:locals]),
+         true <- {:load_migration!, 1} in locals do
+      Patch.wrap(Ecto.Migrator, [load_migration!: 1], {__MODULE__, :load})
+    else
+      _ -> Compiler.load()
+    end
+  end
+
+  @doc false
+  @spec load(atom, list, function) :: term
+  def load(_name, [{version, name, file}], original) when is_binary(file) do
+    text = File.read!(file)
+    macros = for module <- [Ecto.Migration, Ecto.Query, __MODULE__], do: version(module)
+    key = :erlang.md5([text | macros])
+
+    case Cache.fetch("#{Path.basename(file)}.migration", key, fn -> compile(text, file) end) do
+      {module, code} ->
+        :code.purge(module)
+        {:module, _} = :code.load_binary(module, String.to_charlist(file), code)
+        original.({version, name, module})
+
+      nil ->
+        Compiler.load()
+        original.({version, name, file})
+    end
+  end
+
+  def load(_name, arguments, original), do: apply(original, arguments)
+
+  # The macros of `Ecto.Query` are spread over its application.
+  defp version(Ecto.Query), do: to_string(Application.spec(:ecto, :vsn))
+  defp version(module), do: module.module_info(:md5)
+
+  defp compile(text, file) do
+    with {:ok, {:defmodule, _, [_, [do: body]]} = code} <- Code.string_to_quoted(text),
+         {[_], forms} <- Enum.split_with(Source.forms(body), &use?/1),
+         true <- Enum.all?(forms, &(directive?(&1) or ProjectFile.constant?(&1))),
+         # A struct is expanded with the fields that it has now.
+         false <- Enum.any?(Macro.prewalker(code), &match?({:%, _, _}, &1)),
+         _ = Compiler.load(),
+         [compiled] <- Code.compile_file(file) do
+      compiled
+    else
+      _ -> nil
+    end
+  end
+
+  defp use?(form), do: match?({:use, _, [{:__aliases__, _, [:Ecto, :Migration]}]}, form)
+
+  defp directive?({:import, _, [{:__aliases__, _, [:Ecto, :Query]} | _]}), do: true
+  defp directive?(form), do: match?({:alias, _, _}, form)
+end
