@@ -149,3 +149,13 @@ export function catalogQuery(versionsTables: readonly string[], mark: string): s
     .map(([name, query]) => `'${name}', to_json(ARRAY(${query}))`)
     .join(', ')})::text`;
 }
+
+/** Returns `Columns` as JSON. */
+export const columnsQuery = `
+  SELECT coalesce(json_object_agg(format('%I.%I', nspname, relname), (
+    SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN json_build_object('name', quote_ident(attname),
+      'type', format_type(CASE typtype WHEN 'd' THEN typbasetype ELSE atttypid END, NULL)) END ORDER BY attnum), '[]')
+    FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
+    WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped)), '{}')::text
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind = 'r' AND nspname !~ '^pg_' AND nspname <> 'information_schema'`;

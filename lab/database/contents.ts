@@ -1,50 +1,52 @@
 /** The scratch databases of a run as one `Database`. */
-import type { Created, Database, Row, Scratch, Snapshot, Table, Uncompared } from './database';
-import { literal } from './quote';
-import { type Connected, ScratchDatabase } from './scratch';
+import type { Empty, Part } from './adapter';
+import type { Columns, Created, Database, Row, Scratch, Snapshot, Table, Uncompared } from './database';
 
 export class ScratchDatabases implements Database {
   initial: Snapshot = {};
   /** How many id ranges the tables of the migrations take. */
   #ranges = 0;
 
-  private constructor(private readonly parts: readonly ScratchDatabase[]) {}
+  private constructor(
+    private readonly parts: readonly Part[],
+    readonly isEmbedded: boolean,
+  ) {}
 
   /** Call it after the migrations. */
-  static async open(databases: readonly Connected[]): Promise<Database> {
-    const opened = new ScratchDatabases(await Promise.all(databases.map((database) => ScratchDatabase.open(database))));
+  static async open(databases: readonly Empty[], isEmbedded: boolean): Promise<Database> {
+    const opened = new ScratchDatabases(await Promise.all(databases.map((database) => database.open())), isEmbedded);
     for (const part of opened.parts) opened.#ranges = await part.moveIds('migrated', opened.#ranges);
     opened.initial = await opened.snapshot();
     return opened;
   }
 
   get scratches(): readonly Scratch[] {
-    return this.parts.map(({ connected: { id, repos, name }, snapshotQuery }) => ({ id, repos, name, snapshotQuery }));
+    return this.parts.map(({ scratch }) => scratch);
   }
 
   get tables(): readonly Table[] {
     const tables = this.parts.flatMap((part) =>
-      part.catalog.tables.map(({ name, primaryKey, foreignKeys }) => ({
+      part.tables.map(({ name, primaryKey, foreignKeys }) => ({
         name: this.#qualified(part, name),
-        primaryKey: primaryKey ?? [],
-        foreignKeys: (foreignKeys ?? []).map(({ columns, table }) => ({ columns, table: this.#qualified(part, table) })),
+        primaryKey,
+        foreignKeys: foreignKeys.map(({ columns, table }) => ({ columns, table: this.#qualified(part, table) })),
       })),
     );
     return [...new Map(tables.map((table) => [table.name, table])).values()];
   }
 
   get created(): readonly Created[] {
-    return this.parts.flatMap(({ catalog }) => catalog.created);
+    return this.parts.flatMap(({ created }) => created);
   }
 
   async snapshot(): Promise<Snapshot> {
-    return Object.fromEntries(await Promise.all(this.parts.map(async (part) => [part.connected.id, await part.snapshot()])));
+    return Object.fromEntries(await Promise.all(this.parts.map(async (part) => [part.scratch.id, await part.snapshot()])));
   }
 
   async restore(snapshot: Snapshot): Promise<{ droppedTypes: boolean }> {
     let droppedTypes = false;
     for (const part of this.parts) {
-      const { id } = part.connected;
+      const { id } = part.scratch;
       if (await part.restore(snapshot[id] ?? this.initial[id] ?? '{}')) droppedTypes = true;
     }
     return { droppedTypes };
@@ -61,27 +63,24 @@ export class ScratchDatabases implements Database {
     return Object.fromEntries(all);
   }
 
+  async columns(): Promise<Readonly<Record<string, Columns>>> {
+    return Object.fromEntries(await Promise.all(this.parts.map(async (part) => [part.scratch.id, await part.columns()])));
+  }
+
   async uncompared(): Promise<readonly Uncompared[]> {
     const all: Uncompared[] = [];
-    for (const part of this.parts) {
-      const changes = await part.changes();
-      for (const { name, kind } of part.catalog.uncompared) all.push({ name: this.#qualified(part, name), kind, version: changes[name] });
-    }
+    for (const part of this.parts)
+      for (const table of await part.uncompared()) all.push({ ...table, name: this.#qualified(part, table.name) });
     return all;
   }
 
   async lockWaits(): Promise<number> {
     let count = 0;
-    for (const { connected } of this.parts) {
-      const waiting = await connected.queryServer(`
-        SELECT DISTINCT pid::text FROM pg_locks JOIN pg_stat_activity USING (pid)
-        WHERE NOT granted AND datname = ${literal(connected.name)} AND usename IS NOT NULL AND cardinality(pg_blocking_pids(pid)) > 0`);
-      count += waiting.length;
-    }
+    for (const part of this.parts) count += await part.lockWaits();
     return count;
   }
 
-  #qualified({ connected }: ScratchDatabase, table: string): string {
-    return this.parts.length > 1 ? `${connected.id}:${table}` : table;
+  #qualified({ scratch }: Part, table: string): string {
+    return this.parts.length > 1 ? `${scratch.id}:${table}` : table;
   }
 }

@@ -13,6 +13,15 @@ export interface Table {
   readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[];
 }
 
+/** The columns of each table, in order; `null` stands for a generated one. */
+export type Columns = Readonly<Record<string, readonly (Column | null)[]>>;
+
+export interface Column {
+  readonly name: string;
+  /** Of a domain, its base type. In SQLite, the type of its field in an Ecto schema, or empty. */
+  readonly type: string;
+}
+
 /** A schema, or a table in it, that was created after the migrations. */
 export interface Created {
   readonly schema: string;
@@ -33,14 +42,16 @@ export interface Scratch {
   /** The first of its Repos, such as `Shop.Repo`. */
   readonly id: string;
   readonly repos: readonly string[];
-  /** Its name on the server. */
+  /** Its name on the server, or its file. */
   readonly name: string;
-  /** A query without parameters that returns one text value, this database's part of a `Snapshot`. It also works in a sandboxed test. */
+  /** A query without parameters that returns one text value, this database's part of a `Snapshot`. It also works in a sandboxed test. In SQLite it returns the text of such a query. */
   readonly snapshotQuery: string;
 }
 
 export interface Database {
   readonly scratches: readonly Scratch[];
+  /** SQLite: the database belongs to one node, and has one writer at a time. */
+  readonly isEmbedded: boolean;
   /** As of the last `rows`, `restore` or `adopt`. Without the table of migration versions. */
   readonly tables: readonly Table[];
   /** Likewise. The oldest come first. */
@@ -55,6 +66,8 @@ export interface Database {
   restore(snapshot: Snapshot): Promise<{ readonly droppedTypes: boolean }>;
   /** Gives id ranges to the tables that were created after the migrations. */
   adopt(): Promise<void>;
+  /** By `Scratch.id`, and by the names that tables have in a snapshot. */
+  columns(): Promise<Readonly<Record<string, Columns>>>;
   uncompared(): Promise<readonly Uncompared[]>;
   /** The committed rows of each table that has any, in no particular order. */
   rows(): Promise<Readonly<Record<string, readonly Row[]>>>;

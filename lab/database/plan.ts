@@ -8,6 +8,7 @@ export interface Address {
   readonly port: number;
 }
 
+/** A file of SQLite has no address, and its `database` is its real path, or `:memory:`. */
 export interface Target {
   readonly addresses: readonly Address[];
   readonly database: string | null;
@@ -33,10 +34,12 @@ export interface Repo {
   readonly versionsTable?: string;
 }
 
-export type PostgresRepo = Repo & { readonly target: Target };
+export const adapters = { postgres: 'Ecto.Adapters.Postgres', sqlite: 'Ecto.Adapters.SQLite3' } as const;
+
+type UsedRepo = Repo & { readonly target: Target };
 
 /** The Repos that share one scratch database. The first one creates it. */
-export type Group = readonly [PostgresRepo, ...PostgresRepo[]];
+export type Group = readonly [UsedRepo, ...UsedRepo[]];
 
 const isLoopback = (host: string) => /^(?:localhost|127(?:\.\d{1,3}){3}|::1)$/i.test(host);
 
@@ -54,31 +57,39 @@ function keyOf({ addresses, database }: Target): string {
 
 export function unsupportedAdapter(repo: string, adapter: string): LabError {
   return new LabError(
-    `${repo} uses ${adapter}, and the lab can isolate only Ecto.Adapters.Postgres. ` +
-      'Use PostgreSQL for it, or neither configure nor start it in this Mix environment.',
+    `${repo} uses ${adapter}, and the lab can isolate only ${adapters.postgres} and ${adapters.sqlite}. ` +
+      'Use PostgreSQL or SQLite for it, or neither configure nor start it in this Mix environment.',
   );
 }
 
 /** `allowedHosts` are the servers off this machine that the user has named. */
 export function planDatabases(repos: readonly Repo[], allowedHosts: readonly string[]): readonly Group[] {
-  const used: PostgresRepo[] = [];
+  const used: UsedRepo[] = [];
   for (const repo of repos) {
     const { name, adapter, listed, error, configured, target } = repo;
     if (error !== undefined && listed)
       throw new LabError(`${missingVariable(error) ?? `the configuration of ${name} cannot be read. Fix it.`}${excerpt(error)}`);
-    if (adapter !== 'Ecto.Adapters.Postgres' && (listed || configured)) throw unsupportedAdapter(name, adapter);
+    if (adapter !== adapters.postgres && adapter !== adapters.sqlite && (listed || configured)) throw unsupportedAdapter(name, adapter);
     if (target?.database) used.push({ ...repo, target });
     else if (listed) throw new LabError(`${name} has no database in this Mix environment. Set its :database or :url.`);
     // Any other Repo is refused by the guard if the application starts it.
   }
 
-  const groups = new Map<string, [PostgresRepo, ...PostgresRepo[]]>();
+  const [onServer, onFile] = [adapters.postgres, adapters.sqlite].map((wanted) => used.find(({ adapter }) => adapter === wanted));
+  if (onServer && onFile)
+    throw new LabError(
+      `${onServer.name} uses PostgreSQL and ${onFile.name} uses SQLite, and the lab runs on one of them at a time. ` +
+        'In this Mix environment, configure and start only the Repos of one.',
+    );
+
+  const groups = new Map<string, [UsedRepo, ...UsedRepo[]]>();
   const primaries = used.filter((repo) => !repo.readOnly);
   for (const repo of [...primaries, ...used.filter((other) => other.readOnly)]) {
     // A replica must see its primary's rows.
     const isReplica = repo.readOnly && !groups.has(keyOf(repo.target));
     const primary = isReplica ? primaries.find(({ target }) => target.database === repo.target.database) : undefined;
-    const key = keyOf((primary ?? repo).target);
+    // Each Repo in memory has a database of its own.
+    const key = repo.target.database === ':memory:' ? repo.name : keyOf((primary ?? repo).target);
     const group = groups.get(key);
     if (group) group.push(repo);
     else groups.set(key, [repo]);

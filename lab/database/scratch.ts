@@ -1,10 +1,10 @@
 /** Reads and replaces what one scratch database holds. */
 import { LabError } from '../error';
-import { idRange } from '../history/ids';
+import type { Part } from './adapter';
 import { type Additions, createStatement, dropStatement, markQuery, without } from './additions';
-import { type Catalog, type CatalogTable, catalogQuery } from './catalog';
-import type { Row, Scratch } from './database';
-import { block } from './quote';
+import { type Catalog, type CatalogTable, catalogQuery, columnsQuery } from './catalog';
+import type { Columns, Created, Row, Scratch, Table, Uncompared } from './database';
+import { block, literal } from './quote';
 import {
   additionsQuery,
   type Contents,
@@ -17,6 +17,7 @@ import {
   snapshotQuery,
   versionsSql,
 } from './sql';
+import { withIdsInRange } from './unmoved-ids';
 
 /** Runs a statement and returns the first column of its rows. If it fails, `advice` stands before the server's message. */
 export type Query = (sql: string, advice?: string) => Promise<readonly string[]>;
@@ -30,10 +31,16 @@ export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
 
 const idSequences = ({ sequences }: Catalog) => sequences.filter(({ isId }) => isId).map(({ sql }) => sql);
 
-export class ScratchDatabase {
+const tableOf = ({ name, primaryKey, foreignKeys }: CatalogTable): Table => ({
+  name,
+  primaryKey: primaryKey ?? [],
+  foreignKeys: foreignKeys ?? [],
+});
+
+export class ScratchDatabase implements Part {
   /** As of the last `rows`, `restore` or `moveIds`. */
   catalog: Catalog;
-  readonly snapshotQuery: string;
+  readonly scratch: Scratch;
   /** Of the additions that `catalog` has. */
   #fingerprint = '';
   #moved: ReadonlySet<string> = new Set();
@@ -44,7 +51,8 @@ export class ScratchDatabase {
     private readonly migrated: Migrated,
   ) {
     this.catalog = migrated.catalog;
-    this.snapshotQuery = snapshotQuery(migrated);
+    const { id, repos, name } = connected;
+    this.scratch = { id, repos, name, snapshotQuery: snapshotQuery(migrated) };
   }
 
   /** Call it after the migrations. */
@@ -56,7 +64,14 @@ export class ScratchDatabase {
     return new ScratchDatabase(connected, { catalog, mark, versions });
   }
 
-  /** Gives a range to each id sequence of the migrations, or to each that was added since. Returns the number of the next free range. */
+  get tables(): readonly Table[] {
+    return this.catalog.tables.map(tableOf);
+  }
+
+  get created(): readonly Created[] {
+    return this.catalog.created;
+  }
+
   async moveIds(which: 'migrated' | 'added', first: number): Promise<number> {
     await this.#refresh();
     const [all, migrated] = [idSequences(this.catalog), new Set(idSequences(this.migrated.catalog))];
@@ -68,10 +83,9 @@ export class ScratchDatabase {
 
   async snapshot(): Promise<string> {
     await this.#refresh();
-    return (await this.connected.query(this.snapshotQuery))[0] ?? '{}';
+    return (await this.connected.query(this.scratch.snapshotQuery))[0] ?? '{}';
   }
 
-  /** Returns whether a type was dropped. */
   async restore(snapshot: string): Promise<boolean> {
     const { id, query } = this.connected;
     const wanted: Contents = JSON.parse(snapshot);
@@ -105,14 +119,26 @@ export class ScratchDatabase {
     const all = new Map<string, readonly Row[]>();
     for (const table of tables) {
       const rows = found[table.sql];
-      if (rows) all.set(table.name, (all.get(table.name) ?? []).concat(withIdsInRange(table, rows, unmoved)));
+      if (rows) all.set(table.name, (all.get(table.name) ?? []).concat(withIdsInRange(tableOf(table), rows, unmoved)));
     }
     return all;
   }
 
-  /** By name: a text that changes when an uncompared table does. */
-  async changes(): Promise<Readonly<Record<string, string>>> {
-    return JSON.parse(await this.#run('changes', changesQuery(this.catalog)));
+  async columns(): Promise<Columns> {
+    return JSON.parse((await this.connected.query(columnsQuery))[0] ?? '{}');
+  }
+
+  async uncompared(): Promise<readonly Uncompared[]> {
+    const changes: Record<string, string> = JSON.parse(await this.#run('changes', changesQuery(this.catalog)));
+    return this.catalog.uncompared.map(({ name, kind }) => ({ name, kind, version: changes[name] }));
+  }
+
+  async lockWaits(): Promise<number> {
+    const { name, queryServer } = this.connected;
+    const waiting = await queryServer(`
+      SELECT DISTINCT pid::text FROM pg_locks JOIN pg_stat_activity USING (pid)
+      WHERE NOT granted AND datname = ${literal(name)} AND usename IS NOT NULL AND cardinality(pg_blocking_pids(pid)) > 0`);
+    return waiting.length;
   }
 
   /** These run for each schedule, and planning them takes longer than running them. */
@@ -149,17 +175,4 @@ async function readCatalog({ id, query, versionsTables }: Connected, mark: strin
       `the user of ${id} does not own all tables and publications of the scratch database. Use their owner.`,
     );
   return catalog;
-}
-
-/** Ids are recognised by their range. Those of the `unmoved` tables have none, so they get one here, from the end. */
-function withIdsInRange({ name, primaryKey, foreignKeys }: CatalogTable, rows: readonly Row[], unmoved: readonly string[]): readonly Row[] {
-  const shifts = [{ columns: primaryKey ?? [], table: name }, ...(foreignKeys ?? [])].flatMap(({ columns: [column, ...more], table }) =>
-    column !== undefined && more.length === 0 && unmoved.includes(table)
-      ? [[column, idRange.end - (unmoved.indexOf(table) + 1) * idRange.size] as const]
-      : [],
-  );
-  if (shifts.length === 0) return rows;
-  const shifted = (row: Row) =>
-    shifts.flatMap(([column, start]) => (/^\d{1,6}$/.test(row[column] ?? '') ? [[column, String(start + Number(row[column]))]] : []));
-  return rows.map((row) => ({ ...row, ...Object.fromEntries(shifted(row)) }));
 }

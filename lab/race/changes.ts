@@ -7,5 +7,7 @@ const watch = request<{ repo: string }, null>('Netsplit.Changes', 'watch');
 
 /** Call it before the application starts in that VM. A second call changes nothing. */
 export async function watchChanges(vm: Pick<Vm, 'call'>, { database }: Lab): Promise<void> {
+  // SQLite needs no triggers for it.
+  if (database?.isEmbedded) return;
   for (const { id } of database?.scratches ?? []) await vm.call(watch, { repo: id });
 }

@@ -69,6 +69,10 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     let scenarios: readonly Scenario[] = plan.scenarios
       .filter(({ id }) => isInShard(id, options.shard))
       .map((scenario) => withOptions(scenario, options));
+    const isOneNode = lab.database?.isEmbedded ?? false;
+    if (isOneNode && scenarios.some(({ nodes }) => nodes?.includes(1) === false))
+      throw new LabError('a SQLite database belongs to one node. Remove --nodes 2, or `nodes 2` from the race.');
+    if (isOneNode) scenarios = scenarios.map((scenario) => ({ ...scenario, nodes: [1] }));
     const hasDerived = scenarios.some(({ derived }) => derived);
     if (!hasDerived) options.onEvent?.({ type: 'planned', root, scenarios });
     const ran = new Map(scenarios.map(({ id, functions }) => [id, new Set(functions)]));
@@ -79,7 +83,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     }
 
     const dependencies = dependenciesToPause(lab, new Set(scenarios.flatMap(({ pauseIn = [] }) => pauseIn)));
-    options.progress?.('Starting two nodes');
+    options.progress?.(isOneNode ? 'Starting one node' : 'Starting two nodes');
     const runner = await boot();
     const unpaused = await (warming ?? runner.instrument(dependencies));
     await watchChanges(runner.nodes[0], lab);
@@ -138,7 +142,7 @@ function withOptions(scenario: Scenario, { overrides, ignore = [], pauseIn = [] 
 }
 
 /** They carry the statements to the database, where the pauses and the guard are already. */
-const databaseLibraries = ['db_connection', 'postgrex', 'ecto', 'ecto_sql'];
+const databaseLibraries = ['db_connection', 'postgrex', 'exqlite', 'ecto', 'ecto_sql', 'ecto_sqlite3'];
 
 function dependenciesToPause({ project }: Lab, names: ReadonlySet<string>): readonly string[] {
   return [...names].map((name) => {

@@ -102,12 +102,19 @@ export class Runner {
 
   private constructor(
     private readonly lab: Lab,
-    readonly nodes: readonly [LabNode, LabNode],
+    readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {}
 
-  /** Boots two nodes. One scheduler each makes the order in which woken processes run repeatable. */
+  /** Boots two nodes, or one for SQLite. One scheduler each makes the order in which woken processes run repeatable. */
   static async boot(lab: Lab): Promise<Runner> {
-    const nodes = (await lab.boot(2, { erlFlags: ['+S', '1:1'], beforeStart: (node) => node.call(init, {}) })) as [LabNode, LabNode];
+    // Other projects boot while their databases are migrated.
+    const mayBeEmbedded = lab.project.dependencies.some((ebin) => path.basename(path.dirname(ebin)) === 'ecto_sqlite3');
+    if (mayBeEmbedded) await lab.isolated;
+    const count = mayBeEmbedded && lab.database?.isEmbedded ? 1 : 2;
+    const nodes = (await lab.boot(count, { erlFlags: ['+S', '1:1'], beforeStart: (node) => node.call(init, {}) })) as [
+      LabNode,
+      ...LabNode[],
+    ];
     const [first] = nodes;
     first.on(asksLockWaits, () => {
       // If the database or the node is gone, the run fails by itself.
@@ -119,15 +126,15 @@ export class Runner {
 
   /** Puts pauses into the project and these `ebin` directories. The second node loads what the first has compiled. */
   async instrument(dependencies: readonly string[]): Promise<readonly Unpaused[]> {
-    await this.nodes[0].call(instrument, { dependencies });
-    const unpaused = await this.nodes[1].call(instrument, { dependencies });
-    await this.nodes[0].call(watchEffects, {});
-    return [...unpaused, ...(await this.nodes[1].call(watchEffects, {}))];
+    let unpaused: readonly Unpaused[] = [];
+    for (const node of this.nodes) unpaused = [...(await node.call(instrument, { dependencies })), ...(await node.call(watchEffects, {}))];
+    return unpaused;
   }
 
   /** Returns false if Oban's version is not recognised. Call it after `instrument`, which may reload Oban's modules. */
   async enableObanLock(): Promise<boolean> {
-    return (await this.nodes[0].call(enableObanLock, {})) && this.nodes[1].call(enableObanLock, {});
+    for (const node of this.nodes) if (!(await node.call(enableObanLock, {}))) return false;
+    return true;
   }
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {

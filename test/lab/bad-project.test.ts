@@ -114,9 +114,9 @@ describe('the database', async () => {
   const root = writeProject({
     ...ectoFiles,
     'mix.exs': mixExs('shop', { project: ectoDependency }),
-    'config/runtime.exs': 'import Config\nconfig :shop, Shop.Files, database: System.get_env("SQLITE")',
+    'config/runtime.exs': 'import Config\nconfig :shop, Shop.Files, database: System.get_env("MYSQL")',
     'lib/shop.ex': `defmodule Shop.Repo do use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres end
-      defmodule Shop.Files do use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.SQLite3 end`,
+      defmodule Shop.Files do use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.MyXQL end`,
     'priv/repo/migrations/1_any.exs': 'defmodule Migration do def up, do: Shop.Repo.query!(System.fetch_env!("MIGRATION")) end',
   });
 
@@ -132,7 +132,11 @@ describe('the database', async () => {
   });
 
   test('unsupported', () =>
-    refuses(root, { ...env, SQLITE: 'shop.db' }, /Shop\.Files uses Ecto\.Adapters\.SQLite3, and the lab can isolate only/));
+    refuses(
+      root,
+      { ...env, MYSQL: 'shop' },
+      /Shop\.Files uses Ecto\.Adapters\.MyXQL, and the lab can isolate only \S+Postgres and \S+SQLite3/,
+    ));
 
   test('a user who lacks the rights', async () => {
     const guest = { ...env, PGUSER: 'guest', PGPASSWORD: 'secret' };

@@ -1,7 +1,7 @@
 /** `netsplit race --from-tests`: records the project's tests under `mix test`, and makes scenarios of their calls. Start here. */
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import type { Database, Scratch, Snapshot } from '../../database/database';
+import type { Columns, Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
 import type { Lab } from '../../lab';
 import { type NoArgument, request } from '../../nodes/protocol';
@@ -17,13 +17,12 @@ import { derivePairs } from './derived/derive';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
 import { type Finished, planOf } from './scenarios';
-import { type Columns, columnsQuery, isStoredAsText, setupSource } from './setup-source';
+import { isStoredAsText, setupSource } from './setup-source';
 
 const start = request<{ directory: string; scratches: readonly Scratch[]; maxSnapshotBytes: number }, readonly string[]>(
   'Netsplit.Record',
   'start',
 );
-const query = request<{ repo: string; sql: string }, string>('Netsplit.Record', 'query');
 const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
 
 /** The rows are read before each writing call, and restored before each schedule. */
@@ -100,24 +99,25 @@ async function record(
   let files: readonly string[] | undefined;
   let code: Code | undefined;
   let began = 0;
-  const columns: Record<string, Columns> = {};
+  let columns: Readonly<Record<string, Columns>> = {};
   let unrecorded: readonly string[] = [];
   let finished: Finished | undefined;
   const { output } = await lab.mixTest({
     // A fixed order, so that each shard of a CI matrix finds the same scenarios.
-    args: () => files && ['--seed', '0', ...files],
+    // Recorded tests that run side by side would wait too long for SQLite's one writer.
+    args: () => files && ['--seed', '0', ...(lab.database?.isEmbedded ? ['--max-cases', '1'] : []), ...files],
     beforeGuard: async (vm) => {
       files = await choose(vm);
     },
     beforeStart: async (vm) => {
-      const { scratches } = recordableDatabase(lab);
+      const database = recordableDatabase(lab);
       await watchChanges(vm, lab);
       code = files ? undefined : await readCode(vm);
       if (code) return;
       progress('Recording the calls of mix test');
       began = performance.now();
-      for (const { id } of scratches) columns[id] = JSON.parse(await vm.call(query, { repo: id, sql: columnsQuery }));
-      unrecorded = await vm.call(start, { directory, scratches, maxSnapshotBytes });
+      columns = await database.columns();
+      unrecorded = await vm.call(start, { directory, scratches: database.scratches, maxSnapshotBytes });
     },
     afterTests: async (vm) => {
       finished = await vm.call(finish, {});

@@ -1,136 +1,41 @@
-/** Writes recorded rows as the setup of a race file. It names the columns, so that it still works after a fix adds one. */
-import { createStatement } from '../../database/additions';
-import type { Snapshot } from '../../database/database';
+/** Reads recorded rows, and writes them as the setup of a race file. It names the columns, so that it still works after a fix adds one. */
+import type { Columns, Snapshot } from '../../database/database';
 import type { Contents } from '../../database/sql';
-import { idRange } from '../../history/ids';
-import { heredoc, markTimes } from './times';
+import type { FileContents } from '../../database/sqlite/sql';
+import { isTextInPostgres, postgresRows, postgresSetup } from './postgres-setup';
+import { isTextInSqlite, sqliteRows, sqliteSetup } from './sqlite-setup';
 
-/** The columns of each table, in order; `null` stands for a generated one. */
-export type Columns = Readonly<Record<string, readonly (Column | null)[]>>;
+type ByRepo = Readonly<Record<string, Columns>>;
 
-interface Column {
-  readonly name: string;
-  /** Of a domain, its base type. */
-  readonly type: string;
-}
-
-/** Also arrays and ranges of them. */
-const isTime = (column: Column | null | undefined) => /^(?:date|timestamp|ts(?:tz)?(?:multi)?range)/.test(column?.type ?? '');
-
-/** Returns `Columns` as JSON. */
-export const columnsQuery = `
-  SELECT coalesce(json_object_agg(format('%I.%I', nspname, relname), (
-    SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN json_build_object('name', quote_ident(attname),
-      'type', format_type(CASE typtype WHEN 'd' THEN typbasetype ELSE atttypid END, NULL)) END ORDER BY attnum), '[]')
-    FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
-    WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped)), '{}')::text
-  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-  WHERE relkind = 'r' AND nspname !~ '^pg_' AND nspname <> 'information_schema'`;
+const parse = (json: string): Contents | FileContents => JSON.parse(json);
 
 /** `environment` is the items of a keyword list, as Elixir source. The times in the result are marked for `relativeTimes`. */
-export function setupSource(
-  snapshot: Snapshot,
-  initial: Snapshot,
-  columns: Readonly<Record<string, Columns>>,
-  environment: string,
-): string {
-  const queries = Object.entries(snapshot).flatMap(([repo, text]) =>
-    statementsOf(JSON.parse(text), JSON.parse(initial[repo] ?? '{}'), columns[repo] ?? {}).map((sql) => `${repo}.query!(${heredoc(sql)})`),
-  );
+export function setupSource(snapshot: Snapshot, initial: Snapshot, columns: ByRepo, environment: string): string {
+  const queries = Object.entries(snapshot).flatMap(([repo, json]) => {
+    const [recorded, seeds, known] = [parse(json), JSON.parse(initial[repo] ?? '{}'), columns[repo] ?? {}];
+    return 'dialect' in recorded ? sqliteSetup(repo, recorded, seeds, known) : postgresSetup(repo, recorded, seeds, known);
+  });
   const settings = environment === '' ? [] : [`:erpc.multicall([node() | Node.list()], Application, :put_all_env, [[${environment}]])`];
   return [...queries, ...settings].join('\n\n') || ':ok';
 }
 
 /** Whether `text` occurs in a column that holds no times, and so is not moved. */
-export function isStoredAsText(text: string, snapshot: Snapshot, columns: Readonly<Record<string, Columns>>): boolean {
+export function isStoredAsText(text: string, snapshot: Snapshot, columns: ByRepo): boolean {
   return Object.entries(snapshot).some(([repo, json]) => {
-    const contents: Contents = JSON.parse(json);
-    return Object.entries(contents.tables ?? {}).some(([table, rows]) => {
-      const types = columnsOf(table, contents, columns[repo] ?? {});
-      return rows.some((row) => row.includes(text) && fieldsOf(row).some((field, index) => field === text && !isTime(types[index])));
-    });
+    const [contents, known] = [parse(json), columns[repo] ?? {}];
+    return 'dialect' in contents ? isTextInSqlite(text, contents, known) : isTextInPostgres(text, contents, known);
   });
 }
 
-/** A table that a test has created has its types in the statement that creates it. */
-export function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
-  const names = recorded.columns?.[table];
-  if (!names) return migrated[table] ?? [];
-  const create = recorded.additions?.flatMap(({ create }) => create ?? []).find((sql) => sql?.startsWith(`CREATE TABLE ${table} (`)) ?? '';
-  const definitions = create.slice(`CREATE TABLE ${table} (`.length).split(', ');
-  const typeOf = (name: string) => definitions.find((text) => text.startsWith(`${name} `))?.slice(name.length + 1) ?? '';
-  return names.map((name) => (name === null ? null : { name, type: typeOf(name) }));
-}
-
-function statementsOf(recorded: Contents, initial: Contents, columns: Columns): readonly string[] {
-  const seeds = Object.entries(initial.tables ?? {});
-  // The migrations write their rows again in each run, but with other UUIDs.
-  const keepsSeeds = seeds.every(([table, rows]) => {
-    const present = new Set(recorded.tables?.[table]);
-    return rows.every((row) => present.has(row) && !/-[\da-f]{4}-[\da-f]{12}/.test(row));
+/** The rows in their order, as pairs of a column and its value. A boolean is `t` or `f`. */
+export function recordedRows(snapshot: Snapshot, columns: ByRepo) {
+  return Object.entries(snapshot).flatMap(([repo, json]) => {
+    const [contents, known] = [parse(json), columns[repo] ?? {}];
+    return Object.keys(contents.tables ?? {}).flatMap((table) =>
+      ('dialect' in contents ? sqliteRows(table, contents, known) : postgresRows(table, contents, known)).map((fields) => ({
+        table,
+        fields,
+      })),
+    );
   });
-  const inserts = Object.entries(recorded.tables ?? {}).flatMap(([table, all]) => {
-    const kept = new Set(keepsSeeds ? initial.tables?.[table] : []);
-    const rows = all.filter((row) => !kept.has(row)).map(fieldsOf);
-    return rows.length > 0 ? [insertOf(table, columnsOf(table, recorded, columns), rows)] : [];
-  });
-  // Other tests have advanced the sequences too. Only those matter whose range has a value in these rows.
-  const rangeOf = (id: number) => Math.floor((id - idRange.first) / idRange.size);
-  const ranges = new Set(inserts.flatMap((sql) => sql.match(/\d{9,10}/g) ?? []).map((id) => rangeOf(Number(id))));
-  const isUsed = (value: number) => value < idRange.first || ranges.has(rangeOf(value));
-  const setvals = Object.entries(recorded.sequences ?? {})
-    .filter(([name, [value]]) => value !== initial.sequences?.[name]?.[0] && isUsed(Number(value)))
-    .map(([name, [value]]) => `setval(${literal(unqualified(name))}, ${value})`);
-  // The recorded rows include those that the application writes when it starts.
-  const replaced = Object.keys({ ...initial.tables, ...recorded.tables }).filter((table) => !(keepsSeeds && initial.tables?.[table]));
-  return [
-    ...(recorded.additions ? [createStatement(recorded, literal)] : []),
-    ...together(replaced.map((table) => `DELETE FROM ${unqualified(table)}`)),
-    ...together(inserts),
-    ...(setvals.length > 0 ? [`SELECT ${setvals.join(',\n  ')}`] : []),
-  ];
-}
-
-/** Foreign keys are checked at the end of a statement, so within one the order of the tables does not matter. */
-function together(statements: readonly string[]): readonly string[] {
-  if (statements.length <= 1) return statements;
-  const parts = statements.map((sql, index) => `t${index + 1} AS (${sql.includes('\n') ? `\n${sql.replace(/^/gm, '  ')}\n` : sql})`);
-  return [`WITH ${parts.join(',\n')}\nSELECT 1`];
-}
-
-function insertOf(table: string, columns: Columns[string], rows: readonly (readonly (string | null)[])[]): string {
-  const written = columns.flatMap((column, index) => (column ? [{ ...column, index }] : []));
-  const sqlOf = (field: string | null, column: Column) => (isTime(column) ? markTimes(literal(field)) : literal(field));
-  const values = rows.map((row) => `  (${written.map((column) => sqlOf(row[column.index] ?? null, column)).join(', ')})`);
-  return `INSERT INTO ${unqualified(table)} (${written.map(({ name }) => name).join(', ')})\nOVERRIDING SYSTEM VALUE VALUES\n${values.join(',\n')}\nON CONFLICT DO NOTHING`;
-}
-
-const unqualified = (name: string) => name.replace(/^public\./, '');
-
-/** On one line and without three quotes in a row, so that it can stand in a heredoc. */
-function literal(value: string | null): string {
-  if (value === null) return 'NULL';
-  const escaped = value.replace(/\\|"(?="")|[\p{Cc}\p{Cf}\u2028\u2029]/gu, (character) =>
-    character === '\\' ? '\\\\' : `\\U${character.codePointAt(0)?.toString(16).padStart(8, '0')}`,
-  );
-  return `${escaped === value ? '' : 'E'}'${escaped.replaceAll("'", "''")}'`;
-}
-
-/** Parses PostgreSQL's text form of a row: `(1,"a ""b""",)`. */
-export function fieldsOf(row: string): readonly (string | null)[] {
-  const fields: (string | null)[] = [];
-  let field: string | null = null;
-  let isQuoted = false;
-  for (let index = 1; index < row.length - 1; index++) {
-    const character = row[index];
-    if (character === '\\' || (isQuoted && character === '"' && row[index + 1] === '"')) field = (field ?? '') + row[++index];
-    else if (character === '"') {
-      isQuoted = !isQuoted;
-      field ??= '';
-    } else if (character === ',' && !isQuoted) {
-      fields.push(field);
-      field = null;
-    } else field = (field ?? '') + character;
-  }
-  return [...fields, field];
 }

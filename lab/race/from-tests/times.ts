@@ -5,7 +5,7 @@
  */
 import { elixirString } from '../../../core/text/elixir';
 
-/** `utc`, `naive` and `date` are Elixir's structs, `zone:NAME` is a DateTime in that zone, and `text` a string. */
+/** `utc`, `naive` and `date` are Elixir's structs, `zone:NAME` is a DateTime in that zone, `text` a string, and `stored` a string in a column of times. */
 const marked = /\0(\S+) ([^\0]+)\0/g;
 const time = /(\d{4}-\d\d-\d\d)(?:([T ])(\d\d:\d\d)(:\d\d)?(?:\.(\d{1,6}))?(Z|[+-]\d\d(?::\d\d)?)?)?/;
 const day = 86_400;
@@ -34,8 +34,8 @@ export function relativeTimes(source: string, recordedAt: number, isText: (text:
   return source.replace(marked, (_, kind: string, text: string) => {
     const [, date = '', separator, minutes, seconds, fraction, offset] = time.exec(text) ?? [];
     const moved = () => (minutes === undefined ? dateOf(Date.parse(date), recordedAt) : dateTimeOf(text, recordedAt));
-    if (kind === 'text') {
-      if (isFixed(text) || isText(text)) return elixirString(text);
+    if (kind === 'text' || kind === 'stored') {
+      if (isFixed(text) || (kind === 'text' && isText(text))) return elixirString(text);
       const clockPart =
         minutes === undefined ? '' : `${separator}%H:%M${seconds ? ':%S' : ''}${fraction ? `.${fraction}` : ''}${offset ?? ''}`;
       return `Calendar.strftime(${moved()}, "%Y-%m-%d${clockPart}")`;

@@ -5,10 +5,23 @@ defmodule Netsplit.Changes do
   A trigger on each table of the scratch database sends a notice, which arrives with the statement's
   result. So it takes no query of its own, and sees writes in CTEs, functions, procedures, triggers
   and cascades, in a transaction or not. For a table without the trigger there is the command tag.
+
+  SQLite counts the rows that a connection changes. The table is the one that the statement names.
   """
+
+  alias Netsplit.Database.SQLite
+  alias Netsplit.Race.Statement
 
   @code "NS001"
   @commands [:insert, :update, :delete, :merge]
+
+  @writing [
+    {"insert", "into"},
+    {"insert", "or"},
+    {"replace", "into"},
+    {"merge", "into"},
+    {"delete", "from"}
+  ]
 
   # INFO is sent whatever `client_min_messages` is. The setting keeps it to one notice for each
   # statement and table. The functions get no schema of their own, which would look like a tenant.
@@ -90,7 +103,7 @@ defmodule Netsplit.Changes do
     pairs = Enum.zip(words, tl(words))
 
     Enum.any?(words, &(&1 == "truncate" or &1 in routines())) or
-      Enum.any?(pairs, &(&1 in [{"insert", "into"}, {"merge", "into"}, {"delete", "from"}])) or
+      Enum.any?(pairs, &(&1 in @writing)) or
       ("update" in words and "set" in words)
   end
 
@@ -106,6 +119,10 @@ defmodule Netsplit.Changes do
     tables = for %{message: name, detail: text} <- notices, same?(text, sql), uniq: true, do: name
     changed? = tables != [] or (command in @commands and is_integer(count) and count > 0)
     {if(changed?, do: Enum.sort(tables)), %{result | messages: others}}
+  end
+
+  def take(%{__struct__: Exqlite.Result} = result, sql) do
+    {if(SQLite.Driver.changed?(), do: Enum.take(Statement.describe(sql).tables, 1)), result}
   end
 
   def take(reply, sql) when elem(reply, 0) in [:ok, :cont, :halt] and tuple_size(reply) > 2 do

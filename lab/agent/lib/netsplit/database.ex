@@ -1,10 +1,11 @@
 defmodule Netsplit.Database do
   @moduledoc """
   Runs in a VM of its own, which never starts the application. It uses the application's driver and
-  credentials to create, migrate, query and drop the scratch databases.
+  credentials to create, migrate, query and drop the scratch databases of PostgreSQL.
+  `Netsplit.Database.SQLite` has the same for SQLite.
   """
 
-  alias Netsplit.Database.Target
+  alias Netsplit.Database.{Guard, Target}
 
   @compile {:no_warn_undefined, [Ecto.Migrator, Postgrex, Postgrex.Protocol, Postgrex.Utils]}
 
@@ -20,10 +21,14 @@ defmodule Netsplit.Database do
         do: describe(module, for({name, list} <- lists, module in List.wrap(list), do: name))
   end
 
-  defp repo?(module) do
+  defp repo?(module), do: exports?(module, __adapter__: 0, config: 0, get_dynamic_repo: 0)
+
+  @doc "Does not load the module."
+  @spec exports?(atom, [{atom, arity}]) :: boolean
+  def exports?(module, functions) do
     with path when is_list(path) <- :code.which(module),
          {:ok, {_, [exports: exports]}} <- :beam_lib.chunks(path, [:exports]) do
-      [__adapter__: 0, config: 0, get_dynamic_repo: 0] -- exports == []
+      functions -- exports == []
     else
       _ -> false
     end
@@ -39,14 +44,14 @@ defmodule Netsplit.Database do
 
     try do
       config = repo.config()
-      postgres? = repo.__adapter__() == Ecto.Adapters.Postgres
+      targets = Guard.targets(repo.__adapter__())
 
       Map.merge(known, %{
         configured: config[:database] != nil,
         application: config[:otp_app],
         priv: config[:priv] || "priv/#{Macro.underscore(List.last(Module.split(repo)))}",
         readOnly: not function_exported?(repo, :insert, 2),
-        target: if(postgres?, do: Target.of(config)),
+        target: targets && targets.of(config),
         versionsTable: config[:migration_source] || "schema_migrations"
       })
     rescue

@@ -103,14 +103,6 @@ defmodule Netsplit.Record do
     |> Enum.flat_map(fn {:ok, functions} -> functions end)
   end
 
-  @doc "Returns the one value of a query, before the application starts."
-  @spec query(%{repo: String.t(), sql: String.t()}) :: String.t()
-  def query(%{repo: repo, sql: sql}) do
-    query = & &1.query!(sql, [], log: false)
-    %{rows: [[value]]} = Netsplit.Database.with_repo(Module.concat([repo]), query)
-    value
-  end
-
   @doc "A compiler tracer. Closures and stubs of test files exist only in memory, and a replay needs them."
   @spec trace(term, Macro.Env.t()) :: :ok
   def trace({:on_module, code, _}, env), do: Log.write(["code", "#{env.module}.beam"], code)

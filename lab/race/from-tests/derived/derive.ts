@@ -1,7 +1,8 @@
 /** The pairs that no single test makes: siblings, rivals and limits. They are guesses, which `screen.ts` tries in both orders. Start here. */
+
+import type { Columns } from '../../../database/database';
 import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
-import type { Columns } from '../setup-source';
 import type { Candidate, Changed, Draft, RowsOf } from './candidate';
 import { limitsOf } from './limits';
 import { rivalsOf } from './rivals';

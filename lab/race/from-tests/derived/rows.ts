@@ -1,9 +1,9 @@
 /** The rows before a recorded call: which of them it names, how they refer to each other, and how alike two are. */
-import type { Snapshot } from '../../../database/database';
+import type { Columns, Snapshot } from '../../../database/database';
 import type { Contents } from '../../../database/sql';
 import { idRange } from '../../../history/ids';
 import type { CallEvent } from '../recording';
-import { type Columns, columnsOf, fieldsOf } from '../setup-source';
+import { recordedRows } from '../setup-source';
 import { stateName, stringsOf } from './literals';
 
 export interface Row {
@@ -47,16 +47,12 @@ export class Rows {
     private readonly snapshot: Snapshot,
     columns: Readonly<Record<string, Columns>>,
   ) {
-    for (const [repo, text] of Object.entries(snapshot)) {
-      const contents: Contents = JSON.parse(text);
-      for (const [name, list] of Object.entries(contents.tables ?? {})) {
-        const names = columnsOf(name, contents, columns[repo] ?? {}).map((column) => column && plainName(column.name));
-        for (const row of list) {
-          const values = new Map(fieldsOf(row).flatMap((value, index) => (names[index] ? [[names[index], value] as const] : [])));
-          this.#all.push({ table: tableName(name), values, parents: new Map() });
-        }
-      }
-    }
+    for (const { table, fields } of recordedRows(snapshot, columns))
+      this.#all.push({
+        table: tableName(table),
+        values: new Map(fields.map(([name, value]) => [plainName(name), value])),
+        parents: new Map(),
+      });
     for (const row of this.#all) this.#identify(row, row.values.get('id'));
     // A key with another name comes first. In a join table that is the id of another row, which is taken by now.
     for (const row of this.#all) if (!row.values.has('id')) this.#identify(row, [...row.values.values()][0]);

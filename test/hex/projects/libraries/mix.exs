@@ -14,6 +14,7 @@ defmodule Shop.MixProject do
         {:ash_postgres, "~> 2.6"},
         {:con_cache, "~> 1.1"},
         {:delta_crdt, "~> 0.6"},
+        {:ecto_sqlite3, "~> 0.21"},
         {:horde, "~> 0.10"},
         {:libcluster, "~> 3.5"},
         {:libring, "~> 1.7"},

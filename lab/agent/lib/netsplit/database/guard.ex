@@ -3,11 +3,11 @@ defmodule Netsplit.Database.Guard do
   Keeps the application on the scratch databases, at two levels.
 
   A Repo's configuration is redirected after `init/2` and `:url` have been applied. Below that,
-  each Postgrex connection is redirected or refused, which also covers `:configure`, notifications
-  and connections without a Repo.
+  each connection of Postgrex, and in a project on SQLite of Exqlite, is redirected or refused, which
+  also covers `:configure`, notifications and connections without a Repo.
   """
 
-  alias Netsplit.Database.Target
+  alias Netsplit.Database.{SQLite, Target}
   alias Netsplit.Patch
 
   @type route :: %{
@@ -19,48 +19,50 @@ defmodule Netsplit.Database.Guard do
         }
 
   @postgres Ecto.Adapters.Postgres
+  @sqlite Ecto.Adapters.SQLite3
+  @storage [storage_up: 1, storage_down: 1, storage_status: 1]
+
+  @doc "The module that reads and sets the database in an adapter's options, if the lab supports it."
+  @spec targets(module) :: module | nil
+  def targets(@postgres), do: Target
+  def targets(@sqlite), do: SQLite.Target
+  def targets(_adapter), do: nil
 
   @doc "Without `sandbox`, each Repo gets an ordinary pool, so that transactions commit."
   @spec install(%{routes: [route], sandbox: boolean}) :: nil
   def install(%{routes: routes} = settings) do
     :persistent_term.put(__MODULE__, settings)
+    adapters = Enum.map(repos(), & &1.__adapter__())
 
     [
       {Ecto.Repo.Supervisor, [init_config: 4, runtime_config: 4], :repo_config},
-      {@postgres, [storage_up: 1, storage_down: 1, storage_status: 1], :storage},
+      {@postgres, @storage, :storage},
       {Postgrex.Protocol, [connect: 1], :connect}
     ]
-    |> Enum.filter(fn {module, _, _} -> routes != [] or Patch.exists?(module) end)
+    |> Enum.filter(fn {module, _, _} -> @postgres in adapters or Patch.exists?(module) end)
     |> Enum.each(fn {module, names, hook} -> Patch.wrap(module, names, {__MODULE__, hook}) end)
+
+    if @sqlite in adapters do
+      Patch.wrap(@sqlite, @storage, {__MODULE__, :storage})
+      SQLite.Driver.install()
+    end
 
     # Tests that start peer nodes copy the application environment to them.
     for route <- routes, name <- route.repos, repo = Module.concat([name]) do
       application = repo.config()[:otp_app]
-      env = rename(Application.get_env(application, repo, []), route.scratch.database)
+      env = Application.get_env(application, repo, [])
+      env = targets(repo.__adapter__()).rename(env, route.scratch.database)
       Application.put_env(application, repo, env, persistent: true)
     end
 
     nil
   end
 
-  defp rename(env, database) do
-    Enum.map(env, fn
-      {:database, _} ->
-        {:database, database}
-
-      {:url, <<_, _::binary>> = url} ->
-        {:url, to_string(%{URI.parse(url) | path: "/#{database}"})}
-
-      other ->
-        other
-    end)
-  end
-
-  @doc "Asks the server, through each Repo, which database it is connected to."
+  @doc "Asks each Repo which database it is connected to."
   @spec verify(map) :: nil
   def verify(_) do
     for route <- routes(), name <- route.repos do
-      query = & &1.query!("SELECT current_database()::text", [], log: false)
+      query = & &1.query!(targets(&1.__adapter__()).current_query(), [], log: false)
       %{rows: [[database]]} = Netsplit.Database.with_repo(Module.concat([name]), query)
 
       if database != route.scratch.database do
@@ -80,22 +82,21 @@ defmodule Netsplit.Database.Guard do
         if Keyword.take(options, [:url, :database]) == [],
           do: Enum.find(routes(), &(inspect(repo) in &1.repos))
 
-      cond do
-        repo.__adapter__() != @postgres and type == :supervisor ->
-          raise refuse(%{repo: inspect(repo), adapter: inspect(repo.__adapter__())})
+      targets = targets(repo.__adapter__())
 
-        repo.__adapter__() != @postgres ->
+      cond do
+        route = targets && (route || route_of(targets.of(config))) ->
+          config = config |> targets.put(route.scratch) |> log_in(repo, route) |> pool()
+          {:ok, if(targets == Target, do: limit(config, route), else: SQLite.Locks.pool(config))}
+
+        type != :supervisor ->
           {:ok, config}
 
-        route = route || route_of(Target.of(config)) ->
-          {:ok,
-           config |> Target.put(route.scratch) |> log_in(repo, route) |> pool() |> limit(route)}
-
-        type == :supervisor ->
-          raise refuse(%{repo: inspect(repo), target: Target.of(config)})
+        targets ->
+          raise refuse(%{repo: inspect(repo), target: targets.of(config)})
 
         true ->
-          {:ok, config}
+          raise refuse(%{repo: inspect(repo), adapter: inspect(repo.__adapter__())})
       end
     end
   end
@@ -103,18 +104,26 @@ defmodule Netsplit.Database.Guard do
   @doc false
   @spec connect(atom, [keyword], function) :: term
   def connect(_name, [options], original) do
-    cond do
-      options[:netsplit_admin] -> original.(options)
-      route = route_of(Target.of(options)) -> original.(Target.put(options, route.scratch))
-      true -> {:error, refuse(%{target: Target.of(options)})}
+    if options[:netsplit_admin],
+      do: original.(options),
+      else: with({:ok, options} <- redirect(Target, options), do: original.(options))
+  end
+
+  @doc "The options of a connection with its scratch database, or a refusal, which is also reported."
+  @spec redirect(module, keyword) :: {:ok, keyword} | {:error, Exception.t()}
+  def redirect(targets, options) do
+    case route_of(targets.of(options)) do
+      nil -> {:error, refuse(%{target: targets.of(options)})}
+      route -> {:ok, targets.put(options, route.scratch)}
     end
   end
 
   # `mix ecto.create` and `mix ecto.drop` in a test helper find nothing to do.
   @doc false
   @spec storage(atom, [keyword], function) :: :up | {:error, atom}
-  def storage(name, [options], _original) do
-    route_of(Target.of(options)) || raise refuse(%{target: Target.of(options)})
+  def storage(name, [options], original) do
+    {:module, adapter} = Function.info(original, :module)
+    with {:error, refusal} <- redirect(targets(adapter), options), do: raise(refusal)
 
     case name do
       :storage_up -> {:error, :already_up}

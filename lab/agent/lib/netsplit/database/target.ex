@@ -32,6 +32,8 @@ defmodule Netsplit.Database.Target do
 
   @doc "Whether both lead to one database. The names and the sockets of this machine are one server."
   @spec same?(t, t) :: boolean
+  def same?(%{addresses: []} = file, other), do: file == other
+
   def same?(one, other) do
     servers = Enum.map(other.addresses, &server/1)
     one.database == other.database and Enum.any?(one.addresses, &(server(&1) in servers))
@@ -62,6 +64,25 @@ defmodule Netsplit.Database.Target do
     rest = Keyword.drop(options, [:url, :socket, :socket_dir, :endpoints, :hostname, :port])
     Keyword.merge(rest, [database: database] ++ server)
   end
+
+  @doc "Points a Repo's application environment at `database`."
+  @spec rename(keyword, String.t()) :: keyword
+  def rename(env, database) do
+    Enum.map(env, fn
+      {:database, _} ->
+        {:database, database}
+
+      {:url, <<_, _::binary>> = url} ->
+        {:url, to_string(%{URI.parse(url) | path: "/#{database}"})}
+
+      other ->
+        other
+    end)
+  end
+
+  @doc "Asks a connection which database it has."
+  @spec current_query() :: String.t()
+  def current_query, do: "SELECT current_database()::text"
 
   # psql, which loads a dumped structure, is given only a directory and a port.
   defp socket(path) do

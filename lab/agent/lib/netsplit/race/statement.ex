@@ -72,6 +72,11 @@ defmodule Netsplit.Race.Statement do
   defp triples(tokens), do: Enum.chunk_every(tokens, 3, 1, :discard)
 
   defp uses([keyword, "only" | rest]), do: uses([keyword | rest])
+
+  defp uses([verb, "or", _conflict | rest]) when verb in ~w(insert update),
+    do: uses([verb | rest])
+
+  defp uses(["replace", "into", table | rest]), do: [{"REPLACE", table} | uses(rest)]
   defp uses(["delete", "from", "only" | rest]), do: uses(["delete", "from" | rest])
   defp uses(["insert", "into", table | rest]), do: [{"INSERT", table} | uses(rest)]
   defp uses(["merge", "into", table | rest]), do: [{"MERGE", table} | uses(rest)]

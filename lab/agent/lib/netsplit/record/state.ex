@@ -48,8 +48,12 @@ defmodule Netsplit.Record.State do
   end
 
   defp query(repo, sql) do
-    %{rows: [[text]]} = repo.query!(sql, [], [cache_statement: "netsplit_snapshot"] ++ @quiet)
-    text
+    if repo.__adapter__() == Ecto.Adapters.SQLite3 do
+      Netsplit.Database.SQLite.snapshot(repo, sql, @quiet)
+    else
+      %{rows: [[text]]} = repo.query!(sql, [], [cache_statement: "netsplit_snapshot"] ++ @quiet)
+      text
+    end
   end
 
   # Tests switch features on. Only what differs from the configuration is kept.

@@ -1,0 +1,63 @@
+defmodule Netsplit.Database.SQLite.Driver do
+  @moduledoc "Wraps Exqlite: redirects or refuses each file that it opens, and notes which statements change rows."
+
+  alias Netsplit.Database.{Guard, SQLite}
+  alias Netsplit.Database.SQLite.{Locks, Target}
+  alias Netsplit.Patch
+
+  @callbacks [
+    connect: 1,
+    handle_begin: 2,
+    handle_commit: 2,
+    handle_prepare: 3,
+    handle_execute: 4,
+    handle_declare: 4,
+    handle_fetch: 4
+  ]
+
+  @spec install() :: :ok
+  def install do
+    Patch.wrap(Exqlite.Sqlite3, [open: 1, open: 2], {__MODULE__, :open})
+    Patch.wrap(Exqlite.Connection, @callbacks, {__MODULE__, :callback})
+  end
+
+  @doc false
+  @spec open(:open, list, function) :: term
+  def open(:open, [path | rest], original) do
+    case redirect(database: path) do
+      {:ok, options} -> apply(original, [options[:database] | rest])
+      {:error, error} -> {:error, error.message}
+    end
+  end
+
+  # It creates the file's directory before it opens the file.
+  @doc false
+  @spec callback(atom, list, function) :: term
+  def callback(:connect, [options], original) do
+    with {:ok, options} <- redirect(options),
+         {:ok, state} <- original.(options),
+         do: {:ok, Locks.connected(state, options)}
+  end
+
+  def callback(:handle_execute, [query, _, _, %{db: db}] = arguments, original) do
+    sql = IO.iodata_to_binary(query.statement)
+    # The count includes the rows of triggers and cascades.
+    count = fn ->
+      if not match?("SELECT " <> _, sql), do: SQLite.value(db, "SELECT total_changes()")
+    end
+
+    before = count.()
+    reply = Locks.run(:handle_execute, arguments, original)
+    Process.put(__MODULE__, count.() != before)
+    reply
+  end
+
+  def callback(name, arguments, original), do: Locks.run(name, arguments, original)
+
+  @doc "Whether the statement that this process has just run changed rows."
+  @spec changed?() :: boolean
+  def changed?, do: Process.delete(__MODULE__) == true
+
+  defp redirect(options),
+    do: if(Target.memory?(options), do: {:ok, options}, else: Guard.redirect(Target, options))
+end

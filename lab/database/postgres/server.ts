@@ -1,0 +1,113 @@
+/** Creates, copies and drops scratch databases on a PostgreSQL server. */
+import { LabError } from '../../error';
+import { request } from '../../nodes/protocol';
+import type { Run } from '../../nodes/run';
+import type { Vm } from '../../nodes/vm';
+import { type Empty, explain, type Route, routeOf, versionsTablesOf } from '../adapter';
+import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from '../ownership';
+import { type Group, serverOf } from '../plan';
+import { type Connected, type Query, ScratchDatabase } from '../scratch';
+
+export interface OnServer extends Empty {
+  readonly database: Connected;
+}
+
+const connect = request<{ id: string; repo: string; database: string | null }, null>('Netsplit.Database', 'connect');
+const query = request<{ id: string; sql: string }, readonly (readonly [string])[]>('Netsplit.Database', 'query');
+const create = request<{ id: string; repo: string; database: string; drop: readonly string[] }, null>('Netsplit.Database', 'create');
+const copy = request<{ id: string; sql: string; drop: readonly string[] }, null>('Netsplit.Database', 'copy');
+
+const freeConnectionsQuery = `
+  SELECT (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*))::text
+  FROM pg_stat_activity WHERE datname IS NOT NULL`;
+
+/** PostgreSQL copies a database only while nobody is connected to it. */
+export async function templateOf<Guard>(run: Run, keeper: Vm, parts: readonly OnServer[], guardOf: (routes: readonly Route[]) => Guard) {
+  const free = await Promise.all(parts.map(({ database }) => database.queryServer(freeConnectionsQuery)));
+  return {
+    repos: parts.flatMap(({ route }) => route.repos).length,
+    freeConnections: Math.min(...free.flat().map(Number)),
+    async copy(poolLimit: number) {
+      const copies = parts.map((part) => ({ ...part, name: newScratchName() }));
+      for (const { database, name } of copies) {
+        await database.queryServer(lockStatement(name));
+        await keeper
+          .call(copy, {
+            id: `server ${database.name}`,
+            sql: `CREATE DATABASE ${name} TEMPLATE ${database.name}`,
+            drop: dropStatements(name),
+          })
+          .catch(explain(() => `cannot copy the scratch database of ${database.id}. Close other connections to ${database.name}.`));
+      }
+      const redirected = copies.map(({ route, name }) => ({
+        ...route,
+        scratch: { ...route.scratch, database: name },
+        pool_limit: poolLimit,
+      }));
+      return {
+        guard: guardOf(redirected),
+        async drop() {
+          for (const { database, name } of copies) await dropScratch(run, database.queryServer, name);
+        },
+      };
+    },
+  };
+}
+
+async function dropScratch(run: Run, queryServer: Query, name: string): Promise<void> {
+  const [forced, plain] = dropStatements(name);
+  await queryServer(forced)
+    .catch(() => queryServer(plain))
+    .catch(() => run.signal.throwIfAborted());
+}
+
+export async function createDatabase(run: Run, keeper: Vm, group: Group): Promise<OnServer> {
+  const [{ name: repo, target }] = group;
+  const [name, server] = [newScratchName(), serverOf(target)];
+  const open = async (id: string, database: string | null): Promise<Query> => {
+    await keeper
+      .call(connect, { id, repo, database })
+      .catch(
+        explain(
+          () => `cannot connect to PostgreSQL at ${server} as ${repo} is configured. Start the server, or correct the configuration.`,
+        ),
+      );
+    const failed = `a statement on the scratch database of ${repo} failed. Check the server at ${server}.`;
+    const adviceOf = (advice: string) => (reason: string) => (/ConnectionError|admin_shutdown|\(exit\)/.test(reason) ? failed : advice);
+    return async (sql, advice = failed) => (await keeper.call(query, { id, sql }).catch(explain(adviceOf(advice)))).map(([value]) => value);
+  };
+
+  const queryServer = await open(`server ${name}`, null);
+  const [version, user, mayCreate] = await queryServer(`
+    SELECT unnest(ARRAY[current_setting('server_version_num'), quote_ident(rolname), (rolcreatedb OR rolsuper)::text])
+    FROM pg_roles WHERE rolname = current_user`);
+  if (Number(version) < 130_000) throw new LabError(`the server at ${server} is too old. Use PostgreSQL 13 or later.`);
+  if (mayCreate !== 'true')
+    throw new LabError(
+      `the user ${user} of ${repo} may not create the scratch database at ${server}. Run \`ALTER ROLE ${user} CREATEDB\` there.`,
+    );
+
+  await queryServer('SET statement_timeout = 0');
+  for (const abandoned of (await queryServer(abandonedQuery)).filter(isScratchName)) {
+    run.progress(`Dropping ${abandoned}, which an earlier run left behind`);
+    await dropScratch(run, queryServer, abandoned);
+  }
+
+  run.progress(`Creating the scratch database ${name} at ${server}`);
+  await queryServer(lockStatement(name));
+  await keeper
+    .call(create, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
+    .catch(explain(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
+  const openScratch = async () => {
+    const opened = await open(name, name);
+    // Compiling the snapshot query takes far longer than running it.
+    await opened('SET jit = off');
+    return opened;
+  };
+  // A template is never queried, and must have no connection.
+  let connection: Promise<Query> | undefined;
+  const queryScratch: Query = async (sql, advice) => (await (connection ??= openScratch()))(sql, advice);
+  const route = routeOf(group, name);
+  const database = { id: repo, repos: route.repos, name, versionsTables: versionsTablesOf(group), query: queryScratch, queryServer };
+  return { route, database, open: () => ScratchDatabase.open(database) };
+}

@@ -1,0 +1,136 @@
+/** Reads and replaces what one scratch file holds. */
+import type { Part } from '../adapter';
+import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
+import { withIdsInRange } from '../unmoved-ids';
+import {
+  type Catalog,
+  catalogQuery,
+  type FileContents,
+  hasCounter,
+  hasRows,
+  idRangesScript,
+  restoreScript,
+  rowid,
+  schemaVersionQuery,
+  snapshotQuery,
+} from './sql';
+import { literalsOf, textOf } from './values';
+
+/** A field of one of the application's Ecto schemas. */
+export interface Field {
+  readonly table: string;
+  readonly column: string;
+  readonly type: string;
+}
+
+export interface OpenFile extends Omit<Scratch, 'snapshotQuery'> {
+  readonly versionsTables: readonly string[];
+  readonly fields: readonly Field[];
+  /** Returns the one value of a query. */
+  query(sql: string): Promise<string>;
+  /** Runs statements in one transaction. */
+  execute(sql: string): Promise<unknown>;
+}
+
+export class ScratchFile implements Part {
+  readonly scratch: Scratch;
+  /** As of the last `rows`, `restore` or `moveIds`. */
+  #catalog: Catalog;
+  /** Of `#catalog`. */
+  #version: string | undefined;
+  #moved: ReadonlySet<string> = new Set();
+  readonly #types: ReadonlyMap<string, string>;
+
+  private constructor(
+    private readonly file: OpenFile,
+    private readonly migrated: Catalog,
+  ) {
+    const { id, repos, name, versionsTables, fields } = file;
+    this.scratch = { id, repos, name, snapshotQuery: snapshotQuery(migrated, versionsTables) };
+    this.#catalog = migrated;
+    this.#types = new Map(fields.map(({ table, column, type }) => [`${table}.${column}`, type]));
+  }
+
+  /** Call it after the migrations. */
+  static async open(file: OpenFile): Promise<ScratchFile> {
+    return new ScratchFile(file, JSON.parse(await file.query(catalogQuery)));
+  }
+
+  get tables(): readonly Table[] {
+    return this.#compared;
+  }
+
+  get #compared(): Catalog['tables'] {
+    return this.#catalog.tables.filter((table) => hasRows(table) && !this.file.versionsTables.includes(table.name));
+  }
+
+  get created(): readonly Created[] {
+    return this.#catalog.tables.filter(({ name }) => !this.#isMigrated(name)).map(({ name }) => ({ schema: 'main', table: name }));
+  }
+
+  #isMigrated(table: string): boolean {
+    return this.migrated.tables.some(({ name }) => name === table);
+  }
+
+  async moveIds(which: 'migrated' | 'added', first: number): Promise<number> {
+    await this.#refresh();
+    const all = this.#compared.filter(hasCounter).map(({ name }) => name);
+    const chosen = all.filter((name) => this.#isMigrated(name) === (which === 'migrated'));
+    if (chosen.length > 0) await this.file.execute(idRangesScript(chosen, first));
+    this.#moved = new Set(all);
+    return first + chosen.length;
+  }
+
+  async snapshot(): Promise<string> {
+    return this.file.query(await this.file.query(this.scratch.snapshotQuery));
+  }
+
+  async restore(snapshot: string): Promise<boolean> {
+    await this.#refresh();
+    await this.file.execute(restoreScript(this.#catalog, this.migrated, JSON.parse(snapshot)));
+    await this.#refresh();
+    return false;
+  }
+
+  async rows(): Promise<ReadonlyMap<string, readonly Row[]>> {
+    await this.#refresh();
+    const contents: FileContents = JSON.parse(await this.snapshot());
+    const tables = this.#compared;
+    const unmoved = tables.filter(({ name, isNumbered }) => isNumbered && !this.#moved.has(name)).map(({ name }) => name);
+    const all = new Map<string, readonly Row[]>();
+    for (const table of tables.filter(({ name }) => Object.hasOwn(contents.tables, name))) {
+      const columns = (contents.columns[table.name] ?? []).map((name, index) => ({ name, index, type: this.#typeOf(table.name, name) }));
+      const compared = columns.filter(({ name }) => name !== rowid);
+      const rows = (contents.tables[table.name] ?? [])
+        .map(literalsOf)
+        .map((values): Row => Object.fromEntries(compared.map(({ name, index, type }) => [name, textOf(values[index] ?? 'NULL', type)])));
+      all.set(table.name, withIdsInRange(table, rows, unmoved));
+    }
+    return all;
+  }
+
+  async columns(): Promise<Columns> {
+    const typed = (table: string, names: readonly string[]) => names.map((name) => ({ name, type: this.#typeOf(table, name) }));
+    return Object.fromEntries(this.migrated.tables.map(({ name, columns }) => [name, typed(name, columns)]));
+  }
+
+  #typeOf(table: string, column: string): string {
+    return this.#types.get(`${table}.${column}`) ?? '';
+  }
+
+  async uncompared(): Promise<readonly Uncompared[]> {
+    const opaque = this.#catalog.tables.filter(({ kind }) => kind === 'opaque');
+    return opaque.map(({ name }) => ({ name, kind: 'virtual table without rows of its own', version: undefined }));
+  }
+
+  /** The node knows by itself which processes wait for the write lock. */
+  async lockWaits(): Promise<number> {
+    return 0;
+  }
+
+  async #refresh(): Promise<void> {
+    const version = await this.file.query(schemaVersionQuery);
+    if (version !== this.#version) this.#catalog = JSON.parse(await this.file.query(catalogQuery));
+    this.#version = version;
+  }
+}

@@ -1,0 +1,161 @@
+/** The statements that read and replace the contents of a scratch file. They need SQLite 3.38. */
+import { idRange } from '../../history/ids';
+import { identifier, literal, literalSql } from './values';
+
+/** A table, index, view or trigger. */
+export interface SchemaObject {
+  readonly type: string;
+  readonly name: string;
+  readonly sql: string;
+}
+
+/** A virtual table has rows that are `stored` in the file, is an index that is `derived` from another table, or is `opaque`. */
+type Kind = 'table' | 'stored' | 'derived' | 'opaque';
+
+export interface FileContents {
+  readonly dialect: 'sqlite';
+  /** The rows of each table that has any, for `literalsOf`. */
+  readonly tables: Readonly<Record<string, readonly string[]>>;
+  /** Their columns, without the generated ones. */
+  readonly columns: Readonly<Record<string, readonly string[]>>;
+  /** The last id of each table with AUTOINCREMENT; absent if no such table was ever created. */
+  readonly counters?: Readonly<Record<string, string>>;
+  readonly virtual: Readonly<Record<string, Kind>>;
+  /** The tables of migration versions. */
+  readonly versionsTables: readonly string[];
+  readonly hasTriggers: boolean;
+  /** What was created after the migrations, oldest first. */
+  readonly added: readonly SchemaObject[];
+}
+
+export interface Catalog {
+  readonly objects: readonly SchemaObject[];
+  readonly tables: readonly {
+    readonly name: string;
+    readonly kind: Kind;
+    readonly sql: string;
+    /** SQLite gives its primary key the next free number. */
+    readonly isNumbered: boolean;
+    readonly columns: readonly string[];
+    readonly primaryKey: readonly string[];
+    readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[];
+  }[];
+  readonly hasCounters: boolean;
+}
+
+/** A full-text index refers to rows by it, so it is kept where there is a virtual table. It is not compared. */
+export const rowid = '_rowid_';
+
+const boolean = (condition: string) => `json(iif(${condition}, 'true', 'false'))`;
+const exists = (condition: string) => `EXISTS (SELECT 1 FROM sqlite_master WHERE ${condition})`;
+const hasCounters = exists("name = 'sqlite_sequence'");
+
+/** Without SQLite's own tables, and those in which a virtual table keeps its data. */
+const schema = `
+  listed AS MATERIALIZED (SELECT name, type, wr FROM pragma_table_list WHERE schema = 'main'),
+  objects AS MATERIALIZED (SELECT type, name, sql FROM sqlite_master
+    WHERE name NOT GLOB 'sqlite_*' AND tbl_name NOT IN (SELECT name FROM listed WHERE type = 'shadow') ORDER BY rowid),
+  tables AS MATERIALIZED (SELECT t.name, sql, wr, CASE WHEN t.type = 'table' THEN 'table'
+      WHEN replace(sql, ' ', '') LIKE '%content=''''%' OR replace(sql, ' ', '') LIKE '%content=""%'
+        OR NOT EXISTS (SELECT 1 FROM listed s WHERE s.type = 'shadow' AND instr(s.name, t.name || '_') = 1) THEN 'opaque'
+      WHEN replace(sql, ' ', '') LIKE '%content=%' THEN 'derived' ELSE 'stored' END AS kind
+    FROM objects o JOIN listed t ON t.name = o.name WHERE o.type = 'table')`;
+
+const objects = (condition: string) =>
+  `json((SELECT json_group_array(json_object('type', type, 'name', name, 'sql', sql)) FROM objects WHERE ${condition}))`;
+
+const isNumbered = `NOT wr AND (SELECT upper(group_concat(type)) FROM pragma_table_info(t.name) WHERE pk) IS 'INTEGER'`;
+
+/** Returns a `Catalog` as JSON. */
+export const catalogQuery = `
+  WITH ${schema}
+  SELECT json_object('objects', ${objects('1')}, 'hasCounters', ${boolean(hasCounters)}, 'tables', json((
+    SELECT json_group_array(json_object('name', name, 'kind', kind, 'sql', sql, 'isNumbered', ${boolean(`kind = 'table' AND ${isNumbered}`)},
+      'columns', json(iif(kind = 'opaque', '[]', (SELECT json_group_array(name) FROM pragma_table_info(t.name)))),
+      'primaryKey', json(iif(kind <> 'table', '[]', (SELECT json_group_array(name) FROM (SELECT name FROM pragma_table_info(t.name) WHERE pk ORDER BY pk)))),
+      'foreignKeys', json((SELECT json_group_array(json(reference)) FROM (
+        SELECT json_object('columns', json_group_array("from"), 'table', coalesce((SELECT name FROM listed WHERE name = "table" COLLATE NOCASE), "table")) AS reference
+        FROM pragma_foreign_key_list(t.name) GROUP BY id)))))
+    FROM tables t)))`;
+
+/** Its result differs after any change of the schema. */
+export const schemaVersionQuery = 'PRAGMA schema_version';
+
+export const hasRows = ({ kind }: Catalog['tables'][number]) => kind === 'table' || kind === 'stored';
+
+/**
+ * Returns a query, which returns `FileContents` as JSON. SQLite cannot build a query and run it in one statement, and a test may have created tables in a
+ * transaction that is still open. Empty tables are left out of it, because most of its time goes to preparing it.
+ */
+export function snapshotQuery(migrated: Catalog, versionsTables: readonly string[]): string {
+  const empty = migrated.tables.filter(hasRows).map(({ name }) => `iif(EXISTS (SELECT 1 FROM ${identifier(name)}), '', ${literal(name)})`);
+  const counters = ", '$.counters', json((SELECT json_group_object(name, CAST(seq AS TEXT)) FROM sqlite_sequence))";
+  return `
+  WITH ${schema},
+    filled AS MATERIALIZED (SELECT * FROM tables WHERE kind IN ('table', 'stored') AND name NOT IN (${empty.join(', ')})),
+    fields AS (
+      SELECT name AS owner, '${rowid}' AS field FROM filled t WHERE EXISTS (SELECT 1 FROM listed WHERE type = 'virtual')
+        AND iif(kind = 'table', NOT wr AND NOT (${isNumbered}), sql LIKE '%using%fts%')
+      UNION ALL SELECT t.name, c.name FROM filled t, pragma_table_info(t.name) c),
+    parts AS MATERIALIZED (SELECT owner, json_group_array(field) AS names,
+      group_concat(replace(${literal(literalSql)}, '@', printf('"%w"', field)), ' || '','' || ') AS expression FROM fields GROUP BY owner)
+  SELECT 'SELECT json_set(' || quote(json_object('dialect', 'sqlite',
+      'columns', json((SELECT json_group_object(owner, json(names)) FROM parts)),
+      'virtual', json((SELECT json_group_object(name, kind) FROM tables WHERE kind <> 'table')),
+      'versionsTables', json_array(${versionsTables.map(literal).join(', ')}),
+      'hasTriggers', ${boolean(exists("type = 'trigger'"))},
+      'added', ${objects(`name NOT IN (${migrated.objects.map(({ name }) => literal(name)).join(', ')})`)}))
+    || iif(${hasCounters}, ${literal(counters)}, '')
+    || ', ''$.tables'', json((SELECT json_group_object(column1, json(column2)) FROM (VALUES ('''', ''[]'')'
+    || coalesce((SELECT group_concat(printf(', (%Q, (SELECT json_group_array(%s) FROM "%w" NOT INDEXED))', owner, expression, owner), '') FROM parts), '')
+    || ') WHERE column2 <> ''[]'')))'`;
+}
+
+/** A number that a constraint limits may not have nine digits. */
+export function hasCounter({ sql, isNumbered, primaryKey }: Catalog['tables'][number]): boolean {
+  const text = sql.toLowerCase().replace(/["`\s]/g, '');
+  const isLimited = ['=', '<', 'between', 'in('].some((operator) => text.includes(`check(${primaryKey[0]?.toLowerCase()}${operator}`));
+  return isNumbered && /\bAUTOINCREMENT\b/i.test(sql) && !isLimited;
+}
+
+/** Moves the counter of each table to its own range, starting with range number `first`. A counter that is already beyond it stays. */
+export function idRangesScript(tables: readonly string[], first: number): string {
+  return tables
+    .map((table, index) => ({ name: literal(table), start: idRange.first + (first + index) * idRange.size }))
+    .filter(({ start }) => start < idRange.end)
+    .flatMap(({ name, start }) => [
+      `INSERT INTO sqlite_sequence (name, seq) SELECT ${name}, 0 WHERE ${name} NOT IN (SELECT name FROM sqlite_sequence)`,
+      `UPDATE sqlite_sequence SET seq = max(seq, ${start}) WHERE name = ${name}`,
+    ])
+    .join(';\n');
+}
+
+export const rebuildStatements = ({ virtual }: FileContents): readonly string[] =>
+  Object.keys(virtual)
+    .filter((name) => virtual[name] === 'derived')
+    .map((name) => `INSERT INTO ${identifier(name)} (${identifier(name)}) VALUES ('rebuild')`);
+
+const isTrigger = ({ type }: SchemaObject) => type === 'trigger';
+const drop = ({ type, name }: SchemaObject) => `DROP ${type.toUpperCase()} IF EXISTS ${identifier(name)}`;
+
+/** For a connection that does not enforce foreign keys. Triggers cannot be turned off, so they are dropped and created again. */
+export function restoreScript(present: Catalog, migrated: Catalog, wanted: FileContents): string {
+  const known = new Set(migrated.objects.map(({ name }) => name));
+  const added = present.objects.filter(({ name }) => !known.has(name));
+  const isSame = JSON.stringify(added) === JSON.stringify(wanted.added);
+  const inserts = Object.entries(wanted.tables).map(
+    ([table, rows]) =>
+      `INSERT INTO ${identifier(table)} (${wanted.columns[table]?.map(identifier).join(', ')}) VALUES (${rows.join('), (')})`,
+  );
+  const counters = Object.entries(wanted.counters ?? {}).map(([name, value]) => `(${literal(name)}, ${BigInt(value)})`);
+  return [
+    ...present.objects.filter(isTrigger).map(drop),
+    ...present.tables.filter(hasRows).map(({ name }) => `DELETE FROM ${identifier(name)}`),
+    ...(isSame ? [] : [...added.reverse().map(drop), ...wanted.added.filter((object) => !isTrigger(object)).map(({ sql }) => sql)]),
+    ...inserts,
+    ...rebuildStatements(wanted),
+    ...(present.hasCounters || counters.length > 0 ? ['DELETE FROM sqlite_sequence'] : []),
+    ...(counters.length > 0 ? [`INSERT INTO sqlite_sequence (name, seq) VALUES ${counters.join(', ')}`] : []),
+    ...[...migrated.objects, ...wanted.added].filter(isTrigger).map(({ sql }) => sql),
+  ].join('\n;\n');
+}

@@ -1,0 +1,46 @@
+/** SQLite's values as a snapshot has them: literals in printable ASCII, which keep each value's storage class and bytes. */
+import { isUtf8 } from 'node:buffer';
+
+export const literal = (text: string) => `'${text.replaceAll("'", "''")}'`;
+export const identifier = (name: string) => `"${name.replaceAll('"', '""')}"`;
+
+/** SQL for the literal of the column `@`. `quote` would stop at a NUL, and the driver stores a binary id as text. */
+export const literalSql = `CASE WHEN typeof(@) = 'text' AND (length(@) <> length(CAST(@ AS BLOB)) OR @ GLOB '*[^ -~]*')
+  THEN 'CAST(X''' || hex(@) || ''' AS TEXT)' ELSE quote(@) END`;
+
+/** A row is its literals with commas between them. */
+export function literalsOf(row: string): readonly string[] {
+  const literals: string[] = [];
+  let [start, isQuoted] = [0, false];
+  for (let index = 0; index < row.length; index++) {
+    if (row[index] === "'") isQuoted = !isQuoted;
+    else if (row[index] === ',' && !isQuoted) {
+      literals.push(row.slice(start, index));
+      start = index + 1;
+    }
+  }
+  return [...literals, row.slice(start)];
+}
+
+function bytesOf(sql: string): Buffer | undefined {
+  const hex = /^(?:CAST\()?X'([\dA-F]*)'/.exec(sql)?.[1];
+  return hex === undefined ? undefined : Buffer.from(hex, 'hex');
+}
+
+/** The string of a literal, if it is text in UTF-8 without a NUL. */
+export function stringOf(sql: string): string | undefined {
+  if (sql.startsWith("'")) return sql.slice(1, -1).replaceAll("''", "'");
+  const bytes = sql.startsWith('CAST') ? bytesOf(sql) : undefined;
+  return bytes && isUtf8(bytes) && !bytes.includes(0) ? bytes.toString() : undefined;
+}
+
+/** The value as `Row` has it. `type` is that of its field in an Ecto schema; without one, 16 bytes are taken for a UUID. */
+export function textOf(sql: string, type = ''): string | null {
+  if (sql === 'NULL') return null;
+  if (type === 'boolean' && (sql === '0' || sql === '1')) return String(sql === '1');
+  const [text, bytes] = [stringOf(sql), bytesOf(sql)];
+  if (!bytes) return text ?? sql;
+  const hex = bytes.toString('hex');
+  const isUuid = bytes.length === 16 && (type === 'uuid' || type === 'binary_id' || (type === '' && text === undefined));
+  return isUuid ? hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-') : (text ?? `x'${hex}'`);
+}

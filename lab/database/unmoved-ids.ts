@@ -1,0 +1,16 @@
+/** Makes ids recognisable whose counter could not be moved. */
+import { idRange } from '../history/ids';
+import type { Row, Table } from './database';
+
+/** Ids are recognised by their range. Those of the `unmoved` tables have none, so they get one here, from the end. */
+export function withIdsInRange({ name, primaryKey, foreignKeys }: Table, rows: readonly Row[], unmoved: readonly string[]): readonly Row[] {
+  const shifts = [{ columns: primaryKey, table: name }, ...foreignKeys].flatMap(({ columns: [column, ...more], table }) =>
+    column !== undefined && more.length === 0 && unmoved.includes(table)
+      ? [[column, idRange.end - (unmoved.indexOf(table) + 1) * idRange.size] as const]
+      : [],
+  );
+  if (shifts.length === 0) return rows;
+  const shifted = (row: Row) =>
+    shifts.flatMap(([column, start]) => (/^\d{1,6}$/.test(row[column] ?? '') ? [[column, String(start + Number(row[column]))]] : []));
+  return rows.map((row) => ({ ...row, ...Object.fromEntries(shifted(row)) }));
+}

@@ -1,0 +1,101 @@
+/** Reads the recorded rows of a SQLite database, and writes them as the setup of a race file. */
+import type { Columns } from '../../database/database';
+import { type FileContents, rebuildStatements } from '../../database/sqlite/sql';
+import { identifier, literal, literalsOf, stringOf, textOf } from '../../database/sqlite/values';
+import { heredoc } from './times';
+
+const time = /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d:\d\d(?:\.\d{1,6})?Z?)?$/;
+
+/** SQLite keeps times as text. In a column that no schema describes, the value alone tells. */
+const isTime = (text: string, type: string) => time.test(text) && /^$|date/.test(type);
+
+function columnsOf(table: string, contents: FileContents, columns: Columns) {
+  return (contents.columns[table] ?? []).map((name) => ({ name, type: columns[table]?.find((known) => known?.name === name)?.type ?? '' }));
+}
+
+/** Whether `text` occurs where it is not moved as a time. */
+export function isTextInSqlite(text: string, contents: FileContents, columns: Columns): boolean {
+  const sql = literal(text);
+  return Object.entries(contents.tables).some(([table, rows]) => {
+    const types = columnsOf(table, contents, columns);
+    return rows.some(
+      (row) => row.includes(sql) && literalsOf(row).some((value, index) => value === sql && !isTime(text, types[index]?.type ?? '')),
+    );
+  });
+}
+
+export function sqliteRows(table: string, contents: FileContents, columns: Columns) {
+  const known = columnsOf(table, contents, columns);
+  return (contents.tables[table] ?? []).map(literalsOf).map((values) =>
+    known.map(({ name, type }, index) => {
+      const text = textOf(values[index] ?? 'NULL', type);
+      return [name, type === 'boolean' && text !== null ? text.slice(0, 1) : text] as const;
+    }),
+  );
+}
+
+/** One transaction, at whose end the foreign keys are checked. The rows include what triggers wrote, so those do not fire. */
+export function sqliteSetup(repo: string, recorded: FileContents, initial: FileContents, columns: Columns): readonly string[] {
+  const ownTables = ({ tables, versionsTables }: FileContents) => Object.entries(tables).filter(([name]) => !versionsTables.includes(name));
+  // The migrations write their rows again in each run, but with other UUIDs.
+  const keepsSeeds = ownTables(initial).every(([table, rows]) => {
+    const present = new Set(recorded.tables[table]);
+    return rows.every((row) => present.has(row) && !literalsOf(row).some((value) => /-[\da-f]{4}-[\da-f]{12}/.test(textOf(value) ?? '')));
+  });
+  const inserts = ownTables(recorded).flatMap(([table, all]) => {
+    const kept = new Set(keepsSeeds ? initial.tables[table] : []);
+    const rows = all.filter((row) => !kept.has(row));
+    return rows.length > 0 ? [insertOf(table, rows, recorded, columns)] : [];
+  });
+  // The recorded rows include those that the application writes when it starts.
+  const replaced = [...new Map([...ownTables(initial), ...ownTables(recorded)]).keys()].filter(
+    (table) => !(keepsSeeds && initial.tables[table]),
+  );
+  const changes = [...replaced.map((table) => `DELETE FROM ${identifier(table)}`), ...inserts];
+  const created = recorded.added.map(({ sql }) => sql.replace(/^CREATE (?:UNIQUE |VIRTUAL )?[A-Z]+ /, '$&IF NOT EXISTS '));
+  if (changes.length + created.length === 0) return [];
+
+  const query = (sql: string) => `${repo}.query!(${/[\n|\\]/.test(sql) ? heredoc(sql) : `~S|${sql}|`})`;
+  const writes = [...changes, ...rebuildStatements(recorded)].map(query);
+  const withoutTriggers = [
+    `%{rows: triggers} = ${repo}.query!("SELECT name, sql FROM sqlite_master WHERE type = 'trigger'")`,
+    `for [name, _] <- triggers, do: ${repo}.query!(~s(DROP TRIGGER "#{name}"))`,
+    ...writes,
+    `for [_, sql] <- triggers, do: ${repo}.query!(sql)`,
+  ];
+  const steps = [
+    `${repo}.query!("PRAGMA defer_foreign_keys = ON")`,
+    ...created.map(query),
+    ...(recorded.hasTriggers ? withoutTriggers : writes),
+  ];
+  const body = steps
+    .map((step) => (step.includes('\n') ? `\n${step}\n` : step))
+    .join('\n')
+    .replaceAll('\n\n\n', '\n\n')
+    .trimEnd();
+  return [`${repo}.transaction(fn ->\n${body.replace(/^(?=.)/gm, '  ')}\nend)`];
+}
+
+function insertOf(table: string, rows: readonly string[], contents: FileContents, known: Columns): string {
+  const columns = columnsOf(table, contents, known);
+  const values = rows.map(
+    (row) =>
+      `  (${literalsOf(row)
+        .map((value, index) => sourceOf(value, columns[index]?.type ?? ''))
+        .join(', ')})`,
+  );
+  // A fix may add a unique index. A virtual table has none, and refuses the clause.
+  const ending = Object.hasOwn(contents.virtual, table) ? '' : '\nON CONFLICT DO NOTHING';
+  return `INSERT INTO ${identifier(table)} (${columns.map(({ name }) => identifier(name)).join(', ')}) VALUES\n${values.join(',\n')}${ending}`;
+}
+
+/** On one line and without three quotes in a row, so that it can stand in a heredoc. SQLite's strings have no escapes, but JSON's do. */
+function sourceOf(value: string, type: string): string {
+  const text = stringOf(value);
+  if (text === undefined) return value.replace(/X'[\dA-F]*'/, (hex) => hex.toLowerCase());
+  if (isTime(text, type)) return `'\0stored ${text}\0'`;
+  if (!/"""|[\p{Cc}\p{Cf}\u2028\u2029]/u.test(text)) return literal(text);
+  const escapeOf = (unit: string) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  const json = JSON.stringify(text).replace(/[\p{Cc}\p{Cf}\u2028\u2029]/gu, (character) => character.split('').map(escapeOf).join(''));
+  return `json_extract(${literal(json)}, '$')`;
+}

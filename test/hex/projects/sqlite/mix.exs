@@ -1,0 +1,14 @@
+defmodule Shop.MixProject do
+  use Mix.Project
+
+  def project do
+    [
+      app: :shop,
+      version: "0.1.0",
+      deps: [{:ecto_sql, "~> 3.13"}, {:ecto_sqlite3, "~> 0.21"}, {:jason, "~> 1.4"}, {:oban, "~> 2.20"}],
+      aliases: [test: ["ecto.create --quiet", "ecto.migrate --quiet", "test"]]
+    ]
+  end
+
+  def application, do: [mod: {Shop.Application, []}, extra_applications: [:logger]]
+end
