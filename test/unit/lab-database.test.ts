@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { stableNames } from '../../lab/database/generated-names';
 import { planMigrations } from '../../lab/database/migrations';
-import { dropStatements, isScratchName, newScratchName } from '../../lab/database/ownership';
 import { planDatabases, type Repo } from '../../lab/database/plan';
+import { dropStatements, isScratchName, newScratchName } from '../../lab/database/postgres/ownership';
 
 function repo(name: string, hosts: string, database: string | null, rest: Partial<Repo> = {}): Repo {
   const addresses = hosts.split(' ').map((host) => ({ host, port: host.startsWith('/') ? 0 : 5432 }));

@@ -4,9 +4,9 @@ import { request } from '../../nodes/protocol';
 import type { Run } from '../../nodes/run';
 import type { Vm } from '../../nodes/vm';
 import { type Empty, explain, type Route, routeOf, versionsTablesOf } from '../adapter';
-import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from '../ownership';
 import { type Group, serverOf } from '../plan';
-import { type Connected, type Query, ScratchDatabase } from '../scratch';
+import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from './ownership';
+import { type Connected, type Query, ScratchDatabase } from './scratch';
 
 export interface OnServer extends Empty {
   readonly database: Connected;

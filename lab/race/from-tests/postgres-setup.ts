@@ -1,7 +1,8 @@
 /** Reads the recorded rows of a PostgreSQL database, and writes them as the setup of a race file. */
-import { createStatement } from '../../database/additions';
+
 import type { Column, Columns } from '../../database/database';
-import type { Contents } from '../../database/sql';
+import { createStatement } from '../../database/postgres/additions';
+import type { Contents } from '../../database/postgres/sql';
 import { idRange } from '../../history/ids';
 import { heredoc, markTimes } from './times';
 

@@ -1,6 +1,6 @@
 /** Reads recorded rows, and writes them as the setup of a race file. It names the columns, so that it still works after a fix adds one. */
 import type { Columns, Snapshot } from '../../database/database';
-import type { Contents } from '../../database/sql';
+import type { Contents } from '../../database/postgres/sql';
 import type { FileContents } from '../../database/sqlite/sql';
 import { isTextInPostgres, postgresRows, postgresSetup } from './postgres-setup';
 import { isTextInSqlite, sqliteRows, sqliteSetup } from './sqlite-setup';

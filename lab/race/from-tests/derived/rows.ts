@@ -1,6 +1,6 @@
 /** The rows before a recorded call: which of them it names, how they refer to each other, and how alike two are. */
 import type { Columns, Snapshot } from '../../../database/database';
-import type { Contents } from '../../../database/sql';
+import type { Contents } from '../../../database/postgres/sql';
 import { idRange } from '../../../history/ids';
 import type { CallEvent } from '../recording';
 import { recordedRows } from '../setup-source';

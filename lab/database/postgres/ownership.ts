@@ -5,7 +5,7 @@
  * database, and the server releases the lock when the run dies. This also works between machines that share a server.
  */
 import { randomBytes } from 'node:crypto';
-import { digest } from '../nodes/directories';
+import { digest } from '../../nodes/directories';
 
 const checksum = (id: string) => digest('scratch database', id).slice(0, 8);
 

@@ -1,5 +1,5 @@
 /** The statements that read and replace the contents of a scratch database. The owner of the tables can run them all. */
-import { idRange } from '../history/ids';
+import { idRange } from '../../history/ids';
 import { type Additions, additionsSql, fingerprintSql } from './additions';
 import { type Catalog, relationsSql } from './catalog';
 import { block, literal } from './quote';

@@ -1,5 +1,5 @@
 /** What a scratch database has: its tables and sequences, and what stands in the way of restoring them. */
-import { idRange } from '../history/ids';
+import { idRange } from '../../history/ids';
 import { literal } from './quote';
 
 export interface CatalogTable {

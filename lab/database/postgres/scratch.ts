@@ -1,9 +1,10 @@
 /** Reads and replaces what one scratch database holds. */
-import { LabError } from '../error';
-import type { Part } from './adapter';
+import { LabError } from '../../error';
+import type { Part } from '../adapter';
+import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
+import { withIdsInRange } from '../unmoved-ids';
 import { type Additions, createStatement, dropStatement, markQuery, without } from './additions';
 import { type Catalog, type CatalogTable, catalogQuery, columnsQuery } from './catalog';
-import type { Columns, Created, Row, Scratch, Table, Uncompared } from './database';
 import { block, literal } from './quote';
 import {
   additionsQuery,
@@ -17,7 +18,6 @@ import {
   snapshotQuery,
   versionsSql,
 } from './sql';
-import { withIdsInRange } from './unmoved-ids';
 
 /** Runs a statement and returns the first column of its rows. If it fails, `advice` stands before the server's message. */
 export type Query = (sql: string, advice?: string) => Promise<readonly string[]>;
