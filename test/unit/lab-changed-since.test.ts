@@ -187,6 +187,8 @@ test('a call is selected if it can run changed code, or changed code gives it it
   );
   assert.deepEqual(selected(changing(shop, 'Item.changeset'), call('Item.an_action'), call('Card.an_action')), [true, false]);
   assert.deepEqual(selected(changing(shop, 'add.test 1'), call('Shop.add', inTest('add')), call('Shop.add', inTest('buy'))), [true, false]);
+  const given = (argumentsText: string) => call('Mail.send', { argumentsText });
+  assert.deepEqual(selected(changing(shop, 'Item.'), given('%Item{}'), given('%Ecto.Changeset{}'), given('Card')), [true, true, false]);
   assert.deepEqual(selected(changing(web, 'Cart.mount'), call('Shop.buy'), call('Shop.log')), [true, false]);
 });
 

@@ -39,7 +39,7 @@ defmodule Netsplit.Reach do
       key = {:erlang.md5(beam), Compiled.module_info(:md5)}
       found = Cache.fetch("#{module}.reach", key, fn -> Compiled.read(beam) end)
       resources = Enum.map(found.resources, &resource(&1, module))
-      routes = if found.kind == :router, do: routes(module), else: []
+      routes = routes(found.kind, module)
 
       Map.merge(found, %{path: Modules.relative(found.path), resources: resources, routes: routes})
     end
@@ -65,21 +65,33 @@ defmodule Netsplit.Reach do
         %{function | calls: calls, mentions: Enum.filter(function.mentions, &(&1 in own))}
       end
 
-    %{module | functions: functions}
+    routes =
+      for route <- module.routes,
+          do: update_in(route.modules, &Enum.filter(&1, fn m -> m in own end))
+
+    %{module | functions: functions, routes: routes}
   end
 
-  defp routes(router) do
+  defp routes(:endpoint, endpoint) do
+    for {path, socket, _} <- endpoint.__sockets__(),
+        do: %{path: path <> "/*rest", modules: [inspect(socket)]}
+  end
+
+  defp routes(:router, router) do
     for %{path: path, plug: plug} = route <- router.__routes__() do
       view =
         with live when is_tuple(live) <- route[:metadata][:phoenix_live_view], do: elem(live, 0)
 
-      modules = for module <- [plug, view], module != nil, do: inspect(module)
+      # A library's plug gets the application's module as an option.
+      modules = for atom <- atoms([plug, view, route[:plug_opts]]), atom != nil, do: inspect(atom)
       %{path: if(route[:verb] == :*, do: path <> "/*rest", else: path), modules: modules}
     end
   rescue
     # It is not Phoenix's, so any request may reach all that it names.
     _ -> []
   end
+
+  defp routes(_kind, _module), do: []
 
   defp configured(own) do
     for {application, _, _} <- Application.loaded_applications(),

@@ -50,6 +50,7 @@ export interface CompiledModule {
   readonly implements: string | null;
   /** Other files that it was compiled from, such as templates. */
   readonly resources: readonly string[];
+  /** Of a router, or the sockets of an endpoint. */
   readonly routes: readonly { readonly path: string; readonly modules: readonly string[] }[];
   readonly functions: readonly CompiledFunction[];
 }

@@ -153,7 +153,9 @@ export class Graph {
     const isForwarded = this.#routes.some(({ modules }) => modules.includes(name));
     const routed = new Set(module.routes.flatMap(({ modules }) => modules));
     if (isForwarded) for (const target of routed) this.all.add(whole(name), whole(target));
-    for (const each of module.functions) this.#addFunction(module, each, routed);
+    // A pipeline runs what it names. The router's other functions only look routes up, or name them for the compiler to check.
+    const looksUp = (each: CompiledFunction) => module.kind === 'endpoint' || each.name.startsWith('__');
+    for (const each of module.functions) this.#addFunction(module, each, looksUp(each) ? routed : new Set());
   }
 
   #addFunction(module: CompiledModule, compiled: CompiledFunction, routed: ReadonlySet<string>): void {
@@ -165,8 +167,7 @@ export class Graph {
     if (arities.length > 0) this.all.add(isWritten ? whole(module.name) : generated(module.name), node);
     if (!isWeb || (isWritten && !name.startsWith('handle_'))) for (const arity of arities) this.#export(node, name, arity);
     for (const local of locals) this.#call(node, nodeOf(module.name, local));
-    // A router has a function that names each action for the compiler to check.
-    for (const [target, called] of calls) if (!routed.has(target) || !name.startsWith('__')) this.#call(node, nodeOf(target, called));
+    for (const [target, called] of calls) if (!routed.has(target)) this.#call(node, nodeOf(target, called));
     for (const target of applies) this.all.add(node, whole(target));
     if (isWritten || !isWeb) for (const call of dynamic) this.all.add(node, named(call));
     for (const target of mentions) {

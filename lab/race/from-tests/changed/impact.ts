@@ -12,6 +12,9 @@ export interface ChangedFile {
   readonly namedBy: readonly string[];
 }
 
+/** An argument of these kinds was built by other code, and decides what the call does. */
+const builders = ['Ecto.Changeset', 'Ecto.Multi', 'Ecto.Query'];
+
 /** `Shop.buy` or `Shop.buy/2` */
 const nodeOfName = (name: string) => name.replace(/\/\d+$/, '').replace(/\.(?=[^.]*$)/, ' ');
 
@@ -115,7 +118,9 @@ export class Impact {
     if ([...called, ...writers].some((each) => this.reaches(each))) return true;
     if (called.some((each) => this.#entered.has(nodeOfName(each)))) return true;
     // Arguments that cannot be written down may hold a function of the test. The caller of a get-or-create is not known.
-    return typeof argumentsText !== 'string' || Boolean(check) || this.#isInChangedTest(place);
+    if (typeof argumentsText !== 'string' || check) return true;
+    const modules = argumentsText.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
+    return modules.some((each) => builders.includes(each) || this.#reaching.has(nodeOf(each))) || this.#isInChangedTest(place);
   }
 
   #isInChangedTest(place: Place | null | undefined): boolean {
