@@ -20,11 +20,13 @@ export function isAccepted(scenario: Calls, failed: Failed): boolean {
 
 /** An optimistic lock, a serializable transaction and a lock that does not wait raise by design, for the caller to try again. */
 const asksForRetry = /stale|serializ|lock_not_available|lock_timeout|query_canceled|\bbusy\b|is locked/i;
+/** An interleaving may reach a mock in a way that its test did not. */
+const lacksAnswer = /UnexpectedCall|\b(?:mock|stub)s?\b/i;
 
 /** Such as two new rows that get one slug. A double delete or a double submit loses nothing: any serial order leaves the rows of one call too. */
 function failsValidRequest({ accept }: Calls, { losesRequest, run }: Failed): boolean {
   const exceptions = Object.values(run.answers).flatMap((answer) => ('raised' in answer ? [`${answer.raised} ${answer.message}`] : []));
-  return accept === undefined && losesRequest === true && exceptions.some((text) => !asksForRetry.test(text));
+  return accept === undefined && losesRequest === true && exceptions.some((text) => !asksForRetry.test(text) && !lacksAnswer.test(text));
 }
 
 /**
@@ -38,13 +40,15 @@ export function twoSuccesses(
 ): 'harmful' | 'unclear' | 'harmless' | undefined {
   if (accept !== undefined || kind !== 'answers' || !bothSucceed || a.kind !== 'recorded' || b.kind !== 'recorded') return undefined;
   const { isWinnerStored, handsOut, refusals } = bothSucceed;
-  // Rivals that leave the same rows in either order are one request by two names, such as `cancel(order)` and `move(order, :cancelled)`.
-  const areSynonyms = derived === 'rival';
   const names = [a.function, b.function];
-  if (isWinnerStored || (!areSynonyms && (a.module !== b.module || a.function !== b.function))) return 'harmful';
+  const setsStatus = names.some((name) => managing.test(name) || marking.test(name));
   if (names.every((name) => isUsedUp(name, written, refusals))) return 'harmful';
-  if (names.some((name) => managing.test(name) || marking.test(name))) return handsOut ? 'unclear' : 'harmless';
-  return handsOut || (!areSynonyms && differInArguments(a, b)) ? 'harmful' : 'unclear';
+  // Two admins who approve one order differ only in who is noted for it. A lock has a holder, and `set` names no status.
+  if (isWinnerStored) return derived === 'sibling' && setsStatus && !words('lock|set').test(a.function) ? 'unclear' : 'harmful';
+  // Derived calls that leave the same rows in either order are one request, such as `cancel(order)` and `move(order, :cancelled)`.
+  if (!derived && (a.module !== b.module || a.function !== b.function)) return 'harmful';
+  if (setsStatus) return handsOut ? 'unclear' : 'harmless';
+  return handsOut || (!derived && differInArguments(a, b)) ? 'harmful' : 'unclear';
 }
 
 /**

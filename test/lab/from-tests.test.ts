@@ -54,6 +54,26 @@ const root = writeProject({
   'apps/shop/mix.exs': mixExs('shop', { project: `${child}, deps: [{:ecto_sql, path: "../../deps/ecto_sql"}]` }),
   'apps/shop/test/test_helper.exs': 'Shop.Repo.start_link()\nShop.add("seed")\n:ets.new(:ordered, [:named_table, :public])\nExUnit.start()',
   'apps/shop/lib/shop.ex': shop('one("UPDATE items SET stock = $2 WHERE id = $1 RETURNING stock", [item.id, item.stock - 1])'),
+  'apps/shop/lib/club.ex': `defmodule Club do
+      def leave(id) do
+        if rows("SELECT count(*)::int FROM admins", []) == [[1]], do: {:error, :last}, else: {:ok, rows("DELETE FROM admins WHERE id = $1", [id])}
+      end
+      def accept(id), do: decide(id, "accepted")
+      def reject(id), do: decide(id, "rejected")
+      defp decide(id, state) do
+        if rows("SELECT state FROM offers WHERE id = $1", [id]) == [["open"]],
+          do: {:ok, rows("UPDATE offers SET state = $2 WHERE id = $1", [id, state])},
+          else: {:error, :decided}
+      end
+      defp rows(sql, values), do: Shop.Repo.query!(sql, values).rows
+    end`,
+  'apps/shop/test/club_test.exs': `defmodule ClubTest do
+      use ExUnit.Case
+      defp insert(rows), do: hd(hd(Shop.Repo.query!("INSERT INTO #{rows} RETURNING id", []).rows))
+      test "leave", do: Club.leave(insert("admins (name) VALUES ('ann'), ('bob')"))
+      test "accept", do: Club.accept(insert("offers (state) VALUES ('open')"))
+      test "reject", do: Club.reject(insert("offers (state) VALUES ('open')"))
+    end`,
   'apps/shop/lib/repo.ex': `defmodule Shop.Item do
       defstruct [:id, :name, :stock, :note, __meta__: %{state: :loaded, prefix: nil}]
       def __schema__(:primary_key), do: [:id]
@@ -71,6 +91,8 @@ const root = writeProject({
     'Tables',
     'CREATE TABLE items (id serial PRIMARY KEY, name text, stock int, twice int GENERATED ALWAYS AS (stock * 2) STORED)',
     'CREATE TABLE orders (id serial PRIMARY KEY, item int REFERENCES items)',
+    'CREATE TABLE admins (id serial PRIMARY KEY, name text)',
+    'CREATE TABLE offers (id serial PRIMARY KEY, state text)',
   ),
   'apps/shop/test/shop_test.exs': `defmodule ShopTest do
       use ExUnit.Case
@@ -109,21 +131,33 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
     'Shop.add/1 with itself': 'passed',
     'Shop.order/1 with itself': 'passed',
     'Shop.rename/2 with itself': 'passed',
+    'Club.leave/1 with itself': 'passed',
+    'Club.accept/1 with itself': 'passed',
+    'Club.reject/1 with itself': 'passed',
+    'Club.leave/1 with itself on a similar row': 'failed',
+    'Club.accept/1 with Club.reject/1': 'failed',
   });
   assert.deepEqual(
     findings.map(({ rule, path: file }: Record<string, string>) => [rule, file]).sort(),
     [
       ['race-not-serializable', 'apps/shop/lib/shop.ex'],
       ['race-nodes-differ', 'apps/shop/lib/shop.ex'],
+      ['race-not-serializable', 'apps/shop/lib/club.ex'],
+      ['race-not-serializable', 'apps/shop/lib/club.ex'],
     ].sort(),
   );
   assert.deepEqual(unexercised, [{ name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 }]);
   assert.match(
     coverage.join('\n'),
-    /Left out \(1\), because an argument holds a pid.*Shop\.restock\/2.*10 writing calls in 6 tests, of which 1 failed\./s,
+    /Left out \(1\), because an argument holds a pid.*Shop\.restock\/2.*13 writing calls in 9 tests, of which 1 failed\./s,
   );
 
-  assert.deepEqual(readdirSync(path.join(root, 'test/netsplit')), ['shop_order_once.race.exs', 'shop_sell.race.exs']);
+  assert.deepEqual(readdirSync(path.join(root, 'test/netsplit')), [
+    'club_accept_club_reject.race.exs',
+    'club_leave.race.exs',
+    'shop_order_once.race.exs',
+    'shop_sell.race.exs',
+  ]);
   const file = 'test/netsplit/shop_sell.race.exs';
   const saved = readFileSync(path.join(root, file), 'utf8');
   assert.match(saved, /Shop\.sell\(%\{Shop\.Repo\.get_by!\(Shop\.Item, \[id: \d+\]\) \| note: "gift"\}\)/);

@@ -10,6 +10,7 @@ import type { RaceFinding } from './findings';
 import { keptSteps } from './kept-steps';
 
 const mostSteps = 40;
+const mostFolded = 3;
 
 export function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours): string {
   const { failure, occurrences } = finding;
@@ -27,6 +28,7 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
     '',
     ...failure.differences.map((text) => `  ${oneLine(text)}`),
     colours.dim(`  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more at this line` : ''}`),
+    ...names.slice(1, 1 + mostFolded).map((name) => colours.dim(`    ${oneLine(name)}`)),
   ].join('\n');
 }
 

@@ -24,8 +24,8 @@ export interface Derived {
   readonly untried: number;
 }
 
-/** A project gets as many as its tests make pairs, so that they take a part of the time, but at least this many. */
-const leastPairs = 100;
+/** A project gets half as many candidates as its tests make pairs, which bounds their share of the time, but at least this many. */
+const leastCandidates = 80;
 
 export async function derivePairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
@@ -46,7 +46,7 @@ export async function derivePairs(
     ...rivalsOf(samples, ({ call }) => refusing.has(functionOf(call)), rowsOf),
   ].sort((x, y) => x.rank - y.rank || compareText(x.key, y.key));
 
-  const tried = candidates.slice(0, Math.max(leastPairs, made.length));
+  const tried = candidates.slice(0, Math.max(leastCandidates, made.length / 2));
   const known = new Set(made.map(contentOf));
   const isNew = (pair: Pair) => !known.has(contentOf(pair)) && known.add(contentOf(pair));
   const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));

@@ -29,11 +29,16 @@ function literalsOf(source: string): readonly Literal[] {
   return literals;
 }
 
-/** What makes calls of one function different requests, as in `decide(offer, :accepted)` and `update(offer, %{status: "refused"})`. */
-export function variantOf(source: string): string {
+/**
+ * What makes calls of one function different requests, as in `decide(offer, :accepted)` and `update(offer, %{status: "refused"})`. `isWhole`: the
+ * source has the call around the arguments, and perhaps one that builds a changeset.
+ */
+export function variantOf(source: string, isWhole: boolean): string {
+  const outer = isWhole ? 2 : 0;
   const tells = ({ text, key, depth }: Literal) =>
     /^(?::\w+|true|false|"[a-z_]{2,20}")$/.test(text) &&
-    (depth === 0 || (depth === 1 && (key === undefined ? text.startsWith(':') : stateName.test(key))));
+    depth <= outer + 1 &&
+    (key === undefined ? depth <= outer || text.startsWith(':') : stateName.test(key));
   // Without its quotes a word sorts after an atom, which is surer not to be a name.
   return literalsOf(source)
     .filter(tells)

@@ -26,8 +26,8 @@ export function rivalsOf(samples: readonly Sample[], refused: (sample: Sample) =
   return [...new Set([...byTable.values()].flat())].flatMap((x) =>
     // Without a cycle, in which each reads what the other writes, every interleaving equals a serial order.
     [...new Set([...x.reads].flatMap((table) => byTable.get(table) ?? []))].flatMap((y): Candidate[] => {
-      const rank = x.name < y.name && overlaps(x.writes, y.reads) ? rankOf(x, y) : undefined;
-      return rank === undefined ? [] : [{ key: `rival ${x.name} ${y.name}`, kind: 'rival', rank, drafts: () => draftsOf(x, y, rowsOf) }];
+      if (x.name >= y.name || !overlaps(x.writes, y.reads)) return [];
+      return [{ key: `rival ${x.name} ${y.name}`, kind: 'rival', rank: rankOf(x, y), drafts: () => draftsOf(x, y, rowsOf) }];
     }),
   );
 }
@@ -69,13 +69,13 @@ function requestOf(own: readonly [Sample, ...Sample[]], isGuarded: boolean, rows
 const isState = (name: string) => stateName.test(name.slice(name.lastIndexOf('.') + 1)) || name.endsWith('_at');
 const setsState = ({ sets }: Request) => [...sets].some(isState);
 
-/** Undefined if nothing suggests that one call makes the other refuse. */
-function rankOf(x: Request, y: Request): number | undefined {
+/** By what suggests that one call makes the other refuse. */
+function rankOf(x: Request, y: Request): number {
   const shared = [...x.sets].filter((column) => y.sets.has(column));
   if (shared.some(isState)) return 1;
   const checksOther = (one: Request, other: Request) => one.isGuarded && overlaps(one.queries, other.writes);
   if (shared.length > 0 || (setsState(x) && setsState(y)) || checksOther(x, y) || checksOther(y, x)) return 3;
-  return setsState(x) || setsState(y) || (x.isGuarded && y.isGuarded) ? 4 : undefined;
+  return setsState(x) || setsState(y) || (x.isGuarded && y.isGuarded) ? 4 : 5;
 }
 
 /** If neither test has the other's state, only a run tells from which both calls succeed. */

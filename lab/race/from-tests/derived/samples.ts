@@ -35,11 +35,11 @@ export async function samplesOf(events: AsyncIterable<RecordedEvent> | Iterable<
   const statements = new Map<number, string>();
   const kinds = new Map<string, Map<string, Map<string, CallEvent>>>();
   for await (const event of events) {
-    if (event.type === 'statement') statements.set(event.id, event.sql);
+    if (event.type === 'statement') statements.set(event.id, event.sql.replace(/\s+/g, ' '));
     if (event.type !== 'call' || skipReason(event) || event.statementCount === 0) continue;
     const kind = `${titleOf(event)} ${event.refusal ?? ''} ${[...new Set(event.statements.map(({ id }) => id))]}`;
     const variants = kinds.get(kind) ?? new Map<string, Map<string, CallEvent>>();
-    const variant = variantOf(event.argumentsText ?? '');
+    const variant = variantOf(event.argumentsText ?? '', event.arity === null);
     const calls = variants.get(variant) ?? new Map<string, CallEvent>();
     if (event.size < (calls.get(placeOf(event))?.size ?? Number.POSITIVE_INFINITY)) calls.set(placeOf(event), event);
     kinds.set(kind, keepFirst(variants.set(variant, keepFirst(calls, mostCalls)), mostVariants));

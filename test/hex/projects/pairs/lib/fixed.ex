@@ -32,7 +32,7 @@ defmodule Shop.Fixed do
 
   defp locked(team, fun) do
     Repo.transaction(fn ->
-      Repo.one!(from t in Team, where: t.id == ^team.id, lock: "FOR UPDATE")
+      Repo.one!(from(t in Team, where: t.id == ^team.id, lock: "FOR UPDATE"))
       fun.()
     end)
   end

@@ -21,7 +21,8 @@ defmodule PairsTest do
     token
   end
 
-  defp fill(team), do: for(_ <- 1..2, do: Repo.insert!(%Seat{team_id: team.id, user_id: user().id}))
+  defp fill(team),
+    do: for(_ <- 1..2, do: Repo.insert!(%Seat{team_id: team.id, user_id: user().id}))
 
   test "a guest leaves", %{team: team} do
     [_, guest, _] = members(team, ~w(owner guest guest))
@@ -69,7 +70,7 @@ defmodule PairsTest do
     assert {:error, :limit} = Limits.check_rooms(team.id)
   end
 
-  test "a seat", %{team: team}, do: assert({:ok, _} = Limits.seat(team, user()))
+  test("a seat", %{team: team}, do: assert({:ok, _} = Limits.seat(team, user())))
 
   test "no third seat", %{team: team} do
     fill(team)
@@ -84,7 +85,7 @@ defmodule PairsTest do
       assert {:ok, _} = Fixed.leave(team, owner.user_id)
     end
 
-    test "a seat", %{team: team}, do: assert({:ok, _} = Fixed.seat(team, user()))
+    test("a seat", %{team: team}, do: assert({:ok, _} = Fixed.seat(team, user())))
 
     test "no third seat", %{team: team} do
       fill(team)

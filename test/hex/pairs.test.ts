@@ -1,0 +1,37 @@
+/** Siblings, rivals and limits on the real Ecto. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { fromTests, project, run, statuses } from './run';
+
+test('pairs that no test makes fail, also when they are saved, and their fixed twins pass', async () => {
+  const root = project('pairs');
+  const { scenarios, saved, text } = await fromTests(root, 1, '--save');
+  const having = (wanted: string) => scenarios.flatMap(({ name, status }) => (status === wanted ? [name.replaceAll('Shop.', '')] : []));
+  const missing = (status: string, names: readonly string[]) => names.filter((name) => !having(status).includes(name));
+  const failing = [
+    'Owners.leave/2 with itself on a similar row',
+    'Owners.demote/2 with itself on a similar row',
+    'Owners.suspend/1 with itself on a similar row',
+    'Owners.expel/1 with itself on a similar row',
+    'Offers.approve/1 with Offers.withdraw/2',
+    'Offers.confirm/1 with Offers.decline/1',
+    'Offers.decide/2 with itself with other arguments',
+    'Limits.add_room/1 with itself, one below a limit',
+    'Limits.seat/2 with itself, one below a limit',
+    'Limits.add_page/1 with itself',
+  ];
+  assert.deepEqual(missing('failed', failing), [], text);
+  const fixed = [
+    'Fixed.leave/2 with itself on a similar row',
+    'Fixed.seat/2 with itself, one below a limit',
+    'Fixed.sign/1 with Fixed.void/1',
+    'Fixed.pay/1 with Fixed.waive/1',
+    'Fixed.bump/1 with itself',
+    'Fixed.ensure_page/1 with itself',
+  ];
+  assert.deepEqual(missing('passed', fixed), [], text);
+  assert.deepEqual(having('skipped'), []);
+
+  const again = await run(root, ['race', ...saved], 1);
+  assert.deepEqual(new Set(statuses(again)), new Set(['failed']), again.text);
+});
