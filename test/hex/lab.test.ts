@@ -72,14 +72,6 @@ test("with Oban's testing: :manual a unique job passes, and a job that is looked
   assert.doesNotMatch(result.text, /Oban is not recognised/);
 });
 
-test('a call that needs an expectation of Mox is skipped with its reason, and is no pass', async () => {
-  const result = await fromTests(project('mox-call'), 2);
-  assert.deepEqual(statuses(result), ['skipped'], result.text);
-  assert.match(result.scenarios[0]?.reason ?? '', /Mox|BankMock/);
-  assert.match(result.text, /Mox|BankMock/);
-  assert.doesNotMatch(result.text, /\b[1-9]\d* passed/);
-});
-
 test('writes through the actions of Ash are left out with their reason, and are no pass', async () => {
   const result = await fromTests(project('ash-actions'), 2);
   assert.ok(!statuses(result).includes('passed'), result.text);

@@ -6,29 +6,48 @@ defmodule Netsplit.Outside.Provider do
   nothing, and otherwise `:creates`.
   """
 
-  @typedoc "`arguments` is the row of the call. Calls that `:sets` with one row count once."
-  @type meaning :: %{kind: :reads | :sets | :creates, name: String.t(), arguments: String.t()}
+  @typedoc """
+  `arguments` is the row of the call; calls that `:sets` with one row count once. `nouns` are what it
+  looks up or creates, and `undoes` the text of its arguments if it takes something back.
+  """
+  @type meaning :: %{
+          kind: :reads | :sets | :creates,
+          name: String.t(),
+          arguments: String.t(),
+          nouns: [String.t()],
+          undoes: String.t() | nil
+        }
 
   @reads ~w(get list fetch find search lookup look retrieve read load query select show describe
             download head stream count exists is has can verify validate check ping resolve
             authenticate introspect inspect preview estimate quote calculate compute convert
             parse extract decode encode decrypt encrypt sign hash construct build format render
             normalize translate transcribe summarize classify categorize analyze detect suggest
-            recommend predict score scan moderate embed chat ask geocode reverse locate
-            autocomplete refresh exchange random sleep log track measure siteverify oauth oauth2)
+            recommend predict score scan moderate embed chat ask geocode locate
+            autocomplete generate refresh exchange random sleep log track measure siteverify oauth oauth2)
   @sets ~w(put patch update set upsert delete remove destroy cancel revoke void close archive
            enable disable activate deactivate suspend resume pause attach detach tag untag assign
            unassign unsubscribe expire invalidate purge clear release lock unlock mark sync ensure
            confirm upload store save write replace rename modify change identify ack acknowledge)
   @sends ~w(send deliver notify email mail sms text push publish charge pay refund transfer)
-  @creates ~w(create add new issue generate post submit register open start make place book)
+  @creates ~w(create add new issue post submit register open start make place book)
   # What nobody minds having two of.
   @passing ~w(session sessions token tokens url link uuid id embedding embeddings completion
               completions preview quote quotes estimate signature)
   @values ~w(now today time date timestamp enabled flag flags feature variant status state info
              details config rate rates price prices balance weather forecast coordinates
              distance available availability verification profile user me)
+  @documents ~w(label invoice payment card account voucher)
+  @undoing ~w(delete remove destroy cancel void refund refunds reverse revoke release)
+  # A file or a value too many is left over, and does no harm.
+  @storing ~w(put upload store save write)
+  @prepositions ~w(for by from of with to)
   @methods ~w(get head options post put patch delete)
+
+  @doc "Whether a call creates what an earlier one looked for, as `create_user` after `find_user`."
+  @spec sought?(meaning, [String.t()]) :: boolean
+  def sought?(%{kind: kind, nouns: nouns}, sought),
+    do: kind == :creates and Enum.any?(nouns, &(&1 in sought))
 
   @spec of_call(module, atom, [term]) :: meaning
   def of_call(mock, function, arguments) do
@@ -39,9 +58,10 @@ defmodule Netsplit.Outside.Provider do
         of_request(method, URI.parse(url), arguments, Enum.reject(arguments, &headers?/1))
 
       nil ->
-        kind = if name =~ "?" or arguments == [], do: :reads, else: kind(words(name))
+        words = words(name)
+        kind = if name =~ "?" or arguments == [], do: :reads, else: kind(words)
         name = Exception.format_mfa(mock, function, length(arguments))
-        meaning(kind, name, Enum.take(arguments, 1), arguments, arguments)
+        meaning(kind, name, words, Enum.take(arguments, 1), arguments, arguments)
     end
   end
 
@@ -68,7 +88,10 @@ defmodule Netsplit.Outside.Provider do
       end
 
     name = "#{method} #{uri.host}/#{Enum.map_join(route(uri.path), "/", &(&1 || ":id"))}"
-    meaning(kind, name, [uri.path], all, [uri.path | content])
+    parts = uri.path |> route() |> Enum.reject(&is_nil/1)
+    parts = Enum.take(parts, if(List.last(parts) == "search", do: -2, else: -1))
+    words = [String.downcase(method) | Enum.flat_map(parts, &words/1)]
+    meaning(kind, name, words, [uri.path], all, [uri.path | content])
   end
 
   defp hook?(uri), do: "#{uri.host}#{uri.path}" =~ "hook"
@@ -81,13 +104,19 @@ defmodule Netsplit.Outside.Provider do
   defp id?(part),
     do: byte_size(part) > 24 or (part =~ ~r/[\d@]/ and not (part =~ ~r/^(v|oauth)\d\w{0,6}$/))
 
-  defp meaning(kind, name, target, all, content) do
-    case {kind, idempotency_key(all)} do
-      {:creates, nil} -> %{kind: :creates, name: name, arguments: text(content)}
-      {:creates, key} -> %{kind: :sets, name: name, arguments: "idempotency key " <> text([key])}
-      {:sets, _} -> %{kind: :sets, name: name, arguments: text(target)}
-      {:reads, _} -> %{kind: :reads, name: name, arguments: ""}
-    end
+  defp meaning(kind, name, words, target, all, content) do
+    {kind, arguments} =
+      case {kind, kind == :creates && idempotency_key(all)} do
+        {:creates, nil} -> {:creates, text(content)}
+        {:creates, key} -> {:sets, "idempotency key " <> text([key])}
+        {:sets, _} -> {:sets, if(List.first(words) in @storing, do: "", else: text(target))}
+        {:reads, _} -> {:reads, ""}
+      end
+
+    nouns = Enum.take_while(words, &(&1 not in @prepositions)) -- (@reads ++ @creates)
+    nouns = Enum.map(nouns, &String.trim_trailing(&1, "s"))
+    undoes = if kind != :reads and Enum.any?(words, &(&1 in @undoing)), do: text(content)
+    %{kind: kind, name: name, arguments: arguments, nouns: nouns, undoes: undoes}
   end
 
   defp words(name),
@@ -98,13 +127,14 @@ defmodule Netsplit.Outside.Provider do
       |> String.split(~r/[^a-z0-9]+/, trim: true)
 
   defp kind([]), do: :creates
+  defp kind(["complete"]), do: :reads
   defp kind([_, "or", "create" | _]), do: :sets
 
   defp kind([verb | _] = words) do
-    noun = words |> Enum.take_while(&(&1 not in ~w(for by from of with to))) |> List.last()
+    noun = words |> Enum.take_while(&(&1 not in @prepositions)) |> List.last()
 
     cond do
-      verb in @sends -> :creates
+      verb in @sends or (verb == "generate" and noun in @documents) -> :creates
       verb in @reads or noun in @passing -> :reads
       verb in @sets -> :sets
       verb in @creates -> :creates
@@ -151,59 +181,7 @@ defmodule Netsplit.Outside.Provider do
   # An Ecto struct stands for its row, whatever the call has loaded of it.
   defp text(terms) do
     terms
-    |> Netsplit.Replay.map_structs(&{&1.__struct__, Map.get(&1, :id)})
+    |> Netsplit.Replay.map_structs(&{Map.get(&1, :__struct__), Map.get(&1, :id)})
     |> Enum.map_join(", ", &inspect(&1, limit: 200, custom_options: [sort_maps: true]))
   end
-
-  @doc "Whether an answer says that nothing was done."
-  @spec refusal?(term) :: boolean
-  def refusal?({:ok, %{status: status}}) when is_integer(status), do: status >= 400
-  def refusal?({:ok, %{status_code: status}}) when is_integer(status), do: status >= 400
-  def refusal?(answer) when elem(answer, 0) == :error, do: true
-  def refusal?(answer), do: answer in [:error, false]
-
-  @doc "The answer to another creating call: what it made has another id, unless the caller chose that."
-  @spec renamed(term, String.t()) :: term
-  def renamed({:ok, id}, given) when is_binary(id),
-    do:
-      {:ok,
-       if(id =~ ~r/\A(?=.*\d|(?!not|in|on|no)[a-z]{2,3}_)[\w-]+\z/, do: other(id, given), else: id)}
-
-  def renamed({:ok, made}, given), do: {:ok, renamed(made, given)}
-
-  def renamed(%{} = made, given) do
-    :maps.map(
-      fn key, value ->
-        name = if is_atom(key) or is_binary(key), do: "#{key}", else: ""
-
-        cond do
-          name in ~w(id uuid sid ref reference) -> other(value, given)
-          name in ~w(body data) -> renamed(value, given)
-          name =~ ~r/_(id|number)\z/ and not has_id?(made) -> other(value, given)
-          true -> value
-        end
-      end,
-      made
-    )
-  end
-
-  def renamed(other, _given), do: other
-
-  defp has_id?(map), do: is_map_key(map, :id) or is_map_key(map, "id")
-
-  defp other(id, given) when is_integer(id),
-    do: if(given =~ inspect(id), do: id, else: id + 1_000)
-
-  defp other(id, given) when is_binary(id) do
-    cond do
-      given =~ inspect(id) -> id
-      id =~ ~r/\A[0-9a-f]{8}-[0-9a-f-]{27}\z/ -> other_uuid(id)
-      true -> id <> if(id =~ ~r/\A\d+\z/, do: "0", else: "b")
-    end
-  end
-
-  defp other(value, _given), do: value
-
-  defp other_uuid(<<_::binary-8, rest::binary>> = id),
-    do: Base.encode16(binary_part(:erlang.md5(id), 0, 4), case: :lower) <> rest
 end

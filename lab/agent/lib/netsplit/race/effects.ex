@@ -5,7 +5,7 @@ defmodule Netsplit.Race.Effects do
   """
 
   alias Netsplit.Outside
-  alias Netsplit.Outside.Provider
+  alias Netsplit.Outside.{Answer, Provider}
   alias Netsplit.Race.{Pause, Stubs}
 
   @mox [__dispatch__: 4, caller_pids: 0, ok_or_remote: 1, defmock: 2, validate_mock!: 1]
@@ -26,14 +26,19 @@ defmodule Netsplit.Race.Effects do
   @doc "The rows of this schedule on all `nodes`, and the calls that nothing answered."
   @spec collect(%{nodes: [String.t()]}) :: %{rows: [map], unanswered: [String.t()]}
   def collect(%{nodes: nodes}) do
-    all = Enum.flat_map(nodes, &:erpc.call(String.to_atom(&1), __MODULE__, :noted, []))
+    all = noted(Enum.map(nodes, &String.to_atom/1))
     once = for {:sets, row} <- all, uniq: true, do: row
 
     %{
-      rows: for({:creates, row} <- all, do: row) ++ once,
+      rows: created(all) ++ once,
       unanswered: for({:unanswered, name} <- all, uniq: true, do: name)
     }
   end
+
+  defp noted(nodes), do: Enum.flat_map(nodes, &:erpc.call(&1, __MODULE__, :noted, []))
+
+  defp created(all),
+    do: for({:creates, row} <- all, do: row) -- for({:undone, row} <- all, do: row)
 
   @doc false
   @spec noted() :: [{atom, term}]
@@ -69,7 +74,7 @@ defmodule Netsplit.Race.Effects do
       if counts?, do: step(:mail, "send mail", table)
       answer = apply(original, arguments)
 
-      if counts? and not Provider.refusal?(answer),
+      if counts? and not Answer.refusal?(answer),
         do: Enum.each(Outside.mails(arguments), &note(:creates, %{table: table, row: &1}))
 
       answer
@@ -139,17 +144,49 @@ defmodule Netsplit.Race.Effects do
           {kind, reason} -> :erlang.raise(kind, reason, stack())
         end
 
-      if counts? and not Provider.refusal?(plain.(answer)),
-        do: note(meaning.kind, %{table: table, row: %{arguments: meaning.arguments}})
-
+      row = %{table: table, row: %{arguments: meaning.arguments}}
+      if outermost?, do: took_effect(side, meaning, row, plain.(answer))
       answer
     end)
   end
 
+  # A stub finds nothing however often the thing is made. The provider would have found what existed
+  # by then, and the call would not have made it again.
+  defp took_effect(side, %{kind: :reads, nouns: nouns}, _row, answer) do
+    if Answer.empty?(answer),
+      do: remember({:sought, side}, {nouns, created(noted([node() | Node.list()]))})
+  end
+
+  defp took_effect(side, meaning, row, answer) do
+    found? = fn {nouns, existing} -> Provider.sought?(meaning, nouns) and row in existing end
+
+    undone? = fn {ids, _row} ->
+      meaning.undoes && Enum.any?(ids, &Answer.names?(meaning.undoes, &1))
+    end
+
+    cond do
+      Answer.refusal?(answer) or Enum.any?(remembered({:sought, side}), found?) ->
+        :ok
+
+      # A call that takes back what it made leaves nothing.
+      made = Enum.find(remembered({:made, side}), undone?) ->
+        note(:undone, elem(made, 1))
+
+      true ->
+        if meaning.kind == :creates,
+          do: remember({:made, side}, {Answer.ids(answer, meaning.arguments), row})
+
+        note(meaning.kind, row)
+    end
+  end
+
+  defp remembered(key), do: Pause.get_in_run({__MODULE__, key}, [])
+  defp remember(key, item), do: Pause.put_in_run({__MODULE__, key}, [item | remembered(key)])
+
   defp stack, do: elem(Process.info(self(), :current_stacktrace), 1)
 
   # By side and not by turn, so that a call gets the same id in every schedule.
-  defp own(value, :b, %{kind: :creates, arguments: given}), do: Provider.renamed(value, given)
+  defp own(value, :b, %{kind: :creates, arguments: given}), do: Answer.renamed(value, given)
   defp own(value, _side, _meaning), do: value
 
   defp stubbed(name, ask) do

@@ -2,6 +2,7 @@ defmodule Netsplit.Record.Outside do
   @moduledoc "Follows a recorded call to its mail, its mocks and stubs, and the jobs that Oban runs inline."
 
   alias Netsplit.Outside
+  alias Netsplit.Outside.{Answer, Provider}
   alias Netsplit.Record.{Answers, Calls, Log}
 
   @memory [:ets, :persistent_term, :atomics, :counters, Agent, Cachex, ConCache]
@@ -28,12 +29,13 @@ defmodule Netsplit.Record.Outside do
 
   @doc """
   Whether a call that changed no row is worth a race. The rows tell a second call what they told the
-  first, so only a guard in memory can keep it from repeating an effect.
+  first, so only a guard in memory or a lookup at the provider keeps it from repeating an effect.
   """
   @spec guarded?(module, [map]) :: boolean
-  def guarded?(module, timeline),
-    do:
-      Enum.any?(timeline, &is_map_key(&1, :table)) and module in :persistent_term.get(__MODULE__)
+  def guarded?(module, timeline) do
+    in_memory? = module in :persistent_term.get(__MODULE__)
+    Enum.any?(timeline, &(&1[:sought] || (in_memory? and is_map_key(&1, :table))))
+  end
 
   @doc false
   @spec mail(atom, list, function) :: term
@@ -63,10 +65,12 @@ defmodule Netsplit.Record.Outside do
     do:
       cross(Outside.request(arguments), fn -> apply(original, arguments) end, &Outside.response/1)
 
-  defp cross(crossing, ask, plain) do
+  defp cross(%{meaning: meaning} = crossing, ask, plain) do
     Outside.once(fn outermost? ->
-      if outermost? and crossing.meaning.kind != :reads,
-        do: Calls.note(%{kind: :provider, table: Outside.table(crossing)})
+      sought? = Provider.sought?(meaning, Process.get(__MODULE__, []))
+
+      if outermost? and meaning.kind != :reads,
+        do: Calls.note(%{kind: :provider, table: Outside.table(crossing), sought: sought?})
 
       writes = Calls.writes()
 
@@ -78,6 +82,9 @@ defmodule Netsplit.Record.Outside do
           :erlang.raise(kind, reason, __STACKTRACE__)
       else
         answer ->
+          if meaning.kind == :reads and Answer.empty?(plain.(answer)),
+            do: Process.put(__MODULE__, meaning.nouns)
+
           # A stub that changes rows does more than answer, so it cannot be replayed.
           if Calls.writes() == writes, do: Answers.add(crossing, {:returned, plain.(answer)})
           answer

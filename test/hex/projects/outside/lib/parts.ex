@@ -19,6 +19,8 @@ end
 
 defmodule Shop.Bank do
   @callback create_customer(map) :: {:ok, map} | {:error, term}
+  @callback find_customer(integer) :: {:ok, map} | {:error, :not_found}
+  @callback delete_customer(String.t()) :: :ok
   @callback charge(integer, keyword) :: {:ok, String.t()} | {:error, term}
   @callback refund(integer) :: :ok
   @callback get_rate(String.t()) :: integer
@@ -64,11 +66,13 @@ defmodule Shop.Once do
 
     unless order.done do
       act.()
-      Repo.update!(Ecto.Changeset.change(order, done: true))
+      finish(order)
     end
 
     :ok
   end
+
+  def finish(order), do: Repo.update!(Ecto.Changeset.change(order, done: true))
 
   def claimed(id, act) do
     {count, _} = Repo.update_all(from(o in Order, where: o.id == ^id and not o.done), set: [done: true])

@@ -2,9 +2,13 @@ defmodule Shop.Sound do
   import Ecto.Query
   alias Shop.{Bank, Carrier, Mailer, Once, Order, Receipt, Repo}
 
-  def with_key(id), do: Once.checked(id, fn -> Bank.client().charge(5, idempotency_key: "order-#{id}") end)
+  def with_key(id),
+    do: Once.checked(id, fn -> Bank.client().charge(5, idempotency_key: "order-#{id}") end)
+
   def claim_first(id), do: Once.claimed(id, fn -> Mailer.tell("Welcome") end)
-  def unique_job(id), do: Once.checked(id, fn -> Oban.insert!(Shop.UniqueDigest.new(%{id: id})) end)
+
+  def unique_job(id),
+    do: Once.checked(id, fn -> Oban.insert!(Shop.UniqueDigest.new(%{id: id})) end)
 
   def locked(id) do
     Repo.transaction(fn ->
@@ -23,8 +27,18 @@ defmodule Shop.Sound do
     else
       Bank.client().get_rate("EUR")
       {:ok, _} = Carrier.request(method: :post, url: "/oauth/token")
-      {:ok, _} = Carrier.request(method: :put, url: "/v1/orders/#{id}", json: %{at: System.unique_integer()})
-      %Receipt{order_id: id} |> Ecto.Changeset.change() |> Ecto.Changeset.unique_constraint(:order_id) |> Repo.insert()
+
+      {:ok, _} =
+        Carrier.request(
+          method: :put,
+          url: "/v1/orders/#{id}",
+          json: %{at: System.unique_integer()}
+        )
+
+      %Receipt{order_id: id}
+      |> Ecto.Changeset.change()
+      |> Ecto.Changeset.unique_constraint(:order_id)
+      |> Repo.insert()
     end
   end
 
@@ -41,6 +55,14 @@ defmodule Shop.Sound do
         ArgumentError -> :declined
       end
     end)
+  end
+
+  def takes_back(id) do
+    with nil <- Repo.get_by(Receipt, order_id: id) do
+      {:ok, %{id: customer}} = Bank.client().create_customer(%{order: id})
+      Bank.client().delete_customer(customer)
+      Repo.insert(%Receipt{order_id: id}, on_conflict: :nothing)
+    end
   end
 
   # No test reaches the refund.

@@ -6,6 +6,8 @@ defmodule OutsideTest do
   defmodule FakeBank do
     @behaviour Shop.Bank
     def create_customer(_), do: {:ok, %{id: "cus_1"}}
+    def find_customer(_), do: {:error, :not_found}
+    def delete_customer(_), do: :ok
     def charge(_, _), do: {:ok, "ch_1"}
     def refund(_), do: :ok
     def get_rate(currency), do: if(currency == "EUR", do: 2, else: 3)
@@ -64,6 +66,7 @@ defmodule OutsideTest do
   end
 
   for {module, name} <- [
+        {Twice, :find_or_create},
         {Twice, :remind},
         {Twice, :digest},
         {Shop.Nudges, :nudge},
@@ -71,6 +74,7 @@ defmodule OutsideTest do
         {Sound, :claim_first},
         {Sound, :unique_job},
         {Sound, :locked},
+        {Sound, :takes_back},
         {Sound, :compensates}
       ] do
     test "#{name}", %{id: id} do

@@ -1,0 +1,77 @@
+defmodule Netsplit.Outside.Answer do
+  @moduledoc "What the answer of a provider says. A response is `{:ok, %{status: _, body: _}}`."
+
+  @doc "Whether nothing was done."
+  @spec refusal?(term) :: boolean
+  def refusal?({:ok, %{status: status}}) when is_integer(status), do: status >= 400
+  def refusal?({:ok, %{status_code: status}}) when is_integer(status), do: status >= 400
+  def refusal?(answer) when elem(answer, 0) == :error, do: true
+  def refusal?(answer), do: answer in [:error, false]
+
+  @doc "Whether a lookup found nothing."
+  @spec empty?(term) :: boolean
+  def empty?({:ok, found}), do: empty?(found)
+  def empty?(%{status: 404}), do: true
+  def empty?(%{status: 200, body: body}), do: empty?(body)
+
+  def empty?(%{} = page),
+    do: Enum.filter(Map.values(page), &is_list/1) == [[]] and not has_id?(page)
+
+  def empty?(answer), do: answer in [nil, false, [], :error, :not_found, {:error, :not_found}]
+
+  @doc "The ids of what a call made, other than those in `given`, the text of its arguments."
+  @spec ids(term, String.t()) :: [String.t()]
+  def ids(answer, given), do: elem(map_ids(answer, given, []), 1)
+
+  @doc "The answer to another such call: what that made has other ids."
+  @spec renamed(term, String.t()) :: term
+  def renamed(answer, given), do: elem(map_ids(answer, given, []), 0)
+
+  defp map_ids({:ok, id}, given, ids) when is_binary(id) do
+    id? = id =~ ~r/\A(?=.*\d|(?!not|in|on|no)[a-z]{2,3}_)[\w-]+\z/
+    {id, ids} = if id?, do: other(id, given, ids), else: {id, ids}
+    {{:ok, id}, ids}
+  end
+
+  defp map_ids({:ok, made}, given, ids) do
+    {made, ids} = map_ids(made, given, ids)
+    {{:ok, made}, ids}
+  end
+
+  defp map_ids(%{} = made, given, ids) do
+    Enum.reduce(Map.to_list(made), {made, ids}, fn {key, value}, {all, ids} ->
+      name = if is_atom(key) or is_binary(key), do: "#{key}", else: ""
+
+      {value, ids} =
+        cond do
+          name in ~w(id uuid sid ref reference) -> other(value, given, ids)
+          name in ~w(body data) -> map_ids(value, given, ids)
+          name =~ ~r/_(id|number)\z/ and not has_id?(made) -> other(value, given, ids)
+          true -> {value, ids}
+        end
+
+      {Map.put(all, key, value), ids}
+    end)
+  end
+
+  defp map_ids(other, _given, ids), do: {other, ids}
+
+  defp has_id?(map), do: is_map_key(map, :id) or is_map_key(map, "id")
+
+  defp other(id, given, ids) do
+    if (is_binary(id) or is_integer(id)) and id != "" and not names?(given, to_string(id)),
+      do: {next(id), [to_string(id) | ids]},
+      else: {id, ids}
+  end
+
+  @doc "Whether the text of some arguments has this id."
+  @spec names?(String.t(), String.t()) :: boolean
+  def names?(text, id), do: id in String.split(text, ~r/[^\w-]+/)
+
+  defp next(id) when is_integer(id), do: id + 1_000
+
+  defp next(<<_::binary-8, "-", rest::binary-27>> = uuid),
+    do: Base.encode16(binary_part(:erlang.md5(uuid), 0, 4), case: :lower) <> "-" <> rest
+
+  defp next(id), do: id <> if(id =~ ~r/\A\d+\z/, do: "0", else: "b")
+end

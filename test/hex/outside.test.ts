@@ -1,0 +1,58 @@
+/** What calls take from the world and do to it: Mox, Req.Test, Swoosh, inline jobs and the process dictionary. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { copyLayers } from './project';
+import { fromTests, project, type Result, run, statuses, statusOf } from './run';
+
+const broken = {
+  'Shop.Nudges.nudge/1': /^error .*differently on two nodes/,
+  'Shop.Tills.add/1': /^error .*one of two updates of `orders.total` is lost/,
+  'Shop.Twice.charge_in_task/1': /^error .*two calls of `Shop.BankMock.charge\/2` where any serial order makes one/,
+  'Shop.Twice.customer/1': /^error .*two calls of `Shop.BankMock.create_customer\/1`/,
+  'Shop.Twice.digest/1': /^error .*two `Shop.Digest` jobs where any serial order inserts one/,
+  'Shop.Twice.find_or_create/1': /^error .*two calls of `Shop.BankMock.create_customer\/1`/,
+  'Shop.Twice.refund_in_server/1': /^error .*two calls of `Shop.BankMock.refund\/1`/,
+  'Shop.Twice.remind/1': /^warning .*two mails where any serial order sends one/,
+  'Shop.Twice.ship/1': /^error .*two `POST carrier.test\/v1\/orders\/:id\/labels` requests/,
+};
+const sound = ['with_key', 'claim_first', 'unique_job', 'locked', 'harmless_then_index', 'buy', 'declined', 'takes_back'];
+
+function assertBroken({ findings, text }: Result): void {
+  const lines = findings.map(({ severity, message }) => `${severity} ${message}`);
+  for (const [name, pattern] of Object.entries(broken)) assert.match(lines.find((line) => line.includes(name)) ?? text, pattern);
+  assert.equal(lines.length, Object.keys(broken).length, text);
+}
+
+test('an effect that happens twice fails, and so does its saved race until the code is fixed', async () => {
+  const root = project('outside');
+  const found = await fromTests(root, 1, '--no-crashes', '--save');
+  assertBroken(found);
+  for (const name of sound) assert.equal(statusOf(found, `Shop.Sound.${name}/`), 'passed', name);
+  assert.match(
+    found.scenarios.find(({ name }) => name.includes('compensates'))?.reason ?? '',
+    /uses the mock Shop.BankMock.refund\/1, for which its test gave no answer/,
+  );
+  assert.match(found.text, /mails \("Your code is \*\*\*" to ann@example.com\): 2; in a serial order: 1/);
+  for (const file of found.saved) assert.doesNotMatch(readFileSync(path.join(root, file), 'utf8'), /Netsplit|request_id|logger/);
+
+  assertBroken(await run(root, ['race', ...found.saved], 1));
+  copyLayers(['outside-fixed'], root);
+  const fixed = await run(root, ['race', ...found.saved], 0);
+  assert.deepEqual(
+    statuses(fixed),
+    Object.keys(broken).map(() => 'passed'),
+    fixed.text,
+  );
+});
+
+test('a written race stubs a mock of the test helper, and is told which stub it lacks', async () => {
+  const setup = 'id = Shop.Repo.insert!(%Shop.Order{}).id; Mox.stub(Shop.BankMock, :refund, fn _ -> :ok end)';
+  const calls = ['refund_in_server(id)', 'charge_in_task(id)', 'ship(id)'].flatMap((call) => ['--call', `Shop.Twice.${call}`]);
+  const result = await run(project('outside'), ['race', '--no-crashes', '--setup', setup, ...calls], 1);
+  assert.equal(statusOf(result, 'refund_in_server(id) with itself'), 'failed', result.text);
+  const reasonOf = (call: string) => result.scenarios.find(({ name }) => name.endsWith(`${call} with itself`))?.reason ?? '';
+  assert.match(reasonOf('charge_in_task(id)'), /Shop.BankMock.get_rate\/1, which has no stub. Add one to the setup with Mox.stub/);
+  assert.match(reasonOf('ship(id)'), /POST carrier.test\S+, which has no stub. Add one to the setup with Req.Test.stub/);
+});

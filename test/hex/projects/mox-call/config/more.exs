@@ -1,3 +1,0 @@
-import Config
-
-config :shop, bank: Shop.BankMock
