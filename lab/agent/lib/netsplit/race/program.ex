@@ -80,6 +80,12 @@ defmodule Netsplit.Race.Program do
        do: "#{Macro.to_string(module)}.#{function}/#{length(arguments)}"
 
   defp function_name({:with, _, [_check, [do: write]]}), do: name(write)
+
+  # A saved race fills the process dictionary first.
+  defp function_name({:__block__, _, [{{:., _, [module, put]}, _, _} | rest]})
+       when put == :put_dynamic_repo or (put == :put and elem(module, 2) == [:Process]),
+       do: name(with([only] <- rest, do: only, else: (_ -> {:__block__, [], rest})))
+
   defp function_name(_code), do: nil
 
   @spec load(%{code: String.t(), file: String.t() | nil}) :: nil
