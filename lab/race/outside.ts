@@ -1,6 +1,6 @@
 /** Adds what the calls of a run did outside the database to its rows, as lab/history/effects.ts describes. */
 import { effectTable } from '../history/effects';
-import type { Rows } from '../history/race';
+import type { Rows, Step } from '../history/race';
 import { type NoArgument, request } from '../nodes/protocol';
 import type { Scenario } from './scenario';
 
@@ -28,6 +28,15 @@ export function withEffects(rows: Rows, effects: Collected['rows'], ignore: read
     }
   for (const { table, row } of effects) if (!ignore.some((kind) => table.startsWith(`${kind}:`))) add(table, row);
   return Object.fromEntries([...others, ...all]);
+}
+
+/** The line that makes a module a mailer says nothing about the mail. */
+export function atSender(step: Step): Step {
+  const sender =
+    step.store === 'mail'
+      ? step.stack.findIndex((frame) => !/\.(?:deliver(?:_many|_now|_later)?!?|instrument)\/\d$/.test(frame.function))
+      : 0;
+  return sender > 0 ? { ...step, stack: step.stack.slice(sender) } : step;
 }
 
 export function whyUnanswered([name = '']: readonly string[], { a }: Scenario): string {

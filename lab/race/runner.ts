@@ -9,7 +9,7 @@ import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import { sides } from '../oracles/race/outcome';
-import { collectEffects, watchEffects, whyUnanswered, withEffects } from './outside';
+import { atSender, collectEffects, watchEffects, whyUnanswered, withEffects } from './outside';
 import { withArity } from './own-code';
 import type { Call, Limits, Scenario, Source } from './scenario';
 import { Tables } from './tables';
@@ -206,7 +206,7 @@ export class Runner {
       if (effects?.unanswered.length) throw new ScenarioError(whyUnanswered(effects.unanswered, scenario));
       const found = effects
         ? {
-            steps: stored.steps,
+            steps: stored.steps.map(atSender),
             before: withEffects(stored.before, [], ignore, tables.keys),
             rows: withEffects(stored.rows, effects.rows, ignore, tables.keys),
           }

@@ -37,9 +37,11 @@ test('an effect that happens twice fails, and so does its saved race until the c
   assert.match(found.text, /mails \("Your code is \*\*\*" to ann@example.com\): 2; in a serial order: 1/);
   for (const file of found.saved) assert.doesNotMatch(readFileSync(path.join(root, file), 'utf8'), /Netsplit|request_id|logger/);
 
-  assertBroken(await run(root, ['race', ...found.saved], 1));
+  // A sound call still fails against a rival that is not.
+  const saved = found.saved.filter((file) => !file.includes('shop_sound'));
+  assertBroken(await run(root, ['race', ...saved], 1));
   copyLayers(['outside-fixed'], root);
-  const fixed = await run(root, ['race', ...found.saved], 0);
+  const fixed = await run(root, ['race', ...saved], 0);
   assert.deepEqual(
     statuses(fixed),
     Object.keys(broken).map(() => 'passed'),

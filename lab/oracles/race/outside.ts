@@ -1,7 +1,7 @@
 /** A difference in mail, in jobs or at a provider, in words. */
 import { effectKindOf, effectNoun } from '../../history/effects';
 import { type Change, isValueChange, surplus } from './changes';
-import type { Comparison } from './differences';
+import type { Outcome } from './outcome';
 import { hidden } from './secrets';
 
 export const isOnlyMail = (changes: readonly Change[]): boolean =>
@@ -12,7 +12,10 @@ export const withoutCodes = (text: string): string =>
   text.replace(/[\w+/=-]{4,}/g, (word) => (word.length >= 20 || (/\d/.test(word) && !/^-?\d{1,5}$/.test(word)) ? hidden : word));
 
 /** What a line of differences calls the table of a change: `mails ("Welcome" to ann@example.com)`. */
-export function subjectOf(change: Change, { actual, expected, hide }: Comparison): string {
+export function subjectOf(
+  change: Change,
+  { actual, expected, hide }: { actual: Outcome; expected: Outcome; hide(text: string): string },
+): string {
   const { table } = change;
   const noun = effectNoun(table, 2).replaceAll('`', '');
   if (isValueChange(change)) return `${noun}, ${change.column}`;

@@ -1,0 +1,58 @@
+/** The tables of effects, and the stubs of a saved race. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { withoutCodes } from '../../lab/oracles/race/outside';
+import { type Answered, stubsSource } from '../../lab/race/from-tests/stubs';
+import { withEffects } from '../../lab/race/outside';
+
+const jobs = [
+  { id: '1', worker: 'Shop.Digest', meta: '{}' },
+  { id: '2', worker: 'Shop.Reminder', meta: '{}' },
+];
+const mail = { table: 'mail:sent', row: { to: 'ann@example.com' } };
+
+test("each worker's jobs and the mail are tables", () => {
+  const keys = {};
+  const rows = withEffects({ orders: [{ id: '3' }], 'private.oban_jobs': jobs }, [mail, mail], [], keys);
+  assert.deepEqual(rows, {
+    orders: [{ id: '3' }],
+    'job:Shop.Digest': [jobs[0]],
+    'job:Shop.Reminder': [jobs[1]],
+    'mail:sent': [mail.row, mail.row],
+  });
+  assert.deepEqual(keys, { 'job:Shop.Digest': 'id', 'job:Shop.Reminder': 'id' });
+});
+
+test('what is ignored of oban_jobs, or of a kind of effect, stays ignored', () => {
+  assert.deepEqual(withEffects({ oban_jobs: jobs }, [mail], ['oban_jobs', 'mail'], {}), { oban_jobs: jobs });
+  assert.deepEqual(withEffects({ oban_jobs: jobs }, [], ['oban_jobs.meta'], {})['job:Shop.Digest'], [{ id: '1', worker: 'Shop.Digest' }]);
+});
+
+test('keys and codes among arguments are masked, and amounts are not', () => {
+  assert.equal(withoutCodes('"k3y-Xa9", 1250, "493817", currency: "EUR"'), '"***", 1250, "***", currency: "EUR"');
+});
+
+const rate = (answer: string | null, ...patterns: (string | null)[]): Answered => ({
+  owner: 'Bank',
+  function: ':rate',
+  arguments: patterns,
+  answer,
+});
+
+test('a stub matches only the argument that tells its answers apart', () => {
+  assert.equal(stubsSource([rate('1', '"EUR"')], [rate('1', '"USD"')]), 'Mox.stub(Bank, :rate, fn _ -> 1 end)');
+  assert.equal(stubsSource([rate('1')], []), 'Mox.stub(Bank, :rate, fn -> 1 end)');
+  assert.equal(
+    stubsSource([rate('1', '5', '"EUR"')], [rate('2', '5', '"USD"')]),
+    'Mox.stub(Bank, :rate, fn\n  _, "EUR" -> 1\n  _, _ -> 2\nend)',
+  );
+});
+
+test('answers to equal arguments come in turn, as the first call had them', () => {
+  assert.match(stubsSource([rate(':error', null), rate(':ok', null)], []) ?? '', /case turn do\s+0 ->\s+:error\s+_ ->\s+:ok\s+end/);
+  assert.equal(stubsSource([rate('1', null)], [rate('2', null)]), 'Mox.stub(Bank, :rate, fn _ -> 1 end)');
+});
+
+test('a race with an answer that has no source cannot be saved', () => {
+  assert.equal(stubsSource([rate(null)], []), undefined);
+});
