@@ -108,18 +108,34 @@ test('the calls of tests are crashed and saved, and a saved race passes once its
   const setup = 'setup [account, other] = [Shop.Repo.account(), Shop.Repo.account()]';
   const races = Object.keys(written).map((call) => `race "${call}" do\n${setup}\ncrash ${call}\nend\n`);
   const ignoring = `race "ignored" do\n${setup}\ncrash Shop.close(account.id)\nignore ["notes"]\nnodes 1\nend\n`;
+  const raced = (name: string, more: string) =>
+    `race "${name}" do\n${setup}\na Shop.subscribe(account.id, "one")\nnodes 2\naccept :raises, "a unique index"\n${more}end\n`;
+  writeProject(
+    {
+      'old.race.exs': raced('version 1', ''),
+      'new.race.exs': `version 2\n${raced('version 2', '')}${raced('turned off', 'crashes false\n')}`,
+    },
+    root,
+  );
   const fixed = shop
     .replace('def refund(%Account{plan: "free", id: id}) do', '$& Repo.transaction(fn ->')
     .replace(`'refunded' WHERE id = $1", [id])`, (line) => `${line} end)`);
   writeProject({ 'lib/shop.ex': fixed, 'written.race.exs': `version 2\n${races.join('')}${ignoring}` }, root);
   t.after(() => writeProject({ 'lib/shop.ex': shop }, root));
-  const files = await netsplit(root, ['race', '--format', 'json', 'written.race.exs', ...saved.map((name) => `test/netsplit/${name}`)], {
-    env: postgres.env,
-  });
+  const files = await netsplit(
+    root,
+    ['race', '--format', 'json', 'written.race.exs', 'old.race.exs', 'new.race.exs', ...saved.map((name) => `test/netsplit/${name}`)],
+    {
+      env: postgres.env,
+    },
+  );
   const scenarios: readonly Reported[] = JSON.parse(files.stdout).scenarios;
   assert.deepEqual(verdicts(scenarios), {
     ...written,
     ignored: 'passed',
+    'version 1': 'passed',
+    'version 2': 'failed, error race-half-done at subscribe',
+    'turned off': 'passed',
     'Shop.refund/1 with a crash and a retry': 'passed',
     'Shop.subscribe/2 with a crash and a retry': 'failed, error race-half-done at subscribe',
   });

@@ -112,7 +112,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
 
 test('more calls race in all pairs, and failures at one line are one finding', async () => {
   const calls = ['Bank.deposit(account, 1)', 'Bank.deposit(account, 2)', ':ets.lookup(:left, 1)'].flatMap((call) => ['--call', call]);
-  const { status, stdout } = await race(...onAccount, ...calls, '--format', 'events', '--nodes', '2');
+  const { status, stdout } = await race(...onAccount, ...calls, '--format', 'events', '--nodes', '2', '--no-crashes');
   assert.equal(status, 1);
   const events = stdout
     .trim()
@@ -120,7 +120,8 @@ test('more calls race in all pairs, and failures at one line are one finding', a
     .map((line) => JSON.parse(line));
   const types = events.map(({ type }) => type).filter((type) => type !== 'message' && type !== 'progress');
   assert.deepEqual(types, ['planned', ...Array(6).fill(['started', 'finished']).flat(), 'report']);
-  const { scenarios, findings } = events.at(-1);
+  const { scenarios, findings, coverage } = events.at(-1);
+  assert.ok(coverage.includes('Crashes were not tried, because of --no-crashes.') && scenarios.every((one: object) => !('crashes' in one)));
   assert.deepEqual(
     scenarios.map((one: { status: string }) => one.status),
     ['failed', 'failed', 'skipped', 'failed', 'skipped', 'passed'],
