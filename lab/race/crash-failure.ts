@@ -5,6 +5,7 @@ import type { Frame, Step } from '../history/race';
 import { isValueChange, referencedTable } from '../oracles/race/changes';
 import { differences, shownValue, tellingChanges } from '../oracles/race/differences';
 import { type Durable, durableSteps, writesTo } from '../oracles/race/durable';
+import type { Outcome } from '../oracles/race/outcome';
 import type { Damage, Damaged } from '../oracles/race/retry';
 import type { Harm } from '../oracles/race/retry-harm';
 import { createHider, hidden, maskSource } from '../oracles/race/secrets';
@@ -84,7 +85,7 @@ function problem(call: string, { run, actual }: Damaged, { fault }: Damage, { du
 function retryAnswer(answer: string, kind: string, hide: Hide): string {
   const raised = /^\*\* \((.*)\)$/.exec(answer)?.[1];
   if (raised) return raised === 'exit' || raised === 'throw' ? `${raised}s` : `raises ${raised}`;
-  const shown = [answer, kind].map(hide).find(isReadable);
+  const shown = [answer, kind.replace(', %{}', ', _')].map(hide).find(isReadable);
   return shown === undefined || shown === '%{}' ? 'returns' : `returns \`${shown}\``;
 }
 
@@ -141,10 +142,7 @@ function stepsOf({ run: { steps, diedAfter }, whole }: Damaged): readonly ShownS
 
 function differencesOf({ damages, actual, expected }: Damaged, hide: Hide): readonly string[] {
   const isObserved = damages.some(({ table }) => table === undefined);
-  const [got, wanted] = [actual, expected].map((outcome) => ({
-    ...outcome,
-    kinds: actual.kinds,
-    observed: isObserved ? outcome.observed.slice(-1) : [],
-  })) as [typeof actual, typeof actual];
-  return differences({ actual: got, expected: wanted, changes: damages.flatMap(({ changes }) => changes), hide }, 'after one whole run');
+  const shown = (outcome: Outcome) => ({ ...outcome, kinds: actual.kinds, observed: isObserved ? outcome.observed.slice(-1) : [] });
+  const changes = damages.flatMap((damage) => damage.changes);
+  return differences({ actual: shown(actual), expected: shown(expected), changes, hide }, 'after one whole run');
 }

@@ -5,11 +5,12 @@ import { type Damaged, survivesRetry } from '../../lab/oracles/race/retry';
 
 /**
  * `check` returns if the work is marked, and `mark` marks it. `set` stores a plan and a random token, `add` and `take` change an amount, and
- * `insert` adds a row; `upsert` does so once. `charge` creates something at a provider; `charge once` has an idempotency key.
+ * `insert` adds a row; `upsert` does so once, and `next` for another wallet each time; `clear` deletes the items, and `refill` adds one.
+ * `charge` creates something at a provider; `charge once` has an idempotency key.
  */
 export type Operation =
   | ('check' | 'mark' | 'read' | 'begin' | 'commit')
-  | ('set' | 'add' | 'take' | 'insert' | 'upsert' | 'log' | 'lease' | 'release' | 'try')
+  | ('set' | 'add' | 'take' | 'insert' | 'upsert' | 'next' | 'clear' | 'refill' | 'log' | 'lease' | 'release' | 'try')
   | ('job' | 'mail' | 'charge' | 'charge once');
 
 type Row = Record<string, string | null>;
@@ -25,6 +26,7 @@ const initial = (): World => ({
   events: [],
   fees: [],
   invoices: [],
+  items: [{ account: '1' }, { account: '2' }],
   audit_logs: [],
 });
 
@@ -47,6 +49,9 @@ const writes: Partial<Record<Operation, Write>> = {
   release: ['tasks', ([row = {}]) => Object.assign(row, { locked_until: null })],
   insert: ['fees', insert],
   upsert: ['invoices', insertOnce],
+  next: ['fees', (rows) => rows.push({ wallet: `${710000001 + rows.length}` })],
+  clear: ['items', (rows) => rows.splice(0).length],
+  refill: ['items', insert],
   log: ['audit_logs', insert],
   job: ['job:Shop.Ship', insert],
   mail: ['mail:Shop.Mailer', insert],

@@ -63,6 +63,11 @@ test('the crash points find what a crash after every step finds', () => {
 test('a job must leave the rows of one run', () => {
   forWork([...rows, ...effects], (work) => faultsOf(work, { isJob: true }) === 'done-twice');
   forWork([...idempotent, 'try'], (work) => faultsOf(work, { isJob: true }) === '');
+  assert.equal(faultsOf(['next'], { isJob: true }), '');
+});
+
+test('rows that are deleted and not put back are half done, not deleted twice', () => {
+  assert.equal(faultsOf(['check', 'mark', 'clear', 'refill']), 'half-done');
 });
 
 test('what is ignored is not compared', () => {

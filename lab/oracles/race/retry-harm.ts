@@ -8,7 +8,7 @@ export type Gravity = 'error' | 'warning' | 'info';
 export interface Harm {
   readonly damage: Damage;
   readonly severity: Gravity;
-  /** Of two harms, the higher is reported. */
+  /** Of two crashes, the higher is reported, or else the earlier. */
   readonly weight: number;
   /** The column of a lease, or the table of pending work, through which the work may still be finished. */
   readonly resumedBy?: string;
@@ -27,10 +27,11 @@ export function harmOfRetry(damaged: Damaged): Harm {
   const harms = damaged.damages.map((damage): Harm => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
-    const isCount = damage.changes.some((change) => !isValueChange(change));
-    return { damage, severity, weight: 2 * ranks[severity] + Number(isCount), ...(isResumed && { resumedBy }) };
+    return { damage, severity, weight: ranks[severity], ...(isResumed && { resumedBy }) };
   });
-  return harms.reduce((worst, harm) => (harm.weight > worst.weight ? harm : worst));
+  // A row that is missing says more than a wrong value.
+  const scoreOf = ({ weight, damage }: Harm) => 2 * weight + Number(damage.changes.some((change) => !isValueChange(change)));
+  return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 
 function severityOf({ fault, table }: Damage, { run, actual }: Damaged): Gravity {

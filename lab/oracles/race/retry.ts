@@ -4,7 +4,7 @@
  */
 import { effectKindOf } from '../../history/effects';
 import type { History, Rows, Run } from '../../history/race';
-import { type Change, changesOf, isNumber, isValueChange, surplus, type ValueChange } from './changes';
+import { type Change, changesOf, isNumber, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
 import { durableSteps, writesTo } from './durable';
 import { isOrdering } from './harm';
 import { type Outcome, outcomesOf, type Row, type Tables, withoutIgnored } from './outcome';
@@ -124,9 +124,10 @@ function damageIn(table: string, compared: Compared, isIdempotent: boolean): rea
   const { run, actual, expected } = compared;
   const changes = changesIn(table, compared);
   if (changes.length === 0) return [];
-  if (changes.some((change) => overshoots(change, compared))) return [{ fault: 'done-twice', table, changes }];
   const isWrittenBy = (side: string) =>
     durableSteps(run.steps.filter((step) => step.side === side)).some(({ writes }) => writes.some((step) => writesTo(step, table)));
+  if (isWrittenBy('a') && isWrittenBy('b') && changes.some((change) => overshoots(change, compared)))
+    return [{ fault: 'done-twice', table, changes }];
   // Only the retry writes it: it notes the recovery.
   if (isSame(expected.before, expected.tables, table) && !isWrittenBy('a')) return [];
   const [got, wanted] = [countIn(actual.tables, table), countIn(expected.tables, table)];
@@ -172,5 +173,18 @@ function repeatsWork(double: Run, whole: Run, history: History, { kinds }: Outco
 
 function repeatedIn(table: string, compared: Compared): readonly Damage[] {
   const changes = changesIn(table, compared).filter((change) => overshoots(change, compared));
-  return changes.length > 0 ? [{ fault: 'done-twice', table, changes }] : [];
+  const isForOthers = changes.every((change) => !isValueChange(change)) && addsForOthers(table, compared);
+  return changes.length > 0 && !isForOthers ? [{ fault: 'done-twice', table, changes }] : [];
+}
+
+/** Whether the second run's new rows all belong to other rows than those of the first, as in a backlog that is marked nowhere else. */
+function addsForOthers(table: string, { actual, expected, keys }: Compared): boolean {
+  const earlier = new Set(Object.entries(expected.before).flatMap(([name, list]) => list.flatMap((row) => row[keys[name] ?? ''] ?? [])));
+  const ownersOf = (row: Row) =>
+    Object.values(row)
+      .filter((value) => referencedTable(value) && earlier.has(value))
+      .join();
+  const added = (to: Tables, from: Tables) => surplus(to[table] ?? [], from[table] ?? [], rowText).map(ownersOf);
+  const first = new Set(added(expected.tables, expected.before));
+  return added(actual.tables, expected.tables).every((owners) => !first.has(owners));
 }
