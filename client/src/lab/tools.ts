@@ -23,7 +23,7 @@ export const tools: Readonly<Record<ToolName, Tool>> = {
     plural: 'Races',
     mixEnv: 'test',
     question: 'Run your application on real nodes, and race its calls?',
-    effect: 'start it on two local nodes, and run each call tens of times. For the calls from the tests, it runs mix test first.',
+    effect: 'start it on up to two local nodes, and run each call tens of times. For the calls from the tests, it runs mix test first.',
     unwritten: { kind: 'tests', label: 'Race the calls from the tests', argument: '--from-tests' },
     // A race file may hold the secrets of test data. The editor shows it nowhere, and writes it only when it is asked to.
     args: ['--reveal-race-files'],

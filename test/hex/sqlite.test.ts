@@ -1,0 +1,86 @@
+/** `netsplit race` on the real ecto_sqlite3. */
+import assert from 'node:assert/strict';
+import { existsSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import { temporaryDirectory } from '../support/lab';
+import { netsplit } from '../support/race';
+import { changesOf, copyLayers, treeOf } from './project';
+import { env, fromTests, places, project, run, statuses } from './run';
+
+/** SQLite would refuse to open it, and `run` compares its bytes. */
+const plant = (directory: string, name: string) => writeFileSync(path.join(directory, name), 'the rows of the user');
+
+test('races and crashes are found from the tests, and a saved lost update passes after its fix', async () => {
+  const root = project('sqlite');
+  plant(root, 'shop_test.db');
+  const found = await fromTests(root, 1, '--save');
+  assert.deepEqual(
+    places(found),
+    [
+      'error race-not-serializable lib/faulty.ex',
+      'error race-not-serializable lib/faulty.ex',
+      'error race-not-serializable lib/stock.ex',
+      'warning race-half-done lib/faulty.ex',
+    ],
+    found.text,
+  );
+  assert.deepEqual(new Set(statuses(found)), new Set(['passed', 'failed']), found.text);
+  assert.match(found.text, /Raced 10 of the application's 10 functions/);
+  assert.doesNotMatch(found.text, /two nodes|node b/);
+
+  const saved = (pattern: RegExp) => found.saved.filter((name) => pattern.test(name));
+  const again = await run(root, ['race', ...saved(/\/shop_stock_take|_crash/)], 1);
+  assert.deepEqual(places(again), places(found).slice(2), again.text);
+  copyLayers(['sqlite-fixed'], root);
+  assert.deepEqual(statuses(await run(root, ['race', ...saved(/\/shop_stock_take/)], 0)), ['passed']);
+});
+
+test("the user's files", async (t) => {
+  const root = project('sqlite', 'sqlite-files');
+  const data = temporaryDirectory();
+  plant(root, 'relative.db');
+  for (const name of ['absolute.db', 'absolute.db-wal', 'url.db', 'other.db']) plant(data, name);
+
+  /** With `signal`, the command gets it when its first scenario starts. */
+  async function lab(args: readonly string[], signal?: NodeJS.Signals) {
+    const before = [root, data].map((directory) => [directory, treeOf(directory)] as const);
+    const result = await netsplit(root, args, {
+      env: { ...env, DATA: data, MIX_ENV: 'test' },
+      onOutput: (stdout, child) => signal && !child.killed && stdout.includes('"started"') && child.kill(signal),
+    });
+    const text = result.stdout + result.stderr;
+    const scratches = [...text.matchAll(/scratch file (\S+\.db)/g)].map(([, file = '']) => file);
+    const left = () => scratches.flatMap((file) => [file, `${file}-wal`, `${file}-shm`]).filter(existsSync);
+    // After SIGKILL a VM deletes them, which nothing reports.
+    for (let tries = 0; signal === 'SIGKILL' && left().length > 0 && tries < 600; tries++) await delay(50);
+    assert.deepEqual(left(), []);
+    for (const [directory, tree] of before) assert.deepEqual(changesOf(tree, treeOf(directory)), []);
+    return { ...result, text, scratches };
+  }
+
+  await t.test('each way to name a file leads to a scratch file, and each way to wait for its lock is followed', async () => {
+    const { stdout, text } = await lab(['race', '--format', 'json']);
+    const scenarios: { name: string; status: string }[] = JSON.parse(stdout).scenarios;
+    assert.equal(scenarios.length, 8, text);
+    for (const { name, status } of scenarios) assert.equal(status, name.split(':')[0], `${name}\n${text}`);
+  });
+
+  await t.test('a connection to another file ends the run', async () => {
+    const { status, text } = await lab(['race', '--call', `Shop.Counters.reset("${data}/other.db")`]);
+    assert.match(text, /tried to open the SQLite database \S+other\.db, and the lab refused/);
+    assert.equal(status, 2);
+  });
+
+  for (const signal of ['SIGINT', 'SIGKILL'] as const)
+    await t.test(`${signal} leaves no scratch file`, async () => {
+      assert.equal(new Set((await lab(['race', '--format', 'events'], signal)).scratches).size, 7);
+    });
+
+  await t.test('a drill is refused', async () => {
+    const { status, text } = await lab(['drill']);
+    assert.match(text, /uses SQLite, whose file belongs to one node/);
+    assert.equal(status, 2);
+  });
+});
