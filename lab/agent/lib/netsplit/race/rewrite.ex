@@ -11,7 +11,7 @@ defmodule Netsplit.Race.Rewrite do
 
   @holder DBConnection.Holder
   # A tail call of these would leave no stack frame, and a statement would have no line.
-  @database_clients [DBConnection, Ecto.Adapters.SQL, Postgrex, Oban]
+  @database_clients [DBConnection, Ecto.Adapters.SQL, Postgrex, Exqlite, Oban]
 
   @doc "Rewrites the code of a module. `repos` are the Ecto repos of the project."
   @spec module(binary, [module]) :: Rewrite.result()

@@ -109,7 +109,7 @@ defmodule Netsplit.Record.Modules do
   defp write?(module, name, repos), do: name in @writes and module in [Ecto.Multi | repos]
 
   defp raw?(module, name, repos),
-    do: name in @raw and module in [Ecto.Adapters.SQL, Postgrex | repos]
+    do: name in @raw and module in [Ecto.Adapters.SQL, Postgrex, Exqlite | repos]
 
   @doc "Whether a function of a Repo may change rows."
   @spec may_write?(atom) :: boolean

@@ -12,7 +12,8 @@ defmodule Netsplit.Record.Writes do
 
   @key :netsplit_unrecorded_call
   # Every write passes through these.
-  @carriers ~w(ecto ecto_sql db_connection postgrex telemetry elixir ex_unit mix stdlib kernel erts)a
+  @carriers ~w(ecto ecto_sql ecto_sqlite3 db_connection postgrex exqlite telemetry
+               elixir ex_unit mix stdlib kernel erts)a
   # The most that the VM gives. ExUnit sets 20, which ends inside Ecto.
   @depth 64
 

@@ -48,7 +48,7 @@ defmodule Netsplit.Database.SQLite.Driver do
 
     before = count.()
     reply = Locks.run(:handle_execute, arguments, original)
-    Process.put(__MODULE__, count.() != before)
+    if count.() == before, do: Process.delete(__MODULE__), else: Process.put(__MODULE__, true)
     reply
   end
 
