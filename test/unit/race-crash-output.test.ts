@@ -51,10 +51,10 @@ test('a crash and an interleaving of one call are saved apart, and each file has
 });
 
 test('a pass says how many crash points were tried, or why none was', () => {
-  assert.deepEqual(crashLines([also(2), only(1), also(0)]), ['Tried 3 crash points, each with a retry, in 2 scenarios that passed.']);
+  assert.deepEqual(crashLines([also(2), only(1), also(0)]), ['Tried 3 crash points with a retry, in 2 scenarios that passed.']);
   assert.match(crashLines([also(0)]).join(), /^Tried 0 crash points\. A call is killed only /);
   assert.deepEqual(crashLines([also(1), result({}), result({}), result({ hasEffects: true })]), [
-    'Tried 1 crash point, each with a retry, in 1 scenario that passed.',
+    'Tried 1 crash point with a retry, in 1 scenario that passed.',
     'Crashes were not tried in 2 scenarios, because a race file needs `version 2` for it.',
     'Crashes were not tried in 1 scenario, because of `crashes false`.',
   ]);

@@ -35,7 +35,7 @@ function crashLines(results: readonly ScenarioResult[], passed: readonly Scenari
   );
   if (withPoints.length > 0)
     return [
-      `Tried ${counted(crashPointsIn(withPoints), 'crash point')}, each with a retry, in ${counted(withPoints.length, 'scenario')} that passed.`,
+      `Tried ${counted(crashPointsIn(withPoints), 'crash point')} with a retry, in ${counted(withPoints.length, 'scenario')} that passed.`,
       ...untried,
     ];
   if (whyNot.length === passed.length) return untried;
