@@ -62,15 +62,20 @@ export function staleReadOf(steps: readonly Step[]): StaleRead | undefined {
     return step.label.startsWith('DELETE') && next?.label.startsWith('INSERT') === true && overlap(step, next);
   };
 
+  // A transaction that reads back what it has written holds the lock on it.
+  const readsBack = (read: Step) =>
+    isInTransaction(read) &&
+    steps.some((step) => {
+      const own = ownLater(step);
+      return isWrite(step) && own.includes(read) && overlap(step, read) && !own.slice(0, own.indexOf(read)).some(endsTransaction);
+    });
+  const overtaken = [...steps].reverse().filter((step) => isRead(step) && writeAfter(step) !== undefined && isOvertaken(step));
+
   const interrupted = steps.filter((step, index) => steps[index + 1]?.side !== step.side && ownLater(step).length > 0);
   const read =
-    interrupted.find((step) => isRead(step) || mayRead(step) || clears(step)) ??
-    [...steps].reverse().find((step) => isRead(step) && writeAfter(step) !== undefined && isOvertaken(step));
+    interrupted.find((step) => isRead(step) || mayRead(step) || clears(step)) ?? overtaken.find((step) => !readsBack(step)) ?? overtaken[0];
   return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };
 }
-
-/** An action of Ash has no arity. */
-export const isAction = (name: string): boolean => !/\/\d+$/.test(name);
 
 export function runsTransaction({ path, line }: Frame, steps: readonly Step[]): boolean {
   return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);

@@ -39,7 +39,9 @@ export function describeLeftOut(writes: Writes | undefined): string | undefined 
 }
 
 export function checkedLines({ functions, writers, writes }: Coverage, shown: Shown, isCrashOnly = false): readonly string[] {
-  const libraries = [...new Set(writes?.leftOut.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
+  // A name without an arity is that of an action, which is counted.
+  const unnamed = writes?.leftOut.filter(({ name }) => name?.includes('/') !== false);
+  const libraries = [...new Set(unnamed?.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
   const uncounted = libraries.length > 0 ? ` What writes through ${enumerated(libraries)} is not in that count.` : '';
   return [
     describeFunctions(isCrashOnly ? 'Checked' : 'Raced', functions, writers) + uncounted,

@@ -49,7 +49,7 @@ export function variantOf(source: string, isWhole: boolean): string {
 /** The strings that are neither keys nor states, and that read the same in source as they are. */
 export function stringsOf(source: string): readonly string[] {
   const strings = literalsOf(source).flatMap(({ text, key = '' }) =>
-    /^"[^\\]+"$/.test(text) && !stateName.test(key) ? [text.slice(1, -1)] : [],
+    /^"[^\\]+"$/.test(text) && !stateName.test(key) && key !== 'tenant' ? [text.slice(1, -1)] : [],
   );
   return [...new Set(strings)];
 }

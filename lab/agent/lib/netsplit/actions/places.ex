@@ -103,7 +103,7 @@ defmodule Netsplit.Actions.Places do
 
   defp annotated(_entity), do: nil
 
-  defp own?(path), do: "deps" not in Path.split(Modules.relative(path))
+  defp own?(path), do: not Modules.in_dependency?(path)
 
   # A default action, or one that an extension adds, has no annotation. Nor has any before Spark 2.3.
   defp searched(resource, %{type: type, name: name}) do
@@ -117,13 +117,13 @@ defmodule Netsplit.Actions.Places do
           do: String.split(line, [" ", "(", ")", ","], trim: true)
 
     defaults = if name == type, do: [["defaults"]], else: []
-    starts = [["#{type}", inspect(name)]] ++ defaults ++ [["use", "Ash.Resource"]]
+    first = Enum.find_index(lines, &List.starts_with?(&1, ["defmodule", inspect(resource)])) || 0
 
     index =
-      Enum.find_value(starts, 0, fn words ->
-        Enum.find_index(lines, &List.starts_with?(&1, words))
+      Enum.find_value([["#{type}", inspect(name)] | defaults], 0, fn words ->
+        lines |> Enum.drop(first) |> Enum.find_index(&List.starts_with?(&1, words))
       end)
 
-    %{path: path, line: index + 1}
+    %{path: path, line: first + index + 1}
   end
 end

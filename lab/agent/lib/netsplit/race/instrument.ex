@@ -61,7 +61,8 @@ defmodule Netsplit.Race.Instrument do
     with {:ok, {_, [compile_info: info]}} <- :beam_lib.chunks(beam, [:compile_info]),
          source when is_list(source) <- info[:source] do
       file = List.to_string(source)
-      Pause.put({:source, module}, {file, own? and not vendored?(file)})
+      foreign? = vendored?(file) or Netsplit.Record.Modules.in_dependency?(file)
+      Pause.put({:source, module}, {file, own? and not foreign?})
     end
   end
 

@@ -68,13 +68,23 @@ defmodule Netsplit.Race.Uses do
   @doc "Adds `:uses` to a step that the calling process takes to load an argument."
   @spec add(map) :: map
   def add(step) do
-    with {function, index} <- Process.get(__MODULE__),
+    with {function, index} <- Process.get(__MODULE__) || loading_for_caller(),
          :read <- step.effect,
          [_ | _] = uses <- remembered({function, index}, fn -> of(function, index) end) do
       Map.put(step, :uses, uses)
     else
       _ -> step
     end
+  end
+
+  # A library may load in a Task.
+  defp loading_for_caller do
+    Enum.find_value(Process.get(:"$callers", []), fn pid ->
+      with true <- is_pid(pid) and node(pid) == node(),
+           {:dictionary, entries} <- Process.info(pid, :dictionary),
+           {_, loading} <- List.keyfind(entries, __MODULE__, 0),
+           do: loading
+    end)
   end
 
   defp remembered(key, compute) do
@@ -197,6 +207,13 @@ defmodule Netsplit.Race.Uses do
   defp walk({{:., _, [value, field]}, meta, []}, state) when not is_atom(value) do
     state = walk(value, state)
     if derived?(value, state), do: used(state, field, meta), else: state
+  end
+
+  # A hook gets the changeset that it is added to.
+  defp walk({{:., _, [Ash.Changeset, _]}, _, [changeset, {:fn, _, clauses} | _]}, state) do
+    Enum.reduce(clauses, walk(changeset, state), fn {:->, _, [head, body]}, state ->
+      walk(body, if(derived?(changeset, state), do: bind(Enum.take(head, 1), state), else: state))
+    end)
   end
 
   defp walk({{:., _, [module, name]}, meta, arguments}, state) when is_atom(module),

@@ -158,16 +158,23 @@ defmodule Netsplit.Record.Actions do
       List.last(rest) in [[], %{}] and function_exported?(module, name, length(rest)) ->
         plain(%{built | arguments: [first | Enum.drop(rest, -1)]})
 
-      Keyword.keyword?(List.last(rest)) and Enum.any?(List.last(rest), &default?(built, &1)) ->
-        rest =
-          List.update_at(rest, -1, fn options -> Enum.reject(options, &default?(built, &1)) end)
+      Keyword.keyword?(List.last(rest)) ->
+        options =
+          for option <- List.last(rest), not default?(built, option), do: short(option, rest)
 
-        plain(%{built | arguments: [first | rest]})
+        shorter = %{built | arguments: [first | List.replace_at(rest, -1, options)]}
+        if shorter === built, do: built, else: plain(shorter)
 
       true ->
         built
     end
   end
+
+  # A form names each of its parameters.
+  defp short({:skip_unknown_inputs, [_ | _] = keys} = option, [_action, %{} = params, _options]),
+    do: if(Map.keys(params) -- keys == [], do: {:skip_unknown_inputs, [:*]}, else: option)
+
+  defp short(option, _arguments), do: option
 
   defp default?(_built, {:private_arguments, value}), do: value == %{}
 

@@ -62,6 +62,9 @@ defmodule Netsplit.Record.Calls do
 
   defp module_of(body), do: elem(Function.info(body, :module), 1)
 
+  # A form of Ash is recorded through the action that it submits.
+  defp connection?(%{__struct__: AshPhoenix.Form}), do: true
+  defp connection?(%{__struct__: Phoenix.HTML.Form, source: source}), do: connection?(source)
   defp connection?(%struct{}), do: struct in @connections
   defp connection?(_), do: false
 

@@ -71,6 +71,11 @@ defmodule Netsplit.Record.Modules do
   @spec vendored?(t) :: boolean
   def vendored?(info), do: relative(info.path) =~ ~r{\A(apps/[^/]+/)?(vendor|third[_-]party)/}
 
+  @doc "Whether a source file is a dependency's, as that of a module which it generates for the application."
+  @spec in_dependency?(Path.t()) :: boolean
+  def in_dependency?(path),
+    do: String.contains?(path, "/deps/") and relative(path) =~ ~r{\A(\.\./(.*/)?)?deps/}
+
   @doc "An absolute path from the project's root, which a path dependency may be outside of."
   @spec relative(Path.t()) :: Path.t()
   def relative(path) do
