@@ -1,6 +1,7 @@
 /** Which steps of a failing run are to blame, and where they are in the user's code. */
 import type { Frame, Step, Store } from '../history/race';
 import type { Change } from '../oracles/race/changes';
+import { isAction } from './own-code';
 
 const nodeLocal: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
 
@@ -100,7 +101,9 @@ export function causeOf({ read, sequel }: StaleRead, written: readonly Change[])
       ({ table, column }) => column === field && read.tables?.some((name) => name.split('.').at(-1) === table.split('.').at(-1)),
     );
   const use = read.uses?.find(({ field }) => isChanged(field)) ?? read.uses?.find(({ field }) => field === null);
-  const frame = decidingFrame(use?.stack ?? read.stack, sequel.stack);
+  // A function that only hands a record to an action leaves the decision to that.
+  const action = use?.field === null ? sequel.stack.filter((frame) => isAction(frame.function)).at(-1) : undefined;
+  const frame = action ?? decidingFrame(use?.stack ?? read.stack, sequel.stack);
   return frame && { frame, ...(use && { argument: { field: use.field ?? undefined } }) };
 }
 
@@ -115,7 +118,8 @@ function decidingFrame(read: readonly Frame[], write: readonly Frame[]): Frame |
   const outermost = own.filter((frame) => !linesInWrite(frame).includes(frame.line)).at(-1);
   // `save(get(id))` on one line has the stacks of a tail call, and only the name tells them apart.
   const caller = outermost && getter.test(outermost.function) ? own[own.lastIndexOf(outermost) + 1] : undefined;
-  return parting ?? caller ?? outermost ?? own.at(-1) ?? read[0];
+  // An action that both reads and writes is at fault whoever calls it.
+  return parting ?? caller ?? outermost ?? own.find((frame) => isAction(frame.function)) ?? own.at(-1) ?? read[0];
 }
 
 const getter = /\.(?:(?:get|fetch|find|list|load|reload|lookup|read|count|next)(?!\w*_(?:or|and)_)(?:_\w+)?!?|\w+\?)(?:\/\d+)?$/;

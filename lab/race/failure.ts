@@ -103,7 +103,7 @@ function causeText({ read, write }: StaleRead, { frame, argument }: Cause, steps
   if (!argument && runsTransaction(frame, steps)) return `This line runs a transaction whose \`${read.label}\` is stale ${when}.`;
   if (!argument) return `What is read here is stale ${when}.`;
   const loader = isRecorded ? 'Netsplit loads it before the call, as a caller would' : 'it is loaded before the call';
-  return `This line uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
+  return `This ${isAction(frame.function) && !argument.field ? 'action' : 'line'} uses ${argument.field ? `\`${argument.field}\` of ` : ''}an argument that is stale ${when}: ${loader}.`;
 }
 
 type Problem = Pick<RaceFailure, 'rule' | 'severity' | 'message'>;

@@ -25,7 +25,7 @@ export async function readCode(node: Pick<Vm, 'call'>): Promise<Code> {
 /** `Shop.buy/2`, or for an action `Shop.Item.sell`. */
 export const withArity = (name: string, arity: number | null): string => (arity === null ? name : `${name}/${arity}`);
 
-export const isAction = (name: string): boolean => !/\/\d+$/.test(name);
+export const isAction = (name: string): boolean => /\.\w+[?!]?$/.test(name);
 
 /** In the order of the source. A function with default arguments is listed once. */
 export function listed(functions: readonly PublicFunction[]): Code['writers'] {

@@ -1,4 +1,4 @@
-/** `netsplit race` and `netsplit drill` on the real Ecto, Oban, Mox and Ash. */
+/** `netsplit race` and `netsplit drill` on the real Ecto and Oban. */
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import path from 'node:path';
@@ -70,13 +70,6 @@ test("with Oban's testing: :manual a unique job passes, and a job that is looked
   const verdicts = ['unique', 'unless_queued'].map((name) => statusOf(result, `Shop.Reminders.${name}/1`));
   assert.deepEqual(verdicts, ['passed', 'failed'], result.text);
   assert.doesNotMatch(result.text, /Oban is not recognised/);
-});
-
-test('writes through the actions of Ash are left out with their reason, and are no pass', async () => {
-  const result = await fromTests(project('ash-actions'), 2);
-  assert.ok(!statuses(result).includes('passed'), result.text);
-  assert.match(result.text, /Left out \(2\).*\bAsh\b.*test\/stock_test\.exs/);
-  assert.doesNotMatch(result.text, /\b[1-9]\d* passed/);
 });
 
 test('a drill keeps the rows that a Repo acknowledged through a kill and a rolling restart', async () => {

@@ -265,6 +265,8 @@ test('the stale read is the one before the switch, or one that the other call ov
   };
   assert.equal(staleIn('a SELECT users, a SELECT items, b UPDATE items, a SELECT bins, a UPDATE bins'), 1);
   assert.equal(staleIn('a INSERT lines, b SELECT lines, b SELECT users, b INSERT parts, b COMMIT, a COMMIT'), 1);
+  const readsBack = 'a SELECT items, a UPDATE items, b SELECT items, b UPDATE items, a SELECT items, a INSERT jobs, a COMMIT, b COMMIT';
+  assert.equal(staleIn(readsBack), 2);
   assert.equal(staleIn('a DELETE parts, b DELETE parts, b INSERT parts, a INSERT parts'), 0);
   assert.equal(staleIn('a SELECT users, a UPDATE items, b UPDATE items, b UPDATE bins, a UPDATE bins'), undefined);
 });
@@ -289,6 +291,10 @@ test('a finding stands in the function that acts on the read, not in a getter or
   assert.equal(lineOf(['sql:2', 'one:3', 'buy:10'], ['sql:2', 'buy:12']), 10);
   assert.equal(lineOf(['Shop.get_item!/1:3', 'buy:10'], ['take:5', 'buy:10']), 10);
   assert.equal(lineOf(['Shop.get_or_create/1:3', 'buy:10'], ['create:5', 'buy:10']), 3);
+  const [inner, outer] = ['Shop.Order.cancel:7', 'Shop.User.destroy:20'];
+  assert.equal(lineOf([inner, 'change:3', outer], [inner, 'change:3', outer]), 7);
+  assert.equal(lineOf([inner, 'change:3', outer], [outer]), 3);
+  assert.equal(lineOf(['Shop.Token.revoked?:4', outer], [outer]), 20);
   // A tail call has taken `buy` off the stack of the write.
   assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'web:30']), 10);
   assert.equal(lineOf(['get:3', 'buy:10'], ['take:5']), 10);

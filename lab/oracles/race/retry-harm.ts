@@ -19,6 +19,9 @@ const ranks: Readonly<Record<Gravity, number>> = { info: 1, warning: 2, error: 3
 /** A row too many or too few in these misleads nobody for long. */
 const diary =
   /(?:^|[._:])(?:(?:logs?|audits?)(?:_|$)|(?:versions|activities|attempts|history|histories|metrics|snapshots|(?:job|sync|task)_runs)$)/;
+/** A token that was never stored was never handed out, and whoever signs in again gets another. */
+const signIns = /^(?:\w+\.)?(?:(?:user|account)s?_)?(?:tokens|sessions)$/;
+const exists = /^\{:error, (?:%Ecto\.Changeset\{|%Ash\.Error\.Invalid\{errors: \["\w+: has already been taken)/;
 const lease = /^(?:locked_at|leased_at|(?:lock|locked|lease|leased|claim|claimed)_(?:until|expires_at))$/;
 
 /** The worst of a run. */
@@ -34,14 +37,15 @@ export function harmOfRetry(damaged: Damaged): Harm {
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 
-function severityOf({ fault, table }: Damage, { run, actual }: Damaged): Gravity {
+function severityOf({ fault, table, changes }: Damage, { run, actual }: Damaged): Gravity {
   if (table === undefined) return 'warning';
   const kind = effectKindOf(table);
-  if (kind === undefined) return diary.test(table) ? 'info' : 'error';
+  const isSignInLost = signIns.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
+  if (kind === undefined) return diary.test(table) || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
   // Whoever submits a form again is told that the row exists, and can ask for the mail.
-  return !run.jobs?.a && actual.answers.b.startsWith('{:error, %Ecto.Changeset{') ? 'info' : 'warning';
+  return !run.jobs?.a && exists.test(actual.answers.b) ? 'info' : 'warning';
 }
 
 /** The dead call has left a lease, which expires, or a job or a row of an outbox, which a whole run takes back. */

@@ -143,7 +143,7 @@ defmodule Netsplit.Race.Pause do
     Enum.find_value([self() | Process.get(:"$callers", [])], [], fn pid ->
       with true <- is_pid(pid) and node(pid) == node(),
            {:current_stacktrace, frames} <- Process.info(pid, :current_stacktrace),
-           inner = Enum.take_while(frames, &(not match?({__MODULE__, :in_frame, _, _}, &1))),
+           inner = Enum.take_while(frames, &(not match?({__MODULE__, :below, _, _}, &1))),
            [_ | _] = places <- places(inner) ++ get_in_run({:frames, pid}, []),
            do: Enum.take(places, @frames),
            else: (_ -> nil)
@@ -152,9 +152,12 @@ defmodule Netsplit.Race.Pause do
 
   @doc "Runs `fun` with one more frame on its stack, for code of the user that is data and leaves none."
   @spec in_frame(map, (() -> result)) :: result when result: term
-  def in_frame(frame, fun) do
+  def in_frame(frame, fun), do: below(Enum.dedup([frame | stack()]), fun)
+
+  # On the stack, this function stands for `frames`.
+  defp below(frames, fun) do
     outer = get_in_run({:frames, self()}, [])
-    put_in_run({:frames, self()}, Enum.dedup([frame | stack()]))
+    put_in_run({:frames, self()}, frames)
 
     try do
       fun.()

@@ -94,25 +94,23 @@ defmodule Netsplit.Race.Uses do
 
   # In the order of the source. The head of the function stands in for a use that is out of sight.
   @spec of(mfa, non_neg_integer) :: [use]
-  defp of({module, name, _} = function, index) do
-    case Actions.behind(module, name) do
-      nil ->
-        of_function(function, index)
+  defp of(function, index), do: of_action(function, @depth) || of_function(function, index)
 
-      action ->
-        action
-        |> Actions.Places.readers()
-        |> Enum.flat_map(&of_reader/1)
-        |> Enum.uniq_by(& &1.field)
+  defp of_action({module, name, _arity}, depth) do
+    with {_, _} = action <- Actions.behind(module, name) do
+      action
+      |> Actions.Places.readers()
+      |> Enum.flat_map(&of_reader(&1, depth))
+      |> Enum.uniq_by(& &1.field)
     end
   end
 
   # Each change passes its changeset on as a whole, which says nothing.
-  defp of_reader({{_, _, _} = function, outer}),
+  defp of_reader({{_, _, _} = function, outer}, depth),
     do:
-      for(use <- inside(function, [0], @depth), use.field, do: %{use | stack: use.stack ++ outer})
+      for(use <- inside(function, [0], depth), use.field, do: %{use | stack: use.stack ++ outer})
 
-  defp of_reader({field, stack}), do: [%{field: field, stack: stack}]
+  defp of_reader({field, stack}, _depth), do: [%{field: field, stack: stack}]
 
   defp of_function(function, index) do
     head =
@@ -247,7 +245,9 @@ defmodule Netsplit.Race.Uses do
         state
 
       clauses(function) != [] ->
-        for use <- inside(function, indexes, state.depth - 1), reduce: state do
+        uses = of_action(function, state.depth - 1) || inside(function, indexes, state.depth - 1)
+
+        for use <- uses, reduce: state do
           state -> used(state, use.field, meta, use.stack)
         end
 

@@ -13,5 +13,7 @@ defmodule Shop.Stock do
     resource Shop.Voucher
   end
 
+  def pay_fee(account, options), do: withdraw!(account, 1, options).balance
+
   def count_twice(counter), do: counter |> Shop.Counter.add!() |> Shop.Counter.add!()
 end

@@ -8,10 +8,13 @@ defmodule StockTest do
   setup do: Ecto.Adapters.SQL.Sandbox.checkout(Shop.Repo)
 
   test "a code interface, with a tenant and an actor whose policy needs a calculation" do
-    actor = Member |> Ash.Seed.seed!(%{email: "Ann@example.com", role: :admin}) |> Ash.load!(:admin?)
+    actor =
+      Member |> Ash.Seed.seed!(%{email: "Ann@example.com", role: :admin}) |> Ash.load!(:admin?)
+
     options = [actor: actor, tenant: "north"]
     account = Ash.create!(Account, %{balance: 10}, options)
     assert %{balance: 7} = Shop.Stock.withdraw!(account, 3, options)
+    assert 6 = account |> Ash.reload!(options) |> Shop.Stock.pay_fee(options)
   end
 
   test "a form" do
@@ -42,7 +45,11 @@ defmodule StockTest do
   end
 
   test "an atomic action, by its id and in a function of the domain" do
-    counter = Ash.Generator.generate(Ash.Generator.changeset_generator(Counter, :create, overrides: [value: 1]))
+    counter =
+      Ash.Generator.generate(
+        Ash.Generator.changeset_generator(Counter, :create, overrides: [value: 1])
+      )
+
     assert {:ok, %{value: 2}} = Counter.add(counter.id)
     assert %{value: 4} = Shop.Stock.count_twice(counter)
   end

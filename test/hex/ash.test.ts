@@ -1,0 +1,60 @@
+/** `netsplit race` on the real Ash. Its resources compile slowly, so one project holds every style of call. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { copyLayers } from './project';
+import { fromTests, project, type Result, run, statuses, statusOf } from './run';
+
+test('actions are raced however they are called, and their saved races pass after the fixes', async (t) => {
+  const root = project('ash-actions', 'ash-styles');
+  const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
+  const linesOf = ({ findings }: Result) =>
+    findings.map(({ severity, path: file, range }) => `${severity} ${file} ${read(file).split('\n')[range.start.line - 1]?.trim()}`).sort();
+  const causes = [
+    'error lib/account.ex balance = changeset.data.balance - changeset.arguments.amount',
+    'error lib/counter.ex update :double do',
+    'error lib/event.ex event = Ash.get!(__MODULE__, input.arguments.id, load: :taken)',
+    'error lib/unused.ex taken? = Enum.any?(Ash.read!(Shop.Member), &(&1.email == email))',
+    'error lib/voucher.ex validate attribute_equals(:state, :open)',
+  ];
+  const found = await fromTests(root, 1, '--save');
+
+  await t.test('a finding stands at the change, the validation or the action', () => {
+    assert.deepEqual(linesOf(found), causes, found.text);
+    assert.equal(statusOf(found, 'Shop.Account.withdraw with itself'), 'failed');
+    assert.equal(statusOf(found, 'Shop.Stock.pay_fee/2 with itself'), 'failed');
+    assert.equal(statusOf(found, 'Shop.Member.register with Shop.Member.register'), 'failed');
+  });
+
+  await t.test('atomic actions pass, and nothing is skipped', () => {
+    assert.equal(statusOf(found, 'Shop.Counter.add with itself'), 'passed');
+    assert.equal(statusOf(found, 'Shop.Stock.count_twice/1 with itself'), 'passed');
+    assert.deepEqual([...new Set(statuses(found))].sort(), ['failed', 'passed'], found.text);
+  });
+
+  await t.test('the summary counts actions, seeds as fixtures, and what is left out', () => {
+    assert.match(found.text, /2 left out, 5 in the tests and their fixtures/);
+    assert.match(found.text, /through Ash: Shop\.Counter\.reset \(lib\/counter\.ex:\d+\)/);
+    assert.match(found.text, /a Task or a job: Shop\.Counter\.add \(/);
+    assert.match(found.text, /Never exercised: 1 function.*\n +Shop\.Counter\.destroy +lib\/counter\.ex/);
+  });
+
+  await t.test('the saved races fail at the same lines', async () => {
+    const saved = found.saved.map(read).join('\n');
+    assert.match(saved, /Ash\.get!\(Shop\.Member, "[\w-]+", authorize\?: false, load: \[:admin\?\]\)/);
+    assert.match(
+      saved,
+      /\|> Ash\.Changeset\.for_update\(:redeem\)\n +\|> Ash\.Changeset\.set_context\(%\{till: 1\}\)\n +\|> Ash\.update\(\)/,
+    );
+    const again = await run(root, ['race'], 1);
+    assert.deepEqual(linesOf(again), causes, again.text);
+  });
+
+  await t.test('an optimistic lock, a row lock, an identity and a filter cure them', async () => {
+    copyLayers(['ash-styles-fixed'], root);
+    const saved = await run(root, ['race'], 0);
+    assert.deepEqual(statuses(saved), Array(causes.length).fill('passed'), saved.text);
+    assert.deepEqual(linesOf(await fromTests(root, 0)), []);
+  });
+});
