@@ -54,7 +54,7 @@ test('actions are raced however they are called, and their saved races pass afte
   await t.test('an optimistic lock, a row lock, an identity and a filter cure them', async () => {
     copyLayers(['ash-styles-fixed'], root);
     const saved = await run(root, ['race'], 0);
-    assert.deepEqual(statuses(saved), Array(causes.length).fill('passed'), saved.text);
+    assert.deepEqual(statuses(saved), Array(found.saved.length).fill('passed'), saved.text);
     assert.deepEqual(linesOf(await fromTests(root, 0)), []);
   });
 });

@@ -32,7 +32,7 @@ defmodule Netsplit.Actions.Source do
     do: "#{operand(it.left, code)} #{it.op} #{operand(it.right, code)}"
 
   defp expression(%{__struct__: Ash.Query.Not, expression: inner}, code),
-    do: "not #{operand(inner, code)}"
+    do: "not(#{expression(inner, code)})"
 
   defp expression(%{__struct__: Ash.Query.Call, name: name, args: [left, right]}, code)
        when name in @operators,
@@ -51,10 +51,14 @@ defmodule Netsplit.Actions.Source do
   defp expression(value, code) when is_atom(value) or is_number(value), do: code.(value)
   defp expression(value, code), do: "^#{code.(value)}"
 
-  defp operand(%struct{} = inner, code) when struct in @expressions,
-    do: "(#{expression(inner, code)})"
+  # `(not x)` is parsed as a block, which Ash does not take.
+  defp operand(inner, code) do
+    binary? =
+      match?(%{__struct__: Ash.Query.BooleanExpression}, inner) or
+        match?(%{__struct__: Ash.Query.Call, operator?: true}, inner)
 
-  defp operand(inner, code), do: expression(inner, code)
+    if binary?, do: "(#{expression(inner, code)})", else: expression(inner, code)
+  end
 
   @doc "The action that quoted code ends with, if it names the resource in full."
   @spec action(Macro.t()) :: Actions.t() | nil
