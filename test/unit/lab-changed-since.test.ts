@@ -138,8 +138,8 @@ const web = project(
       {
         kind: 'router',
         routes: [
-          { path: '/carts/:id', modules: ['Cart'] },
-          { path: '/', modules: ['Home'] },
+          { path: '/carts/:id', modules: ['Cart'], takesForms: false },
+          { path: '/', modules: ['Home'], takesForms: true },
         ],
       },
     ],
@@ -154,13 +154,15 @@ const web = project(
     followed: request(null),
     rewritten: request('/en/carts/1'),
     file: request('/tmp/x', false),
+    form: request('form'),
     direct: calls('Endpoint.__call'),
   },
 );
 
 test('a request reaches the pipelines and its own route, and any route if its path is not known', () => {
   assert.deepEqual(testsOf(changing(web, 'Shop.buy')), ['cart', 'followed', 'rewritten']);
-  assert.deepEqual(testsOf(changing(web, 'Auth.call')), ['cart', 'home', 'followed', 'rewritten', 'direct']);
+  assert.deepEqual(testsOf(changing(web, 'Auth.call')), ['cart', 'home', 'followed', 'rewritten', 'form', 'direct']);
+  assert.deepEqual(testsOf(changing(web, 'Home.mount')), ['home', 'followed', 'rewritten', 'form']);
   for (const [route, path, expected] of [
     ['/items/:id/edit', '/items/*/edit', true],
     ['/items/new', '/items/*', true],

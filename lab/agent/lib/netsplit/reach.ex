@@ -74,7 +74,7 @@ defmodule Netsplit.Reach do
 
   defp routes(:endpoint, endpoint) do
     for {path, socket, _} <- endpoint.__sockets__(),
-        do: %{path: path <> "/*rest", modules: [inspect(socket)]}
+        do: %{path: path <> "/*rest", modules: [inspect(socket)], takesForms: false}
   end
 
   defp routes(:router, router) do
@@ -84,7 +84,8 @@ defmodule Netsplit.Reach do
 
       # A library's plug gets the application's module as an option.
       modules = for atom <- atoms([plug, view, route[:plug_opts]]), atom != nil, do: inspect(atom)
-      %{path: if(route[:verb] == :*, do: path <> "/*rest", else: path), modules: modules}
+      path = if route[:verb] == :*, do: path <> "/*rest", else: path
+      %{path: path, modules: modules, takesForms: view == nil}
     end
   rescue
     # It is not Phoenix's, so any request may reach all that it names.

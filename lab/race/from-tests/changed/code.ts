@@ -51,7 +51,7 @@ export interface CompiledModule {
   /** Other files that it was compiled from, such as templates. */
   readonly resources: readonly string[];
   /** Of a router, or the sockets of an endpoint. */
-  readonly routes: readonly { readonly path: string; readonly modules: readonly string[] }[];
+  readonly routes: readonly { readonly path: string; readonly modules: readonly string[]; readonly takesForms: boolean }[];
   readonly functions: readonly CompiledFunction[];
 }
 
@@ -64,7 +64,7 @@ export interface Unit extends References {
   readonly kind: 'public' | 'private' | 'attribute' | 'test' | 'body';
   readonly digest: string;
   readonly lines: readonly [number, number];
-  /** In a path, `*` is a part of one segment and `**` the rest; `null` is any path. Unless it `isSure`, the call may be no request. */
+  /** In a path, `*` is a part of one segment and `**` the rest; `null` is any path, and `form` the action of a form. Unless it `isSure`, the call may be no request. */
   readonly requests: readonly { readonly path: string | null; readonly isSure: boolean }[];
 }
 

@@ -236,7 +236,7 @@ export class Graph {
     if (targets.some((target) => isEntrance(this.modules.get(moduleOfNode(target))) && / (?:call|url)$/.test(target)))
       this.all.add(node, allRoutes);
     for (const { path, isSure } of unit.requests) {
-      const routes = path === null ? [] : this.#routes.filter((route) => mayMatch(route.path, path));
+      const routes = path === null ? [] : this.#routes.filter((route) => (path === 'form' ? route.takesForms : mayMatch(route.path, path)));
       // A plug may rewrite the path.
       if (routes.length > 0 || isSure) this.all.add(node, routes.length > 0 ? pipelines : allRoutes);
       for (const target of routes.flatMap(({ modules }) => modules)) this.all.add(node, whole(target));

@@ -10,7 +10,8 @@ defmodule Netsplit.Reach.Written do
   @prose ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
   @requests ~w(get post put patch delete head options live follow_redirect dispatch)a
   # These go wherever a page leads.
-  @browsing ~w(visit feature submit_form follow_trigger_action)a
+  @browsing ~w(visit feature)a
+  @forms ~w(submit_form follow_trigger_action)a
 
   @spec read(String.t()) :: map
   def read(text) do
@@ -158,6 +159,7 @@ defmodule Netsplit.Reach.Written do
 
     cond do
       name in @browsing or Enum.any?(arguments, &url?/1) -> [{:request, nil, true}]
+      name in @forms -> [{:request, :form, true}]
       name in @requests and paths == [] -> [{:request, nil, true}]
       name in @requests -> for path <- paths, do: {:request, path, true}
       paths == [] or not helper?(Atom.to_string(name)) -> []
