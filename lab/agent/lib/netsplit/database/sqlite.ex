@@ -4,7 +4,7 @@ defmodule Netsplit.Database.SQLite do
   @compile {:no_warn_undefined, [Ecto.Type, Exqlite.Connection, Exqlite.Sqlite3]}
 
   alias Exqlite.Sqlite3
-  alias Netsplit.Database.SQLite.Target
+  alias Netsplit.Database.SQLite.{Query, Target}
 
   # A restore neither follows nor checks references, and waits for a killed call's rollback.
   @own [foreign_keys: :off, busy_timeout: 20_000]
@@ -25,8 +25,13 @@ defmodule Netsplit.Database.SQLite do
       |> Target.put(%{addresses: [], database: file})
 
     case Exqlite.Connection.connect(options) do
-      {:ok, %{db: db}} -> :persistent_term.put({__MODULE__, file}, {db, inode(file)})
-      {:error, error} -> raise error
+      {:ok, %{db: db}} ->
+        {:ok, prepared} = Agent.start(fn -> [] end)
+
+        :persistent_term.put({__MODULE__, file}, %{db: db, inode: inode(file), prepared: prepared})
+
+      {:error, error} ->
+        raise error
     end
 
     execute(%{file: file, sql: "PRAGMA ignore_check_constraints = ON"})
@@ -35,13 +40,15 @@ defmodule Netsplit.Database.SQLite do
   @doc "Returns the one value of a query."
   @spec query(%{file: Path.t(), sql: String.t()}) :: term
   def query(%{file: file, sql: sql}) do
-    with {:error, reason} <- value(connection(file), sql), do: raise(to_string(reason))
+    %{db: db, prepared: prepared} = connection(file)
+    result = Agent.get_and_update(prepared, &Query.value(db, sql, &1), :infinity)
+    with {:error, reason} <- result, do: raise(to_string(reason))
   end
 
   @doc "Runs statements in one transaction."
   @spec execute(%{file: Path.t(), sql: String.t()}) :: nil
   def execute(%{file: file, sql: sql}) do
-    db = connection(file)
+    %{db: db} = connection(file)
 
     with {:error, reason} <- Sqlite3.execute(db, "BEGIN IMMEDIATE; #{sql}; COMMIT") do
       Sqlite3.execute(db, "ROLLBACK")
@@ -53,34 +60,13 @@ defmodule Netsplit.Database.SQLite do
 
   # The connection would go on with the deleted file, and see none of the application's rows.
   defp connection(file) do
-    {db, inode} = :persistent_term.get({__MODULE__, file})
-    if inode(file) != inode, do: raise("The file was deleted or replaced.")
-    db
+    connection = :persistent_term.get({__MODULE__, file})
+    if inode(file) != connection.inode, do: raise("The file was deleted or replaced.")
+    connection
   end
 
   defp inode(file) do
     with {:ok, info} <- :prim_file.read_file_info(file), do: File.Stat.from_record(info).inode
-  end
-
-  @doc "The one value of a query, on a connection of `Exqlite.Sqlite3`."
-  @spec value(reference, String.t()) :: term
-  def value(db, sql) do
-    with {:ok, statement} <- Sqlite3.prepare(db, sql) do
-      rows = Sqlite3.fetch_all(db, statement)
-      Sqlite3.release(db, statement)
-      with {:ok, [[value]]} <- rows, do: value
-    end
-  end
-
-  @doc "Reads a snapshot as a test sees it. `sql` returns the query that does so."
-  @spec snapshot(module, String.t(), keyword) :: String.t()
-  def snapshot(repo, sql, options) do
-    # A transaction that has read no longer waits for the write lock, which the sandbox of the last
-    # test may still hold. This statement takes the lock, and changes no row.
-    repo.query("PRAGMA incremental_vacuum(1)", [], options)
-    %{rows: [[query]]} = repo.query!(sql, [], options)
-    %{rows: [[text]]} = repo.query!(query, [], options)
-    text
   end
 
   @doc "SQLite has no booleans, times or UUIDs. The application's schemas tell which columns hold them."

@@ -48,12 +48,10 @@ defmodule Netsplit.Record.State do
   end
 
   defp query(repo, sql) do
-    if repo.__adapter__() == Ecto.Adapters.SQLite3 do
-      Netsplit.Database.SQLite.snapshot(repo, sql, @quiet)
-    else
-      %{rows: [[text]]} = repo.query!(sql, [], [cache_statement: "netsplit_snapshot"] ++ @quiet)
-      text
-    end
+    # Postgrex reads the first option, and `Netsplit.Database.SQLite.Driver` the second.
+    options = [cache_statement: "netsplit_snapshot", netsplit_snapshot: true] ++ @quiet
+    %{rows: [[text]]} = repo.query!(sql, [], options)
+    text
   end
 
   # Tests switch features on. Only what differs from the configuration is kept.

@@ -1,8 +1,11 @@
 defmodule Netsplit.Database.SQLite.Driver do
-  @moduledoc "Wraps Exqlite: redirects or refuses each file that it opens, and notes which statements change rows."
+  @moduledoc """
+  Wraps Exqlite: redirects or refuses each file that it opens, and notes which statements change
+  rows. A query with the option `:netsplit_snapshot` is that of a snapshot.
+  """
 
-  alias Netsplit.Database.{Guard, SQLite}
-  alias Netsplit.Database.SQLite.{Locks, Target}
+  alias Netsplit.Database.Guard
+  alias Netsplit.Database.SQLite.{Locks, Query, Target}
   alias Netsplit.Patch
 
   @callbacks [
@@ -39,11 +42,31 @@ defmodule Netsplit.Database.SQLite.Driver do
          do: {:ok, Locks.connected(state, options)}
   end
 
-  def callback(:handle_execute, [query, _, _, %{db: db}] = arguments, original) do
+  def callback(:handle_execute, [query, _, options, state] = arguments, original) do
     sql = IO.iodata_to_binary(query.statement)
+
+    if options[:netsplit_snapshot],
+      do: snapshot(sql, query, state),
+      else: execute(sql, state.db, arguments, original)
+  end
+
+  def callback(name, arguments, original), do: Locks.run(name, arguments, original)
+
+  defp snapshot(sql, query, state) do
+    case Query.snapshot(state.db, sql, Map.get(state, Query, [])) do
+      {{:error, reason}, _} ->
+        {:error, RuntimeError.exception(to_string(reason)), state}
+
+      {text, prepared} ->
+        {:ok, query, struct(Exqlite.Result, rows: [[text]], num_rows: 1),
+         Map.put(state, Query, prepared)}
+    end
+  end
+
+  defp execute(sql, db, arguments, original) do
     # The count includes the rows of triggers and cascades.
     count = fn ->
-      if not match?("SELECT " <> _, sql), do: SQLite.value(db, "SELECT total_changes()")
+      if not match?("SELECT " <> _, sql), do: Query.value(db, "SELECT total_changes()")
     end
 
     before = count.()
@@ -51,8 +74,6 @@ defmodule Netsplit.Database.SQLite.Driver do
     if count.() == before, do: Process.delete(__MODULE__), else: Process.put(__MODULE__, true)
     reply
   end
-
-  def callback(name, arguments, original), do: Locks.run(name, arguments, original)
 
   @doc "Whether the statement that this process has just run changed rows."
   @spec changed?() :: boolean

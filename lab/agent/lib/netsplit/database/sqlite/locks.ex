@@ -10,7 +10,7 @@ defmodule Netsplit.Database.SQLite.Locks do
   @compile {:no_warn_undefined, Exqlite.Sqlite3}
 
   alias Exqlite.Sqlite3
-  alias Netsplit.Database.SQLite
+  alias Netsplit.Database.SQLite.Query
   alias Netsplit.Race.{Pause, Probe, Statement}
 
   @busy ["Database busy", "Database is busy", "database is locked"]
@@ -103,7 +103,7 @@ defmodule Netsplit.Database.SQLite.Locks do
   defp keep_handler_off({:ok, %{statement: sql}, _result, state} = reply) do
     with true <- sql |> IO.iodata_to_binary() |> String.downcase() =~ "busy_timeout",
          timeout when is_integer(timeout) and timeout > 0 <-
-           SQLite.value(state.db, "PRAGMA busy_timeout") do
+           Query.value(state.db, "PRAGMA busy_timeout") do
       Sqlite3.execute(state.db, "PRAGMA busy_timeout = 0")
       put_elem(reply, 3, Map.update!(state, __MODULE__, &%{&1 | timeout: timeout}))
     else

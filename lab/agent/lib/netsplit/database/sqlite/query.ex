@@ -1,0 +1,48 @@
+defmodule Netsplit.Database.SQLite.Query do
+  @moduledoc "Runs the lab's own queries on a connection of `Exqlite.Sqlite3`. Each returns one value."
+
+  @compile {:no_warn_undefined, Exqlite.Sqlite3}
+
+  alias Exqlite.Sqlite3
+
+  @typedoc "The statements of one connection, the last used first."
+  @type prepared :: [{String.t(), reference}]
+
+  @most_prepared 16
+
+  @spec value(reference, String.t()) :: term
+  def value(db, sql) do
+    {value, prepared} = value(db, sql, [])
+    for {_, statement} <- prepared, do: Sqlite3.release(db, statement)
+    value
+  end
+
+  @doc "The query of a snapshot takes several times as long to prepare as to run."
+  @spec value(reference, String.t(), prepared) :: {term, prepared}
+  def value(db, sql, prepared) do
+    with {:ok, statement} <- prepare(db, sql, prepared),
+         {:ok, [[value]]} <- Sqlite3.fetch_all(db, statement) do
+      {value, Enum.take([{sql, statement} | List.keydelete(prepared, sql, 0)], @most_prepared)}
+    else
+      error -> {error, prepared}
+    end
+  end
+
+  defp prepare(db, sql, prepared) do
+    case List.keyfind(prepared, sql, 0) do
+      {_, statement} -> {:ok, statement}
+      nil -> Sqlite3.prepare(db, sql)
+    end
+  end
+
+  @doc "Reads a snapshot as a test sees it. `sql` returns the query that does so."
+  @spec snapshot(reference, String.t(), prepared) :: {term, prepared}
+  def snapshot(db, sql, prepared) do
+    # A transaction that has read no longer waits for the write lock, which the sandbox of the last
+    # test may still hold. This statement takes the lock, and changes no row.
+    Sqlite3.execute(db, "PRAGMA incremental_vacuum(1)")
+
+    with {query, prepared} when is_binary(query) <- value(db, sql, prepared),
+         do: value(db, query, prepared)
+  end
+end
