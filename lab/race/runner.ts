@@ -250,7 +250,8 @@ export class Runner {
       return part?.kind === 'source' ? [[name, part] as const] : [];
     });
     if (parts.length === 0) return undefined;
-    for (const [, { text }] of parts) {
+    // A race file has been parsed. Its text is printed from the AST, which Elixir gets wrong for some escapes.
+    for (const [, { text }] of parts.filter(([, { quoted }]) => quoted === undefined)) {
       const error = await this.nodes[0].call(syntaxError, { text });
       if (error !== null) throw new ScenarioError(`\`${text}\` is not valid Elixir: ${error}`);
     }
