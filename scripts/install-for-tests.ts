@@ -7,6 +7,7 @@ import { install } from '../test/support/machine/install';
 import * as neovim from '../test/support/machine/neovim';
 import * as postgres from '../test/support/machine/postgres';
 import * as redis from '../test/support/machine/redis';
+import * as sqlite from '../test/support/machine/sqlite';
 import { installRa, raMissing } from '../test/support/ra';
 import { installRecentElixir, recentElixirMissing } from '../test/support/recent-elixir';
 
@@ -40,6 +41,11 @@ const absent = [
     reason: redis.redisMissing(),
     packages: redis.debianPackages,
     advice: 'For the tests of the code for Redis install `redis-server`.',
+  },
+  {
+    reason: sqlite.sqliteMissing(),
+    packages: sqlite.debianPackages,
+    advice: 'For the tests of the lab’s SQL for SQLite install `sqlite3` 3.38 or later.',
   },
 ].filter(({ reason }) => reason);
 

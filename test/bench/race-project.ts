@@ -87,7 +87,13 @@ export function change(root: string, named: string | undefined): string {
   const [file = '', line] = (named ?? usualContext(root)).split(':');
   const lines = git(root, 'show', `HEAD:${file}`).split('\n');
   const opens = (keyword: RegExp) => (text: string) => keyword.test(text.trimStart()) && text.endsWith(' do');
-  const at = line === undefined ? lines.findIndex(opens(/^defmodule /)) : lines.slice(0, Number(line)).findLastIndex(opens(/^defp? /));
+  const at =
+    line === undefined
+      ? lines.findIndex(opens(/^defmodule /))
+      : lines
+          .slice(0, Number(line))
+          .map(opens(/^defp? /))
+          .lastIndexOf(true);
   assert.ok(at >= 0, `${file} has no \`${line === undefined ? 'defmodule' : 'def'} … do\` there.`);
   lines.splice(at + 1, 0, '_ = :changed');
   const text = lines.join('\n');

@@ -235,7 +235,7 @@ function isReported(scenario: Scenario, known: History, actual: Run): boolean {
 
 test('an exception is reported if it loses a request that any serial order serves', () => {
   const one = pages('old', 'a');
-  const reported = (answer: Answer, serial: Rows, second = ok, more = {}) => {
+  const reported = (answer: Answer, serial: Rows, second: Answer = ok, more = {}) => {
     const alone = (['', 'a', 'b'] as const).map((order) => run(order, ok, ok, order === '' ? pages('old') : one));
     const known = history(run('ab', ok, second, serial), run('ba', second, ok, serial), ...alone);
     return isReported(scenarioOf('add', 'add', more), known, run(undefined, answer, ok, one));

@@ -1,6 +1,6 @@
 /** The SQL that the lab generates for SQLite. The tests that run it need the program `sqlite3`. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -11,8 +11,9 @@ import type { FileContents } from '../../lab/database/sqlite/sql';
 import { literalsOf, textOf } from '../../lab/database/sqlite/values';
 import { isStoredAsText, recordedRows, setupSource } from '../../lab/race/from-tests/setup-source';
 import { relativeTimes } from '../../lab/race/from-tests/times';
+import { sqliteMissing } from '../support/machine/sqlite';
 
-const withSqlite = { skip: spawnSync('sqlite3', [':memory:', 'SELECT 1 FROM pragma_table_list']).status !== 0 && 'needs sqlite3' };
+const withSqlite = { skip: sqliteMissing() ?? false };
 
 async function migrated(t: TestContext, schema: string) {
   const directory = mkdtempSync(path.join(tmpdir(), 'netsplit-sqlite-'));
