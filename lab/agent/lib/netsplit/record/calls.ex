@@ -95,7 +95,7 @@ defmodule Netsplit.Record.Calls do
       check: nil,
       job: Netsplit.Job.attempt(function, args),
       id: System.unique_integer([:positive]),
-      dictionary: Process.get(),
+      dictionary: Dictionary.own(),
       timeline: []
     }
 

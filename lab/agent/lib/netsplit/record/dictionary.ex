@@ -8,11 +8,14 @@ defmodule Netsplit.Record.Dictionary do
   @libraries ~w(Netsplit ExUnit Logger Kernel Code Mix Task DBConnection Ecto Plug Phoenix Mox Req Oban Ash)
   @max_bytes 20_000
 
-  @doc "Those of `Process.get/0` that mean the same on another node."
+  @doc "Without the recorder's entries, which hold earlier calls: each would double the size of the next."
+  @spec own() :: [{term, term}]
+  def own, do: Enum.reject(Process.get(), &foreign?(elem(&1, 0)))
+
+  @doc "Those of `own/0` that mean the same on another node."
   @spec portable([{term, term}]) :: [{term, term}]
   def portable(entries) do
     for {key, value} <- Enum.sort_by(entries, &elem(&1, 0)),
-        not foreign?(key),
         entry = {key, named(key, value)},
         :erlang.external_size(entry) <= @max_bytes and Arguments.portable?(entry),
         not Enum.any?(

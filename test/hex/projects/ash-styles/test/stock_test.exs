@@ -54,6 +54,11 @@ defmodule StockTest do
     assert %{value: 4} = Shop.Stock.count_twice(counter)
   end
 
+  test "many actions in a process whose dictionary is copied, as Oban does" do
+    for _ <- 1..40, do: Counter |> Ash.Changeset.for_create(:create, %{}) |> Ash.create!()
+    assert Process.info(self(), :dictionary) |> :erlang.external_size() < 100_000_000
+  end
+
   test "an action in a Task, and a changeset that cannot be built again" do
     counter = Ash.Seed.seed!(Counter, %{})
     changeset = %{Ash.Changeset.for_update(counter, :reset) | timeout: 5_000}
