@@ -67,7 +67,7 @@ const singleUse = words('tokens?|vouchers?|coupons?|otps?|nonces?|codes?|magic_l
 const secretOfRow = words('token|otp|nonce');
 /** Doing one of these twice gives nobody anything. */
 const managing = words(
-  'delete|remove|destroy|revoke|discard|cancel|close|purge|prune|clear|release|expire|invalidate|archive|(?:de)?activate|enable|disable|suspend|pause|publish|approve|log_?out|sign_?out',
+  'delete|remove|destroy|revoke|discard|cancel|close|purge|prune|clear|release|expire|invalidate|archive|(?:de)?activate|enable|disable|suspend|pause|publish|approve|log_?out|sign_?out|(?:update|change)_(?:user_)?email|email_change',
 );
 /** These only set or undo a status, unless they use something up, as `mark_used` does. */
 const marking = words(

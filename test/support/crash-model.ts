@@ -10,7 +10,7 @@ import { type Damaged, survivesRetry } from '../../lab/oracles/race/retry';
  */
 export type Operation =
   | ('check' | 'mark' | 'read' | 'begin' | 'commit')
-  | ('set' | 'add' | 'take' | 'insert' | 'upsert' | 'next' | 'clear' | 'refill' | 'log' | 'lease' | 'release' | 'try')
+  | ('set' | 'add' | 'take' | 'insert' | 'upsert' | 'next' | 'clear' | 'refill' | 'log' | 'lease' | 'release' | 'try' | 'renumber')
   | ('job' | 'mail' | 'charge' | 'charge once');
 
 type Row = Record<string, string | null>;
@@ -22,7 +22,7 @@ const initial = (): World => ({
     { id: '710000001', balance: '10' },
     { id: '710000002', balance: '20' },
   ],
-  tasks: [{ id: '720000001', locked_until: null, attempts: '0' }],
+  tasks: [{ id: '720000001', locked_until: null, attempts: '0', position: '1' }],
   events: [],
   fees: [],
   invoices: [],
@@ -45,6 +45,7 @@ const writes: Partial<Record<Operation, Write>> = {
   add: ['wallets', move(0, 'balance', 5)],
   take: ['wallets', move(1, 'balance', -5)],
   try: ['tasks', move(0, 'attempts', 1)],
+  renumber: ['tasks', ([row = {}]) => Object.assign(row, { position: '0' })],
   lease: ['tasks', ([row = {}]) => Object.assign(row, { locked_until: '2030-01-01 00:05:00' })],
   release: ['tasks', ([row = {}]) => Object.assign(row, { locked_until: null })],
   insert: ['fees', insert],

@@ -89,6 +89,8 @@ test('the severity is what a maintainer would do about it', () => {
     ['warning race-half-done 4', ['check', 'begin', 'mark', 'commit', 'job']],
     ['warning race-half-done 2', ['check', 'mark', 'mail']],
     ['info race-half-done 2', ['check', 'mark', 'log']],
+    ['info race-half-done 2', ['check', 'mark', 'renumber']],
+    ['error race-half-done 2', ['check', 'mark', 'renumber', 'set']],
     ['info race-half-done 5', ['check', 'begin', 'mark', 'lease', 'commit', 'set', 'release']],
     ['error race-done-twice 2', ['check', 'add', 'mark']],
     ['error race-done-twice 1', ['take', 'add']],

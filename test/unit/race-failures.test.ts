@@ -81,6 +81,7 @@ test('two successes of one request matter if something is used up, and not if a 
     [false, 'confirm', 'users', { confirmed_at: null, token: 'abc' }, { confirmed_at: '2030-01-01T00:00:00', token: 'abc' }, 'confirmed'],
     [false, 'revoke', 'api_tokens', { revoked: 'false' }, { revoked: 'true' }, 'revoked'],
     [false, 'delete_token', 'api_tokens', { name: 'ci' }, undefined, 'not_found'],
+    [false, 'update_user_email', 'users_tokens', { context: 'change' }, undefined, 'transaction_aborted'],
     [false, 'unfollow', 'follows', { name: 'ann' }, undefined, 'not_found'],
   ];
   for (const [isReported, name, of, before, after, reason] of cases) {

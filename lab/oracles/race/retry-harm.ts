@@ -1,6 +1,7 @@
 /** How much the damage of a crash matters. What a maintainer would shrug at, or what something else may yet finish, is information. */
 import { effectKindOf } from '../../history/effects';
 import { isValueChange } from './changes';
+import { isOrdering } from './harm';
 import type { Damage, Damaged } from './retry';
 
 export type Gravity = 'error' | 'warning' | 'info';
@@ -41,7 +42,8 @@ function severityOf({ fault, table, changes }: Damage, { run, actual }: Damaged)
   if (table === undefined) return 'warning';
   const kind = effectKindOf(table);
   const isSignInLost = signIns.test(table) && changes.every((change) => !isValueChange(change) && change.got < change.wanted);
-  if (kind === undefined) return diary.test(table) || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
+  const isOnlyOrder = changes.every((change) => isValueChange(change) && isOrdering(table, change.column));
+  if (kind === undefined) return diary.test(table) || isOnlyOrder || (fault === 'half-done' && isSignInLost) ? 'info' : 'error';
   if (kind !== 'mail') return 'warning';
   if (fault === 'done-twice') return run.jobs?.a ? 'info' : 'warning';
   // Whoever submits a form again is told that the row exists, and can ask for the mail.
