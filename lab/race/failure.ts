@@ -22,7 +22,7 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
   const { message, ...problem } = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, evidence.calls);
-  return {
+  const failure = {
     ...problem,
     ...(isMinor(failed, scenario) && { severity: 'warning' as const }),
     message: message + cause,
@@ -31,7 +31,18 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
     differences: [...failed.differences, ...exceptions(run)],
     ...savedAs({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls, run),
   };
+  return failed.isOnlySubject && !failed.bothSucceed
+    ? asInformation(failure, 'Each recipient gets as many mails as in a serial order.')
+    : failure;
 }
+
+/** It loses its race file, since the scenario passes. */
+function asInformation({ raceFile: _, raceFileWithheld: __, ...failure }: RaceFailure, why: string): RaceFailure {
+  return { ...failure, severity: 'info', rank: 0, message: `${failure.message} ${why}` };
+}
+
+export const ifLikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFailure =>
+  unlikely === undefined ? failure : asInformation(failure, unlikely);
 
 export function savedAs(scenario: Scenario, names: Names, run: Run): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
   const raceFile = raceFileOf(scenario, names);

@@ -12,6 +12,7 @@ import { coverageOf, unexercisedOf } from './coverage';
 import { Crashes } from './crashes';
 import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NothingShared } from './examine';
+import { ifLikely } from './failure';
 import { functionCalled, functionsIn, readCode } from './own-code';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { Runner, ScenarioError, type Stage } from './runner';
@@ -171,7 +172,8 @@ async function runScenarios(
     let runs = 0;
     const result = (status: Status, reason?: string): ScenarioResult => {
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
-      const summary = crashes?.addedTo(raced) ?? raced;
+      const found = crashes?.addedTo(raced) ?? raced;
+      const summary = { ...found, failures: found.failures.map((failure) => ifLikely(failure, scenario)) };
       const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
       const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
       return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };

@@ -103,6 +103,8 @@ export interface Scenario {
   readonly optional?: boolean;
   /** No test makes this pair. It is dropped without a result, unless its answers depend on the serial order. */
   readonly derived?: Derivation;
+  /** Why production does not make these calls, as a sentence. Its failures are information. */
+  readonly unlikely?: string;
   /** One of all pairs of a list of calls: it is skipped if its two calls share no state. */
   readonly isOfList?: boolean;
   /** Skip the scenario if `b`, run alone, changes no row. */

@@ -33,6 +33,8 @@ test('jobs that run twice, and jobs, mail and customers that a crash loses or re
     [...sound.map(() => 'passed'), ...idle.map(() => undefined)],
     found.text,
   );
+  const overlaps = ['Daily', 'Unique', 'Often'].map((name) => statusOf(found, `Jobs.${name}.perform/1 with itself`));
+  assert.deepEqual(overlaps, ['passed', 'passed', 'failed'], found.text);
 
   const jobs = path.join(root, 'lib/jobs.ex');
   writeFileSync(jobs, readFileSync(jobs, 'utf8').replace('"#{id}/#{attempt}"', '"#{id}"').replace(', attempt: attempt}', '}'));

@@ -1,6 +1,6 @@
 /** `netsplit race` and `netsplit drill` on the real Ecto and Oban. */
 import assert from 'node:assert/strict';
-import { cpSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { batchesOf } from '../proofs/list';
@@ -80,13 +80,20 @@ test('a drill keeps the rows that a Repo acknowledged through a kill and a rolli
   assert.deepEqual(verdicts, [{ status: 'passed', wrote: true, lost: 0 }], text);
 });
 
+/** Some rules leave a project alone whose lock file has SQLite. */
+function copyWithoutSqlite(root: string): void {
+  copyLibraries(libraries, root);
+  const lock = path.join(root, 'mix.lock');
+  writeFileSync(lock, readFileSync(lock, 'utf8').replace(/^ +"(?:exqlite|ecto_sqlite3)":.*\n/gm, ''));
+}
+
 for (const batch of batchesOf('hex')) {
   const needsRa = batch.name === 'ra';
   test(`proofs, ${batch.name}: each fails before its first edit and passes after it`, needsRa ? withRa : {}, async (t) => {
     const root = temporaryDirectory();
     cpSync(batch.directory, root, { recursive: true });
     if (needsRa) fetchRa(root);
-    else copyLibraries(libraries, root);
+    else copyWithoutSqlite(root);
     const redis = await startRedis();
     t.after(redis.stop);
     await prove(t, batch, root, { ...env, MIX_ENV: 'test', REDIS_PORT: `${redis.port}` });

@@ -199,7 +199,8 @@ const carts = {
     project: `${ectoDependency}, prune_code_paths: false, elixirc_paths: ["lib", "test/support"]`,
     application: 'mod: {Carts, []}',
   }),
-  'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
+  'config/config.exs':
+    'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3\nconfig :shop, task: {Carts, :only_configured}',
   'priv/repo/migrations/1_tables.exs': migration('Tables', 'CREATE TABLE carts (id serial PRIMARY KEY, owner text)'),
   'lib/carts.ex': `defmodule Shop.Repo do use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres end
     defmodule Carts do
@@ -210,6 +211,8 @@ const carts = {
       ${['open', 'add', 'import'].map((name) => `def ${name}(owner), do: create(owner)`).join('\n')}
       ${['from_support', 'from_web', 'from_context'].map((name) => `def ${name}(owner), do: create(owner.())`).join('\n')}
       def guest(name), do: fn -> name end
+      ${['tested', 'captured', 'inner', 'configured'].map((name) => `def only_${name}(owner), do: get(owner) || create(owner)`).join('\n')}
+      def outer(owner), do: only_inner(owner)
     end`,
   // The nodes rewrite these modules, because they use ETS or an Agent.
   'lib/router.ex': `defmodule Plug.Conn do defstruct [:owner] end
@@ -219,6 +222,7 @@ const carts = {
       def call(conn, :always), do: {if(Carts.get(conn.owner), do: :again, else: :first), Carts.add(conn.owner)}
       def call(conn, :closure), do: Carts.from_web(fn -> conn.owner end)
     end
+    defmodule Endpoint do def __sockets__, do: [&Carts.only_captured/1] end
     defmodule CartPlug do
       def call(conn) do
         found = Carts.fetch(conn.owner)
@@ -244,6 +248,10 @@ const carts = {
       test "a closure of the web layer", do: Router.call(%Plug.Conn{owner: "flo"}, :closure)
       test "a closure of a context", do: Carts.from_context(Carts.guest("gil"))
     end`,
+  'test/callers_test.exs': `defmodule CallersTest do
+      use ExUnit.Case
+      for name <- ~w(only_tested only_captured only_inner only_configured)a, do: test("#{name}", do: Carts.unquote(name)("#{unquote(name)}"))
+    end`,
 };
 
 /** Debian's driver, for an Erlang that does not have it. */
@@ -264,29 +272,38 @@ for (const [name, PATH, skip] of [
     const run = async (...args: string[]) => {
       const { stdout, stderr } = await netsplit(cwd, ['race', '--format', 'json', ...args], { env });
       assert.notEqual(stdout, '', stderr);
-      const { scenarios, coverage } = JSON.parse(stdout);
+      const { scenarios, coverage, findings } = JSON.parse(stdout);
       return {
+        remarks: findings.flatMap(({ severity, message }: { severity: string; message: string }) =>
+          severity === 'info' ? [message.split('. ').at(-1)] : [],
+        ),
         coverage,
         verdicts: scenarios.map(({ name, status, reason }: Record<string, string>) => `${name}: ${reason ?? status}`).sort(),
       };
     };
-    const { verdicts, coverage } = await run('--from-tests', '--save');
+    const { verdicts, coverage, remarks } = await run('--from-tests', '--save');
     assert.deepEqual(verdicts, [
       'Carts.add/1 with itself: passed',
       'Carts.create/1 after Carts.get/1 with itself: failed',
       'Carts.from_support/1 with itself: passed',
       'Carts.from_web/1 with itself: passed',
       'Carts.import/1 with itself: passed',
+      'Carts.only_captured/1 with itself: failed',
+      'Carts.only_configured/1 with itself: failed',
+      'Carts.only_inner/1 with itself: failed',
+      'Carts.only_tested/1 with itself: passed',
       'Carts.open/1 after Carts.fetch/1 with itself: failed',
     ]);
+    assert.deepEqual(remarks, ['Only tests call Carts.only_tested/1.']);
     assert.match(coverage.join('\n'), /Left out \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1 /);
     if (name !== '') return;
 
-    assert.deepEqual((await run()).verdicts, ['Carts.create/1 with itself: failed', 'Carts.open/1 with itself: failed']);
-    const limited = await run('--from-tests', '--max-steps', '2');
+    const saved = ['create', 'open'].map((name) => `test/netsplit/carts_${name}.race.exs`);
+    assert.deepEqual((await run(...saved)).verdicts, ['Carts.create/1 with itself: failed', 'Carts.open/1 with itself: failed']);
+    const limited = await run('--from-tests', '--max-steps', '2', 'test/carts_test.exs');
     assert.match(limited.coverage.join('\n'), /Skipped \(6\): the calls take more than 2 steps/);
     writeProject({ 'priv/repo/migrations/2_unique.exs': migration('Unique', 'CREATE UNIQUE INDEX ON carts (owner)') }, cwd);
-    assert.deepEqual((await run()).verdicts, ['Carts.create/1 with itself: passed', 'Carts.open/1 with itself: passed']);
+    assert.deepEqual((await run(...saved)).verdicts, ['Carts.create/1 with itself: passed', 'Carts.open/1 with itself: passed']);
   });
 
 test('crashes of a child do not add up over the schedules, so the application does not restart between them', async () => {

@@ -82,6 +82,13 @@ function reported(program: readonly Operation[], isJob = false) {
   return describeCrash(damaged, harmOfRetry(damaged), scenario, 'Shop.call/0');
 }
 
+test('of two errors, the message names the value that stays wrong rather than a row that is missing', () => {
+  assert.match(
+    reported(['check', 'mark', 'insert', 'set']).message,
+    /`accounts\.plan` is free .* and `WRITE accounts` one transaction\.$/,
+  );
+});
+
 test('the severity is what a maintainer would do about it', () => {
   const cases: readonly (readonly [string, readonly Operation[], boolean?])[] = [
     ['error race-half-done 2', ['check', 'mark', 'set']],

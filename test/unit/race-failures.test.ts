@@ -300,3 +300,18 @@ test('a finding stands in the function that acts on the read, not in a getter or
   assert.equal(lineOf(['get:3', 'buy:10', 'web:30'], ['take:5', 'web:30']), 10);
   assert.equal(lineOf(['get:3', 'buy:10'], ['take:5']), 10);
 });
+
+test('another subject of a mail is information, and another recipient or a mail too many is a warning', () => {
+  const mails = (...sent: readonly string[]): Rows => ({
+    'mail:sent': sent.map((text) => ({ to: text.split(' ')[0] ?? '', subject: text.split(' ')[1] ?? '' })),
+  });
+  const call = { kind: 'source', text: 'invite()' };
+  const severityOf = (...sent: readonly string[]) => {
+    const failed = failureOf({ serial: mails('ann Welcome'), actual: mails(...sent) });
+    return describeFailure('schedule', failed, scenarioOf(call), { a: 'invite', b: 'invite' }).severity;
+  };
+  assert.deepEqual(
+    [severityOf('ann Confirm'), severityOf('bob Welcome'), severityOf('ann Welcome', 'ann Welcome')],
+    ['info', 'warning', 'warning'],
+  );
+});

@@ -33,8 +33,9 @@ export function harmOfRetry(damaged: Damaged): Harm {
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
     return { damage, severity, weight: ranks[severity], ...(isResumed && { resumedBy }) };
   });
-  // A row that is missing says more than a wrong value.
-  const scoreOf = ({ weight, damage }: Harm) => 2 * weight + Number(damage.changes.some((change) => !isValueChange(change)));
+  // An order that stays pending says more than its missing notification, and a row too many more than a wrong value.
+  const isTelling = ({ fault, changes }: Damage) => changes.some((change) => isValueChange(change) === (fault === 'half-done'));
+  const scoreOf = ({ weight, damage }: Harm) => 2 * weight + Number(isTelling(damage));
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 

@@ -44,13 +44,15 @@ export function serializable(history: History, run: Run): Verdict {
       return { actual, expected, changes, hide, harm, size };
     });
     const [nearest, ...others] = compared.sort((x, y) => x.harm - y.harm || x.size - y.size) as [(typeof compared)[0], ...Comparison[]];
+    const isMail = isOnlyMail(nearest.changes) && observedText(actual) === observedText(nearest.expected);
     return {
       status: 'fail',
       kind,
       run,
       differences: differences(nearest, 'in a serial order'),
       harm: nearest.harm,
-      ...(isOnlyMail(nearest.changes) && observedText(actual) === observedText(nearest.expected) && { isOnlyMail: true as const }),
+      ...(isMail && { isOnlyMail: true as const }),
+      ...(isMail && nearest.changes.every(({ column }) => column === 'subject') && { isOnlySubject: true as const }),
       ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
       ...(kind === 'raises' &&

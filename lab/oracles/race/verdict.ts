@@ -17,6 +17,8 @@ export interface Failed {
   readonly effect?: string;
   /** The rows are sound, and only the mail differs. */
   readonly isOnlyMail?: true;
+  /** Of the mail, only a subject differs. */
+  readonly isOnlySubject?: true;
   /** What the calls changed in the rows, in this run or in a serial order. */
   readonly written: readonly Change[];
   /** A call raises and its write is missing, although in any serial order both calls succeed and write. */

@@ -17,6 +17,8 @@ export interface Finished {
   readonly writes: readonly (Omit<WriteGroup, 'place'> & { readonly place?: Place | null })[];
   /** Of the application's schemas. */
   readonly tables: readonly string[];
+  /** The functions that only tests call, and the workers whose jobs do not overlap. */
+  readonly callers?: Readonly<Record<'uncalled' | 'alone', readonly string[]>>;
 }
 
 export interface Context extends Finished {
@@ -73,7 +75,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     };
   };
 
-  const scenarioOf = ({ key, kind, a, b }: Pair): Scenario => ({
+  const scenarioOf = ({ key, kind, a, b }: Pair, isRace = true): Scenario => ({
     id: key,
     name: `${titleOf(a)} with ${partnerOf(kind, a, b)}`,
     ...(b.place && { place: b.place }),
@@ -83,6 +85,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     limits,
     optional: true,
     hasEffects: true,
+    ...whyUnlikely(a, b, isRace, context),
     ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' }),
     // A call that its test refused writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
@@ -99,10 +102,17 @@ export function planOf(selection: Selection, context: Context): Plan {
     return { ...group, ...(place && { place }), ...(group.reason === 'library' && { isOwnTable: group.tables.some(isOwn) }) };
   });
 
-  const crashed = context.crashes?.pairs.map((pair) => crashScenario(scenarioOf(pair), pair.a)) ?? [];
-  const scenarios = [...selection.pairs.map(scenarioOf), ...crashed, ...derived.pairs.map(scenarioOf)];
+  const crashed = context.crashes?.pairs.map((pair) => crashScenario(scenarioOf(pair, false), pair.a)) ?? [];
+  const scenarios = [...selection.pairs.map((pair) => scenarioOf(pair)), ...crashed, ...derived.pairs.map((pair) => scenarioOf(pair))];
   const notes = [...notesOf(selection, unrecorded, derived), ...(context.crashes?.notes ?? [])];
   return { scenarios, code: { writers }, writes, unexercised, notes };
+}
+
+function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: Finished): Pick<Scenario, 'unlikely'> {
+  const uncalled = [a, b].find((call) => call.arity !== null && callers?.uncalled.includes(functionOf(call)));
+  if (uncalled) return { unlikely: `Only tests call ${nameOf(uncalled)}.` };
+  const isOneWorker = isRace && a.job && a.module === b.module && a.arguments === b.arguments && callers?.alone.includes(a.module);
+  return isOneWorker ? { unlikely: 'The worker is unique or scheduled, so this takes a job that runs for an hour or is rescued.' } : {};
 }
 
 function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {

@@ -2,7 +2,7 @@ defmodule Netsplit.Record do
   @moduledoc "Records the calls that a project's tests make, in the VM of `mix test`."
 
   alias Netsplit.Patch
-  alias Netsplit.Record.{Actions, Calls, Check, Log, Modules, State, Writes}
+  alias Netsplit.Record.{Actions, Callers, Calls, Check, Log, Modules, State, Writes}
 
   @clients [Ecto.Adapters.SQL, Oban, Oban.Worker, Ash, Ash.CodeInterface, AshPhoenix.Form]
 
@@ -61,9 +61,9 @@ defmodule Netsplit.Record do
 
   @doc """
   Runs after the last test. Returns the public functions of the modules that matter, the writes
-  that are in no logged call, and the tables of the application's schemas.
+  that are in no logged call, the tables of the application's schemas, and what `Callers` finds.
   """
-  @spec finish(map) :: %{functions: [map], writes: [map], tables: [String.t()]}
+  @spec finish(map) :: %{functions: [map], writes: [map], tables: [String.t()], callers: map}
   def finish(_) do
     {repos, own} = :persistent_term.get(__MODULE__)
     matter = Enum.filter(own, &(Modules.writes?(&1, repos) or Log.called?(&1.module)))
@@ -75,7 +75,8 @@ defmodule Netsplit.Record do
           table <- source(module),
           do: table
 
-    %{functions: functions(matter, repos) ++ actions(own), writes: writes, tables: tables}
+    functions = functions(matter, repos) ++ actions(own)
+    %{functions: functions, writes: writes, tables: tables, callers: Callers.find(own)}
   end
 
   defp source(schema) do

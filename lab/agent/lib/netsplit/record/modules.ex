@@ -169,6 +169,21 @@ defmodule Netsplit.Record.Modules do
     not String.starts_with?(Atom.to_string(name), ["_", "MACRO-", "module_info", "child_spec"])
   end
 
+  @doc "The names of the functions that another function of this module calls."
+  @spec called_inside(module) :: [atom]
+  def called_inside(module) do
+    for {{caller, _}, calls} <- calls_by_function(forms(module)),
+        call <- calls,
+        name <- inside(call, module),
+        name != caller,
+        uniq: true,
+        do: name
+  end
+
+  defp inside({:local, name, _arity}, _module), do: [name]
+  defp inside({:remote, module, name}, module), do: [name]
+  defp inside(_call, _module), do: []
+
   @doc "Whether `module` branches on the result of `check`, and calls `write` in a branch."
   @spec branches?(module, {module, atom}, {module, atom}) :: boolean
   def branches?(module, check, write) do

@@ -60,3 +60,14 @@ defmodule Shop.Jobs.Backlog do
     end)
   end
 end
+
+# Two runs at once both insert a fee. Only those of `Often` can overlap.
+for {name, options} <- [Daily: [], Often: [], Unique: [unique: [period: {1, :hour}]]] do
+  defmodule Module.concat(Shop.Jobs, name) do
+    use Oban.Worker, options
+
+    def perform(%Oban.Job{args: %{"id" => id}}) do
+      {:ok, Shop.Repo.get_by(Shop.Fee, order_id: id) || Shop.Repo.insert!(%Shop.Fee{order_id: id})}
+    end
+  end
+end

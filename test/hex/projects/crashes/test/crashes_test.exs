@@ -36,6 +36,12 @@ defmodule CrashesTest do
     end)
   end
 
+  for worker <- [Jobs.Daily, Jobs.Often, Jobs.Unique] do
+    test "#{worker}", %{order: order} do
+      assert {:ok, _} = perform_job(unquote(worker), %{id: order.id})
+    end
+  end
+
   test "a backlog" do
     Repo.insert!(%Order{})
     assert {:ok, _} = perform_job(Jobs.Backlog, %{})
