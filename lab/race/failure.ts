@@ -21,7 +21,8 @@ type Oracle = 'nodes' | 'schedule';
 export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenario, names: Names): RaceFailure {
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
-  const { message, ...problem } = oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, evidence.calls);
+  const { message, ...problem } =
+    oracle === 'nodes' ? nodesProblem(evidence.calls) : scheduleProblem(failed, withChecks(evidence.calls, scenario));
   const failure = {
     ...problem,
     ...(isMinor(failed, scenario) && { severity: 'warning' as const }),
@@ -32,8 +33,15 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
     ...savedAs({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls, run),
   };
   return failed.isOnlySubject && !failed.bothSucceed
-    ? asInformation(failure, 'Each recipient gets as many mails as in a serial order.')
+    ? asInformation({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.')
     : failure;
+}
+
+/** The write of a get-or-create repeats in a serial order too, unless it follows its check. */
+function withChecks(names: Names, scenario: Scenario): Names {
+  const titled = (side: Side, call = scenario[side]) =>
+    call.kind === 'recorded' && call.after ? `${names[side]} after ${call.after}` : names[side];
+  return { a: titled('a'), b: titled('b') };
 }
 
 /** It loses its race file, since the scenario passes. */

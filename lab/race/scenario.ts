@@ -21,6 +21,8 @@ export interface RecordedCall {
   readonly function: string;
   /** Null for an action of Ash: `module` is its resource, and `function` its name. */
   readonly arity: number | null;
+  /** Of a get-or-create: the call that found nothing, as `Shop.get/1`. */
+  readonly after?: string;
   /** Absolute path of a file with the list of arguments, in the external term format. */
   readonly argumentsFile: string;
   /** Absolute path of a file with what its mocks answered. It exists only if any did. */

@@ -278,10 +278,11 @@ for (const [name, PATH, skip] of [
           severity === 'info' ? [message.split('. ').at(-1)] : [],
         ),
         coverage,
+        messages: findings.map(({ message }: { message: string }) => message).join('\n'),
         verdicts: scenarios.map(({ name, status, reason }: Record<string, string>) => `${name}: ${reason ?? status}`).sort(),
       };
     };
-    const { verdicts, coverage, remarks } = await run('--from-tests', '--save');
+    const { verdicts, coverage, messages, remarks } = await run('--from-tests', '--save');
     assert.deepEqual(verdicts, [
       'Carts.add/1 with itself: passed',
       'Carts.create/1 after Carts.get/1 with itself: failed',
@@ -294,6 +295,7 @@ for (const [name, PATH, skip] of [
       'Carts.only_tested/1 with itself: passed',
       'Carts.open/1 after Carts.fetch/1 with itself: failed',
     ]);
+    assert.match(messages, /^Carts\.open\/1 after Carts\.fetch\/1 races with itself/m);
     assert.deepEqual(remarks, ['Only tests call Carts.only_tested/1.']);
     assert.match(coverage.join('\n'), /Left out \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1 /);
     if (name !== '') return;

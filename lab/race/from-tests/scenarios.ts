@@ -68,6 +68,7 @@ export function planOf(selection: Selection, context: Context): Plan {
       module,
       function: name,
       arity,
+      ...(call.check && { after: `${call.check.name}/${call.check.arity}` }),
       argumentsFile: fileOf(call.arguments),
       answersFile: fileOf(`${call.answers}.answers`),
       ...(text !== undefined && { text: relative(text, first) }),
