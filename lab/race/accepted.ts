@@ -43,6 +43,8 @@ export function twoSuccesses(
   const names = [a.function, b.function];
   const setsStatus = names.some((name) => managing.test(name) || marking.test(name));
   if (names.every((name) => isUsedUp(name, written, refusals))) return 'harmful';
+  // The rows are those of a serial order, in which the later delete only finds nothing.
+  if (names.every((name) => deleting.test(name)) && !handsOut) return 'harmless';
   // Two admins who approve one order differ only in who is noted for it. A lock has a holder, and `set` names no status.
   if (isWinnerStored) return derived === 'sibling' && setsStatus && !words('lock|set').test(a.function) ? 'unclear' : 'harmful';
   // Derived calls that leave the same rows in either order are one request, such as `cancel(order)` and `move(order, :cancelled)`.
@@ -67,8 +69,9 @@ const singleUse = words('tokens?|vouchers?|coupons?|otps?|nonces?|codes?|magic_l
 const secretOfRow = words('token|otp|nonce');
 /** Doing one of these twice gives nobody anything. */
 const managing = words(
-  'delete|remove|destroy|revoke|discard|cancel|close|purge|prune|clear|release|expire|invalidate|archive|(?:de)?activate|enable|disable|suspend|pause|publish|approve|log_?out|sign_?out|(?:update|change)_(?:user_)?email|email_change',
+  'delete|remove|destroy|revoke|discard|cancel|close|purge|prune|clear|release|expire|invalidate|archive|(?:de)?activate|enable|disable|suspend|pause|publish|approve|log_?out|sign_?out|(?:update|change)_(?:user_)?email|email_change|confirm_(?:user|email|account)',
 );
+const deleting = words('delete|remove|destroy');
 /** These only set or undo a status, unless they use something up, as `mark_used` does. */
 const marking = words(
   'mark|set|confirm|complete|finish|resolve|reject|decline|dismiss|hide|lock|block|ban|reopen|restore|un(?!lock|i)[a-z]+',

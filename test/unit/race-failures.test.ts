@@ -82,6 +82,8 @@ test('two successes of one request matter if something is used up, and not if a 
     [false, 'revoke', 'api_tokens', { revoked: 'false' }, { revoked: 'true' }, 'revoked'],
     [false, 'delete_token', 'api_tokens', { name: 'ci' }, undefined, 'not_found'],
     [false, 'update_user_email', 'users_tokens', { context: 'change' }, undefined, 'transaction_aborted'],
+    [false, 'confirm_user', 'users_tokens', { context: 'confirm' }, undefined, 'not_found'],
+    [true, 'confirm_payment', 'payment_tokens', { context: 'confirm' }, undefined, 'not_found'],
     [false, 'unfollow', 'follows', { name: 'ann' }, undefined, 'not_found'],
   ];
   for (const [isReported, name, of, before, after, reason] of cases) {
@@ -98,6 +100,7 @@ test('two successes of different requests matter', () => {
   const close = recorded('close', 'Repo.get_by!(Offer, [id: 1])');
   const preloaded = recorded('close', '%{Repo.get_by!(Offer, [id: 1]) | buyer: nil}');
   assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf(story)), false);
+  assert.equal(isAccepted(scenarioOf(recorded('delete_team'), recorded('remove_member')), failureOf(story)), true);
   const verdictOf = (name: string, x: string, y: string) =>
     twoSuccesses(scenarioOf(recorded(name, x), recorded(name, y)), failureOf(story));
   assert.equal(verdictOf('accept', '1, "ann"', '1, "bob"'), 'harmful');
