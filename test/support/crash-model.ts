@@ -10,14 +10,30 @@ import { type Damaged, survivesRetry } from '../../lab/oracles/race/retry';
  */
 export type Operation =
   | ('check' | 'mark' | 'read' | 'begin' | 'commit')
-  | ('set' | 'add' | 'take' | 'insert' | 'upsert' | 'next' | 'clear' | 'refill' | 'log' | 'lease' | 'release' | 'try' | 'renumber')
+  | (
+      | 'set'
+      | 'add'
+      | 'take'
+      | 'insert'
+      | 'upsert'
+      | 'next'
+      | 'clear'
+      | 'refill'
+      | 'log'
+      | 'lease'
+      | 'release'
+      | 'try'
+      | 'renumber'
+      | 'begin plan'
+      | 'extend'
+    )
   | ('job' | 'mail' | 'charge' | 'charge once');
 
 type Row = Record<string, string | null>;
 type World = Record<string, Row[]>;
 
 const initial = (): World => ({
-  accounts: [{ id: '700000001', plan: 'free', token: null }],
+  accounts: [{ id: '700000001', plan: 'free', token: null, paid_until: '2030-01-01' }],
   wallets: [
     { id: '710000001', balance: '10' },
     { id: '710000002', balance: '20' },
@@ -46,6 +62,8 @@ const writes: Partial<Record<Operation, Write>> = {
   take: ['wallets', move(1, 'balance', -5)],
   try: ['tasks', move(0, 'attempts', 1)],
   renumber: ['tasks', ([row = {}]) => Object.assign(row, { position: '0' })],
+  'begin plan': ['accounts', ([row = {}]) => Object.assign(row, { plan: 'changing' })],
+  extend: ['accounts', ([row = {}]) => Object.assign(row, { paid_until: `${Number(row.paid_until?.slice(0, 4)) + 1}-01-01` })],
   lease: ['tasks', ([row = {}]) => Object.assign(row, { locked_until: '2030-01-01 00:05:00' })],
   release: ['tasks', ([row = {}]) => Object.assign(row, { locked_until: null })],
   insert: ['fees', insert],

@@ -83,10 +83,7 @@ function reported(program: readonly Operation[], isJob = false) {
 }
 
 test('of two errors, the message names the value that stays wrong rather than a row that is missing', () => {
-  assert.match(
-    reported(['check', 'mark', 'insert', 'set']).message,
-    /`accounts\.plan` is free .* and `WRITE accounts` one transaction\.$/,
-  );
+  assert.match(reported(['check', 'mark', 'insert', 'set']).message, /`accounts\.plan` is free .* and `WRITE accounts` one transaction\.$/);
 });
 
 test('the severity is what a maintainer would do about it', () => {
@@ -98,6 +95,8 @@ test('the severity is what a maintainer would do about it', () => {
     ['info race-half-done 2', ['check', 'mark', 'log']],
     ['info race-half-done 2', ['check', 'mark', 'renumber']],
     ['error race-half-done 2', ['check', 'mark', 'renumber', 'set']],
+    ['error race-half-done 6', ['insert', 'check', 'begin', 'mark', 'begin plan', 'commit', 'set']],
+    ['error race-done-twice 1', ['extend'], true],
     ['info race-half-done 5', ['check', 'begin', 'mark', 'lease', 'commit', 'set', 'release']],
     ['error race-done-twice 2', ['check', 'add', 'mark']],
     ['error race-done-twice 1', ['take', 'add']],

@@ -104,6 +104,8 @@ function overshoots(change: Change, { expected, keys }: Compared): boolean {
   const earlier = valueBefore(change, expected.before, keys);
   const isList = (text: string) => /^[[{]/.test(text);
   if (isList(got) && isList(wanted)) return got.startsWith(wanted.slice(0, -1)) && goesOn(earlier?.length ?? 0, wanted.length, got.length);
+  const days = [earlier ?? '', wanted, got].map((text) => (/^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN));
+  if (!days.some(Number.isNaN)) return goesOn(...(days as [number, number, number]));
   if (!isNumber(got) || !isNumber(wanted)) return false;
   // A new value that merely differs may be a duration.
   return earlier !== undefined && isNumber(earlier)
@@ -131,7 +133,7 @@ function damageIn(table: string, compared: Compared, isIdempotent: boolean): rea
   // Only the retry writes it: it notes the recovery.
   if (isSame(expected.before, expected.tables, table) && !isWrittenBy('a')) return [];
   const [got, wanted] = [countIn(actual.tables, table), countIn(expected.tables, table)];
-  if (!isIdempotent && got === wanted && !isSame(actual.before, actual.tables, table)) return [];
+  if (!isIdempotent && isWrittenBy('b') && got === wanted && !isSame(actual.before, actual.tables, table)) return [];
   return [{ fault: 'half-done', table, changes }];
 }
 

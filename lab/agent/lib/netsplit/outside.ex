@@ -107,13 +107,12 @@ defmodule Netsplit.Outside do
       else: apply(Plug.Conn, :send_resp, [conn, status, body])
   end
 
-  @doc "Whether an exception says that nobody has stubbed the call."
+  @doc "Whether an exception says that nobody has stubbed the call, or that its expectations are used up."
   @spec unstubbed?(term) :: boolean
-  def unstubbed?(%{__struct__: Mox.UnexpectedCallError, message: text}),
-    do: String.starts_with?(text, "no expectation defined")
+  def unstubbed?(%{__struct__: Mox.UnexpectedCallError}), do: true
 
   def unstubbed?(%RuntimeError{message: text}),
-    do: String.starts_with?(text, "cannot find mock/stub")
+    do: String.starts_with?(text, ["cannot find mock/stub", "no mock or stub for"])
 
   def unstubbed?(_reason), do: false
 

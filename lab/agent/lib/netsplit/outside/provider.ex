@@ -30,7 +30,8 @@ defmodule Netsplit.Outside.Provider do
            unassign unsubscribe expire invalidate purge clear release lock unlock mark sync ensure
            confirm upload store save write replace rename modify change identify ack acknowledge)
   @sends ~w(send deliver notify email mail sms text push publish charge pay refund transfer)
-  @creates ~w(create add new issue post submit register open start make place book)
+  @creates ~w(create add new issue post submit register open start make place book invite provision
+              enroll debit credit withdraw deposit)
   # What nobody minds having two of.
   @passing ~w(session sessions token tokens url link uuid id embedding embeddings completion
               completions preview quote quotes estimate signature)
@@ -42,6 +43,7 @@ defmodule Netsplit.Outside.Provider do
   # A file or a value too many is left over, and does no harm.
   @storing ~w(put upload store save write)
   @prepositions ~w(for by from of with to)
+  @formats ~w(json xml php aspx asmx cgi)
   @methods ~w(get head options post put patch delete)
 
   @doc "Whether a call creates what an earlier one looked for, as `create_user` after `find_user`."
@@ -84,7 +86,7 @@ defmodule Netsplit.Outside.Provider do
           :sets
 
         true ->
-          kind(words(last |> String.split(":") |> List.last() |> Path.rootname()))
+          kind(words(operation(last)))
       end
 
     name = "#{method} #{uri.host}/#{Enum.map_join(route(uri.path), "/", &(&1 || ":id"))}"
@@ -92,6 +94,11 @@ defmodule Netsplit.Outside.Provider do
     parts = Enum.take(parts, if(List.last(parts) == "search", do: -2, else: -1))
     words = [String.downcase(method) | Enum.flat_map(parts, &words/1)]
     meaning(kind, name, words, [uri.path], all, [uri.path | content])
+  end
+
+  # As in `messages.json`, `models/x:predict` and `chat.postMessage`.
+  defp operation(segment) do
+    segment |> String.split([":", "."]) |> Enum.reject(&(&1 in @formats)) |> List.last() || ""
   end
 
   defp hook?(uri), do: "#{uri.host}#{uri.path}" =~ "hook"

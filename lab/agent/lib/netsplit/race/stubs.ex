@@ -86,10 +86,17 @@ defmodule Netsplit.Race.Stubs do
 
   defp set_up({:defmock, [mock, options]}, mock), do: apply(Mox, :defmock, [mock, options])
 
-  defp set_up({:put_env, [app, key, mock]}, mock),
-    do: everywhere(Hooks, :put_env_for_schedule, [app, key, mock])
+  defp set_up({:put_env, [app, key, value | _]}, mock) do
+    if names?(value, mock), do: everywhere(Hooks, :put_env_for_schedule, [app, key, value])
+  end
 
   defp set_up(_call, _mock), do: :ok
+
+  defp names?(mock, mock), do: true
+  defp names?([head | tail], mock), do: names?(head, mock) or names?(tail, mock)
+  defp names?(tuple, mock) when is_tuple(tuple), do: names?(Tuple.to_list(tuple), mock)
+  defp names?(%{} = map, mock), do: names?(Map.values(map), mock)
+  defp names?(_leaf, _mock), do: false
 
   # The test helper does not run on a node. These are its lines that define a mock or put one in place.
   defp of_helper do

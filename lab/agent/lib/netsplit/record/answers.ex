@@ -30,7 +30,7 @@ defmodule Netsplit.Record.Answers do
   @spec logged(pos_integer) :: [map]
   def logged(id) do
     :ets.update_element(__MODULE__, self(), {3, id})
-    for {_, moments} <- :ets.take(__MODULE__, {:effects, id}), moment <- moments, do: moment
+    for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), moment <- moments, do: moment
   end
 
   @doc "Notes an effect of a process that works for a call."

@@ -71,3 +71,10 @@ for {name, options} <- [Daily: [], Often: [], Unique: [unique: [period: {1, :hou
     end
   end
 end
+
+defmodule Shop.Jobs.InTask do
+  use Oban.Worker
+
+  def perform(%Oban.Job{args: %{"id" => id}}),
+    do: Task.await(Task.async(fn -> Shop.Mailer.notify(id) end)) # info race-done-twice
+end

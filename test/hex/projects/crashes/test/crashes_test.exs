@@ -36,7 +36,7 @@ defmodule CrashesTest do
     end)
   end
 
-  for worker <- [Jobs.Daily, Jobs.Often, Jobs.Unique] do
+  for worker <- [Jobs.Daily, Jobs.Often, Jobs.Unique, Jobs.InTask] do
     test "#{worker}", %{order: order} do
       assert {:ok, _} = perform_job(unquote(worker), %{id: order.id})
     end

@@ -25,7 +25,7 @@ defmodule Shop.Bank do
   @callback refund(integer) :: :ok
   @callback get_rate(String.t()) :: integer
 
-  def client, do: Application.fetch_env!(:shop, :bank)
+  def client, do: Application.fetch_env!(:shop, :bank)[:client]
 end
 
 defmodule Shop.Teller do
