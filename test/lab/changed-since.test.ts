@@ -29,6 +29,7 @@ const tests = {
   struct: 'Shop.Orders.built()',
   behaviour: 'Shop.Orders.pay()',
   job: 'Shop.Orders.ship()',
+  message: 'Shop.Teller.pay()',
   resource: 'Shop.Report.write()',
   fixture: 'import Fixtures; ticket()',
   same_function: 'Shop.Stock.note()',
@@ -54,6 +55,11 @@ const version = (n: 1 | 2): Files => ({
   'apps/shop/lib/parts.ex': `defmodule Shop.Macros, do: defmacro(number, do: ${n})
     defmodule Shop.Order, do: defstruct(count: ${n})
     defmodule Shop.Card, do: def(charge, do: ${n})
+    defmodule Shop.Teller do
+      def pay, do: GenServer.call(elem(:gen_server.start(Module.concat([:Shop, :Teller]), nil, []), 1), :pay)
+      def init(state), do: {:ok, state}
+      def handle_call(:pay, _, state), do: {:stop, :normal, ${n}, state}
+    end
     defmodule Shop.Worker, do: def(perform(_), do: ${n})`,
   'apps/shop/lib/orders.ex': `defmodule Shop.Orders do
       require Shop.Macros
@@ -194,5 +200,9 @@ test('only the tests and scenarios that can reach a change run, and the rest is 
   assert.doesNotMatch(named.stderr, /Recording|Starting two nodes/);
   assert.match(named.stdout, /^No findings\. No scenario ran; no test reaches what has changed since base\.\n/);
   assert.match(named.stdout, /\nNot recorded: 1 of 1 test file, .*\nNever exercised: .*Shop\.Stock\.sell\/0 /s);
+
+  writeProject({ 'apps/shop/lib/steps.ex': 'defmodule Shop.Steps, do: def(up, do: Ecto.Migration.execute("SELECT 1"))' }, root);
+  const migrated = await race('--from-tests', '--changed-since', 'base', '--format', 'json', 'apps/web/test/same_route_test.exs');
+  assert.equal(JSON.parse(migrated.stdout).changed.selectsAll, 'Shop.Steps', migrated.stderr);
   assert.deepEqual(scratchDatabases(postgres), []);
 });

@@ -51,7 +51,7 @@ function project(modules: Modules, tests: Readonly<Record<string, Partial<Unit>>
         name: each,
         arities: [1],
         applies: [],
-        attaches: false,
+        isAmbient: false,
         ...given,
       })),
       ...rest,
@@ -199,7 +199,7 @@ test('what runs at the start, or inside every call, selects all', () => {
     {
       App: [{ start: { ...calls('Cache.init'), mentions: ['Sweeper'] } }],
       Cache: [{ init: {} }],
-      Sweeper: [{ init: { attaches: true, ...calls('Audit.handle') }, sweep: {} }],
+      Sweeper: [{ init: { isAmbient: true, ...calls('Audit.handle') }, sweep: {} }],
       Audit: [{ handle: {} }],
       Json: [{ encode: {} }],
     },
@@ -208,6 +208,18 @@ test('what runs at the start, or inside every call, selects all', () => {
   );
   for (const name of ['App.start', 'Cache.init', 'Audit.handle', 'Json.encode']) assert.equal(changing(code, name).all, name);
   assert.deepEqual(testsOf(changing(code, 'Sweeper.sweep')), []);
+});
+
+test('the start of a supervised child selects all, and its other functions do not', () => {
+  const modules: Modules = { App: [{ start: { mentions: ['Locks'] } }], Locks: [{ init: {}, take: {} }], Shop: [{ buy: {} }] };
+  const code = project(modules, { buy: calls('Shop.buy') }, { starts: ['App'] });
+  assert.deepEqual([changing(code, 'Locks.init').all, changing(code, 'Locks.take').all], ['Locks.init', undefined]);
+});
+
+test('an attribute that a macro read changes its module when it is removed', () => {
+  const present = shop.files.find(({ path }) => path === 'lib/Card.ex') ?? assert.fail();
+  const former = { ...present, units: [...present.units, unit('Card', '@decorate')] };
+  assert.deepEqual(testsOf(new Impact({ ...shop, former: [former] }, [{ path: former.path, namedBy: [] }], places)), ['pay']);
 });
 
 test('code is compared by what it means, not by its file', () => {

@@ -36,8 +36,8 @@ export interface CompiledFunction extends References {
   readonly arities: readonly number[];
   /** The modules of which it calls a function whose name is computed. */
   readonly applies: readonly string[];
-  /** Whether it attaches a telemetry handler. */
-  readonly attaches: boolean;
+  /** Whether it attaches a telemetry handler, or is part of a migration. */
+  readonly isAmbient: boolean;
 }
 
 export interface CompiledModule {

@@ -66,7 +66,7 @@ export class Graph {
   readonly calls = new Edges();
   /** Those, and all that may be called through a variable, a library, a message or a request. */
   readonly all = new Edges();
-  /** What runs for every test and every call: the start of the application, telemetry handlers, and what dependencies are configured with. */
+  /** What runs for every test and every call: the start of the application and of its children, migrations, telemetry handlers, and what dependencies are configured with. */
   readonly ambient: ReadonlySet<string>;
   readonly modules: ReadonlyMap<string, CompiledModule>;
   /** The nodes that have source text. */
@@ -104,9 +104,13 @@ export class Graph {
 
     for (const module of modules) this.#addModule(module);
     for (const file of files) this.#addFile(file);
-    // A callback may have been removed.
-    for (const { module, name, kind } of former.flatMap(({ units }) => units))
-      if (kind === 'public') this.all.add(whole(module), nodeOf(module, name));
+    // A callback may have been removed, or an attribute that a macro read.
+    for (const { units } of former)
+      for (const { module, name, kind } of units) {
+        if (kind === 'public') this.all.add(whole(module), nodeOf(module, name));
+        if (kind === 'attribute' && !units.some((unit) => unit.module === module && unit.locals.includes(name)))
+          this.#call(nodeOf(module), nodeOf(module, name));
+      }
     for (const { modules: targets } of this.#routes) for (const target of targets) this.all.add(allRoutes, whole(target));
     this.all.add(allRoutes, pipelines);
     for (const { key, modules: values } of code.configured) for (const value of values) this.#mention(nodeOf(key), value);
@@ -119,13 +123,18 @@ export class Graph {
 
   #ambient(): ReadonlySet<string> {
     const { modules, files, starts, configured } = this.code;
-    const attaching = modules.flatMap(({ name, functions }) =>
-      this.testing.has(name) ? [] : functions.flatMap((each) => (each.attaches ? [nodeOf(name, each.name)] : [])),
+    const marked = modules.flatMap(({ name, functions }) =>
+      this.testing.has(name) ? [] : functions.flatMap((each) => (each.isAmbient ? [nodeOf(name, each.name)] : [])),
     );
     const helpers = files.flatMap(({ path }) => (path.endsWith('test_helper.exs') ? [nodeOf(encodeURI(path))] : []));
     const given = nodeOf('(any)', 'dependency');
     for (const { isOwn, modules: values } of configured) if (!isOwn) for (const value of values) this.#mention(given, value);
-    const roots = [...starts.map((module) => nodeOf(module, 'start')), ...attaching, ...helpers];
+    const begun = starts.map((module) => nodeOf(module, 'start'));
+    // A supervisor only names its children.
+    const children = [...this.all.from(begun)].filter(
+      (node) => / (?:child_spec|start_link|init|handle_continue)$/.test(node) && this.modules.get(moduleOfNode(node))?.kind !== 'web',
+    );
+    const roots = [...begun, ...children, ...marked, ...helpers];
     return new Set([...this.calls.from(roots), ...this.all.from([given])]);
   }
 

@@ -71,7 +71,7 @@ defmodule Netsplit.Reach.Compiled do
     {modules, atoms} =
       Enum.split_with(for({:atom, atom} <- references, do: inspect(atom)), &module?/1)
 
-    implied = Enum.flat_map(calls, &implied/1) -- exports
+    implied = Enum.flat_map(calls, &implied/1)
     dynamic = for({:dynamic, f, arity} <- references, do: {f, arity}) ++ implied
     names? = modules != [] or List.keymember?(calls, Application, 0)
 
@@ -84,9 +84,12 @@ defmodule Netsplit.Reach.Compiled do
       atoms: if(names?, do: atoms, else: []),
       applies: for({:apply, m} <- references, do: inspect(m)),
       dynamic: for({f, arity} <- dynamic, uniq: true, do: %{name: f, arity: arity}),
-      attaches: {:telemetry, :attach} in calls or {:telemetry, :attach_many} in calls
+      isAmbient: Enum.any?(calls, &ambient?/1)
     }
   end
+
+  defp ambient?({:telemetry, name}), do: name in [:attach, :attach_many]
+  defp ambient?({module, _name}), do: module == Ecto.Migration
 
   defp plain(name), do: String.replace_prefix(Atom.to_string(name), "MACRO-", "")
   defp module?(text), do: match?(<<first, _::binary>> when first in ?A..?Z, text)

@@ -8,7 +8,7 @@ defmodule Netsplit.Reach.Written do
   @public ~w(def defmacro defguard defdelegate)a
   @private ~w(defp defmacrop defguardp)a
   @prose ~w(doc moduledoc typedoc spec type typep opaque callback macrocallback impl dialyzer)a
-  @requests ~w(get post put patch delete head options live follow_redirect dispatch)a
+  @requests ~w(get post put patch delete head options live live_redirect follow_redirect dispatch)a
   # These go wherever a page leads.
   @browsing ~w(visit feature)a
   @forms ~w(submit_form follow_trigger_action)a
