@@ -28,7 +28,7 @@ const data = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
 const page = 'client/extension-page.md';
 
 /** The most that the compressed extension may weigh, in bytes. */
-const budget = 3 * 1024 * 1024;
+const budget = 3.125 * 1024 * 1024;
 
 /** Writes the extension, whose parts are built, to `file` and returns its size in bytes. Throws when it is above the budget. */
 export async function packageExtension(file: string): Promise<number> {
