@@ -24,9 +24,7 @@ defmodule Netsplit.Database.Guard do
 
   @doc "The module that reads and sets the database in an adapter's options, if the lab supports it."
   @spec targets(module) :: module | nil
-  def targets(@postgres), do: Target
-  def targets(@sqlite), do: SQLite.Target
-  def targets(_adapter), do: nil
+  def targets(adapter), do: Map.get(%{@postgres => Target, @sqlite => SQLite.Target}, adapter)
 
   @doc "Without `sandbox`, each Repo gets an ordinary pool, so that transactions commit."
   @spec install(%{routes: [route], sandbox: boolean}) :: nil

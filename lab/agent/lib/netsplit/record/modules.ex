@@ -97,7 +97,7 @@ defmodule Netsplit.Record.Modules do
 
   defp calls?(info, targets), do: Enum.any?(info.imports, &(elem(&1, 0) in targets))
 
-  @spec web?(t) :: boolean
+  @spec web?(%{:exports => keyword(arity), optional(atom) => term}) :: boolean
   def web?(info), do: {:action, 2} in info.exports or Enum.any?(@web, &(&1 in info.exports))
 
   @doc "Whether the module itself calls a function that writes, or that runs raw SQL."
