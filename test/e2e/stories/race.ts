@@ -119,7 +119,8 @@ step('a failure is a failed test, a squiggle on the stale read, and a page whose
   await shown().getByRole('heading', { level: 1, name: 'Hits.hit/1 races with itself' }).waitFor();
   await shown().getByRole('cell', { name: 'The write' }).getByRole('button', { name: 'lib/hits.ex:7' }).waitFor();
   await shown().getByRole('cell', { name: 'Goes stale' }).getByRole('button', { name: 'lib/hits.ex:5' }).click();
-  await workbench.page.locator('[id="status.editor.selection"]', { hasText: 'Ln 5,' }).waitFor();
+  // Not the status bar: on a busy machine VS Code hands the focus back to the page that was clicked.
+  await workbench.page.locator('.editor-instance .active-line-number', { hasText: /^5$/ }).waitFor();
   await workbench.underlined('error').waitFor();
   await workbench.picture('race-failure');
   await workbench.run('View: Focus Problems');
