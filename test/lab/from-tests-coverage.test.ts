@@ -29,7 +29,7 @@ const source = `defmodule Shop do
   def untested(n \\\\ 1), do: Repo.query!("SELECT set_stock($1)", [n])
   def crash, do: Repo.transaction(fn -> {Repo.query!("INSERT INTO log VALUES ('crash')"), Repo.query!("SELECT 1 / 0")} end)
   def attempt, do: {:error, Repo.query!("INSERT INTO log VALUES ('attempt')").num_rows}
-  def mocked, do: {Process.get(:mock).(), Repo.query!("INSERT INTO log VALUES ('mocked')")}
+  def mocked, do: {:persistent_term.get(:mock).(), Repo.query!("INSERT INTO log VALUES ('mocked')")}
   def job, do: Repo.query!("INSERT INTO log VALUES ('job')")
 
   def accept(%NaiveDateTime{microsecond: {_, 6}} = expires, %DateTime{microsecond: {_, 0}} = sent, %Date{} = day) do
@@ -89,7 +89,7 @@ const root = writeProject({
      test "no change", do: {Shop.stock(), Shop.nothing()}
      test "an aborted transaction", do: assert_raise(Postgrex.Error, ~r/division/, &Shop.crash/0)
      test "a refusal", do: Shop.attempt()
-     test "a mock", do: {Process.put(:mock, fn -> :ok end), Shop.mocked()}
+     test "a mock", do: {:persistent_term.put(:mock, fn -> :ok end), Shop.mocked()}
      test "a task", do: Task.await(Task.async(&Shop.job/0))
      test "a controller", do: Shop.Controller.action(nil, nil)`,
   ),
