@@ -185,6 +185,8 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
   const everywhere = await race(root);
   assert.deepEqual(everywhere.report?.scenarios.map(({ path: at }: Record<string, string>) => at).sort(), [
     'apps/web/test/netsplit/web.race.exs',
+    'test/netsplit/club_accept_club_reject.race.exs',
+    'test/netsplit/club_leave.race.exs',
     'test/netsplit/shop_order_once.race.exs',
     file,
   ]);

@@ -61,6 +61,12 @@ interface Finding {
   readonly race: { line: number; steps: readonly { label: string }[]; raceFile?: object; raceFileWithheld?: true };
 }
 
+interface Result {
+  readonly name: string;
+  readonly status: string;
+  readonly failures: readonly { readonly severity: string; readonly steps: readonly { label: string }[] }[];
+}
+
 test('failures are ranked, placed and worded', async (t) => {
   const postgres = await startPostgres();
   t.after(() => postgres.stop());
@@ -76,11 +82,12 @@ test('failures are ranked, placed and worded', async (t) => {
     'sarif:out.sarif',
   );
   assert.equal(status, 1, stderr);
-  const { findings, scenarios }: { findings: readonly Finding[]; scenarios: readonly Record<string, string>[] } = reportOf(stdout);
+  const { findings, scenarios }: { findings: readonly Finding[]; scenarios: readonly Result[] } = reportOf(stdout);
   const at = (name: string) =>
     findings.find(({ race: { line } }) => line === lineOf(name)) ??
     assert.fail(`nothing at ${name}: ${findings.map(({ race: { line } }) => line)}`);
-  const statusOf = (name: string) => scenarios.find((scenario) => scenario.name === `Shop.${name} with itself`)?.status;
+  const withItself = (name: string) => scenarios.find((scenario) => scenario.name === `Shop.${name} with itself`);
+  const statusOf = (name: string) => withItself(name)?.status;
 
   await t.test('a stale argument is reported where it is checked, and the write is related', () => {
     assert.match(at('finish').message, /`counts\.parts` goes from \d+ to \d+ .* uses `state` of an argument .* Netsplit loads it/);
@@ -92,7 +99,8 @@ test('failures are ranked, placed and worded', async (t) => {
     for (const name of ['assign', 'adopt', 'award', 'rent', 'log_in'])
       assert.match(`${at(name).severity} ${at(name).message}`, /^error .* both calls succeed/);
     assert.deepEqual([statusOf('cancel/1'), statusOf('assign/2')], ['passed', 'passed']);
-    assert.deepEqual([at('collect').severity, statusOf('collect/1')], ['info', 'passed']);
+    assert.deepEqual([withItself('collect/1')?.failures[0]?.severity, statusOf('collect/1')], ['info', 'passed']);
+    assert.match(`${at('collect').severity} ${at('collect').message}`, /^error Shop\.collect\/1 races with Shop\.finish\/1: both/);
   });
 
   await t.test('a tie is information, and nothing harmless hides a lost update', () => {
@@ -103,11 +111,11 @@ test('failures are ranked, placed and worded', async (t) => {
     for (const name of ['add_counted_step', 'toggle_and_count'])
       assert.match(at(name).message, /one of two updates of `counts\.parts` is lost/);
     assert.match(`${at('invoice').severity} ${at('invoice').message}`, /^error .* two `invoices` rows get `number` \d/);
-    assert.equal(findings.length, 13);
+    assert.equal(findings.length, 14);
   });
 
   await t.test('comments, strings, CTEs and functions do not hide what a statement does', () => {
-    const labelsOf = (name: string) => [...new Set(at(name).race.steps.map(({ label }) => label))];
+    const labelsOf = (name: string) => [...new Set(withItself(`${name}/0`)?.failures[0]?.steps.map(({ label }) => label))];
     assert.deepEqual(labelsOf('invoice'), ['SELECT invoices', 'INSERT invoices']);
     assert.deepEqual(labelsOf('add_counted_step').slice(2), ['SELECT counts', 'SELECT (writes counts)']);
     assert.deepEqual(labelsOf('toggle_and_count'), ['SELECT counts', 'UPDATE counts']);
