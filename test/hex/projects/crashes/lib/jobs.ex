@@ -61,15 +61,23 @@ defmodule Shop.Jobs.Backlog do
   end
 end
 
-# Two runs at once both insert a fee. Only those of `Often` can overlap.
-for {name, options} <- [Daily: [], Often: [], Unique: [unique: [period: {1, :hour}]]] do
-  defmodule Module.concat(Shop.Jobs, name) do
-    use Oban.Worker, options
+# Two runs at once both insert a fee. Those of `Daily` and `Unique` do not overlap.
+defmodule Shop.Jobs.Often do
+  use Oban.Worker
+  def perform(%Oban.Job{args: %{"id" => id}}), do: charge(id)
 
-    def perform(%Oban.Job{args: %{"id" => id}}) do
-      {:ok, Shop.Repo.get_by(Shop.Fee, order_id: id) || Shop.Repo.insert!(%Shop.Fee{order_id: id})}
-    end
-  end
+  def charge(id),
+    do: {:ok, Shop.Repo.get_by(Shop.Fee, order_id: id) || Shop.Repo.insert!(%Shop.Fee{order_id: id})}
+end
+
+defmodule Shop.Jobs.Daily do
+  use Oban.Worker
+  def perform(%Oban.Job{args: %{"id" => id}}), do: Shop.Jobs.Often.charge(id)
+end
+
+defmodule Shop.Jobs.Unique do
+  use Oban.Worker, unique: [period: {1, :hour}]
+  def perform(%Oban.Job{args: %{"id" => id}}), do: Shop.Jobs.Often.charge(id)
 end
 
 defmodule Shop.Jobs.InTask do
