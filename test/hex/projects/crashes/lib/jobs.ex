@@ -84,5 +84,5 @@ defmodule Shop.Jobs.InTask do
   use Oban.Worker
 
   def perform(%Oban.Job{args: %{"id" => id}}),
-    do: Task.await(Task.async(fn -> Shop.Mailer.notify(id) end)) # info race-done-twice
+    do: Task.await(Task.async(fn -> {:ok, _} = Shop.Mailer.notify(id) end)) # info race-done-twice
 end
