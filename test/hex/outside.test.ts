@@ -50,10 +50,10 @@ test('an effect that happens twice fails, and so does its saved race until the c
 });
 
 test('a written race stubs a mock of the test helper, and is told which stub it lacks', async () => {
-  const setup = `id = Shop.Repo.insert!(%Shop.Order{}).id
+  const setup = `%{id: id} = order = Shop.Repo.insert!(%Shop.Order{})
     Mox.stub(Shop.BankMock, :refund, fn _ -> :ok end)
     Mox.expect(Shop.BankMock, :create_customer, fn _ -> {:ok, "cus_1"} end)`;
-  const calls = ['refund_in_server(id)', 'charge_in_task(id)', 'ship(id)', 'customer(id)'].flatMap((call) => [
+  const calls = ['refund_in_server(id)', 'charge_in_task(id)', 'ship(id)', 'customer(order)'].flatMap((call) => [
     '--call',
     `Shop.Twice.${call}`,
   ]);
@@ -61,6 +61,6 @@ test('a written race stubs a mock of the test helper, and is told which stub it 
   assert.equal(statusOf(result, 'refund_in_server(id) with itself'), 'failed', result.text);
   const reasonOf = (call: string) => result.scenarios.find(({ name }) => name.endsWith(`${call} with itself`))?.reason ?? '';
   assert.match(reasonOf('charge_in_task(id)'), /Shop.BankMock.get_rate\/1, which has no stub. Add one to the setup with Mox.stub/);
-  assert.match(reasonOf('customer(id)'), /Shop.BankMock.create_customer\/1, which has no stub/);
+  assert.match(reasonOf('customer(order)'), /Shop.BankMock.create_customer\/1, which has no stub/);
   assert.match(reasonOf('ship(id)'), /POST carrier.test\S+, which has no stub. Add one to the setup with Req.Test.stub/);
 });
