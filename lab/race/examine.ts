@@ -191,11 +191,13 @@ export class Examination {
     if (verdict.status === 'fail' && verdict.kind === 'state' && this.#ignoreTies(verdict)) verdict = await this.#trials.judge(run);
     if (verdict.status === 'pass' && verdict.because === 'details')
       this.#trials.notes.add('In some schedules the answers differ in their details.');
+    if (verdict.status === 'fail' && verdict.isOnlySubject)
+      return this.#note(describeFailure('schedule', verdict, this.scenario, this.stage.names));
     if (verdict.status === 'fail') this.#noteUnclear(verdict);
     const isWorse = ({ harm }: Failed) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
     const confirmed = await this.#trials.confirm(run, this.#worst?.harm ?? 0);
-    if (!confirmed || this.#isAccepted(confirmed) || !isWorse(confirmed)) return;
+    if (!confirmed || confirmed.isOnlySubject || this.#isAccepted(confirmed) || !isWorse(confirmed)) return;
     if (this.#worst) this.failures.splice(this.failures.indexOf(this.#worst.reported), 1);
     this.#worst = { ...confirmed, reported: describeFailure('schedule', confirmed, this.scenario, this.stage.names) };
     this.failures.push(this.#worst.reported);
@@ -203,9 +205,12 @@ export class Examination {
   }
 
   #noteUnclear(failed: Failed): void {
-    if (twoSuccesses(this.scenario, failed) !== 'unclear') return;
-    const unclear = describeUnclear(failed, this.scenario, this.stage.names);
-    if (!this.failures.some(({ rule }) => rule === unclear.rule)) this.failures.push(unclear);
+    if (twoSuccesses(this.scenario, failed) === 'unclear') this.#note(describeUnclear(failed, this.scenario, this.stage.names));
+  }
+
+  /** Information is never the worst failure, or it would hide others of its weight. */
+  #note(information: RaceFailure): void {
+    if (!this.failures.some(({ rule }) => rule === information.rule)) this.failures.push(information);
   }
 
   /** Returns whether there was a tie. */

@@ -32,9 +32,7 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
     differences: [...failed.differences, ...exceptions(run)],
     ...savedAs({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls, run),
   };
-  return failed.isOnlySubject && !failed.bothSucceed
-    ? asInformation({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.')
-    : failure;
+  return failed.isOnlySubject ? asInformation({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.') : failure;
 }
 
 /** The write of a get-or-create repeats in a serial order too, unless it follows its check. */

@@ -8,7 +8,9 @@ import { serializable } from '../../lab/oracles/race/serializable';
 import type { Failed } from '../../lab/oracles/race/verdict';
 import { isAccepted, twoSuccesses } from '../../lab/race/accepted';
 import { causeOf, staleReadOf } from '../../lab/race/culprit';
+import { defaultLimits, Examination } from '../../lab/race/examine';
 import { describeFailure } from '../../lab/race/failure';
+import type { Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
 import { planCalls } from '../../lab/race/written';
 
@@ -316,5 +318,34 @@ test('another subject of a mail is information, and another recipient or a mail 
   assert.deepEqual(
     [severityOf('ann Confirm'), severityOf('bob Welcome'), severityOf('ann Welcome', 'ann Welcome')],
     ['info', 'warning', 'warning'],
+  );
+});
+
+test('another subject in one schedule does not hide a mail too many in the next', async () => {
+  const mails = (...subjects: readonly string[]): Rows => ({ 'mail:sent': subjects.map((subject) => ({ to: 'ann', subject })) });
+  const [history, run] = historyOf({ serial: {}, actual: {} });
+  const stage: Stage = {
+    history: { ...history, runs: [] },
+    hasDatabase: true,
+    names: { a: 'invite', b: 'invite' },
+    wroteMemory: () => false,
+    checkCompared() {},
+    // The first call has three steps. A switch after one changes the subject, and one after two sends both mails.
+    async run({ order, prefix = [] }) {
+      const actors = order === undefined ? prefix : [...order].flatMap((side) => [side, side, side]);
+      const steps = actors.map((side, index) => ({
+        ...step(`${side} SELECT users`, 'invite:1'),
+        actor: side,
+        alternatives: index < 3 ? ['b'] : [],
+      }));
+      const rows = order === undefined ? (prefix.indexOf('b') === 1 ? mails('Confirm') : mails('Welcome', 'Welcome')) : mails('Welcome');
+      return { ...run, ...(order !== undefined && { order }), steps, rows };
+    },
+  };
+  const examination = new Examination({ ...scenarioOf(recorded('invite')), optional: true }, stage, defaultLimits, () => {});
+  await examination.run();
+  assert.deepEqual(
+    examination.failures.map(({ severity }) => severity),
+    ['warning', 'info'],
   );
 });

@@ -45,6 +45,7 @@ export function serializable(history: History, run: Run): Verdict {
     });
     const [nearest, ...others] = compared.sort((x, y) => x.harm - y.harm || x.size - y.size) as [(typeof compared)[0], ...Comparison[]];
     const isMail = isOnlyMail(nearest.changes) && observedText(actual) === observedText(nearest.expected);
+    const isSubject = isMail && kind === 'state' && !bothSucceed && nearest.changes.every(({ column }) => column === 'subject');
     return {
       status: 'fail',
       kind,
@@ -52,7 +53,7 @@ export function serializable(history: History, run: Run): Verdict {
       differences: differences(nearest, 'in a serial order'),
       harm: nearest.harm,
       ...(isMail && { isOnlyMail: true as const }),
-      ...(isMail && nearest.changes.every(({ column }) => column === 'subject') && { isOnlySubject: true as const }),
+      ...(isSubject && { isOnlySubject: true as const }),
       ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
       ...(kind === 'raises' &&

@@ -17,7 +17,7 @@ export interface Failed {
   readonly effect?: string;
   /** The rows are sound, and only the mail differs. */
   readonly isOnlyMail?: true;
-  /** Of the mail, only a subject differs. */
+  /** Nothing is wrong but the subject of a mail. */
   readonly isOnlySubject?: true;
   /** What the calls changed in the rows, in this run or in a serial order. */
   readonly written: readonly Change[];
