@@ -68,8 +68,8 @@ async function untilSaved(project: string, expected: Texts): Promise<void> {
     await delay(200);
   }
   for (const [file, text] of Object.entries(read())) assert.equal(text, expected[file]);
-  // An undo during a save would leave the file on the disk as it is.
-  await workbench.page.locator('.tab.dirty').first().waitFor({ state: 'detached' });
+  // An undo during a save would leave the file on the disk as it is. The badge also counts the files that have no tab.
+  await workbench.page.locator('.activitybar .badge[aria-label*="unsaved file"]').waitFor({ state: 'hidden' });
 }
 
 /** Puts the caret into the first occurrence of `part`. Returns its line. */
