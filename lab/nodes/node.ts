@@ -9,7 +9,7 @@ import { outOf } from './paths';
 import type { Project } from './project';
 import { type Event, type NoArgument, type Request, request } from './protocol';
 import type { Run } from './run';
-import { AgentError, TimeoutError, type Vm } from './vm';
+import { AgentError, TimeoutError, type Vm, withoutSpinning } from './vm';
 import { WorkingCopy } from './working-copy';
 
 interface Sources {
@@ -34,8 +34,8 @@ const programs = request<NoArgument, readonly number[]>('Netsplit.Control', 'pro
 
 export const startTimeoutMs = 60_000;
 
-/** Idle schedulers must not spin, and `Process.list/0` takes time in proportion to the process limit. */
-const emulatorFlags = '+S 2:2 +SDio 2 +sbwt none +sbwtdcpu none +sbwtdio none +P 32768 +Q 8192 +fnu +Bi -noinput'.split(' ');
+/** `Process.list/0` takes time in proportion to the process limit. */
+const emulatorFlags = `+S 2:2 +SDio 2 ${withoutSpinning} +P 32768 +Q 8192 +fnu +Bi -noinput`.split(' ');
 const distributionFlags = '-start_epmd false -epmd_module Elixir.Netsplit.Epmd -kernel inet_dist_use_interface {127,0,0,1}'.split(' ');
 
 export interface Identity {

@@ -15,7 +15,7 @@ import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { followUserBuild } from './user-build';
-import type { Vm } from './vm';
+import { type Vm, withoutSpinning } from './vm';
 
 export interface Application {
   readonly name: string;
@@ -93,7 +93,7 @@ export function mixEnvOf(env: Environment, fallback: string): string {
 export function mixCommand(run: Run, { root, mixEnv, build, layout, toolchain }: Location, args: readonly string[]): Command {
   return {
     program: 'elixir',
-    args: ['-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
+    args: ['--erl', withoutSpinning, '-pa', toolchain.agent, '-e', 'Netsplit.Control.mix()', '--', ...args],
     cwd: root,
     trees: [layout.mirror],
     env: {

@@ -24,6 +24,9 @@ type Message =
   | { readonly id: number; readonly error: string; readonly trace: string }
   | { readonly event: string; readonly data: unknown };
 
+/** Flags of `erl`: an idle scheduler that spins takes its core from the other VMs. */
+export const withoutSpinning = '+sbwt none +sbwtdcpu none +sbwtdio none';
+
 /** Long enough to drop a database. */
 const stopTimeoutMs = 15_000;
 

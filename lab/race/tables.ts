@@ -23,7 +23,7 @@ export class Tables {
   async afterSetup(): Promise<Rows> {
     const { database } = this;
     if (!database) return {};
-    await database.adopt();
+    if (!this.isSetupFixed || !this.#before || database.created.length > 0) await database.adopt();
     this.#afterSetup = database.created;
     this.#first ??= this.#afterSetup;
     this.#versions = await database.uncompared();

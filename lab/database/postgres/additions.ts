@@ -124,6 +124,16 @@ export function additionsSql(mark: string): string {
     FROM (${selects.join(' UNION ALL ')}) additions (rank, oid, kind, down, up))`;
 }
 
+/** An expression that is false only if there are no additions. It is much quicker than those that list them. */
+export function mayHaveAdditionsSql(mark: string): string {
+  const sources = sourcesOf(mark);
+  const selects = [...new Set(sources.map(({ catalog }) => catalog))].map((name) => {
+    const conditions = sources.flatMap(({ catalog, where = 'true' }) => (catalog === name ? [where] : []));
+    return `SELECT FROM ${name} WHERE oid > ${mark} AND (${conditions.join(' OR ')})`;
+  });
+  return `EXISTS (${selects.join(' UNION ALL ')})`;
+}
+
 /** An expression for a text that changes whenever the additions do. It is empty if there are none. */
 export function fingerprintSql(mark: string): string {
   const selects = sourcesOf(mark).map((source) => `SELECT o.oid || ':' || o.xmin ${from(source, mark)}`);

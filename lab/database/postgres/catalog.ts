@@ -102,6 +102,20 @@ const created = (mark: string) => `
     WHERE c.oid > ${mark} AND relkind IN ('r', 'p') AND NOT relispartition AND nspname !~ '^pg_'
   ) created (oid, nspname, relname) ORDER BY oid`;
 
+const unvalidated = `
+  FROM pg_constraint, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'DOMAIN ' || contypid::regtype ELSE 'TABLE ' || conrelid::regclass END) t (target)
+  WHERE NOT convalidated AND conislocal AND conparentid = 0`;
+
+/**
+ * A NOT VALID constraint, such as Oban's, holds for all later rows. So it is no obstacle if those of the migrations satisfy it. To drop and add it in
+ * each restore would discard the plans of all statements on its table. A foreign key stays as it is, since a test can turn its check off.
+ */
+export const validateStatement = `DO $$ DECLARE command text; BEGIN
+  FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${unvalidated} AND contype = 'c' LOOP
+    BEGIN EXECUTE command; EXCEPTION WHEN OTHERS THEN NULL; END;
+  END LOOP;
+END $$`;
+
 const obstacles = `
   SELECT json_build_object('off', format('ALTER TABLE ONLY %s DISABLE %s', sql, hook),
     'on', format('ALTER TABLE ONLY %s ENABLE %s %s', sql, CASE mode WHEN 'A' THEN 'ALWAYS' END, hook))
@@ -121,8 +135,7 @@ const obstacles = `
   UNION ALL
   SELECT json_build_object('off', format('ALTER %s DROP CONSTRAINT %I', target, conname),
     'on', format('ALTER %s ADD CONSTRAINT %I %s', target, conname, pg_get_constraintdef(oid)))
-  FROM pg_constraint, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'DOMAIN ' || contypid::regtype ELSE 'TABLE ' || conrelid::regclass END) t (target)
-  WHERE NOT convalidated AND conislocal AND conparentid = 0`;
+  ${unvalidated}`;
 
 /** A publication of deletes refuses them in a table whose replica identity is missing, or lacks a column that the publication needs. */
 const repairs = `

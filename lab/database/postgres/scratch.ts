@@ -4,15 +4,17 @@ import type { Part } from '../adapter';
 import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
 import { withIdsInRange } from '../unmoved-ids';
 import { type Additions, createStatement, dropStatement, markQuery, without } from './additions';
-import { type Catalog, type CatalogTable, catalogQuery, columnsQuery } from './catalog';
+import { type Catalog, type CatalogTable, catalogQuery, columnsQuery, validateStatement } from './catalog';
 import { block, literal } from './quote';
 import {
+  additionsFunction,
   additionsQuery,
   type Contents,
   changesQuery,
   fingerprintQuery,
   idRangesStatement,
   type Migrated,
+  mayHaveAdditionsQuery,
   restoreStatement,
   rowsQuery,
   snapshotQuery,
@@ -57,11 +59,18 @@ export class ScratchDatabase implements Part {
 
   /** Call it after the migrations. */
   static async open(connected: Connected): Promise<ScratchDatabase> {
+    await connected.query(validateStatement);
     const [mark = '0'] = await connected.query(markQuery);
     const catalog = await readCatalog(connected, mark);
     const [found = '{}'] = await connected.query(`SELECT coalesce(${versionsSql(catalog.versions)}, '{}')::text`);
     const versions = { ...Object.fromEntries(catalog.versions.map((sql) => [sql, []])), ...JSON.parse(found) };
-    return new ScratchDatabase(connected, { catalog, mark, versions });
+    const [schema] = await connected.query(`SELECT quote_ident(coalesce(current_schema(), 'public'))`);
+    const migrated = { catalog, mark, versions, additions: `${schema}.netsplit_additions()` };
+    await connected.query(
+      additionsFunction(migrated),
+      `the user of ${connected.id} cannot create a function in the scratch database. Grant CREATE on the schema ${schema}.`,
+    );
+    return new ScratchDatabase(connected, migrated);
   }
 
   get tables(): readonly Table[] {
@@ -90,7 +99,7 @@ export class ScratchDatabase implements Part {
     const { id, query } = this.connected;
     const wanted: Contents = JSON.parse(snapshot);
     await this.#refresh();
-    const present: Additions = this.#fingerprint === '' ? {} : JSON.parse(await this.#run('additions', additionsQuery(this.migrated.mark)));
+    const present: Additions = this.#fingerprint === '' ? {} : JSON.parse(await this.#run('additions', additionsQuery(this.migrated)));
     const [surplus, missing] = [without(present, wanted), without(wanted, present)];
     const advice = `cannot create again what was added to the scratch database of ${id} after its migrations. Create it in a migration.`;
     const unknown = missing.find(({ create }) => !create || create.includes(null));
@@ -154,6 +163,7 @@ export class ScratchDatabase implements Part {
 
   async #refresh(): Promise<void> {
     const { mark, catalog } = this.migrated;
+    if (this.#fingerprint === '' && (await this.#run('may_have_additions', mayHaveAdditionsQuery(mark))) === 'false') return;
     const fingerprint = await this.#run('fingerprint', fingerprintQuery(mark));
     if (fingerprint === this.#fingerprint) return;
     this.catalog = fingerprint === '' ? catalog : await readCatalog(this.connected, mark);

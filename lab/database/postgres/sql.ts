@@ -1,6 +1,6 @@
 /** The statements that read and replace the contents of a scratch database. The owner of the tables can run them all. */
 import { idRange } from '../../history/ids';
-import { type Additions, additionsSql, fingerprintSql } from './additions';
+import { type Additions, additionsSql, fingerprintSql, mayHaveAdditionsSql } from './additions';
 import { type Catalog, relationsSql } from './catalog';
 import { block, literal } from './quote';
 
@@ -19,11 +19,13 @@ export interface Migrated {
   readonly catalog: Catalog;
   /** Objects with a higher OID are additions. */
   readonly mark: string;
+  /** The call of the function that `additionsFunction` has created. */
+  readonly additions: string;
   /** By table. */
   readonly versions: Readonly<Record<string, readonly string[]>>;
 }
 
-/** The one value of a query that is built at run time. Unlike a function, this leaves nothing in the database. */
+/** The one value of a query that is built at run time. */
 const evaluated = (query: string) => `convert_from(decode((xpath('/row/v/text()', query_to_xml(
   'SELECT encode(convert_to((' || ${query} || ')::text, ''UTF8''), ''hex'') AS v', false, true, '')))[1]::text, 'hex'), 'UTF8')`;
 
@@ -43,7 +45,7 @@ export function versionsSql(tables: readonly string[], known: Migrated['versions
 }
 
 /** Returns `Contents` as JSON. It finds the additions by itself, so it also sees those of a transaction that is still open. */
-export function snapshotQuery({ catalog, mark, versions }: Migrated): string {
+export function snapshotQuery({ catalog, mark, additions, versions }: Migrated): string {
   const read = (role: string, all: readonly { readonly sql: string }[], query: (sql: string) => string) =>
     objectOf(
       all.map(({ sql }) => [sql, query(sql)]),
@@ -57,12 +59,18 @@ export function snapshotQuery({ catalog, mark, versions }: Migrated): string {
     'columns', (SELECT json_object_agg(sql, (SELECT json_agg(CASE WHEN attgenerated = '' THEN quote_ident(attname) END ORDER BY attnum)
       FROM pg_attribute WHERE attrelid = added.oid AND attnum > 0 AND NOT attisdropped)) FROM added WHERE role = 'table'),
     'versions', ${versionsSql(catalog.versions, versions)},
-    'additions', ${additionsSql(mark)},
+    'additions', CASE WHEN ${mayHaveAdditionsSql(mark)} THEN ${additions} END,
     'searchPath', current_setting('search_path'))::text`;
 }
 
+/** As a part of the snapshot query, its large plan would be set up for each recorded call, also where nothing was added. */
+export const additionsFunction = ({ additions, mark }: Migrated) =>
+  `CREATE FUNCTION ${additions} RETURNS json STABLE LANGUAGE plpgsql AS ${literal(`BEGIN RETURN ${additionsSql(mark)}; END`)}`;
+
 /** Returns `Additions` as JSON. */
-export const additionsQuery = (mark: string) => `SELECT json_build_object('additions', ${additionsSql(mark)})::text`;
+export const additionsQuery = ({ additions }: Migrated) => `SELECT json_build_object('additions', ${additions})::text`;
+
+export const mayHaveAdditionsQuery = (mark: string) => `SELECT ${mayHaveAdditionsSql(mark)}::text`;
 
 export const fingerprintQuery = (mark: string) => `SELECT ${fingerprintSql(mark)}`;
 

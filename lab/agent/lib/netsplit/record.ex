@@ -14,6 +14,8 @@ defmodule Netsplit.Record do
     Log.start(directory)
     State.init(scratches, max_bytes)
     Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
+    # A test runs once, so optimising it takes longer than it saves.
+    System.put_env("ERL_COMPILER_OPTIONS", System.get_env("ERL_COMPILER_OPTIONS", "no_ssa_opt"))
     Application.load(:ex_unit)
     ExUnit.after_suite(&Log.event("suite", &1))
 

@@ -202,9 +202,10 @@ export class Graph {
     const resolved = new Map<string, readonly string[]>();
     const aliases = [...file.names.aliases, ...this.#quoted.aliases];
     const resolve = (name: string, module: string) => {
+      const known = resolved.get(nodeOf(module, name));
+      if (known) return known;
       const outer = module.split('.').map((_, index, parts) => `${parts.slice(0, index + 1).join('.')}.${name}`);
-      const found =
-        resolved.get(nodeOf(module, name)) ?? [...expand(name, module, aliases), ...outer].filter((each) => this.#known.has(each));
+      const found = [...expand(name, module, aliases), ...outer].filter((each) => this.#known.has(each));
       resolved.set(nodeOf(module, name), found);
       return found;
     };

@@ -200,8 +200,8 @@ defmodule Netsplit.Race.Hooks do
     do: Pause.under_way(:waits, fn -> apply(holder, function, arguments) end)
 
   defp describe(sql, parameters) do
-    sql
-    |> Statement.describe()
+    {:statement, :erlang.md5(sql)}
+    |> Pause.once(fn -> Statement.describe(sql) end)
     |> Uses.add()
     |> Map.put(:arguments, :erlang.phash2({sql, Enum.drop(parameters, 1)}))
   end

@@ -28,6 +28,10 @@ defmodule Netsplit.Race.Pause do
   @spec get(term, term) :: term
   def get(key, default \\ nil), do: lookup(@table, key, default)
 
+  @doc "Computes a value once for each key. Every schedule repeats the same statements and frames."
+  @spec once(term, (() -> value)) :: value when value: term
+  def once(key, compute), do: with(nil <- get(key), do: tap(compute.(), &put(key, &1)))
+
   @doc "Starts a schedule. Labels of earlier schedules no longer count."
   @spec begin(integer | nil) :: true
   def begin(run) do
@@ -170,15 +174,21 @@ defmodule Netsplit.Race.Pause do
   def places(frames) do
     places =
       for {module, function, arity, location} <- frames,
-          {file, own?} <- [get({:source, module})],
+          {_, _} = source <- [get({:source, module})],
           is_integer(location[:line]) and location[:line] > 0,
-          Path.basename(to_string(location[:file])) == Path.basename(file) do
-        arity = if is_list(arity), do: length(arity), else: arity
-        name = Exception.format_mfa(module, function, arity)
-        name = String.replace(name, ~r/^anonymous fn\/\d+ in /, "")
-        %{path: file, line: location[:line], function: name, own: own?}
-      end
+          arity = if(is_list(arity), do: length(arity), else: arity),
+          frame = {module, function, arity, location[:file], location[:line]},
+          place = once({:place, frame, source}, fn -> place(frame, source) end),
+          do: place
 
     Enum.take(places, @frames)
+  end
+
+  defp place({module, function, arity, named, line}, {file, own?}) do
+    name = Exception.format_mfa(module, function, arity)
+    name = String.replace(name, ~r/^anonymous fn\/\d+ in /, "")
+
+    Path.basename(to_string(named)) == Path.basename(file) and
+      %{path: file, line: line, function: name, own: own?}
   end
 end

@@ -87,10 +87,7 @@ defmodule Netsplit.Race.Uses do
     end)
   end
 
-  defp remembered(key, compute) do
-    with nil <- Pause.get({__MODULE__, key}),
-         do: tap(compute.(), &Pause.put({__MODULE__, key}, &1))
-  end
+  defp remembered(key, compute), do: Pause.once({__MODULE__, key}, compute)
 
   # In the order of the source. The head of the function stands in for a use that is out of sight.
   @spec of(mfa, non_neg_integer) :: [use]
