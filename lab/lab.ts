@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Database } from './database/database';
-import { type Isolation, isolateDatabases, type Template } from './database/isolation';
+import { type Connections, type Isolation, isolateDatabases, type Template } from './database/isolation';
 import { LabError } from './error';
 import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
@@ -91,8 +91,8 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
     );
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
-    const isolating = isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
-    const lab = new Lab(run, project, isolating, options.nodeNames ?? []);
+    const newDatabases = () => isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
+    const lab = new Lab(run, project, newDatabases, options.nodeNames ?? []);
     if (!use.runsTests) await lab.isolated;
     return lab;
   } catch (error) {
@@ -122,6 +122,7 @@ export class Lab {
   readonly isolated: Promise<void>;
   #isolation: Isolation | undefined;
   #booted = 0;
+  readonly #twins: Lab[] = [];
   readonly #workingCopies: WorkingCopy[] = [];
   /** Ends when no files are being copied for a node. */
   #copying: Promise<unknown> = Promise.resolve();
@@ -129,10 +130,10 @@ export class Lab {
   constructor(
     private readonly run: Run,
     readonly project: Project,
-    isolating: Promise<Isolation>,
+    private readonly newDatabases: () => Promise<Isolation>,
     private readonly nodeNames: readonly string[],
   ) {
-    this.isolated = isolating.then(
+    this.isolated = newDatabases().then(
       (isolation) => void (this.#isolation = isolation),
       (error) => Promise.reject(diskError(error)),
     );
@@ -167,6 +168,18 @@ export class Lab {
   /** `undefined` if the project configures no Ecto Repo. */
   get template(): Template | undefined {
     return this.isolation.template;
+  }
+
+  /** `undefined` without a database server. */
+  async connections(): Promise<Connections | undefined> {
+    return this.isolation.connections?.();
+  }
+
+  /** A lab of the same build with its own cookie, nodes and scratch databases. It closes with this one. */
+  twin(): Lab {
+    const twin = new Lab(this.run, this.project, this.newDatabases, this.nodeNames);
+    this.#twins.push(twin);
+    return twin;
   }
 
   /** The Erlang node name of the node with this index and label. */
@@ -282,7 +295,7 @@ export class Lab {
   /** Halts the nodes, drops the scratch databases and removes the temporary directory. */
   async close(): Promise<void> {
     await this.run.stop(new LabError('the lab is closed.'));
-    await Promise.allSettled([this.isolated, this.#copying]);
+    await Promise.allSettled([this, ...this.#twins].flatMap((lab) => [lab.isolated, lab.#copying]));
     this.run.removeDirectory();
   }
 }

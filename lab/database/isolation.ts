@@ -13,7 +13,7 @@ import { ScratchDatabases } from './contents';
 import type { Database } from './database';
 import { type Migrated, type MigrationPlan, migrationNotes, planMigrations } from './migrations';
 import { adapters, type Group, planDatabases, type Repo, serverOf, type Target, unsupportedAdapter } from './plan';
-import { createDatabase, templateOf } from './postgres/server';
+import { connectionsOf, createDatabase, templateOf } from './postgres/server';
 import { createFile } from './sqlite/file';
 
 type Refusal = { readonly repo?: string; readonly target: Target } | { readonly repo: string; readonly adapter: string };
@@ -37,7 +37,16 @@ export interface Template {
   copy(poolLimit: number): Promise<Copy>;
 }
 
+/** To the database servers. */
+export interface Connections {
+  /** How many two nodes and the lab take. */
+  readonly own: number;
+  /** How many more the fullest server accepts. */
+  readonly free: number;
+}
+
 export interface Isolation {
+  connections?(): Promise<Connections>;
   readonly template?: Template;
   /** `undefined` if the project configures no Ecto Repo. */
   readonly database: Database | undefined;
@@ -77,14 +86,15 @@ export async function isolateDatabases(
     await migrateAll(run, project, keeper, groups);
     return created;
   };
-  if (!asTemplate)
-    return { database: await ScratchDatabases.open(await prepare(isEmbedded ? createFile : createDatabase), isEmbedded), guard };
+  if (isEmbedded && !asTemplate) return { database: await ScratchDatabases.open(await prepare(createFile), true), guard };
   if (isEmbedded)
     throw new LabError(
       `${groups[0]?.[0].name} uses SQLite, whose file belongs to one node, and a drill runs a cluster. ` +
         'Use `netsplit race`, or neither configure nor start that Repo in this Mix environment.',
     );
-  const template = await templateOf(run, keeper, await prepare(createDatabase), (copies) => guardOf(run, copies));
+  const parts = await prepare(createDatabase);
+  if (!asTemplate) return { database: await ScratchDatabases.open(parts, false), guard, connections: () => connectionsOf(parts) };
+  const template = await templateOf(run, keeper, parts, (copies) => guardOf(run, copies));
   return { database: undefined, guard, template };
 }
 

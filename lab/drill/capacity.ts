@@ -1,6 +1,7 @@
 /** How many clusters of a drill run at the same time. */
-import { availableParallelism, totalmem } from 'node:os';
+
 import type { Template } from '../database/isolation';
+import { thisMachine } from '../machine';
 
 export interface Capacity {
   /** Beside the control run. */
@@ -19,7 +20,7 @@ export function capacityOf(
   nodes: number,
   wanted: number,
   template: Pick<Template, 'repos' | 'freeConnections'> | undefined,
-  machine = { cores: availableParallelism(), bytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY) },
+  machine = thisMachine(),
 ): Capacity {
   // Some connections are left to the server's other users.
   const connections = template ? (template.freeConnections * 0.8) / template.repos : Number.POSITIVE_INFINITY;

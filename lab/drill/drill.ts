@@ -4,6 +4,7 @@ import { LabError } from '../error';
 import type { DrillHistory } from '../history/drill';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import { isInShard, type Shard } from '../shard';
+import { configurationOf } from '../shared-stores';
 import { interrupted, OutOfTime, stopOf } from '../stop';
 import { capacityOf } from './capacity';
 import { noteTime, type Timetable, timeLeft, timetableOf } from './estimate';
@@ -12,7 +13,7 @@ import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
-import { configurationOf, listedNodes, traitsOf } from './traits';
+import { listedNodes, traitsOf } from './traits';
 
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 

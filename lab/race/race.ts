@@ -1,22 +1,20 @@
-/** `netsplit race`: plans the scenarios, and examines one after the other. Start here. */
+/** `netsplit race`: plans the scenarios, starts the nodes, and examines them. Start here. */
 import path from 'node:path';
-import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
+import { thisMachine } from '../machine';
 import type { LabNode } from '../nodes/node';
 import { findProjectRoot } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
-import { OutOfTime, type Stop, stopOf } from '../stop';
+import { sharedStoreOf } from '../shared-stores';
 import { watchChanges } from './changes';
 import { coverageOf, unexercisedOf } from './coverage';
-import { Crashes } from './crashes';
-import { timeLeft } from './estimate';
-import { defaultLimits, Examination, NothingShared } from './examine';
-import { ifLikely } from './failure';
+import { Lanes, laneCount } from './lanes';
 import { functionCalled, functionsIn, readCode } from './own-code';
-import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
-import { Runner, ScenarioError, type Stage } from './runner';
-import type { Limits, Plan, Scenario } from './scenario';
+import type { RaceReport, ScenarioResult } from './result';
+import { type RunOptions, runScenarios } from './run-scenarios';
+import { Runner, type Stage } from './runner';
+import type { Plan, Scenario } from './scenario';
 import { screen } from './screen';
 
 /** `node` boots the nodes if they are not up yet, and returns the first. `warmUp` prepares them meanwhile. Neither starts the application. */
@@ -27,18 +25,15 @@ export interface Planner {
   withoutLab?(root: string): Plan | undefined;
 }
 
-export interface RaceOptions extends LabOptions {
+export interface RaceOptions extends LabOptions, RunOptions {
   /** These hold for every scenario, in place of its own. */
   readonly overrides?: Pick<Scenario, 'nodes' | 'switches' | 'accept' | 'limits' | 'revealsRaceFile'>;
   /** These are added to every scenario's own. */
   readonly ignore?: readonly string[];
   readonly pauseIn?: readonly string[];
-  /** False: no call is crashed. */
-  readonly crashes?: boolean;
   readonly shard?: Shard | undefined;
-  /** Counts from the first scenario. */
-  readonly budgetMs?: number | undefined;
-  readonly onEvent?: (event: RaceEvent) => void;
+  /** One scenario at a time. */
+  readonly serial?: boolean;
 }
 
 const unknownOban =
@@ -91,17 +86,19 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const code = plan.code ?? (await readCode(runner.nodes[0]));
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
+    const lanes = new Lanes(runner);
+    // A written race may use any store, and clear it in its setup.
+    if (planner.runsTests && !isOneNode && !options.serial) await addLanes(lanes, lab, runner, scenarios.length, dependencies, options);
     if (hasDerived) {
       options.progress?.('Trying pairs that no test makes');
-      const screened = await screen(scenarios, (scenario, limits) => runner.stage(scenario, limits), options);
+      const screened = await screen(scenarios, lanes, options);
       scenarios = screened.scenarios;
       notes.push(...screened.notes);
       options.onEvent?.({ type: 'planned', root, scenarios });
     }
     const modules = new Set(code.modules);
-    const stage = async (scenario: Scenario, limits: Limits) =>
-      notingFunctions(await runner.stage(scenario, limits), scenario, modules, ran.get(scenario.id) ?? new Set());
-    const examined = await runScenarios(stage, scenarios, options);
+    const watch = (stage: Stage, scenario: Scenario) => notingFunctions(stage, scenario, modules, ran.get(scenario.id) ?? new Set());
+    const examined = await runScenarios(lanes, scenarios, watch, options);
     notes.push(...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
     const { unchecked: reason } = checked;
@@ -112,6 +109,39 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   } finally {
     await lab.close();
   }
+}
+
+/** The first lane goes on while the others start. One that cannot start only costs time. */
+async function addLanes(
+  lanes: Lanes<Runner>,
+  lab: Lab,
+  first: Runner,
+  scenarios: number,
+  dependencies: readonly string[],
+  { env, progress }: RaceOptions,
+): Promise<void> {
+  if (laneCount(scenarios, thisMachine()) === 1) return;
+  const shared = sharedStoreOf(lab.project, env, true);
+  if (shared) return progress?.(`Running one scenario at a time, because more would share ${shared}`);
+  await first.start();
+  const count = laneCount(scenarios, thisMachine(), await lab.connections());
+  progress?.(
+    count > 1
+      ? `Running up to ${count} scenarios at a time`
+      : 'Running one scenario at a time, because PostgreSQL has few free connections',
+  );
+  const open = async (twin: Lab): Promise<void> => {
+    const runner = await Runner.boot(twin);
+    await runner.instrument(dependencies);
+    await watchChanges(runner.nodes[0], twin);
+    await runner.enableObanLock();
+    await runner.start();
+    lanes.add(runner);
+  };
+  for (let lane = 1; lane < count; lane++)
+    open(lab.twin()).catch((error: Error) => {
+      if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${error.message}`);
+    });
 }
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */
@@ -153,70 +183,4 @@ function dependenciesToPause({ project }: Lab, names: ReadonlySet<string>): read
     if (!ebin) throw new LabError(`the project has no dependency \`${name}\` to pause in. Use a name that \`mix deps\` lists.`);
     return ebin;
   });
-}
-
-async function runScenarios(
-  stage: Runner['stage'],
-  scenarios: readonly Scenario[],
-  { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent, crashes: mayCrash = true }: RaceOptions,
-): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
-  const start = performance.now();
-  const results: ScenarioResult[] = [];
-  let stop: Stop | undefined;
-
-  async function examine(scenario: Scenario): Promise<ScenarioResult> {
-    const limits: Limits = { ...defaultLimits, ...scenario.limits };
-    const began = performance.now();
-    let examination: Examination | undefined;
-    let crashes: Crashes | undefined;
-    let runs = 0;
-    const result = (status: Status, reason?: string): ScenarioResult => {
-      const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
-      const found = crashes?.addedTo(raced) ?? raced;
-      const summary = { ...found, failures: found.failures.map((failure) => ifLikely(failure, scenario)) };
-      const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
-      const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
-      return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };
-    };
-    const beforeRun = (): void => {
-      const now = performance.now();
-      if (now - start > budgetMs) throw new OutOfTime();
-      if (limits.scenarioMs !== undefined && now - began > limits.scenarioMs)
-        throw new ScenarioError(`the scenario takes more than ${limits.scenarioMs / 1000} s.`);
-      const durations = results.map(({ durationMs }) => durationMs);
-      const waiting = scenarios.length - results.length - 1;
-      const left = timeLeft({ durations, elapsedMs: now - began, runs: runs++, queued: examination?.queued ?? 0, waiting });
-      const remainingMs = Math.round(Math.min(left, budgetMs - (now - start)));
-      onEvent?.({ type: 'progress', finished: results.length, total: scenarios.length, schedules: runs - 1, remainingMs });
-    };
-
-    if (stop) return result('not-run', stop.message);
-    onEvent?.({ type: 'started', scenario });
-    if (scenario.crashes && !mayCrash) return result('skipped', 'crashes are turned off.');
-    const undecided = scenario.optional ? 'skipped' : 'inconclusive';
-    try {
-      const loaded = await stage(scenario, limits);
-      if (scenario.crashes) crashes = new Crashes(scenario, limits, beforeRun);
-      if (scenario.crashes !== 'only') examination = new Examination(scenario, crashes?.watching(loaded) ?? loaded, limits, beforeRun);
-      await examination?.run();
-      await crashes?.run(loaded, stage);
-      const doubt = examination?.doubt ?? crashes?.doubt;
-      return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
-    } catch (error) {
-      const asked = stopOf(error, signal);
-      if (asked) stop = asked;
-      else if (error instanceof ScenarioError)
-        return result(error instanceof NothingShared && scenario.isOfList ? 'skipped' : undecided, error.message);
-      else if (error instanceof LabError && results.length > 0) stop = { why: 'error', message: error.message };
-      else throw error;
-      return result('not-run', stop.message);
-    }
-  }
-
-  for (const scenario of scenarios) {
-    const result = await examine(scenario);
-    results.push(result);
-    onEvent?.({ type: 'finished', result });
-  }
-  return { results, ...(stop && { stopped: stop.why }) };
 }

@@ -99,6 +99,7 @@ export class Runner {
   #running = 0;
   /** The rows with those that the application wrote when it started. */
   #started: Snapshot | undefined;
+  readonly #paths = new Map<string, string>();
 
   private constructor(
     private readonly lab: Lab,
@@ -135,6 +136,11 @@ export class Runner {
   async enableObanLock(): Promise<boolean> {
     for (const node of this.nodes) if (!(await node.call(enableObanLock, {}))) return false;
     return true;
+  }
+
+  /** Starts the application on all nodes. The first run does so otherwise. */
+  async start(): Promise<void> {
+    await this.#reset(this.nodes, false, undefined);
   }
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {
@@ -293,7 +299,11 @@ export class Runner {
   /** The agent knows absolute paths. */
   #located<T extends object>(item: T): T {
     if (!('stack' in item)) return item;
-    const relative = (frame: Frame): Frame => ({ ...frame, path: path.relative(this.lab.project.root, frame.path) });
+    const relative = (frame: Frame): Frame => {
+      const known = this.#paths.get(frame.path) ?? path.relative(this.lab.project.root, frame.path);
+      this.#paths.set(frame.path, known);
+      return { ...frame, path: known };
+    };
     return { ...item, stack: (item.stack as Frame[]).map(relative) };
   }
 }

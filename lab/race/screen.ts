@@ -4,6 +4,7 @@ import type { History, Run, Side } from '../history/race';
 import { isValueChange, writtenIn } from '../oracles/race/changes';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { defaultLimits } from './examine';
+import type { Lanes } from './lanes';
 import { type Runner, ScenarioError } from './runner';
 import type { Scenario } from './scenario';
 import { Trials } from './trials';
@@ -18,24 +19,19 @@ const shareOfBudget = 0.25;
 
 export async function screen(
   all: readonly Scenario[],
-  stage: Runner['stage'],
+  lanes: Lanes<Runner>,
   { signal, budgetMs = Number.POSITIVE_INFINITY }: { readonly signal?: AbortSignal | undefined; readonly budgetMs?: number | undefined },
 ): Promise<Screened> {
   const start = performance.now();
-  const scenarios: Scenario[] = [];
-  const counts = { tried: 0, kept: 0, untried: 0 };
-  for (const scenario of all) {
+  const derived = all.filter((scenario) => scenario.derived);
+  const verdicts = await lanes.map(derived, async (scenario, runner) => {
     signal?.throwIfAborted();
-    if (!scenario.derived) scenarios.push(scenario);
-    else if (performance.now() - start > budgetMs * shareOfBudget) counts.untried++;
-    else {
-      counts.tried++;
-      if (!(await isContested(scenario, stage))) continue;
-      counts.kept++;
-      scenarios.push(scenario);
-    }
-  }
-  const { tried, kept, untried } = counts;
+    return performance.now() - start > budgetMs * shareOfBudget ? undefined : isContested(scenario, runner);
+  });
+  const contested = new Set(derived.filter((_, index) => verdicts[index]));
+  const scenarios = all.filter((scenario) => !scenario.derived || contested.has(scenario));
+  const untried = verdicts.filter((verdict) => verdict === undefined).length;
+  const [tried, kept] = [derived.length - untried, contested.size];
   const notes = [
     ...(tried > 0 ? [`Of ${counted(tried, 'pair')} that no test makes, kept ${kept} in which one call makes the other refuse.`] : []),
     ...(untried > 0 ? [`Not tried within the time budget: ${counted(untried, 'pair')} that no test makes.`] : []),
@@ -43,11 +39,11 @@ export async function screen(
   return { scenarios, notes };
 }
 
-async function isContested(scenario: Scenario, stageOf: Runner['stage']): Promise<boolean> {
+async function isContested(scenario: Scenario, runner: Runner): Promise<boolean> {
   const limits = { ...defaultLimits, ...scenario.limits };
   const nodes = scenario.nodes?.includes(2) === false ? 1 : 2;
   try {
-    const trials = new Trials(scenario, await stageOf(scenario, limits), limits, () => {});
+    const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
     [trials.localPauses, trials.keepsMemory] = [false, true];
     // Call b is the one that has not run on these rows.
     for (const order of ['ba', 'ab'] as const) {

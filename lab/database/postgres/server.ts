@@ -6,6 +6,7 @@ import type { Vm } from '../../nodes/vm';
 import { type Empty, explain, type Route, routeOf, versionsTablesOf } from '../adapter';
 import { type Group, serverOf } from '../plan';
 import { abandonedQuery, dropStatements, isScratchName, lockStatement, newScratchName } from './ownership';
+import { literal } from './quote';
 import { type Connected, type Query, ScratchDatabase } from './scratch';
 
 export interface OnServer extends Empty {
@@ -21,12 +22,28 @@ const freeConnectionsQuery = `
   SELECT (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*))::text
   FROM pg_stat_activity WHERE datname IS NOT NULL`;
 
+async function freeConnectionsOf(parts: readonly OnServer[]): Promise<number> {
+  const free = await Promise.all(parts.map(({ database }) => database.queryServer(freeConnectionsQuery)));
+  return Math.min(...free.flat().map(Number));
+}
+
+/** The pools of a Repo on two nodes and the lab's own, which may not all have connected yet. */
+const leastPerRepo = 22;
+
+export async function connectionsOf(parts: readonly OnServer[]): Promise<{ own: number; free: number }> {
+  let own = 0;
+  for (const { name, repos, queryServer } of parts.map(({ database }) => database)) {
+    const [open] = await queryServer(`SELECT count(*)::text FROM pg_stat_activity WHERE datname = ${literal(name)}`);
+    own += Math.max(Number(open), repos.length * leastPerRepo);
+  }
+  return { own, free: await freeConnectionsOf(parts) };
+}
+
 /** PostgreSQL copies a database only while nobody is connected to it. */
 export async function templateOf<Guard>(run: Run, keeper: Vm, parts: readonly OnServer[], guardOf: (routes: readonly Route[]) => Guard) {
-  const free = await Promise.all(parts.map(({ database }) => database.queryServer(freeConnectionsQuery)));
   return {
     repos: parts.flatMap(({ route }) => route.repos).length,
-    freeConnections: Math.min(...free.flat().map(Number)),
+    freeConnections: await freeConnectionsOf(parts),
     async copy(poolLimit: number) {
       const copies = parts.map((part) => ({ ...part, name: newScratchName() }));
       for (const { database, name } of copies) {
@@ -78,8 +95,8 @@ export async function createDatabase(run: Run, keeper: Vm, group: Group): Promis
   };
 
   const queryServer = await open(`server ${name}`, null);
-  const [version, user, mayCreate] = await queryServer(`
-    SELECT unnest(ARRAY[current_setting('server_version_num'), quote_ident(rolname), (rolcreatedb OR rolsuper)::text])
+  const [version, user, mayCreate, walLevel] = await queryServer(`
+    SELECT unnest(ARRAY[current_setting('server_version_num'), quote_ident(rolname), (rolcreatedb OR rolsuper)::text, current_setting('wal_level')])
     FROM pg_roles WHERE rolname = current_user`);
   if (Number(version) < 130_000) throw new LabError(`the server at ${server} is too old. Use PostgreSQL 13 or later.`);
   if (mayCreate !== 'true')
@@ -98,6 +115,8 @@ export async function createDatabase(run: Run, keeper: Vm, group: Group): Promis
   await keeper
     .call(create, { id: `server ${name}`, repo, database: name, drop: dropStatements(name) })
     .catch(explain(() => `cannot create the scratch database at ${server}. Check that \`mix ecto.create\` works for ${repo}.`));
+  // No commit needs to wait for the disk, unless logical replication reads it from there.
+  if (walLevel !== 'logical') await queryServer(`ALTER DATABASE ${name} SET synchronous_commit = off`);
   const openScratch = async () => {
     const opened = await open(name, name);
     // Compiling the snapshot query takes far longer than running it.

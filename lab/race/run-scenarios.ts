@@ -1,0 +1,91 @@
+/** Examines the scenarios of a run within its time budget, and reports the progress. */
+import { mask } from '../../core/text/mask';
+import { LabError } from '../error';
+import { OutOfTime, type Stop, stopOf } from '../stop';
+import { Crashes } from './crashes';
+import { timeLeft } from './estimate';
+import { defaultLimits, Examination, NothingShared } from './examine';
+import { ifLikely } from './failure';
+import type { Lanes } from './lanes';
+import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
+import { type Runner, ScenarioError, type Stage } from './runner';
+import type { Limits, Scenario } from './scenario';
+
+export interface RunOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** False: no call is crashed. */
+  readonly crashes?: boolean;
+  /** Counts from the first scenario. */
+  readonly budgetMs?: number | undefined;
+  readonly onEvent?: (event: RaceEvent) => void;
+}
+
+/** `watch` wraps the stage of each scenario. */
+export async function runScenarios(
+  lanes: Lanes<Runner>,
+  scenarios: readonly Scenario[],
+  watch: (stage: Stage, scenario: Scenario) => Stage,
+  { signal, budgetMs = Number.POSITIVE_INFINITY, onEvent, crashes: mayCrash = true }: RunOptions,
+): Promise<Pick<RaceReport, 'results' | 'stopped'>> {
+  const start = performance.now();
+  /** Of the scenarios that have ended. */
+  const durations: number[] = [];
+  let stop: Stop | undefined;
+
+  async function examine(scenario: Scenario, runner: Runner): Promise<ScenarioResult> {
+    const stage: Runner['stage'] = async (staged, within) => watch(await runner.stage(staged, within), staged);
+    const limits: Limits = { ...defaultLimits, ...scenario.limits };
+    const began = performance.now();
+    let examination: Examination | undefined;
+    let crashes: Crashes | undefined;
+    let runs = 0;
+    const result = (status: Status, reason?: string): ScenarioResult => {
+      const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
+      const found = crashes?.addedTo(raced) ?? raced;
+      const summary = { ...found, failures: found.failures.map((failure) => ifLikely(failure, scenario)) };
+      const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
+      const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
+      return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };
+    };
+    const beforeRun = (): void => {
+      const now = performance.now();
+      if (now - start > budgetMs) throw new OutOfTime();
+      if (limits.scenarioMs !== undefined && now - began > limits.scenarioMs)
+        throw new ScenarioError(`the scenario takes more than ${limits.scenarioMs / 1000} s.`);
+      const waiting = Math.max(0, (scenarios.length - durations.length) / lanes.size - 1);
+      const left = timeLeft({ durations, elapsedMs: now - began, runs: runs++, queued: examination?.queued ?? 0, waiting });
+      const remainingMs = Math.round(Math.min(left, budgetMs - (now - start)));
+      onEvent?.({ type: 'progress', finished: durations.length, total: scenarios.length, schedules: runs - 1, remainingMs });
+    };
+
+    if (stop) return result('not-run', stop.message);
+    onEvent?.({ type: 'started', scenario });
+    if (scenario.crashes && !mayCrash) return result('skipped', 'crashes are turned off.');
+    const undecided = scenario.optional ? 'skipped' : 'inconclusive';
+    try {
+      const loaded = await stage(scenario, limits);
+      if (scenario.crashes) crashes = new Crashes(scenario, limits, beforeRun);
+      if (scenario.crashes !== 'only') examination = new Examination(scenario, crashes?.watching(loaded) ?? loaded, limits, beforeRun);
+      await examination?.run();
+      await crashes?.run(loaded, stage);
+      const doubt = examination?.doubt ?? crashes?.doubt;
+      return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
+    } catch (error) {
+      const asked = stopOf(error, signal);
+      if (asked) stop = asked;
+      else if (error instanceof ScenarioError)
+        return result(error instanceof NothingShared && scenario.isOfList ? 'skipped' : undecided, error.message);
+      else if (error instanceof LabError && durations.length > 0) stop = { why: 'error', message: error.message };
+      else throw error;
+      return result('not-run', stop.message);
+    }
+  }
+
+  const results = await lanes.map(scenarios, async (scenario, runner) => {
+    const result = await examine(scenario, runner);
+    durations.push(result.durationMs);
+    onEvent?.({ type: 'finished', result });
+    return result;
+  });
+  return { results, ...(stop && { stopped: stop.why }) };
+}

@@ -1,0 +1,62 @@
+/** What copies of an application would share outside their nodes, so that they cannot run side by side. Read from its libraries and sources. */
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { packageOf } from '../core/libraries/functions';
+import type { Environment } from './nodes/child';
+import type { Project } from './nodes/project';
+
+const absolutePath = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
+const clientSocket = /:(?:gen_tcp|ssl)\.connect\b/;
+
+/** Such as `redix`. With `hasScratch`, each copy has a PostgreSQL database of its own. */
+export function sharedStoreOf(project: Project, env: Environment, hasScratch: boolean, sources = sourcesOf(project)): string | undefined {
+  const isLocation = (name: string) =>
+    !/^(?:HOME|TMPDIR|PWD|PATH)$/.test(name) && /^(?:\/|(?!ecto|postgres)\w+:\/\/)/.test(env[name] ?? '');
+  const location = variablesIn(sources).find(isLocation);
+  return (
+    packagesOf(project, sources).find(({ service }) => service && !(service === 'postgres' && hasScratch))?.name ??
+    absolutePath.exec(sources)?.[1] ??
+    (location && `the location in ${location}`) ??
+    (clientSocket.test(sources) ? 'the server that the application connects to' : undefined)
+  );
+}
+
+/** The known libraries among the dependencies. */
+export function packagesOf({ dependencies }: Project, sources: string): (NonNullable<ReturnType<typeof packageOf>> & { name: string })[] {
+  return dependencies.flatMap((ebin) => {
+    const name = path.basename(path.dirname(ebin));
+    const known = packageOf(name);
+    return known && (known.waitsOnlyWith?.test(sources) ?? true) ? [{ ...known, name }] : [];
+  });
+}
+
+/** The environment variables that the sources read. */
+export const variablesIn = (sources: string): readonly string[] =>
+  [...sources.matchAll(/(?:get|fetch)_env!?\( ?"(\w{1,80})"/g)].map(([, name = '']) => name);
+
+/** The configuration of this Mix environment, without comment lines. */
+export function configurationOf({ config, mixEnv }: Project): string {
+  return textOf([config, ...[`${mixEnv}.exs`, 'runtime.exs'].map((name) => path.join(path.dirname(config), name))]);
+}
+
+/** The user's code and configuration, without comment lines. */
+export function sourcesOf(project: Project): string {
+  const code = project.applications.flatMap(({ directory }) => {
+    const lib = path.join(directory, 'lib');
+    const names = read(() => readdirSync(lib, { recursive: true, encoding: 'utf8' }), []);
+    return names.filter((name) => name.endsWith('.ex')).map((name) => path.join(lib, name));
+  });
+  return `${configurationOf(project)}\n${textOf(code)}`;
+}
+
+function textOf(files: readonly string[]): string {
+  return files.map((file) => read(() => readFileSync(file, 'utf8'), '').replace(/^[ \t]*#.*/gm, '')).join('\n');
+}
+
+function read<T>(reader: () => T, otherwise: T): T {
+  try {
+    return reader();
+  } catch {
+    return otherwise;
+  }
+}
