@@ -210,6 +210,8 @@ export class Lab {
     if (this.#nodes.length + count > maxNodes) throw new LabError(`the lab runs at most ${maxNodes} nodes at a time. Ask for fewer.`);
     const copies = await this.#copies(count);
     this.#workingCopies.push(...copies);
+    // The tests wait for the migrations, which the boots would slow down.
+    await this.isolated;
     const booting = copies.map(async (copy) => {
       const index = this.#booted++;
       const label = labelOf(index);
@@ -218,7 +220,6 @@ export class Lab {
       const node = await LabNode.boot(this.run, this.project, label, name, installation);
       this.#nodes.push(node);
       void node.vm.exited.then(() => this.#nodes.splice(this.#nodes.indexOf(node), 1));
-      await this.isolated;
       await this.isolation.guard(node.vm, 'node');
       await beforeStart?.(node);
       return node;

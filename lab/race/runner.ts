@@ -108,7 +108,7 @@ export class Runner {
 
   /** Boots two nodes, or one for SQLite. One scheduler each makes the order in which woken processes run repeatable. */
   static async boot(lab: Lab): Promise<Runner> {
-    // Other projects boot while their databases are migrated.
+    // Other projects copy their files while their databases are migrated.
     const mayBeEmbedded = lab.project.dependencies.some((ebin) => path.basename(path.dirname(ebin)) === 'ecto_sqlite3');
     if (mayBeEmbedded) await lab.isolated;
     const count = mayBeEmbedded && lab.database?.isEmbedded ? 1 : 2;
