@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import type { Database } from './database/database';
+import type { Database, Snapshot } from './database/database';
 import { type Connections, type Isolation, isolateDatabases, type Template } from './database/isolation';
 import { LabError } from './error';
 import { NodeGroup } from './group';
@@ -91,7 +91,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
       `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
     );
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
-    const newDatabases = () => isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups);
+    const newDatabases = (initial?: Snapshot) => isolateDatabases(run, project, options.databaseHosts ?? [], use.inGroups, initial);
     const lab = new Lab(run, project, newDatabases, options.nodeNames ?? []);
     if (!use.runsTests) await lab.isolated;
     return lab;
@@ -130,7 +130,7 @@ export class Lab {
   constructor(
     private readonly run: Run,
     readonly project: Project,
-    private readonly newDatabases: () => Promise<Isolation>,
+    private readonly newDatabases: (initial?: Snapshot) => Promise<Isolation>,
     private readonly nodeNames: readonly string[],
   ) {
     this.isolated = newDatabases().then(
@@ -177,7 +177,8 @@ export class Lab {
 
   /** A lab of the same build with its own cookie, nodes and scratch databases. It closes with this one. */
   twin(): Lab {
-    const twin = new Lab(this.run, this.project, this.newDatabases, this.nodeNames);
+    // A migration may draw ids, which the application reads at its start.
+    const twin = new Lab(this.run, this.project, () => this.newDatabases(this.database?.initial), this.nodeNames);
     this.#twins.push(twin);
     return twin;
   }

@@ -12,11 +12,11 @@ export class ScratchDatabases implements Database {
     readonly isEmbedded: boolean,
   ) {}
 
-  /** Call it after the migrations. */
-  static async open(databases: readonly Empty[], isEmbedded: boolean): Promise<Database> {
+  /** Call it after the migrations. `initial` stands in for the rows that they wrote. */
+  static async open(databases: readonly Empty[], isEmbedded: boolean, initial?: Snapshot): Promise<Database> {
     const opened = new ScratchDatabases(await Promise.all(databases.map((database) => database.open())), isEmbedded);
     for (const part of opened.parts) opened.#ranges = await part.moveIds('migrated', opened.#ranges);
-    opened.initial = await opened.snapshot();
+    opened.initial = initial ?? (await opened.snapshot());
     return opened;
   }
 

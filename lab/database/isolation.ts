@@ -10,7 +10,7 @@ import type { Run } from '../nodes/run';
 import type { Vm } from '../nodes/vm';
 import { type Create, type Empty, explain, type Route } from './adapter';
 import { ScratchDatabases } from './contents';
-import type { Database } from './database';
+import type { Database, Snapshot } from './database';
 import { type Migrated, type MigrationPlan, migrationNotes, planMigrations } from './migrations';
 import { adapters, type Group, planDatabases, type Repo, serverOf, type Target, unsupportedAdapter } from './plan';
 import { connectionsOf, createDatabase, templateOf } from './postgres/server';
@@ -60,6 +60,7 @@ export async function isolateDatabases(
   project: Project,
   allowedHosts: readonly string[],
   asTemplate: boolean,
+  initial?: Snapshot,
 ): Promise<Isolation> {
   const routes: Route[] = [];
   const guard = guardOf(run, routes);
@@ -86,14 +87,14 @@ export async function isolateDatabases(
     await migrateAll(run, project, keeper, groups);
     return created;
   };
-  if (isEmbedded && !asTemplate) return { database: await ScratchDatabases.open(await prepare(createFile), true), guard };
+  if (isEmbedded && !asTemplate) return { database: await ScratchDatabases.open(await prepare(createFile), true, initial), guard };
   if (isEmbedded)
     throw new LabError(
       `${groups[0]?.[0].name} uses SQLite, whose file belongs to one node, and a drill runs a cluster. ` +
         'Use `netsplit race`, or neither configure nor start that Repo in this Mix environment.',
     );
   const parts = await prepare(createDatabase);
-  if (!asTemplate) return { database: await ScratchDatabases.open(parts, false), guard, connections: () => connectionsOf(parts) };
+  if (!asTemplate) return { database: await ScratchDatabases.open(parts, false, initial), guard, connections: () => connectionsOf(parts) };
   const template = await templateOf(run, keeper, parts, (copies) => guardOf(run, copies));
   return { database: undefined, guard, template };
 }

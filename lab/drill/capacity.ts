@@ -1,7 +1,7 @@
 /** How many clusters of a drill run at the same time. */
 
 import type { Template } from '../database/isolation';
-import { thisMachine } from '../machine';
+import { thisMachine } from '../nodes/machine';
 
 export interface Capacity {
   /** Beside the control run. */

@@ -2,7 +2,7 @@
 import type { DrillHistory } from '../history/drill';
 import { type Lab, labelOf, maxNodes } from '../lab';
 import type { Environment } from '../nodes/child';
-import { packagesOf, sharedStoreOf, sourcesOf, variablesIn } from '../shared-stores';
+import { packagesOf, sharedStoreOf, sourcesOf, variablesIn } from '../nodes/shared-stores';
 
 export interface Traits {
   readonly settle: DrillHistory['settle'];

@@ -1,6 +1,6 @@
 /** Runs scenarios side by side. A lane has its own nodes and scratch databases, and runs one scenario at a time. */
 import type { Connections } from '../database/isolation';
-import type { Machine } from '../machine';
+import type { Machine } from '../nodes/machine';
 
 /** With fewer, a lane takes longer to start than it saves. */
 const scenariosPerLane = 20;

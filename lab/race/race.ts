@@ -1,12 +1,13 @@
 /** `netsplit race`: plans the scenarios, starts the nodes, and examines them. Start here. */
 import path from 'node:path';
+import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
-import { thisMachine } from '../machine';
+import { thisMachine } from '../nodes/machine';
 import type { LabNode } from '../nodes/node';
 import { findProjectRoot } from '../nodes/project';
+import { sharedStoreOf } from '../nodes/shared-stores';
 import { isInShard, type Shard } from '../shard';
-import { sharedStoreOf } from '../shared-stores';
 import { watchChanges } from './changes';
 import { coverageOf, unexercisedOf } from './coverage';
 import { Lanes, laneCount } from './lanes';
@@ -140,7 +141,7 @@ async function addLanes(
   };
   for (let lane = 1; lane < count; lane++)
     open(lab.twin()).catch((error: Error) => {
-      if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${error.message}`);
+      if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${mask(error.message)}`);
     });
 }
 

@@ -1,9 +1,9 @@
 /** What copies of an application would share outside their nodes, so that they cannot run side by side. Read from its libraries and sources. */
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { packageOf } from '../core/libraries/functions';
-import type { Environment } from './nodes/child';
-import type { Project } from './nodes/project';
+import { packageOf } from '../../core/libraries/functions';
+import type { Environment } from './child';
+import type { Project } from './project';
 
 const absolutePath = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
 const clientSocket = /:(?:gen_tcp|ssl)\.connect\b/;

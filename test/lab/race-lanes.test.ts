@@ -1,0 +1,97 @@
+/** `netsplit race --from-tests` with enough scenarios for a second pair of nodes. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import test, { after } from 'node:test';
+import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
+import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
+import { startPostgres } from '../support/postgres';
+import { netsplit } from '../support/race';
+
+const postgres = await startPostgres();
+after(() => postgres.stop());
+const skip = availableParallelism() < 2 && 'one core has one lane';
+
+// The migration draws the id that the application reads at its start, so a lane with other initial rows finds no item.
+const root = writeProject({
+  ...ectoFiles,
+  'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop.Application, []}' }),
+  'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 2',
+  'lib/application.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
+    defmodule Shop.Application do
+      def start(_, _) do
+        started = Supervisor.start_link([Shop.Repo], strategy: :one_for_one)
+        :persistent_term.put(:item, hd(Shop.Repo.query!("SELECT id FROM items", []).rows))
+        started
+      end
+    end`,
+  'lib/shop.ex': `defmodule Shop do
+      def sell_item, do: sell("items")
+      def sell_part, do: sell("parts")
+      for n <- 1..38, do: def(unquote(:"note_#{n}")(), do: one("INSERT INTO notes VALUES ($1) RETURNING 1"))
+      def uploads, do: System.get_env("UPLOADS")
+      defp sell(table), do: one("UPDATE #{table} SET stock = #{one("SELECT stock - 1 FROM #{table} WHERE id = $1")} WHERE id = $1 RETURNING 1")
+      defp one(sql) do
+        if System.get_env("NETSPLIT_NODE"), do: await("/" <> System.get_env("GATE"))
+        hd(hd(Shop.Repo.query!(sql, :persistent_term.get(:item)).rows))
+      end
+      defp await(gate), do: File.exists?(gate) or receive(after: (20 -> await(gate)))
+    end`,
+  'priv/repo/migrations/1_items.exs': migration(
+    'Items',
+    'CREATE TABLE items AS SELECT md5(random()::text) AS id, 9 AS stock',
+    'CREATE TABLE parts AS TABLE items',
+    'CREATE TABLE notes (item text)',
+  ),
+  'test/test_helper.exs': 'ExUnit.start()',
+  'test/shop_test.exs': `defmodule ShopTest do
+      use ExUnit.Case
+      for {name, 0} <- Shop.__info__(:functions), do: test("#{name}", do: Shop.unquote(name)())
+    end`,
+});
+
+/** The calls on the nodes wait until the events match `awaited`. */
+async function race(awaited: RegExp, args = ['--time-budget', '2m'], env = {}) {
+  const gate = path.join(temporaryDirectory(), 'gate');
+  const { status, stdout } = await netsplit(root, ['race', '--from-tests', '--format', 'events', '--call-timeout', '1m', ...args], {
+    env: { ...postgres.env, GATE: gate.slice(1), ...env },
+    onOutput: (text) => awaited.test(text) && writeFileSync(gate, ''),
+  });
+  const events = stdout.split('\n').flatMap((line) => (line ? JSON.parse(line) : []));
+  assert.deepEqual(scratchDatabases(postgres), []);
+  return { status, stdout, events, report: events.at(-1) };
+}
+
+function assertResults({ status, stdout, events, report }: Awaited<ReturnType<typeof race>>) {
+  assert.equal(status, 1, stdout);
+  const planned: { name: string }[] = events.find(({ type }) => type === 'planned').scenarios;
+  assert.equal(planned.length, 40);
+  assert.deepEqual(
+    report.scenarios.map(({ name, status }: Record<string, string>) => [name, status]),
+    planned.map(({ name }) => [name, name.includes('sell') ? 'failed' : 'passed']),
+  );
+}
+
+test('two scenarios run at once from the same initial rows, and the report has the order of the plan', { skip }, async () => {
+  const run = await race(/"type":"started".*"type":"started"/s);
+  assertResults(run);
+  const turns = run.events.flatMap(({ type }) => (type === 'started' || type === 'finished' ? type : []));
+  assert.deepEqual(turns.slice(0, 3), ['started', 'started', 'finished']);
+});
+
+test('--serial and a store outside the nodes keep it to one', { skip }, async () => {
+  const serial = await race(/planned/, ['--serial', '--time-budget', '1ms']);
+  assert.equal(serial.report.scenarios.length, 40);
+  assert.doesNotMatch(serial.stdout, /Running up to/);
+  const shared = await race(/planned/, ['--time-budget', '1ms'], { UPLOADS: temporaryDirectory() });
+  assert.match(shared.stdout, /Running one scenario at a time, because more would share the location in UPLOADS/);
+  assert.doesNotMatch(shared.stdout, /Running up to/);
+});
+
+test('migrations that work only once on a server leave all scenarios to the first lane', { skip }, async () => {
+  writeProject({ 'priv/repo/migrations/2_role.exs': migration('Role', 'CREATE ROLE reporter') }, root);
+  const run = await race(/Running fewer/);
+  assertResults(run);
+  assert.match(run.stdout, /Running fewer scenarios at a time.*reporter.*already exists/);
+});
