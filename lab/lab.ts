@@ -245,6 +245,11 @@ export class Lab {
     for (const node of [...this.#nodes].reverse()) await node.stopApplication();
   }
 
+  /** Halts the nodes, and keeps the scratch databases. */
+  async haltNodes(): Promise<void> {
+    await Promise.all(this.#nodes.map((node) => node.stop()));
+  }
+
   /** Runs `mix test` without its aliases, in the mirror, against the scratch databases. */
   mixTest(options: MixTestOptions): Promise<{ status: number | null; output: string }> {
     // What is wrong with the configuration or the database explains why Mix has failed.

@@ -31,6 +31,7 @@ export const ways: Readonly<Record<'race' | 'drill', Readonly<Record<string, Way
     'pause-in': { keyword: 'pause_in', setting: 'race.pauseIn' },
     accept: { setting: 'race.accept' },
     'no-crashes': { setting: 'race.noCrashes' },
+    serial: { setting: 'race.serial' },
     'call-timeout': { setting: 'race.callTimeout' },
     'max-steps': { setting: 'race.maxSteps' },
     'max-schedules': { setting: 'race.maxSchedules' },

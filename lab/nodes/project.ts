@@ -59,6 +59,8 @@ export interface Project extends Description, Location {
   readonly whole: readonly string[];
   /** Runs `work` while no other run changes the mirror. */
   exclusively<T>(work: () => Promise<T>): Promise<T>;
+  /** Whether no other run has updated the mirror since this one did. */
+  isUntouched(): boolean;
   /** The VM that found the build up to date, if it waits to run the tests. Call it `exclusively`. */
   takeMix(): Promise<Vm | undefined>;
 }
@@ -143,14 +145,15 @@ export async function buildProject(
       noticeCopy(run, root, mirror);
       if (!description) throw compileError(output, mixEnv);
       let mix = waiting;
+      const isUntouched = () => mirror.isUntouched();
       const takeMix = async () => {
         const taken = mix;
         mix = undefined;
-        if (mirror.isUntouched()) return taken;
+        if (isUntouched()) return taken;
         await taken?.stop();
         return undefined;
       };
-      return { ...location, ...description, cache: path.join(home, 'rewritten'), whole, exclusively, takeMix };
+      return { ...location, ...description, cache: path.join(home, 'rewritten'), whole, exclusively, isUntouched, takeMix };
     }
   });
 }

@@ -7,6 +7,8 @@ import type { Project } from './project';
 
 const absolutePath = /["'](\/(?:tmp|var|data|mnt|srv|opt|dev\/shm)\b[^"'\n]{0,80})/;
 const clientSocket = /:(?:gen_tcp|ssl)\.connect\b/;
+/** Replication slots and the oldest open transaction belong to the whole server. */
+const serverWide = /Postgrex\.ReplicationConnection|_replication_slot\(|_snapshot_xmin\(/;
 
 /** Such as `redix`. With `hasScratch`, each copy has a PostgreSQL database of its own. */
 export function sharedStoreOf(project: Project, env: Environment, hasScratch: boolean, sources = sourcesOf(project)): string | undefined {
@@ -17,6 +19,7 @@ export function sharedStoreOf(project: Project, env: Environment, hasScratch: bo
     packagesOf(project, sources).find(({ service }) => service && !(service === 'postgres' && hasScratch))?.name ??
     absolutePath.exec(sources)?.[1] ??
     (location && `the location in ${location}`) ??
+    (serverWide.test(sources) ? 'the replication slots and transaction ids of PostgreSQL' : undefined) ??
     (clientSocket.test(sources) ? 'the server that the application connects to' : undefined)
   );
 }

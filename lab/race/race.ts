@@ -1,16 +1,14 @@
 /** `netsplit race`: plans the scenarios, starts the nodes, and examines them. Start here. */
 import path from 'node:path';
-import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
-import { thisMachine } from '../nodes/machine';
 import type { LabNode } from '../nodes/node';
 import { findProjectRoot } from '../nodes/project';
-import { sharedStoreOf } from '../nodes/shared-stores';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
 import { coverageOf, unexercisedOf } from './coverage';
-import { Lanes, laneCount } from './lanes';
+import { Lanes } from './lanes';
+import { addLanes } from './more-lanes';
 import { functionCalled, functionsIn, readCode } from './own-code';
 import type { RaceReport, ScenarioResult } from './result';
 import { type RunOptions, runScenarios } from './run-scenarios';
@@ -88,8 +86,9 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const notes = [...(plan.notes ?? []), ...unpaused.map(({ module, reason }) => `${module} has no pauses: ${reason}.`)];
     if (!(await runner.enableObanLock())) notes.push(unknownOban);
     const lanes = new Lanes(runner);
-    // A written race may use any store, and clear it in its setup.
-    if (planner.runsTests && !isOneNode && !options.serial) await addLanes(lanes, lab, runner, scenarios.length, dependencies, options);
+    // A written race may use any store, and clear it in its setup. An application that is raced on one node may start only once.
+    if (planner.runsTests && !options.serial && scenarios.every(({ nodes }) => nodes?.includes(2) ?? true))
+      await addLanes(lanes, { lab, runner, scenarios: scenarios.length, dependencies }, options);
     if (hasDerived) {
       options.progress?.('Trying pairs that no test makes');
       const screened = await screen(scenarios, lanes, options);
@@ -110,39 +109,6 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   } finally {
     await lab.close();
   }
-}
-
-/** The first lane goes on while the others start. One that cannot start only costs time. */
-async function addLanes(
-  lanes: Lanes<Runner>,
-  lab: Lab,
-  first: Runner,
-  scenarios: number,
-  dependencies: readonly string[],
-  { env, progress }: RaceOptions,
-): Promise<void> {
-  if (laneCount(scenarios, thisMachine()) === 1) return;
-  const shared = sharedStoreOf(lab.project, env, true);
-  if (shared) return progress?.(`Running one scenario at a time, because more would share ${shared}`);
-  await first.start();
-  const count = laneCount(scenarios, thisMachine(), await lab.connections());
-  progress?.(
-    count > 1
-      ? `Running up to ${count} scenarios at a time`
-      : 'Running one scenario at a time, because PostgreSQL has few free connections',
-  );
-  const open = async (twin: Lab): Promise<void> => {
-    const runner = await Runner.boot(twin);
-    await runner.instrument(dependencies);
-    await watchChanges(runner.nodes[0], twin);
-    await runner.enableObanLock();
-    await runner.start();
-    lanes.add(runner);
-  };
-  for (let lane = 1; lane < count; lane++)
-    open(lab.twin()).catch((error: Error) => {
-      if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${mask(error.message)}`);
-    });
 }
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */

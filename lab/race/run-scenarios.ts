@@ -72,7 +72,9 @@ export async function runScenarios(
       return doubt ? result(undecided, `unstable: ${doubt}. Leave out what varies with --ignore or in \`observe\`.`) : result('passed');
     } catch (error) {
       const asked = stopOf(error, signal);
-      if (asked) stop = asked;
+      // The end of the time budget must not excuse the error of another lane.
+      if (asked?.why === 'time-budget') stop ??= asked;
+      else if (asked) stop = asked;
       else if (error instanceof ScenarioError)
         return result(error instanceof NothingShared && scenario.isOfList ? 'skipped' : undecided, error.message);
       else if (error instanceof LabError && durations.length > 0) stop = { why: 'error', message: error.message };

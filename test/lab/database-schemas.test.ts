@@ -88,6 +88,8 @@ const root = writeProject({
     String.raw`INSERT INTO ledger VALUES (-1, NULL, 7, '{"a": "\u0000\ud800"}', '\u0000')`,
     'ALTER TABLE ledger ADD CHECK (amount > 0) NOT VALID, ADD FOREIGN KEY (shop) REFERENCES shops NOT VALID',
     'ALTER TABLE ledger ADD CONSTRAINT small CHECK (amount < 9) NOT VALID',
+    'CREATE TABLE oban_jobs (priority int)',
+    'ALTER TABLE oban_jobs ADD CONSTRAINT small CHECK (priority < 9) NOT VALID',
     'REVOKE UPDATE, DELETE ON ledger FROM CURRENT_USER',
     'GRANT UPDATE (note) ON ledger TO CURRENT_USER',
     'CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM shops',
@@ -160,7 +162,7 @@ test('a restore', async (t) => {
     assert.deepEqual(await database.snapshot(), database.initial);
     assert.throws(() => sql('DELETE FROM ledger'), /permission denied/);
     assert.throws(() => sql('INSERT INTO ledger (amount) VALUES (-2)'), /check constraint/);
-    assert.equal(sql("SELECT conname FROM pg_constraint WHERE conrelid = 'ledger'::regclass AND convalidated"), 'small');
+    assert.equal(sql("SELECT conrelid::regclass FROM pg_constraint WHERE conname = 'small' AND convalidated"), 'oban_jobs');
     assert.equal(sql("SELECT has_column_privilege('ledger', 'note', 'UPDATE'), has_table_privilege('ledger', 'UPDATE')"), 't|f');
     assert.equal(sql('INSERT INTO tickets VALUES (DEFAULT), (DEFAULT) RETURNING code'), '0001\n0002');
     const [{ payload, path: text } = {}] = (await database.rows())['Shop.Repo:ledger']!;

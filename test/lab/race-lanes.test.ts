@@ -1,9 +1,10 @@
 /** `netsplit race --from-tests` with enough scenarios for a second pair of nodes. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
+import { thisMachine } from '../../lab/nodes/machine';
+import { laneCount } from '../../lab/race/lanes';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
@@ -11,7 +12,7 @@ import { netsplit } from '../support/race';
 
 const postgres = await startPostgres();
 after(() => postgres.stop());
-const skip = availableParallelism() < 2 && 'one core has one lane';
+const skip = laneCount(40, thisMachine()) < 2 && 'this machine has room for one lane';
 
 // The migration draws the id that the application reads at its start, so a lane with other initial rows finds no item.
 const root = writeProject({
@@ -80,13 +81,26 @@ test('two scenarios run at once from the same initial rows, and the report has t
   assert.deepEqual(turns.slice(0, 3), ['started', 'started', 'finished']);
 });
 
-test('--serial and a store outside the nodes keep it to one', { skip }, async () => {
-  const serial = await race(/planned/, ['--serial', '--time-budget', '1ms']);
-  assert.equal(serial.report.scenarios.length, 40);
-  assert.doesNotMatch(serial.stdout, /Running up to/);
+test('--serial, one node and a store outside the nodes keep it to one', { skip }, async () => {
+  for (const flag of ['--serial', '--nodes=1']) {
+    const { report, stdout } = await race(/planned/, [flag, '--time-budget', '1ms']);
+    assert.equal(report.scenarios.length, 40);
+    assert.doesNotMatch(stdout, /Running up to/);
+  }
   const shared = await race(/planned/, ['--time-budget', '1ms'], { UPLOADS: temporaryDirectory() });
   assert.match(shared.stdout, /Running one scenario at a time, because more would share the location in UPLOADS/);
   assert.doesNotMatch(shared.stdout, /Running up to/);
+});
+
+test('Ctrl-C while the second lane starts leaves no database and no directory', { skip }, async () => {
+  const TMPDIR = temporaryDirectory();
+  const { status, stdout } = await netsplit(root, ['race', '--from-tests', '--format', 'events', '--time-budget', '2m'], {
+    env: { ...postgres.env, TMPDIR, GATE: path.join(TMPDIR, 'gate').slice(1) },
+    onOutput: (text, child) => /Migrating.*Migrating/s.test(text) && !child.killed && child.kill('SIGINT'),
+  });
+  assert.notEqual(status, 0);
+  assert.match(stdout, /"stopped":"interrupted"/);
+  assert.deepEqual([scratchDatabases(postgres), readdirSync(TMPDIR).filter((name) => name.startsWith('netsplit'))], [[], []]);
 });
 
 test('migrations that work only once on a server leave all scenarios to the first lane', { skip }, async () => {

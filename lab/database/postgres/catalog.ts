@@ -106,12 +106,10 @@ const unvalidated = `
   FROM pg_constraint, LATERAL (SELECT CASE conrelid WHEN 0 THEN 'DOMAIN ' || contypid::regtype ELSE 'TABLE ' || conrelid::regclass END) t (target)
   WHERE NOT convalidated AND conislocal AND conparentid = 0`;
 
-/**
- * A NOT VALID constraint, such as Oban's, holds for all later rows. So it is no obstacle if those of the migrations satisfy it. To drop and add it in
- * each restore would discard the plans of all statements on its table. A foreign key stays as it is, since a test can turn its check off.
- */
+/** Oban adds a check as NOT VALID. To drop and add it in each restore would discard the plans of all statements on its table. */
 export const validateStatement = `DO $$ DECLARE command text; BEGIN
-  FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${unvalidated} AND contype = 'c' LOOP
+  FOR command IN SELECT format('ALTER %s VALIDATE CONSTRAINT %I', target, conname) ${unvalidated}
+    AND contype = 'c' AND conrelid IN (SELECT oid FROM pg_class WHERE relname = 'oban_jobs') LOOP
     BEGIN EXECUTE command; EXCEPTION WHEN OTHERS THEN NULL; END;
   END LOOP;
 END $$`;

@@ -3,7 +3,7 @@ import { LabError } from '../../error';
 import type { Part } from '../adapter';
 import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../database';
 import { withIdsInRange } from '../unmoved-ids';
-import { type Additions, createStatement, dropStatement, markQuery, without } from './additions';
+import { type Additions, additionsSql, createStatement, dropStatement, markQuery, without } from './additions';
 import { type Catalog, type CatalogTable, catalogQuery, columnsQuery, validateStatement } from './catalog';
 import { block, literal } from './quote';
 import {
@@ -65,12 +65,13 @@ export class ScratchDatabase implements Part {
     const [found = '{}'] = await connected.query(`SELECT coalesce(${versionsSql(catalog.versions)}, '{}')::text`);
     const versions = { ...Object.fromEntries(catalog.versions.map((sql) => [sql, []])), ...JSON.parse(found) };
     const [schema] = await connected.query(`SELECT quote_ident(coalesce(current_schema(), 'public'))`);
-    const migrated = { catalog, mark, versions, additions: `${schema}.netsplit_additions()` };
-    await connected.query(
-      additionsFunction(migrated),
-      `the user of ${connected.id} cannot create a function in the scratch database. Grant CREATE on the schema ${schema}.`,
+    const signature = `${schema}.netsplit_additions()`;
+    // The user may have no rights in that schema.
+    const additions = await connected.query(additionsFunction(signature, mark)).then(
+      () => signature,
+      () => additionsSql(mark),
     );
-    return new ScratchDatabase(connected, migrated);
+    return new ScratchDatabase(connected, { catalog, mark, versions, additions });
   }
 
   get tables(): readonly Table[] {

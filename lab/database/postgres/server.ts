@@ -19,7 +19,8 @@ const create = request<{ id: string; repo: string; database: string; drop: reado
 const copy = request<{ id: string; sql: string; drop: readonly string[] }, null>('Netsplit.Database', 'copy');
 
 const freeConnectionsQuery = `
-  SELECT (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*))::text
+  SELECT least(current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int - count(*),
+    (SELECT nullif(rolconnlimit, -1) FROM pg_roles WHERE rolname = session_user AND NOT rolsuper) - count(*) FILTER (WHERE usename = session_user))::text
   FROM pg_stat_activity WHERE datname IS NOT NULL`;
 
 async function freeConnectionsOf(parts: readonly OnServer[]): Promise<number> {

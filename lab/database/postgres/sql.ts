@@ -19,7 +19,7 @@ export interface Migrated {
   readonly catalog: Catalog;
   /** Objects with a higher OID are additions. */
   readonly mark: string;
-  /** The call of the function that `additionsFunction` has created. */
+  /** An expression for `Additions.additions`. */
   readonly additions: string;
   /** By table. */
   readonly versions: Readonly<Record<string, readonly string[]>>;
@@ -64,8 +64,11 @@ export function snapshotQuery({ catalog, mark, additions, versions }: Migrated):
 }
 
 /** As a part of the snapshot query, its large plan would be set up for each recorded call, also where nothing was added. */
-export const additionsFunction = ({ additions, mark }: Migrated) =>
-  `CREATE FUNCTION ${additions} RETURNS json STABLE LANGUAGE plpgsql AS ${literal(`BEGIN RETURN ${additionsSql(mark)}; END`)}`;
+export const additionsFunction = (signature: string, mark: string) =>
+  block([
+    `CREATE FUNCTION ${signature} RETURNS json STABLE LANGUAGE plpgsql AS ${literal(`BEGIN RETURN ${additionsSql(mark)}; END`)}`,
+    `GRANT EXECUTE ON FUNCTION ${signature} TO PUBLIC`,
+  ]);
 
 /** Returns `Additions` as JSON. */
 export const additionsQuery = ({ additions }: Migrated) => `SELECT json_build_object('additions', ${additions})::text`;

@@ -1,0 +1,50 @@
+/** Starts the further lanes of a run. The first lane goes on meanwhile, and one that cannot start only costs time. */
+import { mask } from '../../core/text/mask';
+import { LabError } from '../error';
+import type { Lab, LabOptions } from '../lab';
+import { thisMachine } from '../nodes/machine';
+import { sharedStoreOf } from '../nodes/shared-stores';
+import { watchChanges } from './changes';
+import { type Lanes, laneCount } from './lanes';
+import { Runner } from './runner';
+
+interface Work {
+  readonly lab: Lab;
+  /** The first lane. */
+  readonly runner: Runner;
+  readonly scenarios: number;
+  /** The `ebin` directories that get pauses. */
+  readonly dependencies: readonly string[];
+}
+
+export async function addLanes(
+  lanes: Lanes<Runner>,
+  { lab, runner, scenarios, dependencies }: Work,
+  { env, progress }: LabOptions,
+): Promise<void> {
+  if (laneCount(scenarios, thisMachine()) === 1) return;
+  const shared = sharedStoreOf(lab.project, env, true);
+  if (shared) return progress?.(`Running one scenario at a time, because more would share ${shared}`);
+  await runner.start();
+  const count = laneCount(scenarios, thisMachine(), await lab.connections());
+  if (count === 1) return progress?.('Running one scenario at a time, because PostgreSQL has few free connections');
+  progress?.(`Running up to ${count} scenarios at a time`);
+  for (const twin of Array.from({ length: count - 1 }, () => lab.twin()))
+    open(twin, dependencies).then(
+      (opened) => lanes.add(opened),
+      (error: Error) => {
+        if (!lab.signal.aborted) progress?.(`Running fewer scenarios at a time, because more nodes do not start: ${mask(error.message)}`);
+        return twin.haltNodes();
+      },
+    );
+}
+
+async function open(twin: Lab, dependencies: readonly string[]): Promise<Runner> {
+  const runner = await Runner.boot(twin);
+  await runner.instrument(dependencies);
+  await watchChanges(runner.nodes[0], twin);
+  await runner.enableObanLock();
+  if (!twin.project.isUntouched()) throw new LabError('another run of this project may have changed their files.');
+  await runner.start();
+  return runner;
+}
