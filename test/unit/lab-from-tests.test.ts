@@ -92,7 +92,13 @@ test('a pair needs one test, a common table, and calls that differ', async () =>
 });
 
 test('the second call may not name a row that came after the first began', async () => {
-  const after = (id: string) => pairsOf(call('add', ['insertItem'], { rows: '700' }), buy({ rows: '700 701', identifiers: [id] }));
+  const after = (id: string) =>
+    pairsOf(
+      call('add', ['insertItem'], { rows: '["(700,5,)"]' }),
+      buy({ rows: '["(700,5,)", "(701,12,09:30:45,700000002)"]', identifiers: [id] }),
+    );
+  for (const byChance of ['12', '30', '45']) assert.deepEqual(await after(byChance), await after('700'));
+  assert.deepEqual(await after('700000002'), await after('701'));
   assert.deepEqual(await after('701'), ['buy', 'add']);
   assert.deepEqual(await after('700'), ['buy', 'add', 'add next buy']);
 });

@@ -92,7 +92,9 @@ export async function selectPairs(
   const needsLaterRow = (a: CallEvent, b: CallEvent) => {
     if (b.identifiers.length === 0) return false;
     const [before, after] = [rowsOf(a), rowsOf(b)];
-    return b.identifiers.some((id) => after.includes(id) && !before.includes(id));
+    // A short number also occurs by chance, in times and UUIDs. It is an id only at the start of a row.
+    const has = (rows: string, id: string) => (id.length < 9 ? [`"(${id},`, `"${id},`] : [id]).some((text) => rows.includes(text));
+    return b.identifiers.some((id) => has(after, id) && !has(before, id));
   };
 
   const isSmallest = (key: string, a: CallEvent) => a.size < (best.get(key)?.a.size ?? Number.POSITIVE_INFINITY);
