@@ -35,11 +35,11 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
   return failed.isOnlySubject ? asInformation({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.') : failure;
 }
 
-/** The write of a get-or-create repeats in a serial order too, unless it follows its check. */
+/** The write of a get-or-create repeats in a serial order too, unless it follows its check. Siblings are no double submit. */
 function withChecks(names: Names, scenario: Scenario): Names {
   const titled = (side: Side, call = scenario[side]) =>
     call.kind === 'recorded' && call.after ? `${names[side]} after ${call.after}` : names[side];
-  return { a: titled('a'), b: titled('b') };
+  return { a: titled('a'), b: scenario.derived === 'sibling' ? 'itself on a similar row' : titled('b') };
 }
 
 /** It loses its race file, since the scenario passes. */

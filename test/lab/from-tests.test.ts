@@ -146,6 +146,7 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
       ['race-not-serializable', 'apps/shop/lib/club.ex'],
     ].sort(),
   );
+  assert.match(JSON.stringify(findings), /Club\.leave\/1 races with itself on a similar row: /);
   assert.deepEqual(unexercised, [{ name: 'Shop.discard/1', path: 'apps/shop/lib/shop.ex', line: 20 }]);
   assert.match(
     coverage.join('\n'),
