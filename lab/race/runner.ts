@@ -74,8 +74,7 @@ const init = request('Netsplit.Race', 'init');
 const instrument = request<{ dependencies: readonly string[] }, readonly Unpaused[]>('Netsplit.Race.Instrument', 'load');
 const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
 const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
-const clean = request<NoArgument, boolean>('Netsplit.Race', 'clean');
-const isDown = request<NoArgument, boolean>('Netsplit.Race', 'down?');
+const clean = request<NoArgument, { dirty: boolean; down: boolean }>('Netsplit.Race', 'clean');
 const begin = request<{ run: number; local_pauses: boolean; has_effects: boolean }>('Netsplit.Race', 'begin');
 const restore = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
@@ -168,10 +167,12 @@ export class Runner {
       const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, restart, keepsMemory, localPauses, lingerMs } = asked;
       const live = this.nodes.slice(0, count);
       const nodes = live.map(({ name }) => name);
-      const dirty = (await Promise.all(this.nodes.map((node) => node.call(clean, {})))).includes(true);
+      const left = await Promise.all(this.nodes.map((node) => node.call(clean, {})));
+      const dirty = left.some((node) => node.dirty);
       wroteMemory ||= dirty && isRestored;
       // Without restarts, two calls on one node leave the other node running.
       const running = keepsMemory && this.#running === 2 ? this.nodes : live;
+      if (left.slice(0, running.length).some((node) => node.down)) this.#running = 0;
       const restarted = await this.#reset(running, scenario.restart !== false && !keepsMemory && (restart || dirty), snapshot);
       if (state && (restarted || !isRestored))
         await Promise.all(running.map((node) => node.call(restore, { code: state.codeDirectory, environment: state.environmentFile })));
@@ -274,8 +275,7 @@ export class Runner {
   /** Returns whether the application was restarted. */
   async #reset(live: readonly LabNode[], isAsked: boolean, snapshot: Snapshot | undefined): Promise<boolean> {
     const { lab } = this;
-    const isUp =
-      !isAsked && this.#running === live.length && !(await Promise.all(live.map((node) => node.call(isDown, {})))).includes(true);
+    const isUp = !isAsked && this.#running === live.length;
     // A statement that a connection has prepared names its types by OID.
     if (isUp && !(await this.#restore(snapshot))?.droppedTypes) return false;
     this.#running = 0;

@@ -83,7 +83,7 @@ function sourcesOf(mark: string): readonly Source[] {
   // Each restore drops a NOT VALID constraint and adds it again, with a new OID.
   const own = `conrelid <> 0 AND conislocal AND conparentid = 0 AND (convalidated OR conrelid > ${mark})`;
   return [
-    { catalog: 'pg_namespace', create: `ARRAY['CREATE SCHEMA ' || identity]` },
+    { catalog: 'pg_namespace', where: `nspname !~ '^pg_'`, create: `ARRAY['CREATE SCHEMA ' || identity]` },
     { catalog: 'pg_extension', create: `ARRAY[format('CREATE EXTENSION %I SCHEMA %s', extname, extnamespace::regnamespace)]` },
     { catalog: 'pg_type', create: createType },
     { catalog: 'pg_proc', where: `proname !~ '^netsplit_'`, create: `CASE WHEN prokind <> 'a' THEN ARRAY[pg_get_functiondef(o.oid)] END` },

@@ -3,8 +3,12 @@ import { randomBytes } from 'node:crypto';
 
 export const literal = (text: string) => `E'${text.replaceAll('\\', '\\\\').replaceAll("'", "''")}'`;
 
+/** The body of a function in PL/pgSQL. */
+export const body = (statements: readonly string[]): string =>
+  `#variable_conflict use_column\nDECLARE done int; BEGIN ${statements.map((sql) => `${sql};\n`).join('')} END`;
+
 /** One statement, and so one transaction. */
 export function block(statements: readonly string[]): string {
   const quote = `$q${randomBytes(8).toString('hex')}$`;
-  return `DO ${quote} #variable_conflict use_column\nDECLARE done int; BEGIN ${statements.map((sql) => `${sql};\n`).join('')} END ${quote}`;
+  return `DO ${quote} ${body(statements)} ${quote}`;
 }

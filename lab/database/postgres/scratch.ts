@@ -5,7 +5,7 @@ import type { Columns, Created, Row, Scratch, Table, Uncompared } from '../datab
 import { withIdsInRange } from '../unmoved-ids';
 import { type Additions, additionsSql, createStatement, dropStatement, markQuery, without } from './additions';
 import { type Catalog, type CatalogTable, catalogQuery, columnsQuery, validateStatement } from './catalog';
-import { block, literal } from './quote';
+import { block, body, literal } from './quote';
 import {
   additionsFunction,
   additionsQuery,
@@ -15,7 +15,7 @@ import {
   idRangesStatement,
   type Migrated,
   mayHaveAdditionsQuery,
-  restoreStatement,
+  restoreStatements,
   rowsQuery,
   snapshotQuery,
   versionsSql,
@@ -45,6 +45,8 @@ export class ScratchDatabase implements Part {
   readonly scratch: Scratch;
   /** Of the additions that `catalog` has. */
   #fingerprint = '';
+  /** The fingerprint and the snapshot that the function `netsplit_restore` was made for. */
+  #restores = '';
   #moved: ReadonlySet<string> = new Set();
   readonly #prepared = new Map<string, string>();
 
@@ -109,7 +111,13 @@ export class ScratchDatabase implements Part {
     // A drop cascades, so more may be missing now.
     if (wanted.additions && surplus.length + missing.length > 0) await query(createStatement(wanted), advice);
     if (surplus.length + missing.length > 0) await this.#refresh();
-    await query(restoreStatement(this.catalog, this.migrated, wanted), this.#cannotRestore);
+    // A scenario restores the same rows before each schedule, and a function keeps its plans.
+    if (this.#restores !== this.#fingerprint + snapshot) {
+      const code = literal(body(restoreStatements(this.catalog, this.migrated, wanted)));
+      await query(`CREATE OR REPLACE FUNCTION pg_temp.netsplit_restore() RETURNS void LANGUAGE plpgsql AS ${code}`, this.#cannotRestore);
+      this.#restores = this.#fingerprint + snapshot;
+    }
+    await query('SELECT pg_temp.netsplit_restore()::text', this.#cannotRestore);
     return surplus.some(({ kind }) => kind === 'type' || kind === 'extension');
   }
 

@@ -105,7 +105,11 @@ export function idRangesStatement(sequences: readonly string[], first: number): 
  * Foreign keys are checked at the end of a statement. So one statement deletes from all tables and one inserts into all, which works for cycles
  * too and, unlike `session_replication_role`, needs no superuser.
  */
-export function restoreStatement({ tables, sequences, obstacles }: Catalog, { versions }: Migrated, contents: Contents): string {
+export function restoreStatements(
+  { tables, sequences, obstacles }: Catalog,
+  { versions }: Migrated,
+  contents: Contents,
+): readonly string[] {
   const together = (statements: readonly string[]) =>
     statements.length === 0 ? [] : [`WITH ${statements.map((sql, index) => `s${index} AS (${sql})`).join(', ')} SELECT 1 INTO done`];
   const inserts = tables.flatMap(({ sql, columns }) => {
@@ -114,8 +118,9 @@ export function restoreStatement({ tables, sequences, obstacles }: Catalog, { ve
     const source = `unnest(ARRAY[${rows.map(literal).join(', ')}]::${sql}[])`;
     return [`INSERT INTO ${sql} (${columns.join(', ')}) OVERRIDING SYSTEM VALUE SELECT ${columns.join(', ')} FROM ${source}`];
   });
-  return block([
+  return [
     `SET LOCAL lock_timeout = '20s'`,
+    'SET LOCAL netsplit.restoring = on',
     ...obstacles.map(({ off }) => off),
     ...together(tables.map(({ sql }) => `DELETE FROM ONLY ${sql}`)),
     ...together(inserts),
@@ -132,5 +137,5 @@ export function restoreStatement({ tables, sequences, obstacles }: Catalog, { ve
         ? `ALTER SEQUENCE ${sql} RESTART`
         : `PERFORM setval(${literal(sql)}, ${literal(value)}, ${isCalled === true})`;
     }),
-  ]);
+  ];
 }

@@ -1,6 +1,6 @@
 /** How the rows of one outcome differ from those of another, as data. */
 import type { History, Rows, Run } from '../../history/race';
-import { type Row, type Tables, withoutIgnored } from './outcome';
+import { type Row, rowText, type Tables, withoutIgnored } from './outcome';
 
 /** The table has another number of rows. */
 export interface CountChange {
@@ -31,7 +31,7 @@ export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Recor
   return [...new Set([...Object.keys(actual), ...Object.keys(expected)])].sort().flatMap((table): Change[] => {
     const [got = [], wanted = []] = [actual[table], expected[table]];
     const key = keys[table] ?? '';
-    const values = paired(surplus(got, wanted, textOf), surplus(wanted, got, textOf), key).flatMap(([row, other]) =>
+    const values = paired(surplus(got, wanted, rowText), surplus(wanted, got, rowText), key).flatMap(([row, other]) =>
       Object.entries(row).flatMap(([column, value]) =>
         value === other[column] ? [] : [{ table, column, got: value, wanted: other[column] ?? 'NULL', row }],
       ),
@@ -67,8 +67,6 @@ export function surplus<T>(mine: readonly T[], theirs: readonly T[], nameOf: (it
     return (left.set(name, (left.get(name) ?? 0) - 1).get(name) ?? 0) < 0;
   });
 }
-
-const textOf = (row: Row): string => JSON.stringify(Object.entries(row).sort());
 
 /** Rows with one key belong together. The rest are paired by likeness, unless one side has more of them. */
 function paired(mine: readonly Row[], theirs: readonly Row[], key: string): readonly (readonly [Row, Row])[] {

@@ -108,7 +108,7 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
     Object.fromEntries(Object.entries(all).map(([table, list]) => [table, list.map((row) => rowOf(table, row))]));
   const tables = tablesOf(rows);
   const observed = run.observed.map((answer) => answerText(answer, 'observe', scalar));
-  const lines = Object.entries(tables).flatMap(([table, list]) => list.map((row) => table + JSON.stringify(Object.entries(row).sort())));
+  const lines = Object.entries(tables).flatMap(([table, list]) => list.map((row) => table + rowText(row)));
   const bySide = (text: (answer: Answer | undefined, path: string, scalar: Leaf) => string) => ({
     a: text(run.answers.a, 'a', scalar),
     b: text(run.answers.b, 'b', scalar),
@@ -129,7 +129,10 @@ function outcomeOf(history: History, run: Run, leaf: Leaf, namesRows: boolean): 
   };
 }
 
-const digest = (row: Row): string => checksum(JSON.stringify(Object.entries(row).sort()));
+/** The same for any order of the columns. */
+export const rowText = (row: object): string => JSON.stringify(Object.entries(row).sort((x, y) => (x[0] < y[0] ? -1 : 1)));
+
+const digest = (row: Row): string => checksum(rowText(row));
 
 export function withoutIgnored(rows: Rows, { ignore }: History): Rows {
   if (ignore.length === 0) return rows;

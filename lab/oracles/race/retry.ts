@@ -7,7 +7,7 @@ import type { History, Rows, Run } from '../../history/race';
 import { type Change, changesOf, isNumber, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
 import { durableSteps, writesTo } from './durable';
 import { isOrdering } from './harm';
-import { type Outcome, outcomesOf, type Row, type Tables, withoutIgnored } from './outcome';
+import { type Outcome, outcomesOf, type Row, rowText, type Tables, withoutIgnored } from './outcome';
 
 export type Fault = 'half-done' | 'done-twice';
 
@@ -73,7 +73,6 @@ interface Compared {
 
 const partition = <T>(items: readonly T[], test: (item: T) => boolean) =>
   [items.filter(test), items.filter((item) => !test(item))] as const;
-const rowText = (row: object): string => JSON.stringify(Object.entries(row).sort());
 const countIn = (tables: Tables, table: string): number => tables[table]?.length ?? 0;
 
 /** Effects are only counted: a mail or a job may well carry the time or the attempt. */

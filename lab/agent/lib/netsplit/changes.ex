@@ -29,7 +29,9 @@ defmodule Netsplit.Changes do
   DO $watch$ DECLARE home text := quote_ident(coalesce(current_schema(), 'public')); BEGIN
     IF EXISTS (SELECT FROM pg_proc WHERE proname = 'netsplit_changed') THEN RETURN; END IF;
     EXECUTE format($f$ CREATE FUNCTION %s.netsplit_changed() RETURNS trigger LANGUAGE plpgsql AS $$
-      DECLARE stamp text := extract(epoch FROM statement_timestamp()); BEGIN
+      DECLARE stamp text; BEGIN
+        IF current_setting('netsplit.restoring', true) = 'on' THEN RETURN NULL; END IF;
+        stamp := extract(epoch FROM statement_timestamp());
         IF current_setting('netsplit.t' || TG_RELID, true) IS DISTINCT FROM stamp THEN
           PERFORM set_config('netsplit.t' || TG_RELID, stamp, true);
           RAISE INFO USING ERRCODE = '#{@code}', DETAIL = left(current_query(), 100), MESSAGE = (

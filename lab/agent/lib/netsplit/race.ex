@@ -12,19 +12,20 @@ defmodule Netsplit.Race do
     nil
   end
 
-  @doc "Ends the last schedule. Returns whether it changed state in memory, which only a restart resets."
-  @spec clean(map) :: boolean
+  @doc """
+  Ends the last schedule. Returns whether it changed state in memory, which only a restart resets,
+  and whether the application lacks its Repos, as when a call has crashed its supervisor.
+  """
+  @spec clean(map) :: %{dirty: boolean, down: boolean}
   def clean(_) do
     Pause.begin(nil)
     Program.kill_leftovers()
     Hooks.undo()
     Supervisors.expire_restarts()
-    tap(Pause.get(:dirty, false), fn _ -> Pause.put(:dirty, false) end)
+    dirty? = Pause.get(:dirty, false)
+    Pause.put(:dirty, false)
+    %{dirty: dirty?, down: Netsplit.TestHelper.missing?(Netsplit.Database.Guard.repos())}
   end
-
-  @doc "Whether the application has lost its Repos, as when a call has crashed its supervisor."
-  @spec down?(map) :: boolean
-  def down?(_), do: Netsplit.TestHelper.missing?(Netsplit.Database.Guard.repos())
 
   @spec begin(%{run: integer, local_pauses: boolean, has_effects: boolean}) :: nil
   def begin(%{run: run, local_pauses: local_pauses?, has_effects: effects?}) do

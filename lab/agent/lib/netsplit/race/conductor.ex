@@ -193,8 +193,8 @@ defmodule Netsplit.Race.Conductor do
     |> await_next(entry)
   end
 
-  # A call nearly always pauses again or returns, and probing until then only slows it down.
-  defp await_next(state, %{process: nil}), do: await(state, 2)
+  # A call or a Task nearly always pauses again or ends, and probing until then only slows it down.
+  defp await_next(state, %{process: name}) when name in [nil, "Task"], do: await(state, 5)
   defp await_next(state, _helper), do: state
 
   # As with a database lock, getting a `:global` lock after waiting for it is no step of its own.
