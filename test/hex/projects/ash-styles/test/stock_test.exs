@@ -39,7 +39,7 @@ defmodule StockTest do
   end
 
   test "bulk actions" do
-    Ash.bulk_create!([%{value: 2}], Counter, :create)
+    for _ <- 1..2, do: Ash.bulk_create!([%{value: 2}], Counter, :create)
     query = Ash.Query.filter(Counter, value > 1 and not is_nil(id))
     assert %{status: :success} = Ash.bulk_update!(query, :double, %{}, strategy: :stream)
   end
