@@ -6,6 +6,7 @@ import { type Call, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { doneTwice, noticedIn, raceOf, type Twice } from './analysis/repeated-steps';
 import { isLocked, usesOptimisticLock } from './analysis/repo';
+import { isClaimed } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
 import { updateText } from './analysis/row-updates';
 import { rowLockSuggestions } from './edits/row-lock';
@@ -28,7 +29,7 @@ export default {
       const all = noticed.get(clause) ?? noticedIn(file, clause, project);
       noticed.set(clause, all);
       const twice = doneTwice(file, transition, all, project);
-      const isTaken = !twice && read !== undefined && isAnyRow(file, read);
+      const isTaken = !twice && read !== undefined && isAnyRow(file, read) && !isClaimed(file, transition, update);
       if (!twice && !isTaken) continue;
       yield ranked(file, project, raceOf(file, project, transition, twice), {
         range: update.callee,

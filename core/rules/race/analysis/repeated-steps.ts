@@ -15,6 +15,7 @@ import { type Call, descendants } from '../../../elixir/ir';
 import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import type { ConditionalInsert } from './repo-conditional-inserts';
+import { isClaimed } from './row-claims';
 import type { Transition } from './row-transitions';
 import { additionBy, isWorth } from './row-updates';
 
@@ -34,17 +35,19 @@ export interface Twice {
 /** What each of two requests does that get past the test, and others notice: on the way to the update, by it, or behind it. The gravest. */
 export function doneTwice(
   file: FileFacts,
-  { update, test, guarded, row }: Transition,
+  transition: Transition,
   noticed: readonly Twice[],
   project: ProjectFacts | undefined,
 ): Twice | undefined {
+  const { update, test, guarded, row } = transition;
   const all = noticed.filter(({ at, isSum }) => {
     if (at.range.start < Math.max(test.range.start, guarded.range.start) || at.range.end > guarded.range.end) return false;
     if (at === update) return !isSum;
     const isOnTheWay = precedes(file, update, at) || precedes(file, at, update);
     return isOnTheWay && (!isSum || additionBy(file, at, row, project) !== undefined);
   });
-  return all.find(({ isMild }) => !isMild) ?? all.find(({ stake }) => stake) ?? all[0];
+  const byHarm = [...all.filter(({ isMild }) => !isMild), ...all.filter(({ stake }) => stake), ...all];
+  return byHarm.find(({ at }) => !isClaimed(file, transition, at));
 }
 
 /** What a function does that others notice each time. */

@@ -72,6 +72,10 @@ function endedBy(file: FileFacts, project: ProjectFacts | undefined, field: stri
   };
 }
 
+/** Whether a condition of a query no longer holds of a row once its field is set. */
+export const isEndedBy = (file: FileFacts, condition: Expr, field: string, set: string | undefined): boolean =>
+  endedBy(file, undefined, field, set)(demandOf(file, condition, true), () => true, 0);
+
 /** What a row has passed on its way to an update, the nearest first. */
 function* testsBefore(
   file: FileFacts,
@@ -185,7 +189,8 @@ const demandOfClause = (file: FileFacts, { patterns, guard, body }: Clause, isYe
   ]);
 
 /** Whether code ends the function or the transaction. */
-const leaves = (code: Expr): boolean => resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
+export const leaves = (code: Expr): boolean =>
+  resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
 /** The conditions in a block on which it is left. */
 const exitsOf = onceFor((block: Block) =>

@@ -1,0 +1,119 @@
+/** Ecto: code that runs only after a conditional update has changed the row, which it does for one of two requests. */
+
+import { boundTo, parameterOf } from '../../../analysis/values/bindings';
+import { clausesCalledBy, resultsOf, sameValue } from '../../../analysis/values/data-flow';
+import { type FileFacts, stepsUpFrom } from '../../../elixir/facts';
+import {
+  atomOrTagOf,
+  bothOrders,
+  type Call,
+  calledName,
+  descendants,
+  type Expr,
+  keywordValue,
+  onlyClauseOf,
+  pairsOf,
+  tupleItems,
+} from '../../../elixir/ir';
+import { step } from '../../../elixir/step-budget';
+import { isRepo } from './commits';
+import { isEndedBy, leaves, type Transition } from './row-transitions';
+import { textOf } from './row-updates';
+
+interface Search {
+  readonly file: FileFacts;
+  readonly field: string;
+  readonly isRow: (e: Expr) => boolean;
+  /** How many functions of the file are still entered. */
+  readonly hops: number;
+}
+
+/** Whether `e` runs only if `update_all` has moved the row out of its old state. */
+export const isClaimed = (file: FileFacts, { row, field }: Transition, e: Expr): boolean =>
+  file.text.includes('update_all') && followsClaim({ file, field, isRow: (other) => sameValue(file, other, row), hops: 2 }, e);
+
+function followsClaim(search: Search, e: Expr, within?: Expr): boolean {
+  for (const [above, below] of stepsUpFrom(search.file, e)) {
+    if (below === within) break;
+    if (above.kind === 'case' && below.kind === 'clause' && matchesClaim(search, below.patterns[0], above.subject)) return true;
+    const sequence = above.kind === 'block' ? above.body : above.kind === 'with' ? [...above.steps, above.body] : [];
+    const earlier = sequence.slice(0, Math.max(0, sequence.indexOf(below)));
+    step(earlier.length);
+    if (earlier.some((each) => (each.kind === 'match' || each.kind === 'arrow') && matchesClaim(search, each.pattern, each.value)))
+      return true;
+    if (above.kind === 'call' && calledName(above) === 'Ecto.Multi.run' && below.kind === 'fn' && hasClaim(search, above.args[0]))
+      return true;
+  }
+  return false;
+}
+
+/** `{1, _}` of the update, or `:ok` of what fails without it. */
+function matchesClaim(search: Search, pattern: Expr | undefined, value: Expr): boolean {
+  if (isOneRow(pattern)) return needsClaim(search, value, true);
+  return atomOrTagOf(pattern) === 'ok' && needsClaim(search, value);
+}
+
+/** Whether the code succeeds only after a claim. With `isCount`, whether it returns the claim's own result. */
+function needsClaim(search: Search, code: Expr, isCount = false): boolean {
+  const { file, hops, isRow } = search;
+  const successes = resultsOf(code).filter((e) => atomOrTagOf(e) !== 'error' && !leaves(e));
+  const isAfterClaim = (result: Expr): boolean => {
+    if (!isCount && followsClaim(search, result, code)) return true;
+    const e = boundTo(file, result) ?? result;
+    if (e.kind !== 'call') return false;
+    if (isRepo(e)) return isCount ? isClaim(search, e) : /^transact(?:ion)?$/.test(e.name) && hasClaim(search, e.args[0]);
+    const rows = e.args.map(isRow);
+    const inside = { ...search, hops: hops - 1, isRow: (other: Expr) => rows[parameterOf(file, other) ?? -1] === true };
+    const clauses = hops > 0 && rows.includes(true) ? clausesCalledBy(file, e) : [];
+    return clauses.length > 0 && clauses.every(({ body }) => needsClaim(inside, body, isCount));
+  };
+  return successes.length > 0 && successes.every(isAfterClaim) && ![...descendants(code)].some(maySucceedEarly);
+}
+
+/** `with nil <- cached(), do: …` returns what did not match. */
+const maySucceedEarly = (e: Expr): boolean =>
+  e.kind === 'with' &&
+  e.otherwise.length === 0 &&
+  e.steps.some((each) => each.kind === 'arrow' && atomOrTagOf(each.pattern) !== 'ok' && !isOneRow(each.pattern));
+
+const isOneRow = (pattern: Expr | undefined): boolean => tupleItems(pattern, 2).map(textOf)[0] === '1';
+
+/** Whether an `Ecto.Multi` has a step that fails without a claim. */
+function hasClaim(search: Search, multi: Expr | undefined): boolean {
+  return pipelineOf(search.file, multi).some((call) => {
+    const body = calledName(call) === 'Ecto.Multi.run' ? onlyClauseOf(call.args[2])?.body : undefined;
+    return body !== undefined && needsClaim(search, body);
+  });
+}
+
+/** It selects the row by its id, under a condition that what it sets makes false. */
+function isClaim({ file, field, isRow }: Search, { name, args: [query, updates] }: Call): boolean {
+  const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
+  if (!set) return false;
+  const parts = pipelineOf(file, query).flatMap((call) =>
+    call.name === 'from'
+      ? pairsOf(call.args[1]).map(({ key, value }) => ({ kind: textOf(key), value }))
+      : call.args.slice(-1).map((value) => ({ kind: call.name, value })),
+  );
+  if (parts.some(({ kind }) => kind !== 'where' && kind !== 'select')) return false;
+  const conditions = parts.flatMap(({ kind, value }) => (kind === 'where' ? conjunctsOf(value) : []));
+  const isOwnId = ([column, pinned]: readonly [Expr, Expr]): boolean => {
+    const id = pinned.kind === 'unary' && pinned.operator === '^' ? (boundTo(file, pinned.operand) ?? pinned.operand) : undefined;
+    return column.kind === 'field' && column.name === 'id' && id?.kind === 'field' && id.name === 'id' && isRow(id.subject);
+  };
+  return (
+    conditions.some((e) => e.kind === 'binary' && e.operator === '==' && bothOrders(e).some(isOwnId)) &&
+    conditions.some((e) => isEndedBy(file, e, field, textOf(set)))
+  );
+}
+
+const conjunctsOf = (e: Expr): readonly Expr[] =>
+  e.kind === 'binary' && e.operator === 'and' ? [e.left, e.right].flatMap(conjunctsOf) : [e];
+
+/** The calls that a value went through as the first argument, the last first. */
+function pipelineOf(file: FileFacts, value: Expr | undefined): readonly Call[] {
+  const calls: Call[] = [];
+  for (let e = boundTo(file, value) ?? value; e?.kind === 'call'; e = boundTo(file, e.args[0]) ?? e.args[0]) calls.push(e);
+  step(calls.length);
+  return calls;
+}
