@@ -46,6 +46,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     unchecked: total('unchecked'),
   };
   const unread = unique(looks.flatMap((look) => look.unread));
+  const tooling = unique(looks.flatMap((look) => look.tooling ?? []));
   const wasRead = looks.some(({ observed }) => observed && (expressions.write ? 'values' in observed : !('error' in observed)));
   const survives = states.some(({ expected }) => mustSurvive({ history, baseline }, expected));
   const ownCode = ownCodeOf(history, baseline, looks);
@@ -150,6 +151,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     expressions.observe && !expressions.write && 'Not watched: whether calls succeed during a deploy. Check that with --write.',
     names.length > lasting.length &&
       `Not watched for a takeover: ${counted(names.length - lasting.length, 'name')} held for less than a second.`,
+    tooling.length > 0 && `Not watched: the names of dependencies that production does not have, ${some(tooling)}.`,
     unshared.length > 0 && `Not compared, because they never spanned nodes: ${some(unshared)}.`,
     unread.length > 0 && `Could not be read at times: ${some(unread)}.`,
     ...doubts,

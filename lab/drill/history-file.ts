@@ -72,6 +72,7 @@ const look: Check<Look> = object({
   processes: record(process),
   broken: strings,
   unread: strings,
+  tooling: optional(strings),
   observed: optional(observation),
   unmet: optional(array(object({ name: string, answer: string }))),
 });

@@ -119,6 +119,16 @@ export class Stage {
     this.options.onStep(text);
   }
 
+  /** Call the result while a wait goes on. It names the wait in the progress once, and only if it lasts. */
+  #waitingFor(what: string, limitMs: number): () => void {
+    let due = this.cluster.now() + Math.min(2000, limitMs / 2);
+    return () => {
+      if (this.cluster.now() < due) return;
+      due = Infinity;
+      this.options.onStep(`waiting up to ${Math.ceil(limitMs / 1000)} s for ${what}`);
+    };
+  }
+
   /** The roles and names whose holder is on this node, without the names that come and go. */
   heldBy(label: Label): readonly Holder[] {
     const { names } = stateOf(this.timeline);
@@ -154,8 +164,10 @@ export class Stage {
   /** Waits until each of `held` has a holder on one of `labels`, and one of them accepts writes. Not every application takes over, so this fails nothing. */
   async untilTakenOver(held: readonly Holder[], labels: readonly Label[], limitMs: number): Promise<void> {
     const since = this.cluster.now();
+    const tell = this.#waitingFor('another node to take over', limitMs);
     const isWritable = (label: Label) => !this.history.drill.expressions.write || (this.#workload.acknowledged.get(label) ?? 0) >= since;
     await this.until(() => {
+      tell();
       const now = new Set(labels.flatMap((label) => this.watch.heldBy(label)).map(nameKey));
       return (
         (held.every((holder) => now.has(nameKey(holder)) || this.traffic?.isOnDemand(nameKey(holder))) && labels.some(isWritable)) ||
@@ -291,6 +303,7 @@ export class Stage {
   async #untilQuiet(since: number): Promise<boolean> {
     let clean = { since, looks: 0 };
     let takenOverAt = Infinity;
+    const tell = this.#waitingFor('the cluster to recover', this.history.settle.ms);
     // What must be true of a cluster need not be of one node alone.
     const isAwaited = (problem: Problem) =>
       (!this.options.isControl || !problem.key.startsWith('eventually ')) && !this.#outlasted.has(sortOf(problem));
@@ -306,7 +319,10 @@ export class Stage {
       if (this.watch.isConnected && problems.length === 0) {
         if (++clean.looks >= quiet.looks && now - clean.since >= quiet.ms) return true;
       } else if (isOver(now - since, looks, Math.min(restoredBy, this.history.settle.ms))) return false;
-      else clean = { since: now, looks: 0 };
+      else {
+        clean = { since: now, looks: 0 };
+        tell();
+      }
     }
     return false;
   }

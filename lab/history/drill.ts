@@ -96,6 +96,8 @@ export interface Look {
   readonly broken: readonly string[];
   /** What could not be read, such as an invariant that raised or a registry that did not answer. */
   readonly unread: readonly string[];
+  /** The `:global` names of development and test tools, which are not among `names`. */
+  readonly tooling?: readonly string[];
   /** Only while the drill waits for the cluster to settle. The workload is paused then. */
   readonly observed?: Observation;
   /** Likewise: the `eventually` invariants that are not true, with what each returned or raised. */

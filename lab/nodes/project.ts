@@ -220,7 +220,20 @@ async function compile(
       consolidated: inMirror(description.consolidated),
     };
   });
-  await Promise.race([mix.exited, new Promise((resolve) => mix.on(built, ({ waits }) => waits && resolve(waits)))]);
+  const reminder = setInterval(
+    () =>
+      run.progress(
+        `Still compiling ${
+          mix
+            .output()
+            .match(/(?<=^==> )\w+/gm)
+            ?.at(-1) ?? 'the project'
+        }`,
+      ),
+    20_000,
+  );
+  const waiting = new Promise((resolve) => mix.on(built, ({ waits }) => waits && resolve(waits)));
+  await Promise.race([mix.exited, waiting]).finally(() => clearInterval(reminder));
   run.signal.throwIfAborted();
   return { ...result, output: mix.output() };
 }

@@ -190,7 +190,9 @@ export class Examination {
     let verdict = await this.#trials.judge(run);
     if (verdict.status === 'fail' && verdict.kind === 'state' && this.#ignoreTies(verdict)) verdict = await this.#trials.judge(run);
     if (verdict.status === 'pass' && verdict.because === 'details')
-      this.#trials.notes.add('In some schedules the answers differ in their details.');
+      this.#trials.notes.add(
+        'Not reported: results that differ from those of a serial order only in their values, such as the x of {:ok, x}.',
+      );
     if (verdict.status === 'fail' && verdict.isOnlySubject)
       return this.#note(describeFailure('schedule', verdict, this.scenario, this.stage.names));
     if (verdict.status === 'fail') this.#noteUnclear(verdict);

@@ -1,5 +1,6 @@
 /** A confirmed failure as it is reported: its rule, its message, the place of its cause and its steps. */
 
+import { shortened } from '../../core/text/words';
 import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
 import type { Tie } from '../oracles/race/harm';
@@ -174,7 +175,7 @@ function exceptions(run: Run): readonly string[] {
     const answer = run.answers[side];
     if (!answer || !('raised' in answer)) return [];
     const [frame] = answer.stack;
-    return [`call ${side}${frame ? ` at ${frame.path}:${frame.line}` : ''}: ${hide(answer.message.replace(/\s+/g, ' ')).slice(0, 200)}`];
+    return [`call ${side}${frame ? ` at ${frame.path}:${frame.line}` : ''}: ${shortened(hide(answer.message.replace(/\s+/g, ' ')), 200)}`];
   });
 }
 

@@ -21,6 +21,8 @@ test('--fix applies safe fixes and reports what remains', async (t) => {
   assert.equal(read(cwd, 'a.ex'), both.replace(elapsed, elapsedFixed));
   const again = await netsplit(['check', '--fix'], { cwd });
   assert.doesNotMatch(again.stderr, /fixed/);
+  assert.match(again.stderr, /^netsplit: no fix to apply, so no file was changed\.$/m);
+  assert.doesNotMatch(stderr, /no fix to apply/);
   assert.equal((await netsplit(['check', '--fix'], { cwd: directory(t, { 'a.ex': elapsed }) })).status, 0);
 });
 

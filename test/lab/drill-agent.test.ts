@@ -233,7 +233,8 @@ describe('the agent of a drill', { concurrency: true }, () => {
         await a.eval(
           'Lease.inside(TestKit.Server); Lease.inside(TestKit.Own); Lease.inside(Lease); Lease.inside({Lease, Shop.Billing}); Lease.mailbox("started")',
         );
-        const { names, processes } = await look(a);
+        const { names, processes, tooling } = await look(a);
+        assert.deepEqual(tooling, ['TestKit.Server']);
         assert.deepEqual(
           names.map(({ name, pid }) => [name, processes[pid]?.own]),
           [

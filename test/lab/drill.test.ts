@@ -24,17 +24,19 @@ async function drill(files: Files, scenarios: string, expected: readonly string[
     ...settle,
     ...flags,
     '--format',
-    'json',
+    'events',
     '--history',
     'h.json',
   ]);
   assert.notEqual(stdout, '', stderr);
-  const report = JSON.parse(stdout);
+  const report = JSON.parse(stdout.trim().split('\n').at(-1) ?? '');
   const findings: readonly Finding[] = report.findings;
   const shown = JSON.stringify([findings, report.drills[0].scenarios]);
   const actual = findings.map(({ rule, path, range }) => `${rule} ${path}:${range.start.line}`);
   assert.deepEqual(actual.sort(), [...expected].sort(), `${actual.join(', ')}\n${shown}`);
   assert.deepEqual([status, report.drills[0].status], expected.length > 0 ? [1, 'failed'] : [0, 'passed'], shown);
+  if (expected.some((each) => each.startsWith('drill-process-duplicated')))
+    assert.match(stdout, /"waiting up to 5 s for the cluster to recover"/);
   return { root, report, messages: findings.map(({ message }) => message).join('\n') };
 }
 

@@ -137,8 +137,11 @@ test('a race in a race file and in a dependency, a deadlock, and the severity fr
     inline: 'a do\nsize = :ets.info(:left, :size)\n\n# comment\n\n:ets.insert(:left, {size})\nend\nobserve :ets.tab2list(:left)\nnodes 1',
     dependency: 'a Meter.count(:left)\nobserve :ets.info(:left, :size)\nnodes 1\npause_in [:meter]',
     deadlock: 'a Bank.transfer(:x, :y)\nb Bank.transfer(:y, :x)\nnodes 2',
+    fixed: `${reads}\nnodes 1`,
   });
-  const { stdout } = await race(file, '--call-timeout', '2s', '--format', 'concise', '--rule', 'race-call-fails=info');
+  const formats = ['--format', 'concise', '--output-file', 'pretty:more.txt'];
+  const { stdout } = await race(file, '--call-timeout', '2s', ...formats, '--rule', 'race-call-fails=info');
+  assert.deepEqual(read('more.txt').match(/^Passed: .*:/gm), [`Passed: fixed (${file}:`]);
   assert.match(stdout, /^races\/more\.race\.exs:3:1: error\[race-not-serializable\] /m);
   assert.match(stdout, /^deps\/meter\/lib\/meter\.ex:3:5: error\[race-not-serializable\] Meter\.count\/1 /m);
   assert.match(stdout, /^lib\/bank\.ex:16:3: info\[race-call-fails\] .* a call never returns/m);

@@ -4,9 +4,11 @@ import test from 'node:test';
 import { raceAnswer } from '../../cli/src/assistant/race-answer';
 import { shownProgress } from '../../cli/src/lab/progress';
 import { checkedLines, jsonChecked } from '../../cli/src/race/checked';
+import { stepLines } from '../../cli/src/race/failure';
 import { raceNarration } from '../../cli/src/race/progress';
 import { coverage } from '../../cli/src/race/text';
 import { openStatusLine } from '../../cli/src/terminal/status-line';
+import { coloursFor } from '../../cli/src/terminal/text';
 import type { Coverage } from '../../lab/race/result';
 
 const masked = (...names: string[]) => `Not compared, because they differ from run to run: ${names.join(', ')}.`;
@@ -22,7 +24,7 @@ const summaryOf = (...scenarios: string[][]) =>
   );
 
 test('values that are not compared are named once, the most frequent first', () => {
-  const details = 'In some schedules the answers differ in their details.';
+  const details = 'Another note.';
   assert.deepEqual(summaryOf([masked('a[1].hash', 'users.hash'), details], [masked('b[1].hash', 'users.hash')], [details]), [
     details,
     masked('users.hash', 'a[1].hash', 'b[1].hash'),
@@ -53,6 +55,18 @@ test('the text names a few places of the writes that were left out, and an assis
   const report = { findings: [], summary: { suppressed: 0, scenarios: { passed: 1 } }, unexercised: [], coverage: lines };
   const answer = raceAnswer({ ...report, ...jsonChecked(checked, String) } as never, '');
   assert.equal(answer.match(/^Left out \(1\): lib\/web\.ex:\d+ on items, because /gm)?.length, 40);
+});
+
+test('the columns of a failure overlap as far as the terminal needs, and lose no text', () => {
+  const steps = ['a', 'b'].map((side) => ({ side, node: side, label: 'UPDATE items', place: { path: 'lib/shop.ex', line: 7 } }));
+  const within = (width: number) => stepLines({ steps, nodes: 2 } as never, String, coloursFor({}, {}), width);
+  const step = 'UPDATE items  lib/shop.ex:7';
+  for (const [width, indent] of [
+    [200, 30],
+    [50, 18],
+    [20, 9],
+  ] as const)
+    assert.deepEqual(within(width), [`     ${'node a'.padEnd(indent)}node b`, `  1  ${step}`, `  2  ${' '.repeat(indent)}${step}`]);
 });
 
 test('progress has an estimate: on a terminal in one line, in a log now and then, and not with --no-progress', (t) => {

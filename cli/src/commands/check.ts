@@ -91,6 +91,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   if (parsed.has('fix') && !options.diff) for (const directory of directoriesOf(targets)) removeLeftovers(directory);
   const unwritten = options.diff ? [] : writeFixes(linted.fixes, host);
   notes.push(...unwritten);
+  if (parsed.has('fix') && !options.diff && linted.fixes.length === 0) host.note('no fix to apply, so no file was changed.');
   for (const note of notes) host.note(oneLine(describeNote(note)));
 
   const findings = options.diff ? linted.before : withoutFixes(linted, unwritten);

@@ -63,7 +63,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
     hasStopped: result.stopped !== undefined,
     ran: describeRun(result),
     coverage: (shown) => coverage(result, shown),
-    pretty: (found, shown, colours) => formatRace(found, result, shown, colours),
+    pretty: (found, shown, colours) => formatRace(found, result, shown, colours, host.stdout.columns || 140),
     json: (found, shown) => jsonRace(found, result, shown),
   });
   if (parsed.has('save')) save(report, result.root, host);

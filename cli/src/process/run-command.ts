@@ -24,7 +24,7 @@ const host: Host = {
   bundles: __dirname,
   program: __filename,
   stdin: process.stdin,
-  stdout: { isTTY: process.stdout.isTTY, write: (text) => write(process.stdout, text) },
+  stdout: { isTTY: process.stdout.isTTY, columns: process.stdout.columns, write: (text) => write(process.stdout, text) },
   stderr: process.stderr,
   readInput,
   note: (message) => write(process.stderr, noteText(message)),

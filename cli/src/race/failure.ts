@@ -12,7 +12,7 @@ import { keptSteps } from './kept-steps';
 const mostSteps = 40;
 const mostFolded = 3;
 
-export function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours): string {
+export function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours, width: number): string {
   const { failure, occurrences } = finding;
   const names = occurrences.map(
     ({
@@ -24,7 +24,7 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
   return [
     ...findingHead(report, path, finding, colours),
     '',
-    ...columns(failure, shown, colours),
+    ...stepLines(failure, shown, colours, width),
     '',
     ...failure.differences.map((text) => `  ${oneLine(text)}`),
     colours.dim(`  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more at this line` : ''}`),
@@ -33,7 +33,7 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
 }
 
 /** A column for each call. A step says where it ran if that is not the call's own process. */
-function columns({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours): readonly string[] {
+export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours, width: number): readonly string[] {
   const rows = steps.map(({ side, node, process, label, place, dies }, index) => {
     const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
     const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);
@@ -49,13 +49,16 @@ function columns({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: 
   const widest = (side: string, part: 'what' | 'where') =>
     Math.max(0, ...kept.filter((row) => row.side === side).map((row) => row[part].length));
   const [a, b] = [titleOf('a', nodes, isRetry), titleOf('b', nodes, isRetry)];
-  const width = Math.max(a.length, widest('a', 'what') + 2 + widest('a', 'where')) + 3;
   const gutter = String(rows.length).length + 2;
+  const widthOf = (side: string) => widest(side, 'what') + 2 + widest(side, 'where');
+  const beside = Math.max(a.length, widthOf('a')) + 3;
+  // A row has one step, so the columns can overlap where they do not fit side by side.
+  const indent = Math.max(a.length + 3, Math.min(beside, width - gutter - 2 - widthOf('b')));
   return [
-    colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(width)}${b}`),
+    colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(indent)}${b}`),
     ...kept.map(({ number, side, what, where }) => {
       const cell = where === '' ? what : `${what.padEnd(widest(side, 'what'))}  ${colours.dim(where)}`;
-      return `${colours.dim(number.padStart(gutter))}  ${side === 'b' ? ' '.repeat(width) : ''}${cell}`;
+      return `${colours.dim(number.padStart(gutter))}  ${side === 'b' ? ' '.repeat(indent) : ''}${cell}`;
     }),
   ];
 }

@@ -14,10 +14,15 @@ import { raceFindingsOf } from './findings';
 
 const mostListed = 10;
 
-export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours): string {
+export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours, width: number): string {
   const texts = [...raceFindingsOf(report)]
     .sort((a, b) => a.finding.failure.rank - b.finding.failure.rank)
-    .map(({ path, finding }) => `${findingText(report, path, finding, shown, colours)}\n\n`);
+    .map(({ path, finding }) => `${findingText(report, path, finding, shown, colours, width)}\n\n`);
+  // Whoever has fixed the bug of a race file looks for its name.
+  const passed = race.results.flatMap(({ status, scenario: { name, place } }) =>
+    status === 'passed' && place?.path.endsWith('.race.exs') ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)] : [],
+  );
+  if (texts.length > 0 && passed.length > 0) texts.push(`${capped(passed).join('\n')}\n\n`);
   return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverage(race, shown).map(oneLine)].join('\n')}\n`;
 }
 

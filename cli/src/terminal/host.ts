@@ -3,6 +3,8 @@ import type { StatusLine } from './status-line';
 /** Where text goes. */
 export interface Output {
   readonly isTTY: boolean;
+  /** The width of the terminal. */
+  readonly columns?: number | undefined;
   write(text: string): unknown;
 }
 

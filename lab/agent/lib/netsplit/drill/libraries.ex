@@ -9,7 +9,9 @@ defmodule Netsplit.Drill.Libraries do
   alias Netsplit.Drill.Text
 
   @type fact ::
-          {:name, atom, String.t(), pid | String.t()} | {:view, atom, String.t(), [String.t()]}
+          {:name, atom, String.t(), pid | String.t()}
+          | {:view, atom, String.t(), [String.t()]}
+          | {:tooling, String.t()}
 
   @oban_peers [Oban.Peers.Database, Oban.Peers.Postgres, Oban.Peers.Global]
 
@@ -48,11 +50,11 @@ defmodule Netsplit.Drill.Libraries do
   end
 
   defp global do
-    for name <- :global.registered_names(),
-        Netsplit.Drill.Places.own?(name) or not tooling?(name),
-        pid <- [:global.whereis_name(name)],
-        is_pid(pid),
-        do: {:name, :global, Text.name(name), pid}
+    for name <- :global.registered_names(), pid <- [:global.whereis_name(name)], is_pid(pid) do
+      if Netsplit.Drill.Places.own?(name) or not tooling?(name),
+        do: {:name, :global, Text.name(name), pid},
+        else: {:tooling, Text.name(name)}
+    end
   end
 
   # A name such as `Mox.Server`, of a dependency that production does not have.

@@ -67,6 +67,9 @@ defmodule Netsplit.Drill.Look do
       unread: Enum.sort(for {:unread, text} <- facts, uniq: true, do: text)
     }
 
+    tooling = Enum.sort(for {:tooling, name} <- facts, do: name)
+    look = if tooling == [], do: look, else: Map.put(look, :tooling, tooling)
+
     {:reply, look, %{state | modules: modules, holders: holders, late: late}}
   end
 
