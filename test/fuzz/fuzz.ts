@@ -48,13 +48,14 @@ async function fuzz(args: readonly string[]): Promise<number> {
   const worker = new Worker(new URL(import.meta.url), { workerData: work, resourceLimits: { maxOldGenerationSizeMb: 2000 } });
   const reason = await new Promise<string | undefined>((resolve) => {
     let waiting: ReturnType<typeof setTimeout> | undefined;
-    const ending = setTimeout(resolve, seed === undefined ? seconds * 1000 : 2 ** 31 - 1, undefined);
+    const deadline = seed === undefined ? performance.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
     const end = (why?: string): void => {
       clearTimeout(waiting);
-      clearTimeout(ending);
       resolve(why);
     };
     worker.on('message', (report: Report) => {
+      // It ends between two texts, or one that hangs would count as read.
+      if (report.defect === undefined && performance.now() > deadline) return end();
       clearTimeout(waiting);
       waiting = setTimeout(end, patience * 1000, 'hangs');
       running = report.seed;

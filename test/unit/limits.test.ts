@@ -64,6 +64,11 @@ test('a function without an update is searched once for each call that leads to 
   assert.ok(stepsOf(80) < 5 * stepsOf(40), `${stepsOf(40)} steps for 40 calls, ${stepsOf(80)} for 80`);
 });
 
+test('the arguments of a parameter are followed once for each comparison, however often it is passed on', () => {
+  const stepsOf = (calls: number) => stepsFor(`defmodule A do\ndef retry(x) do\n${'if now() < x, do: retry(x)\n'.repeat(calls)}end\nend`);
+  assert.ok(stepsOf(80) < 5 * stepsOf(40), `${stepsOf(40)} steps for 40 calls, ${stepsOf(80)} for 80`);
+});
+
 test('what is half typed is lowered once', () => {
   for (const word of ['if ', 'case ', 'unless x ', 'x.', 'with x <- ', '&', 'x.A.']) {
     const file = extract('lib/a.ex', `def f(x) do\n${word.repeat(60)}Node.list()\nend`);

@@ -59,10 +59,12 @@ export function shrinkingSourceOf(file: FileFacts, total: Expr): Expr | undefine
 const shrinkingFieldsIn = onceFor((_module: ModuleDef, _file: FileFacts) => new Map<string, Expr | undefined>());
 
 function findShrinkingSource(file: FileFacts, total: Expr): Expr | undefined {
-  const fields = new Set<string>();
+  // All uses of a field or a variable have the same sources.
+  const followed = new Set<unknown>();
   const next = (at: Expr): readonly Expr[] => {
-    if (at.kind === 'field' && fields.has(at.name)) return [];
-    if (at.kind === 'field') fields.add(at.name);
+    const name = at.kind === 'field' ? at.name : (bindingOf(file, at) ?? at);
+    if (followed.has(name)) return [];
+    followed.add(name);
     return sizedBy(file, at);
   };
   for (const e of reachedFrom([total], next)) {

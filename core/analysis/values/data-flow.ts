@@ -103,8 +103,11 @@ export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly Fu
   callSitesOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
 
 /** What those calls pass for a parameter. */
-export const argumentsPassedTo = (file: FileFacts, def: FunctionDef, index: number): readonly Expr[] =>
-  callSitesOf(file, def).flatMap(({ args }) => args[index] ?? []);
+export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: number): readonly Expr[] {
+  const calls = callSitesOf(file, def);
+  step(calls.length);
+  return collect(calls, ({ args }) => args[index] ?? []);
+}
 
 export const capturesOf = (file: FileFacts, def: FunctionDef): readonly Capture[] => file.captures.get(fullNameOf(def)) ?? [];
 

@@ -4,7 +4,7 @@ import { patternIds } from '../../../analysis/summaries/field-writes';
 import { parameterBehind } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
 
 /** `id` is the same for all writes of one place. */
@@ -66,14 +66,22 @@ function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
 }
 
 /** What the callbacks call the state, or an item of it: `leader` of `handle_info(_, {leader, term})`. */
-export function namesOf(module: ModuleDef, place: Place): readonly string[] {
+export const namesOf = (module: ModuleDef, place: Place): readonly string[] =>
+  stateNamesIn(module).get(place.kind === 'item' ? place.index : -1) ?? [];
+
+/** By the index of the item, and -1 for the whole state. */
+const stateNamesIn = onceFor((module: ModuleDef): ReadonlyMap<number, readonly string[]> => {
   const sidesOf = (e: Expr): readonly Expr[] => (e.kind === 'match' ? [...sidesOf(e.pattern), ...sidesOf(e.value)] : [e]);
-  return module.functions
+  const states = module.functions
     .filter(({ name }) => name.startsWith('handle_'))
-    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => clause.patterns.slice(-1).flatMap(sidesOf)))
-    .flatMap((state) => (place.kind === 'item' ? (tupleItems(state)[place.index] ?? []) : state))
-    .flatMap((e) => (e.kind === 'variable' ? e.name.replace(/^_/, '') : []));
-}
+    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => clause.patterns.slice(-1).flatMap(sidesOf)));
+  const names = new Map<number, string[]>();
+  for (const state of states) {
+    for (const [at, e] of [state, ...tupleItems(state)].entries())
+      if (e.kind === 'variable') addToGroup(names, at - 1, e.name.replace(/^_/, ''));
+  }
+  return new Map([...names].map(([index, all]) => [index, [...new Set(all)]]));
+});
 
 export function storeWriteOf(call: Call): { readonly key: Expr | undefined; readonly value: Expr | undefined } | undefined {
   const { module, name, args } = call;
