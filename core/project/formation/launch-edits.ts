@@ -183,7 +183,8 @@ function adding(target: Target, { mode, name, flag }: Additions): Edits {
       ...(mode ? [`export RELEASE_DISTRIBUTION=${mode}`] : []),
       ...(whole ? [`export RELEASE_NODE="${whole}"`] : []),
     ];
-    return [{ ...appending(script, `${mode || whole ? '\n' : ''}\n${lines.join('\n')}`), ...confirm }];
+    const beside = whole ? undefined : inBranchOfName(target, lines);
+    return [beside ?? { ...appending(script, `${mode || whole ? '\n' : ''}\n${lines.join('\n')}`), ...confirm }];
   }
   const holder = flagHolders.find((each) => !start.variable(each));
   if (flag && !holder) return [undefined];
@@ -215,6 +216,21 @@ function adding(target: Target, { mode, name, flag }: Additions): Edits {
     ...edits,
     table ? insertion(file.path, table.range.end, lines) : appending({ ...file, text: textIn(target, file) }, `\n\n[env]${lines}`),
   ];
+}
+
+/** What a name needs is set under the same condition as the name, so that the script's other cases start as before. */
+function inBranchOfName({ node: { script, name } }: Target, lines: readonly string[]): Edit | undefined {
+  if (!script || !name.value || name.place?.path !== script.path) return undefined;
+  const { text, path } = script;
+  const { start, end } = name.place.range;
+  const [before, after] = [text.slice(text.lastIndexOf('\n', start) + 1, start), text.slice(end)];
+  const isSetLater = lines.some((line) => after.includes(line.slice('export '.length, line.indexOf('=') + 1)));
+  const rest = /^[ \t]*(?:#.*)?(?=[\r\n;]|$)/.exec(after)?.[0];
+  if (isSetLater || rest === undefined) return undefined;
+  const margin = /^([ \t]*)(?:export +)?$/.exec(before)?.[1];
+  if (margin === undefined) return insertion(path, end, lines.map((line) => ` && ${line}`).join(''));
+  if (margin === '' && !/^(?:fi|esac)\b/m.test(after)) return undefined;
+  return insertion(path, end + rest.length, lines.map((line) => `\n${margin}${line}`).join(''));
 }
 
 const execForm = (words: readonly string[]): string => `[${words.map((word) => JSON.stringify(word)).join(', ')}]`;
