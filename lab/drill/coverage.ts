@@ -79,7 +79,9 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const amounts = [
     ...(own.names.length > 0 ? [counted(own.names.length, 'cluster-wide name')] : []),
     ...(own.views.length > 0 ? [counted(own.views.length, 'membership')] : []),
-    ...(own.expressions.length > 0 ? [counted(own.expressions.length, 'expression')] : []),
+    ...(own.expressions.length > 0
+      ? [counted(own.expressions.length, own.expressions.length === traffic.checked.length ? 'call' : 'expression')]
+      : []),
   ];
   const availability = availabilityOf(history);
   const [eventual, constant] = [true, false].map((wanted) =>

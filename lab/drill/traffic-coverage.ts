@@ -14,6 +14,19 @@ export interface TrafficCoverage {
   readonly doubts: readonly string[];
 }
 
+const mostReasons = 4;
+
+/** A line for each reason. */
+function omitted(title: string, omissions: readonly Omission[] = []): readonly string[] {
+  const lines = [...new Set(omissions.map(({ reason }) => reason))].map((reason) => {
+    const names = omissions.flatMap((each) => (each.reason === reason ? each.name : []));
+    return `${title}: ${listOf(names, 4)} (${shortened(reason, 140)}).`;
+  });
+  return lines.length > mostReasons + 1
+    ? [...lines.slice(0, mostReasons), `${title}: others, for ${lines.length - mostReasons} more reasons.`]
+    : lines;
+}
+
 export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const { explored, clusters, drill } = history;
   const { calls = [] } = drill;
@@ -28,24 +41,23 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
     return error ? [`${text} never worked, so it was not checked: ${shortened(error, 200)}`] : [];
   });
   const states = namesWithState(history).length;
-  const omitted = (omissions: readonly Omission[]) =>
-    listOf(
-      omissions.map(({ name, reason }) => `${name} (${shortened(reason, 120)})`),
-      6,
-    );
   const lines = [
     history.deploy &&
       `Deployed from ${drill.from} (${history.deploy.commit.slice(0, 7)}) to the working tree. Only code that the drill ran was compared.`,
     explored?.functions.length === 0 && 'Explored: there is no public function to call. Add one with --explore-with, or use --setup.',
     explored?.functions.length &&
       `Explored ${counted(explored.functions.length, 'function')} with seed ${explored.seed}, and kept ${counted(calls.length, 'call')}.`,
-    explored?.leftOut.length && `Left out: ${omitted(explored.leftOut)}.`,
-    explored?.dropped.length && `Dropped in the rehearsal: ${omitted(explored.dropped)}.`,
+    ...omitted('Left out', explored?.leftOut),
+    ...omitted('Dropped in the rehearsal', explored?.dropped),
     checked.length > 0 && `Watched for raises and exits: ${listOf([...new Set(checked.map(calledIn))], 6)}.`,
     outcomes.length > 0 &&
       (states > 0
         ? `Watched for a return to the first state: ${counted(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`
         : 'Not watched for lost state: the calls made no lasting change to a process with a cluster-wide name.'),
+    outcomes.length > 0 &&
+      states === 0 &&
+      !drill.expressions.observe &&
+      'To check that rows or other state survive each fault, add --write and --observe.',
     ...(explored ? broken : []),
   ];
   return { checked, lines: lines.filter((line) => typeof line === 'string'), doubts: explored ? [] : broken };

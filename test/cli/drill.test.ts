@@ -120,7 +120,7 @@ test('a run that stopped early is no pass and writes no baseline, but a scenario
   write(cwd, {
     'unstarted.json': changed((history) => Object.assign(history, { stopped: JSON.parse(stopped).drills[0].stopped, clusters: [] })),
   });
-  assert.match((await run(cwd, ['--render', 'unstarted.json'])).stdout, /kill +not run +no time\.\n\nNo findings\. 2 scenarios: 2 not run/);
+  assert.match((await run(cwd, ['--render', 'unstarted.json'])).stdout, /kill +not run +no time\.\n\n2 scenarios: 2 not run/);
   const excused = await run(cwd, ['--render', 'skipped.json']);
   assert.equal(excused.status, 0, excused.stderr);
   assert.match(excused.stdout, /kill +not run +not here\./);

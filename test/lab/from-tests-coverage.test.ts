@@ -155,7 +155,7 @@ test('each statement that changed rows is raced or left out with its reason, and
 test("a run that has raced none of the application's code is not a pass", async () => {
   const library = await race(['--from-tests', 'test/actions_test.exs']);
   assert.equal(library.status, 2);
-  assert.match(library.stdout, /^No findings\. Inconclusive: .*\nRaced 0 of .*\n.*\nLeft out \(2\), because they go through Actions: test/);
+  assert.match(library.stdout, /^Inconclusive: .*\nRaced 0 of .*\n.*\nLeft out \(2\), because they go through Actions: test/);
   assert.match(library.stderr, /writes mostly through Actions, whose calls are not raced.*--call/);
 
   const fixture = await race(['--call', 'Fixtures.item()', '--nodes', '2']);

@@ -33,6 +33,17 @@ test('values that are not compared are named once, the most frequent first', () 
   assert.match(many.join('\n'), /^Not compared.* t9\.token and 2 more, which --format json lists\.$/);
 });
 
+test('an accepted failure is named with its scenario, unless that failed anyway', () => {
+  const results = ['passed', 'failed'].map((status) => ({
+    status,
+    accepted: ['raises'],
+    notes: [],
+    scenario: { name: `it ${status}`, crashes: 'only' },
+  }));
+  const lines = coverage({ notes: [], checked: { functions: [], writers: { raced: 0, total: 0 } }, results } as never, String);
+  assert.equal(lines[1], 'Not reported without --accept none: a call can raise (it passed).');
+});
+
 test('the text names a few places of the writes that were left out, and an assistant gets all', () => {
   const leftOut = Array.from({ length: 40 }, (_, index) => ({
     reason: index === 0 ? ('process' as const) : ('web' as const),
@@ -47,7 +58,7 @@ test('the text names a few places of the writes that were left out, and an assis
   };
   const lines = checkedLines(checked, String);
   assert.deepEqual(lines, [
-    "Raced 1 of the application's 9 functions that write.",
+    "Raced 1 of the application's 9 functions that write. The total includes those that only these tests show to write.",
     '42 statements changed rows in the tests: 2 in raced calls, 40 left out, 0 in the tests and their fixtures.',
     'Left out (39), because the web layer uses the Repo directly: lib/web.ex:2, lib/web.ex:3, lib/web.ex:4 and 36 more.',
     'Left out (1), because they run in a GenServer, a Task or a job: lib/web.ex:1.',

@@ -216,6 +216,8 @@ test('a long answer is shown without the fields of its struct', () => {
   const order = { struct: 'Shop.Order', map: [[{ atom: ':note' }, 'lorem ipsum '.repeat(20)]] } as const;
   const b = { value: { tuple: [{ atom: ':ok' }, [order]] } };
   assert.equal(failureOf({ ...lostVote, b }).differences.at(-1), 'call b: {:ok, [%Shop.Order{…}]}; in a serial order: :ok');
+  const longer = { value: { tuple: [{ atom: ':ok' }, order, 'key'] } };
+  assert.equal(failureOf({ ...lostVote, b: longer }).differences.at(-1), 'call b: {:ok, %Shop.Order{…}, …}; in a serial order: :ok');
 });
 
 test('secrets are compared, and not shown', async () => {

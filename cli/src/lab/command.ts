@@ -90,7 +90,11 @@ async function openLabReporter(
         findings: await findingsFrom(outcome, opened, asked, cwd),
         problems,
         hasStopped: outcome.hasStopped,
-        conclusion: (summary) => `${describeFindings(summary)} ${outcome.ran}`,
+        conclusion: (summary) => {
+          const found = describeFindings(summary);
+          // A run that could not tell must not open like a pass.
+          return problems.length > 0 && found === 'No findings.' ? outcome.ran : `${found} ${outcome.ran}`;
+        },
         remarks: outcome.coverage(shown),
         pretty: (report, colours) => outcome.pretty(report, shown, colours),
         json: (report) => `${JSON.stringify(outcome.json(report, shown), null, 2)}\n`,

@@ -44,7 +44,9 @@ export function checkedLines({ functions, writers, writes }: Coverage, shown: Sh
   const libraries = [...new Set(unnamed?.flatMap(({ library, isOwnTable }) => (isOwnTable && library) || []))];
   const uncounted = libraries.length > 0 ? ` What writes through ${enumerated(libraries)} is not in that count.` : '';
   return [
-    describeFunctions(isCrashOnly ? 'Checked' : 'Raced', functions, writers) + uncounted,
+    describeFunctions(isCrashOnly ? 'Checked' : 'Raced', functions, writers) +
+      (writes && writers.total > 0 ? ' The total includes those that only these tests show to write.' : '') +
+      uncounted,
     ...(writes ? writesLines(writes, shown) : []),
   ];
 }

@@ -14,13 +14,14 @@ const mostFolded = 3;
 
 export function findingText(report: Report, path: string, finding: RaceFinding, shown: Shown, colours: Colours, width: number): string {
   const { failure, occurrences } = finding;
-  const names = occurrences.map(
+  const all = occurrences.map(
     ({
       source: {
         scenario: { name, place },
       },
     }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name),
   );
+  const names = [...new Set(all)];
   return [
     ...findingHead(report, path, finding, colours),
     '',

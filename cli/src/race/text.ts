@@ -49,8 +49,6 @@ export function coverage(
   shown: Shown,
 ): readonly string[] {
   const passed = results.filter(({ status }) => status === 'passed');
-  const accepted = results.filter(({ accepted: kinds, status }) => kinds.length > 0 && status !== 'failed');
-  const kinds = [...new Set(accepted.flatMap((result) => result.accepted))].sort();
   const undone = (status: Status, title: string) =>
     tally(results.flatMap((result) => (result.status === status ? [result.reason?.split('\n')[0] ?? ''] : []))).map(
       ([reason, amount]) => `${title} (${amount}): ${reason}`,
@@ -60,13 +58,9 @@ export function coverage(
     ...(passed.length > 0 || checked.unchecked || checked.writes
       ? checkedLines(checked, shown, results.length > 0 && !results.some(isInterleaved))
       : []),
+    ...acceptedLines(results),
     ...coveredLines(results, areCrashesOff),
     ...scenarioNotes(results),
-    ...(accepted.length > 0
-      ? [
-          `Not reported in ${counted(accepted.length, 'scenario')}: failures of the accepted kinds (${kinds.join(', ')}). Show them with --accept none.`,
-        ]
-      : []),
     ...capped(undone('skipped', 'Skipped')),
     ...undone('not-run', 'Not run'),
     ...notes,
@@ -80,6 +74,22 @@ export function coverage(
       30,
     ),
   ];
+}
+
+const failuresOfKind: Readonly<Record<string, string>> = {
+  raises: 'a call can raise',
+  hangs: 'a call can hang',
+  answers: 'the rows are right, but the results are those of no serial order',
+};
+
+/** What went wrong in scenarios that did not fail for it. A fix can add such a failure, so the scenarios are named. */
+function acceptedLines(results: readonly ScenarioResult[]): readonly string[] {
+  const unfailed = results.filter(({ status }) => status !== 'failed');
+  return [...new Set(unfailed.flatMap(({ accepted }) => accepted))].sort().map((kind) => {
+    const names = [...new Set(unfailed.flatMap(({ accepted, scenario }) => (accepted.includes(kind) ? scenario.name : [])))];
+    const some = `${names.slice(0, 2).join('; ')}${names.length > 2 ? `; and ${names.length - 2} more` : ''}`;
+    return `Not reported without --accept none: ${failuresOfKind[kind] ?? 'the state is that of no serial order'} (${some}).`;
+  });
 }
 
 const maskedPrefix = 'Not compared, because they differ from run to run: ';

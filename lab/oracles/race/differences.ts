@@ -52,10 +52,18 @@ export function differences(comparison: Comparison, where: string): readonly str
 }
 
 /** Answers differ in their tags, so a long one can do without the fields of its struct. */
-const brief = (answer: string): string =>
-  answer.length > longestValue
-    ? answer.replace(/(%[\w.]*)\{.*/s, (rest, name) => `${name}{…}${closers(answer.slice(0, -rest.length))}`)
-    : answer;
+function brief(answer: string): string {
+  const struct = answer.length > longestValue && /%[\w.]*\{/.exec(answer);
+  if (!struct) return answer;
+  const [before, rest] = [answer.slice(0, struct.index), answer.slice(struct.index)];
+  let depth = 0;
+  const marks = [...rest.replace(/"(?:[^"\\]|\\.)*"|[^{},]/g, '')];
+  const hasMore = marks.some((mark) => {
+    if (mark !== ',') depth += mark === '{' ? 1 : -1;
+    return mark === ',' && depth <= 0;
+  });
+  return `${before}${struct[0]}…}${hasMore ? ', …' : ''}${closers(before)}`;
+}
 
 const closers = (opening: string): string =>
   [...opening.replace(/"(?:[^"\\]|\\.)*"|[^[\]{}]/g, '')].reduce(
