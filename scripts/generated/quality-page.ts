@@ -11,19 +11,19 @@ export function qualityPage(): string {
   const lines = sum(repositories.map((one) => Number(one.lines)));
   const [incidents, audited, decisions, edits] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv'), table('edits.tsv')];
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
-  const share = (rows: readonly Row[], column: string, value: string) =>
-    `${rows.filter((one) => one[column] === value).length} of ${rows.length}`;
-  const found = (rows: readonly Row[]) => `${rows.filter((one) => one.rule !== '').length} of ${rows.length}`;
-  const half = (name: string) => incidents.filter((one) => one.half === name);
+  const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
+  const heldBack = incidents.filter(({ half }) => half === 'held back');
   const figures: Readonly<Record<string, string | number>> = {
     labelled: findings.length,
     shares: shares(findings),
     repositories: repositories.length,
     millionLines: (lines / 1e6).toFixed(1),
-    heldBack: found(half('held back')),
-
-    audited: found(audited),
-    merged: share(edits, 'verdict', 'merge'),
+    heldBack: recall(heldBack),
+    audited: recall(audited),
+    lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length,
+    edits: edits.length,
+    blindEdits: ['merge', 'refuse'].map((verdict) => tally(edits, 'verdict', verdict)).join(' | '),
+    rerunEdits: ['merge', 'refuse', 'not offered', 'not rerun'].map((verdict) => tally(edits, 'rerun', verdict)).join(' | '),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
   };
@@ -32,6 +32,15 @@ export function qualityPage(): string {
 }
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, one) => all + one, 0);
+const tally = (rows: readonly Row[], column: string, value: string) => rows.filter((one) => one[column] === value).length;
+
+/** The cells of a row of the recall table. A bug that was not rerun counts as neither found nor missed. */
+function recall(bugs: readonly Row[]): string {
+  const tried = bugs.filter(({ rerun }) => rerun && rerun !== 'not rerun');
+  const blind = bugs.filter(({ rule }) => rule).length;
+  const found = tried.length - tally(tried, 'rerun', 'missed');
+  return `${blind} of ${bugs.length} | ${found} of ${tried.length} | ${bugs.length - tried.length}`;
+}
 
 function shares(findings: readonly Row[]): string {
   return verdicts
