@@ -32,7 +32,7 @@ export function reviewMarkdown(
           ...bullets(cut.rows.flatMap(({ caveats }) => caveats.map(proseMarkdown))),
         ]
       : []),
-    ...(others ? [`Also found: ${proseMarkdown(others)}.`, ''] : []),
+    ...(others ? [`On each node: ${proseMarkdown(others)}.`, ''] : []),
     ...answers.flatMap((answer) => briefLines(answer, place, whole)),
     ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.']),
   ]);

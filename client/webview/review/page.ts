@@ -65,7 +65,7 @@ export function reviewPage(
     )}</details>`;
   const reasons = answers.map(({ title: name, summary, points }): Section => ({ title: name, findings: '', blocks: [summary, points] }));
   const others = cut.others.map(({ label, at }) => `${prose(label)}${places(at.slice(0, 1), shortPlace)}`).join(' · ');
-  const also = others && `<p class="note">Also found: ${others}</p>`;
+  const also = others && `<p class="note">On each node: ${others}</p>`;
   const parts = [
     `<header>${heading('Find', [prose(title)], prose(verdict.text), verdict.tone === 'neutral' ? '' : sign(verdict.tone))}</header>`,
     actions.length === 0 ? '' : `<section><h2>Do first</h2><ol class="plain tasks">${actions.map(task).join('')}</ol></section>`,
