@@ -3,6 +3,7 @@ import { cpSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { parse } from 'yaml';
+import { defaultChains } from '../../lab/drill/scenarios/index';
 import { mapValues, type Step } from '../action/definition';
 import { createOrigin } from '../action/origin';
 import { runAction } from '../action/runner';
@@ -40,5 +41,6 @@ test("the manual's Phoenix workflow finds the race of a pull request in exactly 
     logs,
   );
   assert.equal(jobs.filter(({ summary }) => summary.includes('## Netsplit check: failed')).length, 1, logs);
-  assert.equal(jobs.filter(({ outputs }) => outputs.picture !== '').length, 1, logs);
+  for (const { outputs } of jobs) assert.ok(existsSync(outputs.picture ?? ''), logs);
+  assert.deepEqual(logs.match(/(?<=^ +)[a-z-]+(?= +survived)/gm)?.sort(), defaultChains.flat().sort(), logs);
 });
