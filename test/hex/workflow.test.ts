@@ -30,7 +30,7 @@ test("the manual's Phoenix workflow finds the race of a pull request in exactly 
   for (const shard of shards) {
     const job = await runAction({ ...checkout, event, env, inputs: { ...inputs, shard: `${shard}/${shards.length}` } });
     assert.notEqual(job.status, 2, job.log);
-    assert.ok(existsSync(job.outputs.sarif ?? ''), job.log);
+    for (const output of ['sarif', 'picture']) assert.ok(existsSync(job.outputs[output] ?? ''), job.log);
     jobs.push(job);
   }
   const logs = jobs.map(({ log }) => log).join('\n');
@@ -41,6 +41,5 @@ test("the manual's Phoenix workflow finds the race of a pull request in exactly 
     logs,
   );
   assert.equal(jobs.filter(({ summary }) => summary.includes('## Netsplit check: failed')).length, 1, logs);
-  for (const { outputs } of jobs) assert.ok(existsSync(outputs.picture ?? ''), logs);
   assert.deepEqual(logs.match(/(?<=^ +)[a-z-]+(?= +survived)/gm)?.sort(), defaultChains.flat().sort(), logs);
 });
