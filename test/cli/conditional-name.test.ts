@@ -11,9 +11,13 @@ const scripts = [
   `if ${onFly}; then ${name}; fi\n`,
   `${onFly} && ${name}\n`,
 ];
+const everywhere = [
+  `if [ "$RELEASE_COMMAND" = start ]; then\n  ${name}\nelse\n  ${name.replace('shop', 'console')}\nfi\n`,
+  `${name}\nif ${onFly}; then\n  ${name}\nfi\n`,
+];
 
-test('the flag for an IPv6 name is set only where the name is', { skip: process.platform === 'win32' }, async (t) => {
-  for (const script of scripts) {
+test('the flag for an IPv6 name is set wherever such a name is, and only there', { skip: process.platform === 'win32' }, async (t) => {
+  for (const script of [...scripts, ...everywhere]) {
     const cwd = directory(t, {
       'mix.exs': 'defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop]\nend\n',
       Dockerfile: 'FROM elixir:1.17\nCOPY . .\nRUN mix release\nCMD ["/app/bin/shop", "start"]\n',
@@ -24,7 +28,11 @@ test('the flag for an IPv6 name is set only where the name is', { skip: process.
     await netsplit(['check', '--apply-suggestion', place], { cwd });
     const flagsOn = (FLY_APP_NAME: string) =>
       execFileSync('/bin/sh', ['-c', '. rel/env.sh.eex; echo $ERL_AFLAGS'], { cwd, env: { FLY_APP_NAME }, encoding: 'utf8' }).trim();
-    assert.deepEqual([flagsOn('shop'), flagsOn('')], ['-proto_dist inet6_tcp', ''], script);
+    assert.deepEqual(
+      [flagsOn('shop'), flagsOn('')],
+      ['-proto_dist inet6_tcp', everywhere.includes(script) ? '-proto_dist inet6_tcp' : ''],
+      script,
+    );
     assert.equal((await netsplit(['check'], { cwd })).stdout, '', script);
   }
 });

@@ -59,6 +59,9 @@ const faults = {
   'the step comes first': ['= booking, other) do', `= booking, other) do\n${pay}`],
   'the claim is optional': [`{1, _} = ${claim}`, `if other, do: {1, _} = ${claim}`],
   'a success can bypass the claim': [checked, `with nil <- other do\n${checked}\nend`],
+  'another success does not match': [checked, `with {:ok, nil} <- other do\n${checked}\nend`],
+  'a success does not match :ok': [checked, `with :ok <- other do\n${checked}\nend`],
+  'the later update lets the row be claimed again': ['b.state == "paid"', 'b.state != "refunding"'],
 } as const;
 
 for (const [name, [right, wrong]] of Object.entries(faults)) {

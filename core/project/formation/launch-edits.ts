@@ -226,7 +226,10 @@ function inBranchOfName({ node: { script, name } }: Target, lines: readonly stri
   const [before, after] = [text.slice(text.lastIndexOf('\n', start) + 1, start), text.slice(end)];
   const isSetLater = lines.some((line) => after.includes(line.slice('export '.length, line.indexOf('=') + 1)));
   const rest = /^[ \t]*(?:#.*)?(?=[\r\n;]|$)/.exec(after)?.[0];
-  if (isSetLater || rest === undefined) return undefined;
+  // Another case has the same host, or a name from outside, and may need the lines too.
+  const hosts = script.facts.settings.flatMap((each) => (each.name === 'RELEASE_NODE' ? each.value.replace(/^[^@]*|["'{}]/g, '') : []));
+  const isNeededElsewhere = new Set(hosts).size < hosts.length || /\$\{?RELEASE_NODE\b/.test(text.slice(0, start));
+  if (isSetLater || isNeededElsewhere || rest === undefined) return undefined;
   const margin = /^([ \t]*)(?:export +)?$/.exec(before)?.[1];
   if (margin === undefined) return insertion(path, end, lines.map((line) => ` && ${line}`).join(''));
   if (margin === '' && !/^(?:fi|esac)\b/m.test(after)) return undefined;

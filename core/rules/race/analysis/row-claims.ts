@@ -20,17 +20,16 @@ import { isRepo } from './commits';
 import { isEndedBy, leaves, type Transition } from './row-transitions';
 import { textOf } from './row-updates';
 
-interface Search {
+interface Search extends Pick<Transition, 'field' | 'value'> {
   readonly file: FileFacts;
-  readonly field: string;
   readonly isRow: (e: Expr) => boolean;
   /** How many functions of the file are still entered. */
   readonly hops: number;
 }
 
 /** Whether `e` runs only if `update_all` has moved the row out of its old state. */
-export const isClaimed = (file: FileFacts, { row, field }: Transition, e: Expr): boolean =>
-  file.text.includes('update_all') && followsClaim({ file, field, isRow: (other) => sameValue(file, other, row), hops: 2 }, e);
+export const isClaimed = (file: FileFacts, { row, field, value }: Transition, e: Expr): boolean =>
+  file.text.includes('update_all') && followsClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e);
 
 function followsClaim(search: Search, e: Expr, within?: Expr): boolean {
   for (const [above, below] of stepsUpFrom(search.file, e)) {
@@ -74,7 +73,9 @@ function needsClaim(search: Search, code: Expr, isCount = false): boolean {
 const maySucceedEarly = (e: Expr): boolean =>
   e.kind === 'with' &&
   e.otherwise.length === 0 &&
-  e.steps.some((each) => each.kind === 'arrow' && atomOrTagOf(each.pattern) !== 'ok' && !isOneRow(each.pattern));
+  e.steps.some((each) => each.kind === 'arrow' && !isAnyOk(each.pattern) && !isOneRow(each.pattern));
+
+const isAnyOk = (pattern: Expr): boolean => atomOrTagOf(pattern) === 'ok' && tupleItems(pattern, 2)[1]?.kind === 'variable';
 
 const isOneRow = (pattern: Expr | undefined): boolean => tupleItems(pattern, 2).map(textOf)[0] === '1';
 
@@ -86,8 +87,8 @@ function hasClaim(search: Search, multi: Expr | undefined): boolean {
   });
 }
 
-/** It selects the row by its id, under a condition that what it sets makes false. */
-function isClaim({ file, field, isRow }: Search, { name, args: [query, updates] }: Call): boolean {
+/** It selects the row by its id, under a condition that is false after it, and still after the later update. */
+function isClaim({ file, field, value: last, isRow }: Search, { name, args: [query, updates] }: Call): boolean {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
   if (!set) return false;
   const parts = pipelineOf(file, query).flatMap((call) =>
@@ -103,7 +104,7 @@ function isClaim({ file, field, isRow }: Search, { name, args: [query, updates] 
   };
   return (
     conditions.some((e) => e.kind === 'binary' && e.operator === '==' && bothOrders(e).some(isOwnId)) &&
-    conditions.some((e) => isEndedBy(file, e, field, textOf(set)))
+    [textOf(set), last].every((state) => conditions.some((e) => isEndedBy(file, e, field, state)))
   );
 }
 
