@@ -220,18 +220,10 @@ async function compile(
       consolidated: inMirror(description.consolidated),
     };
   });
-  const reminder = setInterval(
-    () =>
-      run.progress(
-        `Still compiling ${
-          mix
-            .output()
-            .match(/(?<=^==> )\w+/gm)
-            ?.at(-1) ?? 'the project'
-        }`,
-      ),
-    20_000,
-  );
+  const reminder = setInterval(() => {
+    const applications = mix.output().match(/(?<=^==> )\w+/gm);
+    run.progress(`Still compiling ${applications?.at(-1) ?? 'the project'}`);
+  }, 20_000);
   const waiting = new Promise((resolve) => mix.on(built, ({ waits }) => waits && resolve(waits)));
   await Promise.race([mix.exited, waiting]).finally(() => clearInterval(reminder));
   run.signal.throwIfAborted();

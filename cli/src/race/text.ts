@@ -79,7 +79,7 @@ export function coverage(
 const failuresOfKind: Readonly<Record<string, string>> = {
   raises: 'a call can raise',
   hangs: 'a call can hang',
-  answers: 'the rows are right, but the results are those of no serial order',
+  answers: 'the calls can return what they do in no serial order',
 };
 
 /** What went wrong in scenarios that did not fail for it. A fix can add such a failure, so the scenarios are named. */

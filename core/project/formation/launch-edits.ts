@@ -219,11 +219,12 @@ function adding(target: Target, { mode, name, flag }: Additions): Edits {
 }
 
 /** What a name needs is set under the same condition as the name, so that the script's other cases start as before. */
-function inBranchOfName({ node: { script, name } }: Target, lines: readonly string[]): Edit | undefined {
+function inBranchOfName(target: Target, lines: readonly string[]): Edit | undefined {
+  const { script, name } = target.node;
   if (!script || !name.value || name.place?.path !== script.path) return undefined;
   const { text, path } = script;
   const { start, end } = name.place.range;
-  const [before, after] = [text.slice(text.lastIndexOf('\n', start) + 1, start), text.slice(end)];
+  const [before, after] = [marginAt(target, path, start), text.slice(end)];
   const isSetLater = lines.some((line) => after.includes(line.slice('export '.length, line.indexOf('=') + 1)));
   const rest = /^[ \t]*(?:#.*)?(?=[\r\n;]|$)/.exec(after)?.[0];
   // Another case has the same host, or a name from outside, and may need the lines too.
