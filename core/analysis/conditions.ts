@@ -2,7 +2,7 @@
 
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
-import { type Answer, does, keyOf, onEveryWayTo, placeOf, type Spot, stepAt } from './calls/call-graph';
+import { type Answer, type CallSite, does, keyOf, onEveryWayTo, placeOf, stepAt } from './calls/call-graph';
 import { isLockedByCallers } from './processes/mutual-exclusion';
 import { isBeside } from './sources/file-role';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
@@ -12,11 +12,11 @@ import { type Code, onceInCode } from './summaries/project-code';
 
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
-  | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: Spot }
+  | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: CallSite }
   | { readonly unless: 'no listener reads rows'; readonly message: string }
-  | { readonly unless: 'only scripts run it' | 'its callers hold a lock'; readonly call: Spot }
+  | { readonly unless: 'only scripts run it' | 'its callers hold a lock'; readonly call: CallSite }
   | ({ readonly unless: 'one server runs it' } & Written)
-  | { readonly unless: 'its callers are the keys'; readonly call: Spot; readonly parameter: number };
+  | { readonly unless: 'its callers are the keys'; readonly call: CallSite; readonly parameter: number };
 
 /** How the project settles a condition. */
 export interface Settled {
@@ -47,11 +47,11 @@ function keyOfCondition(condition: Condition): string {
   if (unless === 'no listener reads rows') return `${unless} ${condition.message}`;
   if ('call' in condition) {
     const { call, ...rest } = condition;
-    return `${keyOf(call.by)} ${call.at} ${JSON.stringify(rest)}`;
+    return `${keyOf(call.function)} ${call.at} ${JSON.stringify(rest)}`;
   }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
   // Where in its function the cache is changed makes no difference.
-  return `${unless} ${condition.cache} ${keyOf(condition.change.by)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
+  return `${unless} ${condition.cache} ${keyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
 
 function settledBy({ holds, because, shows, at }: Answer, condition: Condition): Settled {
@@ -85,17 +85,17 @@ function answerTo(code: Code, condition: Condition): Answer {
 }
 
 /** Whether each way to a call begins in code that is run by hand: a seed, a task of Mix. */
-function isRunByScripts(code: Code, call: Spot): Answer {
-  const script = onEveryWayTo(code, call, ({ by }) => isBeside(by.path) || by.module.startsWith('Mix.Tasks.') || undefined);
+function isRunByScripts(code: Code, call: CallSite): Answer {
+  const script = onEveryWayTo(code, call, ({ function: fn }) => isBeside(fn.path) || fn.module.startsWith('Mix.Tasks.') || undefined);
   return script ? { holds: true, because: 'Only a manually run script reaches this code.', at: script } : { holds: false };
 }
 
 /** Whether no clause of `handle_info/2` that may take the message, `:changed`, asks the database. */
 function isHeardWithoutReading(code: Code, message: string): Answer {
-  for (const by of code.filesWith(['handle_info', message]).flatMap(({ functions }) => functions)) {
-    if (by.name !== 'handle_info') continue;
-    const at = by.steps.findIndex((step) => (by.heads[step.clause]?.[0] ?? message) === message && does(code, step, rowsRead));
-    if (at >= 0) return { holds: false, shows: 'A subscriber reads the database here.', at: { by, at } };
+  for (const fn of code.filesWith(['handle_info', message]).flatMap(({ functions }) => functions)) {
+    if (fn.name !== 'handle_info') continue;
+    const at = fn.steps.findIndex((step) => (fn.heads[step.clause]?.[0] ?? message) === message && does(code, step, rowsRead));
+    if (at >= 0) return { holds: false, shows: 'A subscriber reads the database here.', at: { function: fn, at } };
   }
   return { holds: true, because: `No clause that matches \`${message}\` reads the database.` };
 }

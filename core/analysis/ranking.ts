@@ -4,7 +4,7 @@ import type { FileFacts } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { knownBehaviours } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
-import { placeOf, type Spot, spotOf, stepAt } from './calls/call-graph';
+import { type CallSite, callSiteOf, placeOf, stepAt } from './calls/call-graph';
 import type { Condition } from './conditions';
 import { type Entry, isInOwnProcess } from './processes/entry-points';
 import { tagsOf } from './stores/accesses';
@@ -47,7 +47,7 @@ interface Around {
 /** The finding with its rank, and with the conditions under which one process writes. What cannot be classified stays as it is. */
 export function ranked<const Finding extends Ranked>(file: FileFacts, project: Around | undefined, race: Race, finding: Finding): Finding {
   const { write, read, value } = race;
-  const call = spotOf(file, write);
+  const call = callSiteOf(file, write);
   if (!call) return finding;
   const code = codeAround(file, project);
   const stake = race.stake ?? (read && !finding.strict ? stakeOfValue(code, file, read, write, value) : undefined);
@@ -73,7 +73,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
 }
 
 /** A race needs two processes. The callers of a package are not known, so it has none of these. */
-function oneWriterConditions(file: FileFacts, call: Spot, { write, key, field }: Race): readonly Condition[] {
+function oneWriterConditions(file: FileFacts, call: CallSite, { write, key, field }: Race): readonly Condition[] {
   const parameter = key && parameterOf(file, key);
   return [
     { unless: 'one server runs it', call, field, isOfNode: namesThisNode(file, write) },
@@ -84,15 +84,16 @@ function oneWriterConditions(file: FileFacts, call: Spot, { write, key, field }:
 
 /** Whether only the callbacks of its own server run a write, and nothing shows that another node or user has such a server for the same data. */
 export function staysInOneServer(file: FileFacts, project: Around | undefined, write: Call): boolean {
-  const [code, call] = [codeAround(file, project), spotOf(file, write)];
+  const [code, call] = [codeAround(file, project), callSiteOf(file, write)];
   if (!call || !isInOwnProcess(file, write) || writersOf(code, call).some(perOf)) return false;
   return !isWrittenByEveryNode(code, file, write);
 }
 
-const perOf = ({ kind, by }: Entry): string | undefined => (kind === 'callback' ? knownBehaviours.get(by.behaviour ?? '')?.per : undefined);
+const perOf = ({ kind, function: fn }: Entry): string | undefined =>
+  kind === 'callback' ? knownBehaviours.get(fn.behaviour ?? '')?.per : undefined;
 
 /** A request or a job that reaches the write. A job that counts attempts counts its own, one after the other. */
-function racerOf(code: Code, call: Spot, { meets }: Race, stake: Stake | undefined): Entry | undefined {
+function racerOf(code: Code, call: CallSite, { meets }: Race, stake: Stake | undefined): Entry | undefined {
   if (!stake || 'at' in stake) return undefined;
   return writersOf(code, call).find((entry) => {
     const per = perOf(entry);
@@ -121,6 +122,6 @@ function placeOfRacer(entry: Entry, stake: Stake | undefined, isOnEveryNode: boo
   const who = isOnEveryNode ? 'Every node runs this process' : `Two ${racers[perOf(entry) ?? ''] ?? 'processes'} can run this at once`;
   const what = stake ? `so ${losses[stake.kind]}` : 'and all write the same data';
   const [call] = entry.through;
-  const place = call?.by === entry.by ? placeOf(call) : { path: entry.by.path, range: entry.by.places.name };
+  const place = call?.function === entry.function ? placeOf(call) : { path: entry.function.path, range: entry.function.places.name };
   return { message: `${who}, ${what}.`, ...place };
 }

@@ -200,7 +200,7 @@ function stepMarkers(steps: readonly NumberedStep[], lanes: readonly PlacedLane[
       const isMarked = lane?.marks.some((mark) => Math.abs(scale.percent(mark.at) - at) < 1);
       return group(`${step.number}. ${step.text}`, [
         line('pointer', x, 20, at, 34),
-        lane && !isMarked ? `<circle class="spot" cx="${percent(at)}" cy="${lane.y}" r="3.5"/>` : '',
+        lane && !isMarked ? `<circle class="site" cx="${percent(at)}" cy="${lane.y}" r="3.5"/>` : '',
         pinned(
           percent(x),
           11,

@@ -1,7 +1,7 @@
 /** Whether all nodes start a child, or a condition decides that. */
 
 import { bindingAt, usesOf } from '../analysis/values/bindings';
-import { calledFunction, callSitesOf, dependenciesOf, exprsRunBy, resultsOfFunction } from '../analysis/values/data-flow';
+import { calledFunction, dependenciesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../analysis/values/data-flow';
 import { exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { childrenIn } from './children';
@@ -54,7 +54,7 @@ function conditionsOf(file: FileFacts, e: Expr, hops: number): readonly Expr[] {
     if (uses.length === 1) conditions.push(...onEveryWay(uses));
   }
   const def = functionClauseOf(file, e)?.def;
-  const sites = def ? callSitesOf(file, def) : [];
+  const sites = def ? localCallsOf(file, def) : [];
   const choices = def && def.clauses.length > 1 ? sites.flatMap(({ args }) => args) : [];
   return [...conditions, ...choices, ...(sites.length === 1 ? onEveryWay(sites) : [])];
 }

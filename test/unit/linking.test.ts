@@ -40,10 +40,10 @@ const inserts = searchFor(/Repo/, (_, step) => step.calls === 'Repo.insert!');
 function answers(code: Code, backwards: boolean): readonly string[] {
   const names = ['A.run', 'A.stop', 'B.step', 'B.again', 'C.save', 'C.read'];
   const told = (backwards ? names.reverse() : names).map((name) => {
-    const [by] = code.functionsNamed(name);
-    const found = by && inserts(code, { by, at: 0 });
-    const callers = by ? callersOf(code, { by, at: 0 }).map((caller) => `${caller.by.module}.${caller.by.name}`) : [];
-    return `${name} ${does(code, { calls: name }, writes)} ${found ? stepAt(found).calls : ''} ${by && isRunBy(code, { by, at: 0 }, 'transaction')} ${callers}`;
+    const [fn] = code.functionsNamed(name);
+    const found = fn && inserts(code, { function: fn, at: 0 });
+    const callers = fn ? callersOf(code, { function: fn, at: 0 }).map((caller) => `${caller.function.module}.${caller.function.name}`) : [];
+    return `${name} ${does(code, { calls: name }, writes)} ${found ? stepAt(found).calls : ''} ${fn && isRunBy(code, { function: fn, at: 0 }, 'transaction')} ${callers}`;
   });
   return told.sort();
 }

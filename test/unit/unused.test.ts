@@ -70,7 +70,7 @@ const code = parsedProject({ facts: [...files.values()] }).code;
 
 const unusedIn = (among: typeof code, file: ReturnType<typeof extract>) =>
   summaryOf(file)
-    .functions.filter((by) => !isRun(among, by))
+    .functions.filter((fn) => !isRun(among, fn))
     .map(({ module, name, arity }) => `${module}.${name}/${arity}`);
 
 test('functions that nothing calls, names or starts', () => {

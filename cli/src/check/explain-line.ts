@@ -1,6 +1,6 @@
 /** Why a line has the findings that it has, or none: for `--why PATH:LINE`. */
 
-import { libraryOf, placeOf, type Spot, spotOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
+import { type CallSite, callSiteOf, libraryOf, placeOf, stepAt, summaryAround } from '../../../core/analysis/calls/call-graph';
 import { type Entry, entriesOf, entriesOfFunction, lifetimeOf } from '../../../core/analysis/processes/entry-points';
 import { type Code, codeAround } from '../../../core/analysis/summaries/project-code';
 import type { FileFacts } from '../../../core/elixir/facts';
@@ -72,10 +72,10 @@ function explain(
   const all = [...found, ...off, ...settled];
   const file = facts();
   const here = file.exprs.filter(isHere);
-  const [spot] = here.flatMap((e) => (e.kind === 'call' && spotOf(file, e)) || []);
-  const by = here[0] && summaryAround(file, here[0]);
+  const [site] = here.flatMap((e) => (e.kind === 'call' && callSiteOf(file, e)) || []);
+  const fn = here[0] && summaryAround(file, here[0]);
   const code = codeAround(file, project);
-  const entries = spot ? entriesOf(code, spot) : by ? entriesOfFunction(code, by) : [];
+  const entries = site ? entriesOf(code, site) : fn ? entriesOfFunction(code, fn) : [];
   const runners = entries
     .slice(0, mostShown)
     .flatMap((entry) => [
@@ -103,7 +103,7 @@ function explain(
 const mostShown = 5;
 
 function runnerOf(entry: Entry): string {
-  const { module, name, arity, path, behaviour } = entry.by;
+  const { module, name, arity, path, behaviour } = entry.function;
   if (name === '') return `Reached from ${path}, outside of any function.`;
   const by = `${module}.${name}/${arity}`;
   if (entry.kind === 'task') return `Run by a task that ${by} starts.`;
@@ -114,17 +114,17 @@ function runnerOf(entry: Entry): string {
 }
 
 /** On which nodes the process of a callback runs, and how many of it. */
-function startsOf(file: FileFacts, { kind, by }: Entry, project: ProjectFacts | undefined): readonly Related[] {
+function startsOf(file: FileFacts, { kind, function: fn }: Entry, project: ProjectFacts | undefined): readonly Related[] {
   if (!project || kind !== 'callback') return [];
-  const name = placeOfClusterName(file, project.code, by.module);
+  const name = placeOfClusterName(file, project.code, fn.module);
   if (name) return [{ ...name, message: 'it has a cluster-wide name, so it runs once, on any node' }];
   return [
-    ...(project.children.get(by.module) ?? []).map((at) => ({
+    ...(project.children.get(fn.module) ?? []).map((at) => ({
       ...at,
       message: isOnOneNode(project, at) ? 'one node of the cluster starts it' : 'each node that runs this supervisor starts it',
     })),
     ...startedOnDemand(project.code)
-      .filter(({ module }) => module === by.module)
+      .filter(({ module }) => module === fn.module)
       .map(({ path, range, isTakenOver }) => ({
         path,
         range,
@@ -135,11 +135,11 @@ function startsOf(file: FileFacts, { kind, by }: Entry, project: ProjectFacts | 
 
 const circumstances: Partial<Record<Doing, string>> = { 'runs on other nodes': 'on another node', transaction: 'in a transaction' };
 
-function callOf(code: Code, spot: Spot): Related {
-  const { calls, under } = stepAt(spot);
+function callOf(code: Code, site: CallSite): Related {
+  const { calls, under } = stepAt(site);
   const how = under.flatMap((name) => {
     const library = libraryOf(code, { calls: name });
     return name === 'catch' ? 'and catches exits' : ((library && circumstances[library.does]) ?? []);
   });
-  return { ...placeOf(spot), message: ['calls', calls, ...how.reverse()].join(' ') };
+  return { ...placeOf(site), message: ['calls', calls, ...how.reverse()].join(' ') };
 }

@@ -17,14 +17,14 @@ import type { Place, Range } from '../../text/positions';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
-import type { FileSummary, Spot, Step, Summary, Term } from '../summaries/summary';
+import type { CallSite, FileSummary, Step, Summary, Term } from '../summaries/summary';
 import { summaryOf } from '../summaries/summary-reads';
 
-export type { Spot };
+export type { CallSite };
 
-export const stepAt = ({ by, at }: Spot): Step => by.steps[at] as Step;
+export const stepAt = ({ function: fn, at }: CallSite): Step => fn.steps[at] as Step;
 
-export const spotsOf = (by: Summary): readonly Spot[] => by.steps.map((_, at) => ({ by, at }));
+export const callSitesInFunction = (fn: Summary): readonly CallSite[] => fn.steps.map((_, at) => ({ function: fn, at }));
 
 /** Every call that the functions of a module make. */
 export const stepsIn = (code: Code, module: string): readonly Step[] => code.functionsOf(module).flatMap(({ steps }) => steps);
@@ -35,7 +35,7 @@ export interface Answer {
   /** Why it holds, or what shows that it does not, and where. */
   readonly because?: string;
   readonly shows?: string;
-  readonly at?: Spot;
+  readonly at?: CallSite;
 }
 
 /** What a call does itself, as far as its library is known. */
@@ -48,7 +48,7 @@ export function libraryOf(code: Code, { calls, arity }: Asked): LibraryFunction 
 const libraryNames = new Map([...libraryFunctions.keys()].map((full) => [full, splitName(full)]));
 
 /** The calls in a file of which `libraryOf` may know something. */
-export const libraryCallsIn = (file: FileSummary): readonly Spot[] => libraryCalls(file, '');
+export const libraryCallsIn = (file: FileSummary): readonly CallSite[] => libraryCalls(file, '');
 
 const libraryCalls = defineCallIndex('calls of libraries', ({ calls }) => (mayHaveRow(calls) ? [''] : []));
 
@@ -104,42 +104,42 @@ const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefin
 
 const isServer = ({ name, callback }: Summary): boolean => callback !== undefined && /^handle_(?:call|cast)$/.test(name);
 
-const callers = onceForSummary<readonly Spot[]>();
+const callers = onceForSummary<readonly CallSite[]>();
 
 /** Every call in the project that runs this one: those that are written with the name of its function, or send the message of its clause. */
-export function callersOf(code: Code, { by: callee, at }: Spot): readonly Spot[] {
+export function callersOf(code: Code, { function: callee, at }: CallSite): readonly CallSite[] {
   const found = callersOfFunction(code, callee);
-  const { clause } = stepAt({ by: callee, at });
+  const { clause } = stepAt({ function: callee, at });
   return found.filter((caller) => mayTake(callee, clause, stepAt(caller)));
 }
 
 /** Those of them in the same module: for these no other file is read. */
-export function callersInModule(code: Code, spot: Spot): readonly Spot[] {
-  const { by } = spot;
-  return callsIn(code, code.filesCalling({ ...by, isPrivate: true }), by).filter(
-    (caller) => caller.by.module === by.module && mayTake(by, stepAt(spot).clause, stepAt(caller)),
+export function callersInModule(code: Code, site: CallSite): readonly CallSite[] {
+  const { function: fn } = site;
+  return callsIn(code, code.filesCalling({ ...fn, isPrivate: true }), fn).filter(
+    (caller) => caller.function.module === fn.module && mayTake(fn, stepAt(site).clause, stepAt(caller)),
   );
 }
 
 /** Every call in the project that runs the function. */
-export function callersOfFunction(code: Code, callee: Summary): readonly Spot[] {
+export function callersOfFunction(code: Code, callee: Summary): readonly CallSite[] {
   const found = callers(code, callee, '', () => apart(() => findCallers(code, callee)));
   step(1 + found.length);
   return found;
 }
 
-const findCallers = (code: Code, callee: Summary): readonly Spot[] =>
+const findCallers = (code: Code, callee: Summary): readonly CallSite[] =>
   callsIn(code, isServer(callee) ? code.filesWith([lastPart(callee.module), 'GenServer']) : code.filesCalling(callee), callee);
 
-function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly Spot[] {
+function callsIn(code: Code, files: readonly FileSummary[], callee: Summary): readonly CallSite[] {
   const full = `${callee.module}.${callee.name}`;
   const [name, takesAny] = [lastPart(full), isServer(callee)];
-  const found: Spot[] = [];
+  const found: CallSite[] = [];
   for (const file of files) {
-    for (const spot of callsByName(file, name)) {
+    for (const site of callsByName(file, name)) {
       step();
-      const call = stepAt(spot);
-      if (takesAny || takes(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(spot);
+      const call = stepAt(site);
+      if (takesAny || takes(callee, call.arity)) for (const target of targetsOf(code, call)) if (target === full) found.push(site);
     }
   }
   return found;
@@ -160,7 +160,7 @@ const isOneOf = (wanted: ReadonlySet<Doing>, library: LibraryFunction | undefine
 
 /** The first call of a kind among those that run when a call does, in the same process: itself, or one that it leads to. */
 export interface Search {
-  (code: Code, at: Spot, hops?: number): Spot | undefined;
+  (code: Code, at: CallSite, hops?: number): CallSite | undefined;
   readonly word: RegExp;
 }
 
@@ -168,9 +168,9 @@ export interface Search {
  * What is found in a function is kept: a search costs as much as the functions that no one has searched. `word` stands in the text of each function that
  * has such a call.
  */
-export function searchFor(word: RegExp, is: (code: Code, step: Step, at: Spot) => boolean): Search {
-  const inFunctions = onceForSummary<Spot | undefined>();
-  const search = (code: Code, at: Spot, hops = depth): Spot | undefined => {
+export function searchFor(word: RegExp, is: (code: Code, step: Step, at: CallSite) => boolean): Search {
+  const inFunctions = onceForSummary<CallSite | undefined>();
+  const search = (code: Code, at: CallSite, hops = depth): CallSite | undefined => {
     const call = stepAt(at);
     if (is(code, call, at)) return at;
     if (hops === 0 || !targetsOf(code, call).some((name) => code.mayReach(name, word, hops - 1))) return undefined;
@@ -181,11 +181,11 @@ export function searchFor(word: RegExp, is: (code: Code, step: Step, at: Spot) =
     }
     return undefined;
   };
-  const inside = (code: Code, by: Summary, call: Step, hops: number): Spot | undefined => {
+  const inside = (code: Code, fn: Summary, call: Step, hops: number): CallSite | undefined => {
     // What is near counts first: it is what the call is there for.
     for (const within of [0, hops]) {
-      for (const [at, each] of by.steps.entries()) {
-        const found = mayTake(by, each.clause, call) && !runsElsewhere(each) ? search(code, { by, at }, within) : undefined;
+      for (const [at, each] of fn.steps.entries()) {
+        const found = mayTake(fn, each.clause, call) && !runsElsewhere(each) ? search(code, { function: fn, at }, within) : undefined;
         if (found) return found;
       }
     }
@@ -207,10 +207,10 @@ export const runsElsewhere = ({ under }: Step, around = 0): boolean => under.sli
 const starting = new Set(functionsWhere(({ does, waits }) => does === 'another process' || (does === 'runs on other nodes' && !waits)));
 
 /** The functions of a file by where their names stand. */
-const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((by) => [by.places.name.start, by])));
+const byName = onceFor((file: FileFacts) => new Map(summaryOf(file).functions.map((fn) => [fn.places.name.start, fn])));
 
 /** The steps of a function in the order of the text. */
-const placesOf = onceFor((by: Summary) => by.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
+const placesOf = onceFor((fn: Summary) => fn.places.steps.map(({ start }, at) => ({ start, at })).sort((a, b) => a.start - b.start));
 
 /** The function in which an expression stands. */
 export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
@@ -219,58 +219,58 @@ export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
 }
 
 /** A call of the file as a step of its function; undefined where it is none. */
-export function spotOf(file: FileFacts, call: Call | Capture): Spot | undefined {
+export function callSiteOf(file: FileFacts, call: Call | Capture): CallSite | undefined {
   const { start } = call.kind === 'call' ? call.callee : call.range;
-  const by = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
-  const place = by && placesOf(by)[firstFrom(placesOf(by), start, (place) => place.start)];
-  return by && place?.start === start ? { by, at: place.at } : undefined;
+  const fn = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
+  const place = fn && placesOf(fn)[firstFrom(placesOf(fn), start, (place) => place.start)];
+  return fn && place?.start === start ? { function: fn, at: place.at } : undefined;
 }
 
 /** The calls that stand in an expression of a function and run in its process, in the order of the text. */
-export function spotsIn(file: FileFacts, e: Expr): readonly Spot[] {
-  const by = summaryAround(file, e);
-  if (!by) return [];
-  const places = placesOf(by);
-  const inside: Spot[] = [];
+export function callSitesIn(file: FileFacts, e: Expr): readonly CallSite[] {
+  const fn = summaryAround(file, e);
+  if (!fn) return [];
+  const places = placesOf(fn);
+  const inside: CallSite[] = [];
   for (let next = firstFrom(places, e.range.start, (place) => place.start); (places[next]?.start ?? e.range.end) < e.range.end; next++) {
     step();
     const at = places[next]?.at;
-    if (at !== undefined) inside.push({ by, at });
+    if (at !== undefined) inside.push({ function: fn, at });
   }
   inside.sort((a, b) => a.at - b.at);
-  const around = Math.min(...inside.map((spot) => stepAt(spot).under.length));
-  return inside.filter((spot) => !runsElsewhere(stepAt(spot), around));
+  const around = Math.min(...inside.map((site) => stepAt(site).under.length));
+  return inside.filter((site) => !runsElsewhere(stepAt(site), around));
 }
 
 /** The first call of a kind that runs when a function does. */
-export function findInFunction(search: Search, code: Code, by: Summary): Spot | undefined {
-  return firstFound(by.steps.keys(), (at) => search(code, { by, at }));
+export function findInFunction(search: Search, code: Code, fn: Summary): CallSite | undefined {
+  return firstFound(fn.steps.keys(), (at) => search(code, { function: fn, at }));
 }
 
 /** The first call of a kind that runs when an expression does. */
-export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): Spot | undefined {
-  const inside = spotsIn(file, e);
-  return firstFound([0, hops], (within) => firstFound(inside, (spot) => search(code, spot, within)));
+export function findIn(search: Search, code: Code, file: FileFacts, e: Expr, hops?: number): CallSite | undefined {
+  const inside = callSitesIn(file, e);
+  return firstFound([0, hops], (within) => firstFound(inside, (site) => search(code, site, within)));
 }
 
 /** What runs the call within its function: `catch`, `Task.async`. */
 export function runnersOf(file: FileFacts, call: Call | Capture): readonly string[] {
-  const spot = spotOf(file, call);
-  return spot ? stepAt(spot).under : [];
+  const site = callSiteOf(file, call);
+  return site ? stepAt(site).under : [];
 }
 
 /** More functions than these are not looked at: what so many use has no callers that would say something about it. */
 export const maxFunctions = 50;
 
 /** The nearest call for which `holds` is true, if every way to this one has such a call. Where it is undefined, the callers decide. */
-export function onEveryWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined): Spot | undefined {
+export function onEveryWayTo(code: Code, call: CallSite, holds: (site: CallSite) => boolean | undefined): CallSite | undefined {
   const seen = new Set<Summary>();
   const ways = new Set([call]);
-  let found: Spot | undefined;
-  for (const spot of ways) {
-    const answer = holds(spot);
-    const callers = answer === undefined && seen.add(spot.by).size <= maxFunctions ? callersOf(code, spot) : [];
-    if (answer) found ??= spot;
+  let found: CallSite | undefined;
+  for (const site of ways) {
+    const answer = holds(site);
+    const callers = answer === undefined && seen.add(site.function).size <= maxFunctions ? callersOf(code, site) : [];
+    if (answer) found ??= site;
     else if (callers.length === 0) return undefined;
     for (const caller of callers) ways.add(caller);
   }
@@ -278,11 +278,11 @@ export function onEveryWayTo(code: Code, call: Spot, holds: (spot: Spot) => bool
 }
 
 /** Whether what runs a call does such a thing, `Repo.transaction(fn -> … end)`: where the call stands, or where its function is called. */
-export const isRunBy = (code: Code, spot: Spot, what: Doing): boolean =>
-  someWayTo(code, spot, (each) => stepAt(each).under.some((name) => runsIn(code, name, what)) || undefined) !== undefined;
+export const isRunBy = (code: Code, site: CallSite, what: Doing): boolean =>
+  someWayTo(code, site, (each) => stepAt(each).under.some((name) => runsIn(code, name, what)) || undefined) !== undefined;
 
 /** This call, or one that leads to it, for which `holds` is true. Where it is false, the callers are not asked. */
-export function someWayTo(code: Code, call: Spot, holds: (spot: Spot) => boolean | undefined, hops = depth): Spot | undefined {
+export function someWayTo(code: Code, call: CallSite, holds: (site: CallSite) => boolean | undefined, hops = depth): CallSite | undefined {
   const answer = holds(call);
   if (answer !== undefined || hops === 0) return answer ? call : undefined;
   return firstFound(callersOf(code, call), (caller) => someWayTo(code, caller, holds, hops - 1));
@@ -300,11 +300,11 @@ function runsIn(code: Code, name: string, what: Doing): boolean {
 }
 
 /** Where a call stands. */
-export const placeOf = ({ by, at }: Spot): Place => ({ path: by.path, range: by.places.steps[at] as Range });
+export const placeOf = ({ function: fn, at }: CallSite): Place => ({ path: fn.path, range: fn.places.steps[at] as Range });
 
 /** Whether a search ended at the call itself. */
-export const isCall = (spot: Spot, { callee }: Call): boolean =>
-  placeOf(spot).range.start === callee.start && placeOf(spot).range.end === callee.end;
+export const isCall = (site: CallSite, { callee }: Call): boolean =>
+  placeOf(site).range.start === callee.start && placeOf(site).range.end === callee.end;
 
 /** Whether a call does one of the things: itself, or through functions that it calls. */
 export function does(code: Code, call: Asked, wanted: ReadonlySet<Doing>, hops = depth): boolean {
@@ -329,12 +329,12 @@ const schemas = onceForSummary<ReadonlySet<string>>();
 const none: ReadonlySet<string> = new Set();
 
 /** The schemas whose rows a function reads or writes: those named where that is done, in it or in the functions that it calls. */
-export function schemasIn(code: Code, by: Summary, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
-  return schemas(code, by, `${hops} ${[...wanted].join()}`, () =>
+export function schemasIn(code: Code, fn: Summary, wanted: ReadonlySet<Doing>, hops = depth): ReadonlySet<string> {
+  return schemas(code, fn, `${hops} ${[...wanted].join()}`, () =>
     apart(() => {
-      const isHere = by.steps.some((step) => isOneOf(wanted, libraryOf(code, step)));
-      const own = isHere ? schemasNamed(code, by.names) : [];
-      return new Set([...own, ...by.steps.flatMap((step) => [...schemasOf(code, step, wanted, hops)])]);
+      const isHere = fn.steps.some((step) => isOneOf(wanted, libraryOf(code, step)));
+      const own = isHere ? schemasNamed(code, fn.names) : [];
+      return new Set([...own, ...fn.steps.flatMap((step) => [...schemasOf(code, step, wanted, hops)])]);
     }),
   );
 }

@@ -9,14 +9,14 @@ import { callersOfFunction, keyOf, maxFunctions } from './call-graph';
 const known = onceInCode<string, boolean>();
 
 /** Whether a call, a callback or a name in the project leads to the function. */
-export const isRun = (code: Code, by: Summary): boolean => known(code, keyOf(by), () => apart(() => findsWay(code, by)));
+export const isRun = (code: Code, fn: Summary): boolean => known(code, keyOf(fn), () => apart(() => findsWay(code, fn)));
 
-function findsWay(code: Code, by: Summary): boolean {
-  const seen = new Set([by]);
+function findsWay(code: Code, fn: Summary): boolean {
+  const seen = new Set([fn]);
   for (const each of seen) {
     if (each.name === '' || seen.size > maxFunctions || isEntered(code, each)) return true;
     if (code.filesCalling(each).some(({ broken }) => broken)) return true;
-    for (const caller of callersOfFunction(code, each)) seen.add(caller.by);
+    for (const caller of callersOfFunction(code, each)) seen.add(caller.function);
   }
   return false;
 }

@@ -5,7 +5,7 @@ import type { Expr } from '../../elixir/ir';
 import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { callSitesOf, definitionOf, definitionsOf, inputsOf, reachedFrom } from '../values/data-flow';
+import { definitionOf, definitionsOf, inputsOf, localCallsOf, reachedFrom } from '../values/data-flow';
 import { depth } from './call-graph';
 
 export interface Makeup {
@@ -31,7 +31,7 @@ export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefi
   const source = bindingOf(file, e)?.source;
   if (source?.from !== 'parameter') return undefined;
   const { def } = source.clause;
-  return callSitesOf(file, def).flatMap((call) => (functionClauseOf(file, call)?.def === def ? [] : (call.args[source.index] ?? [])));
+  return localCallsOf(file, def).flatMap((call) => (functionClauseOf(file, call)?.def === def ? [] : (call.args[source.index] ?? [])));
 }
 
 /** Through the variables, attributes, functions and parameters of the file. */

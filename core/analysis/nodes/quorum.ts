@@ -7,7 +7,7 @@ import { ancestorsOf, collect, type FileFacts, functionsIn, groupBy, onceFor, te
 import type { Call, Expr } from '../../elixir/ir';
 import { fieldWrites } from '../summaries/field-writes';
 import { isOnlyUse, parameterBehind, usesOfPattern } from '../values/bindings';
-import { calledFunction, callSitesOf, definitionOf, onlyCallOf, resultsOf, resultsOfFunction, sameValue } from '../values/data-flow';
+import { calledFunction, definitionOf, localCallsOf, onlyCallOf, resultsOf, resultsOfFunction, sameValue } from '../values/data-flow';
 import { numberOf } from '../values/evaluation/evaluate';
 import { operationOf } from '../values/evaluation/functions';
 import { isAboutVotes } from './counted-nodes';
@@ -358,7 +358,7 @@ export function namedValuesIn(file: FileFacts, isAsked: (name: string) => boolea
     }
   }
   for (const def of functionsIn(file)) {
-    if (isAsked(def.name)) for (const result of resultsOfFunction(def)) add(def.name, result, () => callSitesOf(file, def));
+    if (isAsked(def.name)) for (const result of resultsOfFunction(def)) add(def.name, result, () => localCallsOf(file, def));
   }
   return found;
 }

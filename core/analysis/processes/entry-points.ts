@@ -5,7 +5,7 @@ import { type Call, type Capture, type Expr, isAtom } from '../../elixir/ir';
 import { apart } from '../../elixir/step-budget';
 import { knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { callersOfFunction, maxFunctions, runsElsewhere, type Spot, spotOf, stepAt, summaryAround } from '../calls/call-graph';
+import { type CallSite, callersOfFunction, callSiteOf, maxFunctions, runsElsewhere, stepAt, summaryAround } from '../calls/call-graph';
 import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 
@@ -13,41 +13,41 @@ import type { Summary } from '../summaries/summary';
 export interface Entry {
   /** `callback`: of `by.behaviour`. `task`: started in `by`. `uncalled`: nothing calls `by`. `unknown`: too many functions lead there. */
   readonly kind: 'callback' | 'task' | 'uncalled' | 'unknown';
-  readonly by: Summary;
+  readonly function: Summary;
   /** The calls from `by` down to the function that was asked about. */
-  readonly through: readonly Spot[];
+  readonly through: readonly CallSite[];
 }
 
 const known = onceForSummary<readonly Entry[]>();
 
 /** The nearest first. */
-export function entriesOf(code: Code, spot: Spot | undefined): readonly Entry[] {
-  if (!spot) return [];
-  if (runsElsewhere(stepAt(spot))) return [{ kind: 'task', by: spot.by, through: [] }];
-  return entriesOfFunction(code, spot.by);
+export function entriesOf(code: Code, site: CallSite | undefined): readonly Entry[] {
+  if (!site) return [];
+  if (runsElsewhere(stepAt(site))) return [{ kind: 'task', function: site.function, through: [] }];
+  return entriesOfFunction(code, site.function);
 }
 
 /** Whether the call stands in a function that is handed to another process. */
 export function isInTask(file: FileFacts, call: Call | Capture): boolean {
-  const spot = spotOf(file, call);
-  return spot !== undefined && runsElsewhere(stepAt(spot));
+  const site = callSiteOf(file, call);
+  return site !== undefined && runsElsewhere(stepAt(site));
 }
 
-export const entriesOfFunction = (code: Code, by: Summary): readonly Entry[] =>
-  known(code, by, '', () => apart(() => [...findEntries(code, by)]));
+export const entriesOfFunction = (code: Code, fn: Summary): readonly Entry[] =>
+  known(code, fn, '', () => apart(() => [...findEntries(code, fn)]));
 
 function* findEntries(code: Code, start: Summary): Iterable<Entry> {
-  const ways = new Map<Summary, readonly Spot[]>([[start, []]]);
+  const ways = new Map<Summary, readonly CallSite[]>([[start, []]]);
   let looked = 0;
-  for (const [by, through] of ways) {
-    if (by.behaviour !== undefined) yield { kind: 'callback', by, through };
-    else if (++looked > maxFunctions) yield { kind: 'unknown', by, through };
+  for (const [fn, through] of ways) {
+    if (fn.behaviour !== undefined) yield { kind: 'callback', function: fn, through };
+    else if (++looked > maxFunctions) yield { kind: 'unknown', function: fn, through };
     else {
-      const callers = callersOfFunction(code, by);
-      if (callers.length === 0) yield { kind: 'uncalled', by, through };
+      const callers = callersOfFunction(code, fn);
+      if (callers.length === 0) yield { kind: 'uncalled', function: fn, through };
       for (const caller of callers) {
-        if (runsElsewhere(stepAt(caller))) yield { kind: 'task', by: caller.by, through: [caller, ...through] };
-        else if (!ways.has(caller.by)) ways.set(caller.by, [caller, ...through]);
+        if (runsElsewhere(stepAt(caller))) yield { kind: 'task', function: caller.function, through: [caller, ...through] };
+        else if (!ways.has(caller.function)) ways.set(caller.function, [caller, ...through]);
       }
     }
   }
@@ -55,36 +55,36 @@ function* findEntries(code: Code, start: Summary): Iterable<Entry> {
 
 const behaviourOf = ({ behaviour = '' }: Summary) => knownBehaviours.get(behaviour);
 
-export const takesRequest = (by: Summary): boolean => behaviourOf(by)?.per === 'request';
+export const takesRequest = (fn: Summary): boolean => behaviourOf(fn)?.per === 'request';
 
 /** What the process ends with: `request`, `LiveView`, `connection`, `job`. Undefined for one that may stay. */
-export function lifetimeOf({ kind, by }: Entry): string | undefined {
-  const per = kind === 'callback' ? behaviourOf(by)?.per : undefined;
+export function lifetimeOf({ kind, function: fn }: Entry): string | undefined {
+  const per = kind === 'callback' ? behaviourOf(fn)?.per : undefined;
   // `init` prepares the options for all requests.
-  return per === 'pool' || (per === 'request' && by.callback?.endsWith('.init/1')) ? undefined : per;
+  return per === 'pool' || (per === 'request' && fn.callback?.endsWith('.init/1')) ? undefined : per;
 }
 
 /** Whether it is seen that several processes run the call at once. */
 export const isRunByMany = (code: Code, file: FileFacts, call: Call): boolean =>
-  entriesOf(code, spotOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.by)?.per === 'pool');
+  entriesOf(code, callSiteOf(file, call)).some((entry) => lifetimeOf(entry) !== undefined || behaviourOf(entry.function)?.per === 'pool');
 
 /** Whether only the callbacks of its own module's process run an expression: no other code can get there. */
 export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   const start = summaryAround(file, e);
   const mayBeOwn = start && (start.isPrivate || start.callback !== undefined);
   const entries = mayBeOwn ? entriesOfFunction(codeAround(file, undefined), start) : [];
-  const isOwn = ({ kind, by, through }: Entry): boolean =>
+  const isOwn = ({ kind, function: fn, through }: Entry): boolean =>
     kind === 'callback' &&
-    by.callback !== undefined &&
-    behaviourOf(by)?.isProcess === true &&
-    [start, ...through.map((call) => call.by)].every((each) => each === by || each?.isPrivate);
+    fn.callback !== undefined &&
+    behaviourOf(fn)?.isProcess === true &&
+    [start, ...through.map((call) => call.function)].every((each) => each === fn || each?.isPrivate);
   return entries.length > 0 && entries.every(isOwn);
 }
 
 /** Whether its names say that a person runs the code, once: a task of Mix, a migration of data. */
 export function isOneOff(file: FileFacts, e: Expr): boolean {
-  const by = summaryAround(file, e);
-  return by !== undefined && /^Mix\.|[Mm]igrat/.test(`${by.module}.${by.name}`);
+  const fn = summaryAround(file, e);
+  return fn !== undefined && /^Mix\.|[Mm]igrat/.test(`${fn.module}.${fn.name}`);
 }
 
 export interface Waiter extends Place {
@@ -95,9 +95,9 @@ export interface Waiter extends Place {
 
 /** Who hangs while a call waits, where that can be seen. */
 export function waiterOf(code: Code, file: FileFacts, call: Call): Waiter | undefined {
-  for (const { by } of entriesOf(code, spotOf(file, call)).filter(({ kind }) => kind === 'callback')) {
-    const kind = takesRequest(by) ? 'request' : behaviourOf(by)?.isProcess ? 'process' : undefined;
-    if (kind) return { kind, callback: by.name, path: by.path, range: by.places.name };
+  for (const { function: fn } of entriesOf(code, callSiteOf(file, call)).filter(({ kind }) => kind === 'callback')) {
+    const kind = takesRequest(fn) ? 'request' : behaviourOf(fn)?.isProcess ? 'process' : undefined;
+    if (kind) return { kind, callback: fn.name, path: fn.path, range: fn.places.name };
   }
   return undefined;
 }

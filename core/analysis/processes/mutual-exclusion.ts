@@ -4,7 +4,7 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { doesAny, functionsThat, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
-import { type Answer, onEveryWayTo, runsElsewhere, type Spot, spotOf, stepAt } from '../calls/call-graph';
+import { type Answer, type CallSite, callSiteOf, onEveryWayTo, runsElsewhere, stepAt } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import { namesLock } from '../values/name-words';
@@ -19,26 +19,28 @@ export interface Protection {
 
 /** What the call stands in, innermost first; else a lock that is held by then, or its one process. */
 export function protectionOf(file: FileFacts, call: Call): Protection | undefined {
-  const spot = spotOf(file, call);
-  return (spot && guardOf(spot)) ?? (isInOwnProcess(file, call) ? { kind: 'process' } : undefined);
+  const site = callSiteOf(file, call);
+  return (site && guardOf(site)) ?? (isInOwnProcess(file, call) ? { kind: 'process' } : undefined);
 }
 
-function guardOf(spot: Spot): Protection | undefined {
-  const { under, clause } = stepAt(spot);
+function guardOf(site: CallSite): Protection | undefined {
+  const { under, clause } = stepAt(site);
   for (const by of [...under].reverse()) {
     if (doesAny(splitName(by), 'isolates') || /^[^:]*transaction$/.test(by)) return { kind: 'transaction', by };
     if (by === ':global.trans' || namesLock(lastPart(by))) return { kind: 'lock', by };
   }
-  const held = spot.by.steps.find((step, at) => at < spot.at && step.clause === clause && !step.inVain && locking.includes(step.calls));
+  const held = site.function.steps.find(
+    (step, at) => at < site.at && step.clause === clause && !step.isIneffectiveLock && locking.includes(step.calls),
+  );
   return held && { kind: 'lock', by: held.calls };
 }
 
 /** Whether a lock is held on every way to the call. */
-export function isLockedByCallers(code: Code, call: Spot): Answer {
+export function isLockedByCallers(code: Code, call: CallSite): Answer {
   // A transaction of Mnesia does not guard a dirty operation.
   const isolates = (by: string) => doesAny(splitName(by), 'isolates') && !isOfMnesia(stepAt(call).calls);
-  const isAlone = (spot: Spot) => guardOf(spot)?.kind === 'lock' || stepAt(spot).under.some(isolates);
-  const at = onEveryWayTo(code, call, (spot) => (runsElsewhere(stepAt(spot)) ? false : isAlone(spot) || undefined));
+  const isAlone = (site: CallSite) => guardOf(site)?.kind === 'lock' || stepAt(site).under.some(isolates);
+  const at = onEveryWayTo(code, call, (site) => (runsElsewhere(stepAt(site)) ? false : isAlone(site) || undefined));
   return at ? { holds: true, because: 'Every caller holds a lock.', at } : { holds: false };
 }
 

@@ -2,7 +2,7 @@
 
 import { collect, enclosing, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { libraryFunctionOf, splitName } from '../../libraries/functions';
-import { libraryOf, type Spot, spotsOf, stepAt } from '../calls/call-graph';
+import { type CallSite, callSitesInFunction, libraryOf, stepAt } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
 import type { Term } from '../summaries/summary';
@@ -15,21 +15,21 @@ function tagOf(term: Term | undefined): string | undefined {
 }
 
 /** Of the store and the key. A message to a server begins with its verb, and a write ends with its value. */
-export function tagsOf(spot: Spot): readonly (string | undefined)[] {
-  const { calls, args } = stepAt(spot);
+export function tagsOf(site: CallSite): readonly (string | undefined)[] {
+  const { calls, args } = stepAt(site);
   const isRow = args.at(-1)?.size !== undefined && calls.startsWith(':');
-  const place = calls.startsWith('GenServer.') ? args.slice(0, 1) : isWrite(spot) && !isRow ? args.slice(0, -1) : args;
+  const place = calls.startsWith('GenServer.') ? args.slice(0, 1) : isWrite(site) && !isRow ? args.slice(0, -1) : args;
   return [tagOf(place[0]), tagOf(place[1])];
 }
 
-export function isWrite(spot: Spot): boolean {
-  const { calls, args } = stepAt(spot);
+export function isWrite(site: CallSite): boolean {
+  const { calls, args } = stepAt(site);
   const verb = calls.startsWith('GenServer.') ? (args[1]?.constant?.slice(1) ?? '') : lastPart(calls);
   return verb !== 'update_counter' && nounOfWrite(verb.replace(/^dirty_|!$/, '')) !== undefined;
 }
 
 /** The calls of the same module that may be about the same store and key, and the call itself. Of an Ecto repository there are none. */
-export function accessesLike(code: Code, call: Spot): readonly Spot[] {
+export function accessesLike(code: Code, call: CallSite): readonly CallSite[] {
   const { module, name } = splitName(stepAt(call).calls);
   if (module === '' || libraryFunctionOf({ module, name })?.does.endsWith('rows')) return [];
   const tags = tagsOf(call);
@@ -37,31 +37,33 @@ export function accessesLike(code: Code, call: Spot): readonly Spot[] {
   // Without a name, a table or a server of a library is that of one file.
   const store = tags[0]?.replace(/^:/, '');
   const files = isOwn ? code.filesNaming(module) : store === undefined ? undefined : code.filesWith([lastPart(store), lastPart(module)]);
-  return (files?.flatMap(({ functions }) => functions) ?? code.functionsOf(call.by.module)).flatMap(spotsOf).filter((other) => {
-    const step = stepAt(other);
-    if (splitName(step.calls).module !== module || libraryOf(code, step)?.does.match(/^(?:starts|creates)/)) return false;
-    const found = tagsOf(other);
-    if (!isOwn && found[0] === undefined && other.by.path !== call.by.path) return false;
-    return tags.every((tag, at) => tag === undefined || found[at] === undefined || tag === found[at]);
-  });
+  return (files?.flatMap(({ functions }) => functions) ?? code.functionsOf(call.function.module))
+    .flatMap(callSitesInFunction)
+    .filter((other) => {
+      const step = stepAt(other);
+      if (splitName(step.calls).module !== module || libraryOf(code, step)?.does.match(/^(?:starts|creates)/)) return false;
+      const found = tagsOf(other);
+      if (!isOwn && found[0] === undefined && other.function.path !== call.function.path) return false;
+      return tags.every((tag, at) => tag === undefined || found[at] === undefined || tag === found[at]);
+    });
 }
 
 /** Whether both name the same store and key; where those are computed, whether they also stand in one module. */
-export function isSamePlace(a: Spot, b: Spot): boolean {
+export function isSamePlace(a: CallSite, b: CallSite): boolean {
   const [ours, theirs] = [tagsOf(a), tagsOf(b)];
   const isNamed = ours.some((tag) => tag !== undefined);
-  return ours.every((tag, at) => tag === theirs[at]) && (isNamed || a.by.module === b.by.module);
+  return ours.every((tag, at) => tag === theirs[at]) && (isNamed || a.function.module === b.function.module);
 }
 
-export const writesLike = (code: Code, write: Spot): readonly Spot[] =>
+export const writesLike = (code: Code, write: CallSite): readonly CallSite[] =>
   accessesLike(code, write).filter((other) => isWrite(other) && isSamePlace(write, other));
 
 /** A call of each function that gives a field of that name to a changeset or an update. */
-export const writesOfField = (code: Code, field: string): readonly Spot[] =>
+export const writesOfField = (code: Code, field: string): readonly CallSite[] =>
   code
     .gather([`${field}:`], changedFieldsIn)
     .filter(({ name }) => name === field)
-    .flatMap(({ within }) => code.functionsNamed(within).flatMap((by) => spotsOf(by).slice(0, 1)));
+    .flatMap(({ within }) => code.functionsNamed(within).flatMap((fn) => callSitesInFunction(fn).slice(0, 1)));
 
 const changedFieldsIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {

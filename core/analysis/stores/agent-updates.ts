@@ -3,7 +3,7 @@
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, isAtom, onlyClauseOf, type Variable } from '../../elixir/ir';
 import { bindingOf, parameterOf, pathOf } from '../values/bindings';
-import { callSitesOf, clausesCalledBy, dependenciesOf, sameValue } from '../values/data-flow';
+import { clausesCalledBy, dependenciesOf, localCallsOf, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
 import { changesValue, isGuarded, type LostUpdate, sameOrAbsent } from './lost-updates';
 
@@ -20,7 +20,7 @@ function updatesThroughClients(file: FileFacts, inner: Call): readonly LostUpdat
   if (!store || !writer || !overwrite || other || parameterOf(file, store) !== undefined) return [];
   if (parameterOf(file, overwrite.value) === undefined) return [];
   const argumentFor = (call: Call, e: Expr): Expr => call.args[parameterOf(file, e) ?? -1] ?? e;
-  return callSitesOf(file, writer.def).flatMap((call) => {
+  return localCallsOf(file, writer.def).flatMap((call) => {
     const [key, value] = [overwrite.key && argumentFor(call, overwrite.key), argumentFor(call, overwrite.value)];
     const read = [...dependenciesOf(file, value)].find((e): e is Call => {
       const [reader, second] = clausesCalledBy(file, e);

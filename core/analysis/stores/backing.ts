@@ -3,7 +3,7 @@
 import type { Call } from '../../elixir/ir';
 import { clusterStores, modulesThat, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
-import { calleesOf, depth, libraryOf, type Spot, searchFor, stepAt } from '../calls/call-graph';
+import { type CallSite, calleesOf, depth, libraryOf, searchFor, stepAt } from '../calls/call-graph';
 import { lastPart } from '../sources/project-sources';
 import { type Code, onceInCode } from '../summaries/project-code';
 import type { Step } from '../summaries/summary';
@@ -49,7 +49,7 @@ const externalStores = /Redi[sx]|:eredis|Memcache|Dynamo|[Ee]tcd|Consul|Mongo|Xa
 const external = searchFor(externalStores, (_, { calls }) => externalStores.test(calls));
 
 /** Whether the call gets to a store outside the BEAM, which nodes share whether or not they are connected. */
-export const isExternal = (code: Code, call: Spot | undefined): boolean => call !== undefined && external(code, call) !== undefined;
+export const isExternal = (code: Code, call: CallSite | undefined): boolean => call !== undefined && external(code, call) !== undefined;
 
 const inCluster = searchFor(
   clusterStores,
@@ -64,7 +64,7 @@ const isReplicated = (code: Code): boolean =>
   code.filesWith([/add_table_copy|extra_db_nodes|_copies(?::|,)\s*(?!\[(?:node|Node\.self)\(\)\])\S/]).length > 0;
 
 /** Whether the processes of several nodes would write the same data by this call. */
-export const isSharedByNodes = (code: Code, call: Spot): boolean =>
+export const isSharedByNodes = (code: Code, call: CallSite): boolean =>
   isExternal(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || inCluster(code, call) !== undefined;
 
 /** Whether a call gets its answer from a store. What cannot be followed counts if it is asked about itself, or is named like a read. */

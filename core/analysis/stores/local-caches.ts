@@ -6,6 +6,7 @@ import { isLocalCache, libraryFunctions, modulesThat, splitName, usedCaches, wor
 import type { Doing } from '../../libraries/library';
 import {
   type Answer,
+  type CallSite,
   calleesOf,
   callersInModule,
   callersOf,
@@ -14,7 +15,6 @@ import {
   libraryCallsIn,
   libraryOf,
   maxFunctions,
-  type Spot,
   schemasIn,
   schemasNamed,
   schemasOf,
@@ -37,18 +37,18 @@ export const cacheTriggers = {
 };
 
 /** A call that does something to a cache. */
-interface Touch extends Spot {
+interface Touch extends CallSite {
   readonly does: Doing;
 }
 
 /** The cache that a call changes, where its name is written in the code: `Cachex :users`, `Shop.Cache`. */
-export function cacheChangedBy(code: Code, spot: Spot): string | undefined {
-  const library = libraryOf(code, stepAt(spot));
-  return library?.does === 'fills cache' || library?.does === 'clears cache' ? cacheOf(code, spot) : undefined;
+export function cacheChangedBy(code: Code, site: CallSite): string | undefined {
+  const library = libraryOf(code, stepAt(site));
+  return library?.does === 'fills cache' || library?.does === 'clears cache' ? cacheOf(code, site) : undefined;
 }
 
-function cacheOf(code: Code, spot: Spot): string | undefined {
-  const step = stepAt(spot);
+function cacheOf(code: Code, site: CallSite): string | undefined {
+  const step = stepAt(site);
   const library = libraryOf(code, step);
   if (!library?.does.endsWith('cache')) return undefined;
   const module = splitName(step.calls).module;
@@ -56,7 +56,7 @@ function cacheOf(code: Code, spot: Spot): string | undefined {
   const given = step.args[library.store];
   const name = library.does === 'starts cache' ? (given?.options?.name ?? given?.constant) : given?.constant;
   if (name !== undefined) return `${module} ${name}`;
-  return module === ':ets' && spot.by.behaviour === 'GenServer' ? onlyTableOf(code, spot.by.module) : undefined;
+  return module === ':ets' && site.function.behaviour === 'GenServer' ? onlyTableOf(code, site.function.module) : undefined;
 }
 
 /** The table that a server has in its state, where it makes only one. */
@@ -70,7 +70,7 @@ interface Cache {
   /** Every call in the project that names it. */
   readonly touches: readonly Touch[];
   /** A call that gives it a time after which entries go: itself, or through a function that is given its name. */
-  readonly expiring: Spot | undefined;
+  readonly expiring: CallSite | undefined;
 }
 
 /** What a cache has of the database. To tell, the callers of all who fill it are read. */
@@ -110,9 +110,9 @@ const knownTouches = onceForSummary<ReadonlyMap<string | undefined, readonly Tou
 /** By the name of their cache. */
 const touchesIn = (code: Code, file: FileSummary) =>
   knownTouches(code, file, '', () => {
-    const touches = collect(libraryCallsIn(file), (spot): Touch | readonly Touch[] => {
-      const does = libraryOf(code, stepAt(spot))?.does;
-      return does?.endsWith('cache') ? { by: spot.by, at: spot.at, does } : [];
+    const touches = collect(libraryCallsIn(file), (site): Touch | readonly Touch[] => {
+      const does = libraryOf(code, stepAt(site))?.does;
+      return does?.endsWith('cache') ? { function: site.function, at: site.at, does } : [];
     });
     return groupBy(touches, (touch) => cacheOf(code, touch));
   });
@@ -124,10 +124,10 @@ function findCache(code: Code, name: string): Cache {
   const naming = collect(files, (file) => callsByConstant(file, constant));
   // A time that each use renews lets nothing expire that is in use.
   const slides = naming.some(
-    (spot) => stepAt(spot).calls === ':ets.update_element' && stepAt(spot).args[0]?.constant === constant && keepsTime(code, spot),
+    (site) => stepAt(site).calls === ':ets.update_element' && stepAt(site).args[0]?.constant === constant && keepsTime(code, site),
   );
   const expiring =
-    naming.find((spot) => limits(code, spot.by, `${spot.at} ${name}`, () => hasLimit(spot) || isChildSpec(code, spot, name))) ??
+    naming.find((site) => limits(code, site.function, `${site.at} ${name}`, () => hasLimit(site) || isChildSpec(code, site, name))) ??
     touches.find((touch) => touch.does === 'fills cache' && (hasLimit(touch) || (!slides && keepsTime(code, touch))));
   return { touches, expiring };
 }
@@ -146,45 +146,45 @@ function findContents(code: Code, { touches, expiring }: Cache): Contents {
   // What is computed from its own entry counts something, and has at most its key from the rows of a caller.
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
   const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
-  const loading = new Set(rows.map(({ by }) => by));
-  const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ by }) => (loading.has(by) ? by : [])) : []);
-  const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((by) => readers.has(by)));
-  const fillers = [...new Set([...fills, ...rows].map(({ by }) => by))];
+  const loading = new Set(rows.map(({ function: fn }) => fn));
+  const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ function: fn }) => (loading.has(fn) ? fn : [])) : []);
+  const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((fn) => readers.has(fn)));
+  const fillers = [...new Set([...fills, ...rows].map(({ function: fn }) => fn))];
   return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
 }
 
-const knownRows = onceForSummary<readonly { calls: string; by: Summary }[]>();
+const knownRows = onceForSummary<readonly { calls: string; function: Summary }[]>();
 
 /** The calls that read the rows which a call puts into a cache. */
-const rowsPutBy = (code: Code, fill: Spot, hops: number) =>
-  knownRows(code, fill.by, `${fill.at} ${hops}`, () =>
+const rowsPutBy = (code: Code, fill: CallSite, hops: number) =>
+  knownRows(code, fill.function, `${fill.at} ${hops}`, () =>
     sourcesOf(code, fill, stepAt(fill).args[libraryOf(code, stepAt(fill))?.value ?? -1], hops).filter(({ calls }) =>
       does(code, { calls }, rowsRead, 2),
     ),
   );
 
-export const clauseOf = (spot: Spot): string => `${keyOf(spot.by)} ${stepAt(spot).clause}`;
+export const clauseOf = (site: CallSite): string => `${keyOf(site.function)} ${stepAt(site).clause}`;
 
 /** The calls, and those that lead to them, the nearest first: one for each clause. */
-export function waysTo(code: Code, spots: readonly Spot[], hops = 6, without?: ReadonlySet<string>): readonly Spot[] {
-  const ways = new Map<string, Spot>();
-  for (let left = hops, next = spots; left >= 0; left--) {
-    next = next.flatMap((spot) => {
-      const key = clauseOf(spot);
+export function waysTo(code: Code, sites: readonly CallSite[], hops = 6, without?: ReadonlySet<string>): readonly CallSite[] {
+  const ways = new Map<string, CallSite>();
+  for (let left = hops, next = sites; left >= 0; left--) {
+    next = next.flatMap((site) => {
+      const key = clauseOf(site);
       if (ways.has(key) || without?.has(key)) return [];
-      ways.set(key, spot);
-      return left > 0 && ways.size <= maxFunctions ? callersOf(code, spot) : [];
+      ways.set(key, site);
+      return left > 0 && ways.size <= maxFunctions ? callersOf(code, site) : [];
     });
   }
   return [...ways.values()];
 }
 
 /** `cache_spec(:users, 5)`: a function that names the library without using the cache, and may make an expiry of its other arguments. */
-function isChildSpec(code: Code, spot: Spot, name: string): boolean {
+function isChildSpec(code: Code, site: CallSite, name: string): boolean {
   const [library = ''] = name.split(' ');
   const isUse = (step: Step): boolean =>
     step.calls.startsWith(`${library}.`) && /^(?:reads|fills|clears)/.test(libraryOf(code, step)?.does ?? '');
-  return stepAt(spot).arity > 1 && calleesOf(code, stepAt(spot)).some(({ names, steps }) => names.includes(library) && !steps.some(isUse));
+  return stepAt(site).arity > 1 && calleesOf(code, stepAt(site)).some(({ names, steps }) => names.includes(library) && !steps.some(isUse));
 }
 
 const fillsByItself = (touch: Touch): boolean => libraryFunctions.get(stepAt(touch).calls)?.onMiss === true;
@@ -192,11 +192,11 @@ const fillsByItself = (touch: Touch): boolean => libraryFunctions.get(stepAt(tou
 const knownNear = onceForSummary<readonly Summary[]>();
 
 /** The function, and those of its module that get to it in one or two calls. */
-function nearCallers(code: Code, spot: Spot): readonly Summary[] {
-  return knownNear(code, spot.by, `${stepAt(spot).clause}`, () => {
-    const callers = (each: Spot) => callersInModule(code, each);
-    const near = callers(spot);
-    return [spot, ...near, ...near.flatMap(callers)].map(({ by }) => by);
+function nearCallers(code: Code, site: CallSite): readonly Summary[] {
+  return knownNear(code, site.function, `${stepAt(site).clause}`, () => {
+    const callers = (each: CallSite) => callersInModule(code, each);
+    const near = callers(site);
+    return [site, ...near, ...near.flatMap(callers)].map(({ function: fn }) => fn);
   });
 }
 
@@ -206,8 +206,8 @@ const changes = ({ touches }: Cache): readonly Touch[] =>
 /** From here on whoever is shown the old row calls it a bug, not a delay; milliseconds. */
 const tooLong = 3_600_000;
 
-const hasLimit = (spot: Spot): boolean =>
-  stepAt(spot).args.some(({ options }) =>
+const hasLimit = (site: CallSite): boolean =>
+  stepAt(site).args.some(({ options }) =>
     Object.entries(options ?? {}).some(
       ([key, value]) => /^(?:\w+_)?ttl$|^expir|^gc_interval$/.test(key) && value !== ':infinity' && !(Number(value) >= tooLong),
     ),
@@ -217,24 +217,26 @@ const isClock = ({ calls }: Pick<Step, 'calls'>): boolean => libraryFunctions.ge
 
 const knownTimes = onceForSummary<boolean>();
 
-const keepsTime = (code: Code, spot: Spot): boolean => knownTimes(code, spot.by, `${spot.at}`, () => storesTime(code, spot));
+const keepsTime = (code: Code, site: CallSite): boolean => knownTimes(code, site.function, `${site.at}`, () => storesTime(code, site));
 
-function storesTime(code: Code, spot: Spot): boolean {
-  const { module, names, steps } = spot.by;
+function storesTime(code: Code, site: CallSite): boolean {
+  const { module, names, steps } = site.function;
   const used = [...names.map((name) => `${name}.__struct__`), ...steps.map(({ calls }) => calls)];
   if (used.some((name) => libraryFunctions.get(name)?.does === 'sets expiry')) return true;
-  const sources = stepAt(spot).args.flatMap((term) => sourcesOf(code, spot, term, 1).filter(({ by }) => by.module === module));
+  const sources = stepAt(site).args.flatMap((term) => sourcesOf(code, site, term, 1).filter(({ function: fn }) => fn.module === module));
   // `defp now, do: System.monotonic_time()`
-  return sources.some((each) => isClock(each) || calleesOf(code, each).some((by) => by.module === module && by.steps.some(isClock)));
+  return sources.some((each) => isClock(each) || calleesOf(code, each).some((fn) => fn.module === module && fn.steps.some(isClock)));
 }
 
 /** Whether the cache that a call changes is known, and keeps its entries for long. */
-export function keepsEntries(code: Code, change: Spot): boolean {
+export function keepsEntries(code: Code, change: CallSite): boolean {
   const name = cacheOf(code, change);
   if (name === undefined || cacheNamed(code, name).expiring) return false;
   // What its module fills without naming it is taken for the same cache.
-  const fills = (spot: Spot): boolean => libraryOf(code, stepAt(spot))?.does === 'fills cache' && cacheOf(code, spot) === undefined;
-  return !code.functionsOf(change.by.module).some((by) => by.steps.some((_, at) => fills({ by, at }) && hasLimit({ by, at })));
+  const fills = (site: CallSite): boolean => libraryOf(code, stepAt(site))?.does === 'fills cache' && cacheOf(code, site) === undefined;
+  return !code
+    .functionsOf(change.function.module)
+    .some((fn) => fn.steps.some((_, at) => fills({ function: fn, at }) && hasLimit({ function: fn, at })));
 }
 
 /** Whether entries go by themselves, or other nodes see them at once. */
@@ -255,10 +257,10 @@ export function holdsNoRows(code: Code, name: string): Answer {
 export const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
 
 /** The calls of whose answers a value is made, and where they stand: also in the functions that hand it in, or send it. */
-export function sourcesOf(code: Code, spot: Spot, term: Term | undefined, hops = 3): readonly { calls: string; by: Summary }[] {
+export function sourcesOf(code: Code, site: CallSite, term: Term | undefined, hops = 3): readonly { calls: string; function: Summary }[] {
   return (term?.from ?? []).flatMap((source) => {
-    if (typeof source === 'string') return [{ calls: source, by: spot.by }];
-    return (hops > 0 ? callersOf(code, spot) : []).flatMap((caller) => {
+    if (typeof source === 'string') return [{ calls: source, function: site.function }];
+    return (hops > 0 ? callersOf(code, site) : []).flatMap((caller) => {
       const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
       return sourcesOf(code, caller, stepAt(caller).args[isSent ? source + 1 : source], hops - 1);
     });
@@ -279,20 +281,20 @@ export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch
 
 const remote: ReadonlySet<Doing> = new Set(['runs on other nodes']);
 
-function heardFrom(code: Code, spot: Spot, what: Doing, cache: Contents, seen: Set<Summary>): Spot | undefined {
-  const { by } = spot;
-  const { under, clause } = stepAt(spot);
-  if (under.some((name) => does(code, { calls: name }, remote))) return spot;
+function heardFrom(code: Code, site: CallSite, what: Doing, cache: Contents, seen: Set<Summary>): CallSite | undefined {
+  const { function: fn } = site;
+  const { under, clause } = stepAt(site);
+  if (under.some((name) => does(code, { calls: name }, remote))) return site;
   // What is put there because it was not there renews nothing.
-  if (what === 'fills cache' && cache.readers.has(by)) return undefined;
-  if (by.name === 'handle_info' && by.arity === 2) {
+  if (what === 'fills cache' && cache.readers.has(fn)) return undefined;
+  if (fn.name === 'handle_info' && fn.arity === 2) {
     // A page or a channel is open where its user is.
-    const isEverywhere = lifetimeOf({ kind: 'callback', by, through: [] }) === undefined;
-    return isEverywhere && hears(code, by, by.heads[clause]?.[0], what === 'clears cache' && !cache.refills) ? spot : undefined;
+    const isEverywhere = lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
+    return isEverywhere && hears(code, fn, fn.heads[clause]?.[0], what === 'clears cache' && !cache.refills) ? site : undefined;
   }
-  if (seen.has(by) || seen.size > maxFunctions) return undefined;
-  seen.add(by);
-  for (const caller of callersOf(code, spot)) {
+  if (seen.has(fn) || seen.size > maxFunctions) return undefined;
+  seen.add(fn);
+  for (const caller of callersOf(code, site)) {
     if (libraryOf(code, stepAt(caller))?.does === 'runs on other nodes') return caller;
     const found = heardFrom(code, caller, what, cache, seen);
     if (found) return found;
@@ -301,8 +303,8 @@ function heardFrom(code: Code, spot: Spot, what: Doing, cache: Contents, seen: S
 }
 
 /** Whether a message comes from outside of the process, or from its own timer again and again. */
-function hears(code: Code, by: Summary, message: string | undefined, onlyClears: boolean): boolean {
-  const sent = message === undefined ? undefined : messagesToItself(code, by.module).get(message);
+function hears(code: Code, fn: Summary, message: string | undefined, onlyClears: boolean): boolean {
+  const sent = message === undefined ? undefined : messagesToItself(code, fn.module).get(message);
   return !sent || (sent.has('repeats') && !onlyClears);
 }
 
@@ -325,7 +327,7 @@ function sentToItself(code: Code, module: string): ReadonlyMap<string, ReadonlyS
 const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']);
 const rowsChanged: ReadonlySet<Doing> = new Set(['changes rows']);
 
-interface Write extends Spot {
+interface Write extends CallSite {
   /** Those whose rows may be written. */
   readonly schemas: readonly string[];
   readonly onlyInserts: boolean;
@@ -334,40 +336,40 @@ interface Write extends Spot {
 const writes = onceForSummary<readonly Write[]>();
 
 /** The calls in a function that write rows, themselves or through other functions. */
-function writesIn(code: Code, by: Summary): readonly Write[] {
-  return by.steps.flatMap((step, at): Write[] => {
+function writesIn(code: Code, fn: Summary): readonly Write[] {
+  return fn.steps.flatMap((step, at): Write[] => {
     if (!does(code, step, rowsWritten, 2)) return [];
     const called = [...schemasOf(code, step, rowsWritten)];
-    const here = called.length > 0 ? called : schemasNamed(code, by.names);
+    const here = called.length > 0 ? called : schemasNamed(code, fn.names);
     // `user |> change(name: name) |> Repo.update()`: the module tells what its rows are.
-    const schemas = here.length > 0 ? here : code.functionsOf(by.module).flatMap((each) => schemasNamed(code, each.names));
-    return [{ by, at, schemas, onlyInserts: !does(code, step, rowsChanged, 2) }];
+    const schemas = here.length > 0 ? here : code.functionsOf(fn.module).flatMap((each) => schemasNamed(code, each.names));
+    return [{ function: fn, at, schemas, onlyInserts: !does(code, step, rowsChanged, 2) }];
   });
 }
 
 /** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
-export function changesAlone(code: Code, name: string, change: Spot): Answer {
+export function changesAlone(code: Code, name: string, change: CallSite): Answer {
   const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
-  const cached = new Set(fillers.flatMap((by) => [...schemasIn(code, by, rowsRead)]));
-  const fills = touches.some((touch) => touch.by === change.by && touch.at === change.at && touch.does === 'fills cache');
+  const cached = new Set(fillers.flatMap((fn) => [...schemasIn(code, fn, rowsRead)]));
+  const fills = touches.some((touch) => touch.function === change.function && touch.at === change.at && touch.does === 'fills cache');
   const seen = new Set<Summary>();
-  let spots: readonly Spot[] = [change];
+  let sites: readonly CallSite[] = [change];
   for (let hops = 0; hops < 3; hops++) {
     // What fills the cache after a search in it keeps what it has just read.
-    if (fills) spots = spots.filter(({ by }) => !readers.has(by) && !loaders.has(by));
-    for (const spot of spots) {
-      const at = writes(code, spot.by, '', () => writesIn(code, spot.by)).find((write) => {
+    if (fills) sites = sites.filter(({ function: fn }) => !readers.has(fn) && !loaders.has(fn));
+    for (const site of sites) {
+      const at = writes(code, site.function, '', () => writesIn(code, site.function)).find((write) => {
         // An entry that is new is on no other node; where they search in vain they look into the database.
-        if (write.at === spot.at || (fills && refills && write.onlyInserts)) return false;
-        if (stepAt(write).clause !== stepAt(spot).clause) return false;
+        if (write.at === site.at || (fills && refills && write.onlyInserts)) return false;
+        if (stepAt(write).clause !== stepAt(site).clause) return false;
         return write.schemas.some((schema) => cached.has(schema));
       });
       if (at) return { holds: false, shows: 'The row is written here.', at };
     }
-    spots = spots.flatMap((spot) => {
-      if (seen.has(spot.by)) return [];
-      seen.add(spot.by);
-      return callersOf(code, spot);
+    sites = sites.flatMap((site) => {
+      if (seen.has(site.function)) return [];
+      seen.add(site.function);
+      return callersOf(code, site);
     });
   }
   return { holds: true, because: 'The code that changes it writes no database row.' };

@@ -2,7 +2,7 @@
 
 import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
-import { spotOf, summaryAround } from '../calls/call-graph';
+import { callSiteOf, summaryAround } from '../calls/call-graph';
 import { protectionOf } from '../processes/mutual-exclusion';
 import { type Code, codeAround } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
@@ -63,8 +63,8 @@ export function isGuarded(file: FileFacts, { read, write }: LostUpdate, code = c
 
 /** Whether each node has a server that writes the same data by this call. */
 export function isWrittenByEveryNode(code: Code, file: FileFacts, write: Call): boolean {
-  const spot = spotOf(file, write);
-  return spot !== undefined && writerOnEveryNode(code, spot) !== undefined && !namesThisNode(file, write);
+  const site = callSiteOf(file, write);
+  return site !== undefined && writerOnEveryNode(code, site) !== undefined && !namesThisNode(file, write);
 }
 
 export const namesThisNode = (file: FileFacts, write: Call): boolean =>

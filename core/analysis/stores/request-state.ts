@@ -1,7 +1,7 @@
 /** What one request leaves in the memory of its node, and the next one looks for. */
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
-import { type Answer, callersOf, does, libraryOf, type Spot, stepAt } from '../calls/call-graph';
+import { type Answer, type CallSite, callersOf, does, libraryOf, stepAt } from '../calls/call-graph';
 import { lifetimeOf, takesRequest } from '../processes/entry-points';
 import type { Code } from '../summaries/project-code';
 import { clauseOf, contentsOf, isRenewedElsewhere, sourcesOf, waysTo } from './local-caches';
@@ -13,26 +13,27 @@ const randomWords = new RegExp(namesOf(functionsThat('draws at random')).join('|
 const stem = (template = '') => template.replace(/[{*].*/, '');
 
 /** Whether no request depends on what another one has put there: one that looks for a key, and has no way to make the entry itself. */
-export function isAskedByNoRequest(code: Code, name: string, fill: Spot): Answer {
-  if (fill.by.steps.some(({ calls }) => calls === 'Process.monitor'))
+export function isAskedByNoRequest(code: Code, name: string, fill: CallSite): Answer {
+  if (fill.function.steps.some(({ calls }) => calls === 'Process.monitor'))
     return { holds: true, because: 'The entry tracks a monitored process.' };
   const { touches, refills } = contentsOf(code, name);
   const drawn = isDrawn(code, fill);
   if (refills && !drawn) return { holds: true, because: 'A request recreates the entry on a miss.' };
-  const isOfUser = ({ by }: Spot): boolean => by.name !== 'call' && lifetimeOf({ kind: 'callback', by, through: [] }) !== undefined;
+  const isOfUser = ({ function: fn }: CallSite): boolean =>
+    fn.name !== 'call' && lifetimeOf({ kind: 'callback', function: fn, through: [] }) !== undefined;
   if (!waysTo(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request writes the entry.' };
   // What is not drawn counts where a plug decides by it: a ban, an idempotency key.
-  const depends = ({ by }: Spot): boolean => takesRequest(by) && (drawn || by.name === 'call');
+  const depends = ({ function: fn }: CallSite): boolean => takesRequest(fn) && (drawn || fn.name === 'call');
   const fills = touches.filter((touch) => touch.does === 'fills cache');
   const filling = new Set(waysTo(code, fills).map(clauseOf));
   for (const read of touches.filter((touch) => touch.does !== 'fills cache')) {
     const key = stepAt(read).args[libraryOf(code, stepAt(read))?.key ?? -1];
     // A cache that is filled in several places may hold several things: the module and the key tell them apart.
-    if (!key?.from.length || (fills.length > 1 && (read.by.module !== fill.by.module || (refills && !key.template)))) continue;
+    if (!key?.from.length || (fills.length > 1 && (read.function.module !== fill.function.module || (refills && !key.template)))) continue;
     if (key.template && !stepAt(fill).args.every(({ template }) => key.template?.startsWith(stem(template)))) continue;
     const ways = waysTo(code, [read], 6, filling);
-    const own = ways.filter(({ by }) => by.module === read.by.module);
-    if (own.some(({ by }) => by.steps.some((step) => does(code, step, elsewhere, 1)))) continue;
+    const own = ways.filter(({ function: fn }) => fn.module === read.function.module);
+    if (own.some(({ function: fn }) => fn.steps.some((step) => does(code, step, elsewhere, 1)))) continue;
     const at = ways.find((way) => depends(way) && callersOf(code, way).length === 0);
     if (!at) continue;
     const renewed = isRenewedElsewhere(code, name, fills);
@@ -42,7 +43,7 @@ export function isAskedByNoRequest(code: Code, name: string, fill: Spot): Answer
 }
 
 /** Whether what is put there was drawn at random, as a code or a token is: no other node can know it. */
-export const isDrawn = (code: Code, fill: Spot): boolean =>
+export const isDrawn = (code: Code, fill: CallSite): boolean =>
   stepAt(fill).args.some((term) =>
     sourcesOf(code, fill, term).some(
       ({ calls }) => (libraryOf(code, { calls }) || code.mayReach(calls, randomWords, 1)) && does(code, { calls }, random, 2),

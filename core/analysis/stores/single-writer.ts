@@ -5,12 +5,12 @@ import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
 import {
   type Answer,
+  type CallSite,
   callersOfFunction,
   depth,
   onEveryWayTo,
   placeOf,
   runsElsewhere,
-  type Spot,
   stepAt,
   stepsIn,
 } from '../calls/call-graph';
@@ -29,14 +29,14 @@ export const isTestSupport = ({ module, path }: Summary): boolean =>
   /(?:^|\.)(?:Test(?:Support|Helpers?|Utils?)|Bench(?:marks?)?)(?:\.|$)/.test(module) || /test_support\//.test(path);
 
 /** The entries in production, and through the project's own behaviours. */
-export const writersOf = (code: Code, call: Spot): readonly Entry[] =>
+export const writersOf = (code: Code, call: CallSite): readonly Entry[] =>
   entriesOf(code, call)
     .flatMap((entry) => dispatchersOf(code, entry))
-    .filter(({ by }) => !isTestSupport(by) && !by.path.endsWith('.exs'));
+    .filter(({ function: fn }) => !isTestSupport(fn) && !fn.path.endsWith('.exs'));
 
 /** A write, and what it is of. */
 export interface Written {
-  readonly call: Spot;
+  readonly call: CallSite;
   /** Of a row in the database. */
   readonly field?: string | undefined;
   /** Its key holds the name of the node. */
@@ -52,11 +52,11 @@ interface Server {
 
 function serverOf(code: Code, [first, ...others]: readonly Entry[]): Server | undefined {
   if (!first) return undefined;
-  const { module } = first.by;
+  const { module } = first.function;
   const isOwn = (entry: Entry): boolean => {
-    const { kind, by } = entry;
-    const isProcess = kind === 'callback' && knownBehaviours.get(by.behaviour ?? '')?.isProcess && lifetimeOf(entry) === undefined;
-    return by.module === module && (isProcess === true || (kind === 'task' && by.name === 'start_link'));
+    const { kind, function: fn } = entry;
+    const isProcess = kind === 'callback' && knownBehaviours.get(fn.behaviour ?? '')?.isProcess && lifetimeOf(entry) === undefined;
+    return fn.module === module && (isProcess === true || (kind === 'task' && fn.name === 'start_link'));
   };
   return [first, ...others].every(isOwn) ? { module, instances: instancesOf(code, module), entries: [first, ...others] } : undefined;
 }
@@ -80,7 +80,7 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
   if (isShared && instances.per !== 'cluster') return { holds: false };
   if (instances.isKeyed && !entries.every((entry) => isKeyedByState(entry, call))) return { holds: false };
   const others = !isShared ? [] : field === undefined ? writesLike(code, call) : writesOfField(code, field);
-  const other = others.find((spot) => writersOf(code, spot).some((entry) => entry.by.module !== module && !isBoot(entry)));
+  const other = others.find((site) => writersOf(code, site).some((entry) => entry.function.module !== module && !isBoot(entry)));
   if (other) return { holds: false, shows: 'Another process writes it here.', at: other };
   const how = instances.isKeyed
     ? 'each of its processes writes its own key'
@@ -89,16 +89,16 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
 }
 
 /** `Process.register(self(), :name)` raises in every process but one. */
-function hasRegistered(spot: Spot): boolean | undefined {
-  const own = stepAt(spot);
+function hasRegistered(site: CallSite): boolean | undefined {
+  const own = stepAt(site);
   if (runsElsewhere(own)) return false;
   const registers = ({ calls, args: [pid, name], clause }: Step): boolean =>
     calls === 'Process.register' && clause === own.clause && pid?.from.length === 0 && name?.constant !== undefined;
-  return spot.by.steps.slice(0, spot.at).some(registers) || undefined;
+  return site.function.steps.slice(0, site.at).some(registers) || undefined;
 }
 
 /** The callback that runs the call on every node, where only one server does and the nodes share what it writes. */
-export function writerOnEveryNode(code: Code, call: Spot): Entry | undefined {
+export function writerOnEveryNode(code: Code, call: CallSite): Entry | undefined {
   const server = isSharedByNodes(code, call) ? serverOf(code, writersOf(code, call)) : undefined;
   return server && runsOnEveryNode(code, server) ? server.entries[0] : undefined;
 }
@@ -108,12 +108,12 @@ const runsOnEveryNode = (code: Code, { module, instances }: Server): boolean =>
   instances?.per === 'node' && !stepsIn(code, module).some(({ calls }) => namesLease(calls));
 
 /** Whether every caller gives its own pid for this parameter of the function, which is the key. */
-export function isKeyedByCallers(code: Code, { by }: Spot, parameter: number, hops = depth): Answer {
-  const callers = hops > 0 ? callersOfFunction(code, by) : [];
-  const givesOwn = (caller: Spot): boolean => {
+export function isKeyedByCallers(code: Code, { function: fn }: CallSite, parameter: number, hops = depth): Answer {
+  const callers = hops > 0 ? callersOfFunction(code, fn) : [];
+  const givesOwn = (caller: CallSite): boolean => {
     const handedOn = stepAt(caller).args[parameter]?.parameter;
     if (handedOn !== undefined) return !runsElsewhere(stepAt(caller)) && isKeyedByCallers(code, caller, handedOn, hops - 1).holds;
-    return code.gatherIn(caller.by.path, ownPidsIn).includes(`${placeOf(caller).range.start} ${parameter}`);
+    return code.gatherIn(caller.function.path, ownPidsIn).includes(`${placeOf(caller).range.start} ${parameter}`);
   };
   const [at] = callers;
   return at && callers.every(givesOwn) ? { holds: true, because: 'Every caller writes under its own pid.', at } : { holds: false };
@@ -127,33 +127,33 @@ const ownPidsIn = (file: FileFacts): readonly string[] =>
   });
 
 /** A captured function that takes arguments is a handler, which runs later. */
-const isBoot = ({ kind, by, through }: Entry): boolean =>
-  kind === 'callback' && by.behaviour === 'Application' && through.map(stepAt).every(({ args, arity }) => args.length === arity);
+const isBoot = ({ kind, function: fn, through }: Entry): boolean =>
+  kind === 'callback' && fn.behaviour === 'Application' && through.map(stepAt).every(({ args, arity }) => args.length === arity);
 
 /** Whether an argument of the write before its value comes from the state, the last parameter of the callback. */
-function isKeyedByState({ by, through }: Entry, write: Spot): boolean {
+function isKeyedByState({ function: fn, through }: Entry, write: CallSite): boolean {
   const { calls, args } = stepAt(write);
   // A whole row, or a command, has the key in it.
   let sources = [
     ...(args.length === 1 || /command!?$/.test(calls) ? args : args.slice(0, -1)).flatMap(({ from }) => from),
     args.at(-1)?.first,
   ];
-  for (const spot of [...through].reverse()) {
-    sources = [...new Set(sources)].flatMap((at) => (typeof at === 'number' ? (stepAt(spot).args[at]?.from ?? []) : []));
+  for (const site of [...through].reverse()) {
+    sources = [...new Set(sources)].flatMap((at) => (typeof at === 'number' ? (stepAt(site).args[at]?.from ?? []) : []));
   }
-  return sources.includes(by.arity - 1);
+  return sources.includes(fn.arity - 1);
 }
 
 /** For a callback of one of the project's own behaviours, the entries of the functions that call `module.callback(…)`. */
 function dispatchersOf(code: Code, entry: Entry): readonly Entry[] {
-  const { kind, by } = entry;
-  if (kind !== 'uncalled' || !code.moduleNamed(by.module)?.behaviours.some((name) => code.defines(name))) return [entry];
+  const { kind, function: fn } = entry;
+  if (kind !== 'uncalled' || !code.moduleNamed(fn.module)?.behaviours.some((name) => code.defines(name))) return [entry];
   const found = code
-    .gather([by.name], dynamicCalls)
-    .filter(({ name, arity }) => name === by.name && arity === by.arity)
+    .gather([fn.name], dynamicCalls)
+    .filter(({ name, arity }) => name === fn.name && arity === fn.arity)
     .flatMap(({ within, isElsewhere }) =>
       code.functionsNamed(within).flatMap((caller): readonly Entry[] => {
-        return isElsewhere ? [{ kind: 'task', by: caller, through: [] }] : entriesOfFunction(code, caller);
+        return isElsewhere ? [{ kind: 'task', function: caller, through: [] }] : entriesOfFunction(code, caller);
       }),
     );
   // The arguments are not followed through the dispatch.

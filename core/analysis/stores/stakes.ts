@@ -5,7 +5,7 @@ import { type Call, descendants, type Expr } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { Place } from '../../text/positions';
-import { does, maxFunctions, placeOf, type Spot, spotOf, stepAt, stepsIn } from '../calls/call-graph';
+import { type CallSite, callSiteOf, does, maxFunctions, placeOf, stepAt, stepsIn } from '../calls/call-graph';
 import { entriesOf, lifetimeOf } from '../processes/entry-points';
 import { lastPart } from '../sources/project-sources';
 import type { Code } from '../summaries/project-code';
@@ -76,7 +76,7 @@ function isLimited(file: FileFacts, write: Call, field: string): boolean {
 export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Call, value: Expr | undefined): Stake | undefined {
   const words = wordsAround(file, read, write);
   const valuable = valuableIn(words);
-  const [reading, writing] = [spotOf(file, read), spotOf(file, write)];
+  const [reading, writing] = [callSiteOf(file, read), callSiteOf(file, write)];
   const kept = valuable && { kind: valuable };
   if (!reading || !writing || !value) return kept;
   const accesses = accessesLike(code, reading);
@@ -94,7 +94,7 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   const readers = accesses.filter((other) => !isWrite(other) && !takesNoValue.test(lastPart(stepAt(other).calls)));
   // What so many read is not followed.
   if (readers.length > maxFunctions) return kept;
-  const fates = readers.map((other): readonly [Spot, Fate] => [other, fateOf(code, other, writes)]);
+  const fates = readers.map((other): readonly [CallSite, Fate] => [other, fateOf(code, other, writes)]);
   if (own.decides || fates.some(([, { decides }]) => decides)) return kept;
   if (refill) return { kind: 'copy', at: placeOf(refill) };
   const sinks = fates.flatMap(([other, { reported, shown }]) =>
@@ -114,7 +114,8 @@ const isTiming = (file: FileFacts, value: Expr): boolean =>
 const takesNoValue = /^(?:new|del|dirty_delete|clear|start|stop|create|whereis|info|member|init|child_spec|wait|transaction)/;
 
 /** It reads all keys of the store. */
-const isWhole = (spot: Spot): boolean => /^(?:tab2list|to_map|to_list|all|select|match_object|foldl)$/.test(lastPart(stepAt(spot).calls));
+const isWhole = (site: CallSite): boolean =>
+  /^(?:tab2list|to_map|to_list|all|select|match_object|foldl)$/.test(lastPart(stepAt(site).calls));
 
 /** The words of both calls, of the names that the value has between them, and of their function and module. */
 function wordsAround(file: FileFacts, read: Call, write: Call): readonly string[] {
@@ -137,19 +138,20 @@ const rowsWritten: ReadonlySet<Doing> = new Set(['changes rows', 'inserts rows']
 const repeating: ReadonlySet<Doing> = new Set(['repeats']);
 
 /** The value is what the database answers now; the old one only says what to ask for. */
-function reloadOf(code: Code, file: FileFacts, value: Expr): Spot | undefined {
+function reloadOf(code: Code, file: FileFacts, value: Expr): CallSite | undefined {
   const made = value.kind === 'call' ? value : callBehind(file, value);
-  const spot = made && !plain.has(made.module ?? '') ? spotOf(file, made) : undefined;
-  return spot && does(code, stepAt(spot), rowsRead, 2) && !does(code, stepAt(spot), rowsWritten, 2) ? spot : undefined;
+  const site = made && !plain.has(made.module ?? '') ? callSiteOf(file, made) : undefined;
+  return site && does(code, stepAt(site), rowsRead, 2) && !does(code, stepAt(site), rowsWritten, 2) ? site : undefined;
 }
 
 /** A call that makes the value again: at intervals, or from the database on a miss, or at any time if that is written together with the copy. */
-function refillOf(code: Code, reading: Spot, writing: Spot, accesses: readonly Spot[]): Spot | undefined {
+function refillOf(code: Code, reading: CallSite, writing: CallSite, accesses: readonly CallSite[]): CallSite | undefined {
   // The store is the database itself.
   if (does(code, stepAt(reading), rowsRead, 2) && does(code, stepAt(writing), rowsWritten, 2)) return undefined;
   const read = stepAt(reading).calls;
   const store = splitName(read).module;
-  const isWrittenThrough = (): boolean => writing.by.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
+  const isWrittenThrough = (): boolean =>
+    writing.function.steps.some((step) => step !== stepAt(writing) && does(code, step, rowsWritten, 1));
   const isQuery = (calls: string): boolean =>
     querying.test(calls) || does(code, { calls }, rowsRead, 2) || code.mayReach(calls, querying, 2);
   return accesses.find((fill) => {
@@ -158,21 +160,21 @@ function refillOf(code: Code, reading: Spot, writing: Spot, accesses: readonly S
     const sources = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
     if (!(loads || isWrite(fill)) || !isSamePlace(writing, fill) || sources.some((source) => splitName(source).module === store))
       return false;
-    const isOnMiss = loads || (fill.by !== writing.by && fill.by.steps.some((step) => step.calls === read));
+    const isOnMiss = loads || (fill.function !== writing.function && fill.function.steps.some((step) => step.calls === read));
     if (sources.some(isQuery)) return isOnMiss || isWrittenThrough() || isRepeated(code, fill);
     const isElsewhere = (source: string): boolean => {
       const { module } = splitName(source);
-      return module !== fill.by.module && module !== writing.by.module && !privateModules.has(module) && module !== ':os';
+      return module !== fill.function.module && module !== writing.function.module && !privateModules.has(module) && module !== ':os';
     };
-    return fill.by !== writing.by && sources.length > 0 && sources.every(isElsewhere) && isRepeated(code, fill);
+    return fill.function !== writing.function && sources.length > 0 && sources.every(isElsewhere) && isRepeated(code, fill);
   });
 }
 
 const querying = /Repo\.(?:aggregate|query)/;
 
-const isRepeated = (code: Code, spot: Spot): boolean =>
-  entriesOf(code, spot).some(
+const isRepeated = (code: Code, site: CallSite): boolean =>
+  entriesOf(code, site).some(
     (entry) =>
       lifetimeOf(entry) === 'job' ||
-      (entry.by.name === 'handle_info' && stepsIn(code, entry.by.module).some((step) => does(code, step, repeating, 0))),
+      (entry.function.name === 'handle_info' && stepsIn(code, entry.function.module).some((step) => does(code, step, repeating, 0))),
   );

@@ -4,7 +4,7 @@ import { ancestorsOf, collect, type FileFacts, type FunctionDef, functionClauseO
 import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import type { Place, Range } from '../../text/positions';
-import { calleesOf, callersOfFunction, depth, placeOf, type Spot } from '../calls/call-graph';
+import { type CallSite, calleesOf, callersOfFunction, depth, placeOf } from '../calls/call-graph';
 import { perFunction } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { plain, type Summary } from '../summaries/summary';
@@ -30,13 +30,13 @@ interface Flow extends Fate {
 }
 
 /** The fate of what a call returns, in its callers and in what it is handed to. The calls in `writes` store it again. */
-export function fateOf(code: Code, read: Spot, writes: readonly Spot[]): Fate {
+export function fateOf(code: Code, read: CallSite, writes: readonly CallSite[]): Fate {
   const fate: Fate = {};
-  const written = new Set(writes.map((write) => `${write.by.path} ${placeOf(write).range.start}`));
+  const written = new Set(writes.map((write) => `${write.function.path} ${placeOf(write).range.start}`));
   const seen = new Set<Flow>();
-  const resultAt = (spot: Spot) =>
-    code.gatherIn(spot.by.path, resultFlowsIn).find(({ start }) => start === placeOf(spot).range.start)?.flow;
-  const follow = (flow: Flow | undefined, by: Summary, hops: number, isHandedIn = false): void => {
+  const resultAt = (site: CallSite) =>
+    code.gatherIn(site.function.path, resultFlowsIn).find(({ start }) => start === placeOf(site).range.start)?.flow;
+  const follow = (flow: Flow | undefined, fn: Summary, hops: number, isHandedIn = false): void => {
     step();
     if (!flow || hops < 0) fate.escapes = true;
     if (!flow || hops < 0 || seen.has(flow)) return;
@@ -44,28 +44,28 @@ export function fateOf(code: Code, read: Spot, writes: readonly Spot[]): Fate {
     const { passed, isReturned, ...own } = flow;
     Object.assign(fate, own, { ...fate });
     for (const { calls, arity, index, start } of passed) {
-      if (written.has(`${by.path} ${start}`)) continue;
-      const callees = calleesOf(code, { calls, arity, within: by.module });
+      if (written.has(`${fn.path} ${start}`)) continue;
+      const callees = calleesOf(code, { calls, arity, within: fn.module });
       if (callees.length === 0) fate.escapes = true;
       for (const callee of callees) {
         const flows = code.gatherIn(callee.path, parameterFlowsIn).find((each) => isOf(callee, each));
         follow(flows?.data[index], callee, hops - 1, true);
       }
-      follow(code.gatherIn(by.path, resultFlowsIn).find((each) => each.start === start)?.flow, by, hops, isHandedIn);
+      follow(code.gatherIn(fn.path, resultFlowsIn).find((each) => each.start === start)?.flow, fn, hops, isHandedIn);
     }
     // What a function returns of its argument is followed where it is called.
     if (!isReturned || isHandedIn) return;
-    if (by.behaviour !== undefined && by.name === 'handle_call') fate.escapes = true;
-    for (const caller of callersOfFunction(code, by)) follow(resultAt(caller), caller.by, hops - 1);
+    if (fn.behaviour !== undefined && fn.name === 'handle_call') fate.escapes = true;
+    for (const caller of callersOfFunction(code, fn)) follow(resultAt(caller), caller.function, hops - 1);
   };
-  follow(resultAt(read), read.by, depth + 1);
+  follow(resultAt(read), read.function, depth + 1);
   return fate;
 }
 
 const isOf = (
-  by: Summary,
+  fn: Summary,
   { module, name, arity }: { readonly module: string | undefined; readonly name: string; readonly arity: number },
-) => by.module === module && by.name === name && by.arity === arity;
+) => fn.module === module && fn.name === name && fn.arity === arity;
 
 /** Where the project decides by a field of that name, of whichever row. */
 export const decisionByField = (code: Code, field: string): Place | undefined =>

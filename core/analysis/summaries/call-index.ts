@@ -2,21 +2,21 @@
 
 import { onceFor } from '../../elixir/facts';
 import { defineQuestion } from '../sources/file-queries';
-import type { FileSummary, Spot, Step } from './summary';
+import type { CallSite, FileSummary, Step } from './summary';
 import { partsIn, sourceOfSummary, withoutPlaces } from './summary-reads';
 
 /** The calls are in the order of the summary. */
-export type CallIndex = (file: FileSummary, key: string) => readonly Spot[];
+export type CallIndex = (file: FileSummary, key: string) => readonly CallSite[];
 
 export function defineCallIndex(name: string, keysOf: (call: Step) => readonly string[]): CallIndex {
-  const indexOf = onceFor(({ functions }: FileSummary): ReadonlyMap<string, readonly Spot[]> => {
-    const index = new Map<string, Spot[]>();
-    for (const by of functions) {
-      for (let at = 0; at < by.steps.length; at++) {
-        for (const key of keysOf(by.steps[at] as Step)) {
+  const indexOf = onceFor(({ functions }: FileSummary): ReadonlyMap<string, readonly CallSite[]> => {
+    const index = new Map<string, CallSite[]>();
+    for (const fn of functions) {
+      for (let at = 0; at < fn.steps.length; at++) {
+        for (const key of keysOf(fn.steps[at] as Step)) {
           const before = index.get(key);
-          if (!before) index.set(key, [{ by, at }]);
-          else if (before.at(-1)?.by !== by || before.at(-1)?.at !== at) before.push({ by, at });
+          if (!before) index.set(key, [{ function: fn, at }]);
+          else if (before.at(-1)?.function !== fn || before.at(-1)?.at !== at) before.push({ function: fn, at });
         }
       }
     }
@@ -24,7 +24,7 @@ export function defineCallIndex(name: string, keysOf: (call: Step) => readonly s
   });
   const question = defineQuestion(name, (source, key) => {
     const calls = indexOf(partsIn(source).summary).get(key) ?? [];
-    return withoutPlaces([...new Set(calls.map(({ by }) => by))]);
+    return withoutPlaces([...new Set(calls.map(({ function: fn }) => fn))]);
   });
   return (file, key) => {
     const source = sourceOfSummary(file);

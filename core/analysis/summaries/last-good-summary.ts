@@ -25,6 +25,6 @@ function moved(summary: FileSummary, before: string, after: string): FileSummary
   const { start, oldEnd, newEnd } = changeBetween(before, after);
   const offset = (at: number): number => (at < oldEnd ? Math.min(at, start) : at + newEnd - oldEnd);
   const range = (old: Range): Range => ({ start: offset(old.start), end: offset(old.end) });
-  const functions = summary.functions.map((by) => ({ ...by, places: { name: range(by.places.name), steps: by.places.steps.map(range) } }));
+  const functions = summary.functions.map((fn) => ({ ...fn, places: { name: range(fn.places.name), steps: fn.places.steps.map(range) } }));
   return { ...summary, functions };
 }

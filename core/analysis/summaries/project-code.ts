@@ -118,7 +118,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     memoIn(byName, full, () => {
       const [{ module }, name] = [splitName(full), lastPart(full)];
       const found = find(module);
-      return found ? [...functionsCalled(found.home, `${module}.${name}`), ...inheritedBy(module).filter((by) => by.name === name)] : [];
+      return found ? [...functionsCalled(found.home, `${module}.${name}`), ...inheritedBy(module).filter((fn) => fn.name === name)] : [];
     });
 
   const byModule = typing.table<string, readonly Summary[]>('functions by module');
@@ -180,8 +180,8 @@ function expansionsOf({ module: { name, inherited }, home }: Module, sources: So
   if (inherited.length === 0) return [];
   for (const file of home.note ? sources.where(withMacro) : []) file.note?.(wholeText);
   const uses = new Map(inherited.map((use) => [`${use.module} ${use.which}`, use]));
-  const isKept = (by: Summary): boolean =>
-    by.module === name && !functionsCalled(home, `${name}.${by.name}`).some((own) => own.arity === by.arity);
+  const isKept = (fn: Summary): boolean =>
+    fn.module === name && !functionsCalled(home, `${name}.${fn.name}`).some((own) => own.arity === fn.arity);
   return [...uses.values()]
     .flatMap(({ module, which }) => sources.macros.expansionOf(module, which, name, summarise) ?? [])
     .map((file) => ({ ...file, functions: file.functions.filter(isKept) }));
@@ -231,11 +231,11 @@ export function onceForName<Answer>(): (code: Code, name: string, answer: () => 
 }
 
 /** The same for answers about a function or a file; `detail` names all else that they depend on. */
-export function onceForSummary<Answer>(): (code: Code, by: Summary | FileSummary, detail: string, answer: () => Answer) => Answer {
+export function onceForSummary<Answer>(): (code: Code, fn: Summary | FileSummary, detail: string, answer: () => Answer) => Answer {
   const known = onceForName<Answer>();
-  return (code, by, detail, answer) =>
-    known(code, `${numberOf(by)} ${detail}`, () => {
-      if (by.path === code.typing.path) noteFleeting();
+  return (code, fn, detail, answer) =>
+    known(code, `${numberOf(fn)} ${detail}`, () => {
+      if (fn.path === code.typing.path) noteFleeting();
       return answer();
     });
 }

@@ -12,10 +12,10 @@ const fullName = ({ module, name }: Summary): string => `${module}.${name}`;
 /** The summary, whose places note that they are read. */
 const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): FileSummary => {
   if (!note) return summary;
-  const functions = summary.functions.map((by): Summary => {
+  const functions = summary.functions.map((fn): Summary => {
     const noted = (): Summary['places'] => {
-      note(placesOfFunction, fullName(by));
-      return by.places;
+      note(placesOfFunction, fullName(fn));
+      return fn.places;
     };
     const places = {
       get name() {
@@ -25,7 +25,7 @@ const withNotedPlaces = onceFor((summary: FileSummary, { note }: SourceFile): Fi
         return noted().steps;
       },
     };
-    return { ...by, places };
+    return { ...fn, places };
   });
   return { ...summary, functions };
 });

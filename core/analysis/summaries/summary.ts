@@ -67,7 +67,7 @@ export interface Step {
   /** What runs it, outermost first: the functions that are given the code in which it stands, and of a `try` `catch` if it takes exits, `rescue` if errors. */
   readonly under: readonly string[];
   /** A lock that lets everybody in, or a transaction that is none. Nothing counts as under it. */
-  readonly inVain?: boolean | undefined;
+  readonly isIneffectiveLock?: boolean | undefined;
   /** The module in which it stands: that says what a name without a module means. */
   readonly within?: string;
   /** Index of the clause in which it stands. */
@@ -75,8 +75,8 @@ export interface Step {
 }
 
 /** A call in a function of the project. */
-export interface Spot {
-  readonly by: Summary;
+export interface CallSite {
+  readonly function: Summary;
   /** Index of the step in `by`. */
   readonly at: number;
 }
@@ -138,8 +138,8 @@ function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summa
   const names = new Set<string>();
   const ranges: Range[] = [];
   for (const [clause, { clause: code }] of def.clauses.entries()) {
-    const add = ({ calls, arity, args, under, inVain }: Omit<Step, 'clause'>, range: Range): void => {
-      steps.push({ calls, arity, args, under, inVain, clause, within: module.name });
+    const add = ({ calls, arity, args, under, isIneffectiveLock }: Omit<Step, 'clause'>, range: Range): void => {
+      steps.push({ calls, arity, args, under, isIneffectiveLock, clause, within: module.name });
       ranges.push(range);
     };
     walk(file, code.body, [], add);
@@ -228,9 +228,9 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
     case 'call': {
       const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);
-      const inVain = guardsNothing(file, e);
+      const isIneffectiveLock = guardsNothing(file, e);
       const name = isPlain ? '' : nameOf(e);
-      const inside = isPlain || inVain ? under : [...under, name];
+      const inside = isPlain || isIneffectiveLock ? under : [...under, name];
       for (const arg of e.args) {
         if (arg.kind === 'fn') for (const clause of arg.clauses) walk(file, clause.body, inside, add);
         else if (arg.kind === 'capture') addCapture(arg, inside, add);
@@ -243,7 +243,7 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
         add({ calls: `GenServer.State.${e.name}`, arity: args.length, args, under }, e.callee);
       }
       if (isPlain) return;
-      add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under, inVain }, e.callee);
+      add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under, isIneffectiveLock }, e.callee);
       const given = functionGiven(e);
       if (given) add({ ...given, args: given.args.map((arg) => termOf(file, arg)), under: inside }, e.callee);
       return;

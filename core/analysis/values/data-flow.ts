@@ -92,7 +92,7 @@ export function calledFunction(file: FileFacts, call: Call): FunctionDef | undef
 }
 
 /** Calls of a function within its file. Complete for a private function unless it is captured. */
-export const callSitesOf = (file: FileFacts, def: FunctionDef): readonly Call[] => callsOf(def, file);
+export const localCallsOf = (file: FileFacts, def: FunctionDef): readonly Call[] => callsOf(def, file);
 
 const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: FileFacts) =>
   callsTo(file, [`${module.name}.${name}`]).filter(({ args }) => minArity <= args.length && args.length <= arity),
@@ -100,11 +100,11 @@ const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: F
 
 /** The clause around each of those calls. */
 export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
-  callSitesOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
+  localCallsOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
 
 /** What those calls pass for a parameter. */
 export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: number): readonly Expr[] {
-  const calls = callSitesOf(file, def);
+  const calls = localCallsOf(file, def);
   step(calls.length);
   return collect(calls, ({ args }) => args[index] ?? []);
 }
@@ -127,7 +127,7 @@ export function everyCallSeen(file: FileFacts, def: FunctionDef): boolean {
 
 /** The call of a function that has no other. */
 export function onlyCallOf(file: FileFacts, def: FunctionDef): Call | undefined {
-  const [call, other] = everyCallSeen(file, def) ? callSitesOf(file, def) : [];
+  const [call, other] = everyCallSeen(file, def) ? localCallsOf(file, def) : [];
   return other ? undefined : call;
 }
 

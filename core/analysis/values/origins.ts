@@ -8,7 +8,7 @@ import type { Call, Expr } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { bindingOf, type Path, parameterBehind, type Source } from './bindings';
-import { branchEndsOf, calledFunction, callSitesOf, definitionsOf, everyCallSeen, partOf, resultsOf } from './data-flow';
+import { branchEndsOf, calledFunction, definitionsOf, everyCallSeen, localCallsOf, partOf, resultsOf } from './data-flow';
 import { type Clock, clockOf, counting, filtering, namesThisNode, settings, transparent } from './known-functions';
 
 export type Origin =
@@ -175,7 +175,7 @@ function fromSource(file: FileFacts, source: Source, hops: number): readonly Ori
 /** What the calls within the module pass; with the parameter itself, where not every call is seen. */
 function parameterOrigins(file: FileFacts, clause: FunctionClause, index: number, path: Path, hops: number): readonly Origin[] {
   const itself: Origin = { kind: 'parameter', clause, index, path };
-  const calls = hops === 0 || clause.def.callback !== undefined ? [] : callSitesOf(file, clause.def);
+  const calls = hops === 0 || clause.def.callback !== undefined ? [] : localCallsOf(file, clause.def);
   if (calls.length === 0 || calls.length > 8) return [itself];
   const passed = calls.flatMap((call): readonly Origin[] => {
     const arg = call.args[index];

@@ -1,6 +1,6 @@
 /** Adds functions, clauses and directives to a module. */
 
-import { callSitesOf } from '../../analysis/values/data-flow';
+import { localCallsOf } from '../../analysis/values/data-flow';
 import { clauseMatching, type Shape } from '../../analysis/values/pattern-matching';
 import {
   type FileFacts,
@@ -38,7 +38,7 @@ export function addFunctionClause(file: FileFacts, def: FunctionDef, code: strin
 /** Whether the function can get a parameter at its end with no edit but that of this head: it has no other clause, caller in the file or `@spec`. */
 export function canGetParameter(file: FileFacts, { def, defaults }: FunctionClause): boolean {
   const isPlain = !def.callback && def.clauses.length === 1 && defaults.size === 0;
-  return isPlain && callSitesOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
+  return isPlain && localCallsOf(file, def).length === 0 && !file.text.includes(`@spec ${def.name}(`);
 }
 
 /** The edit that lets the module use `Logger` macros; none if it can already, or outside of a module. */

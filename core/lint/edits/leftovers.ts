@@ -1,7 +1,7 @@
 /** Cleans up after a suggestion that replaces code, so that the compiler has no unused variable or function to warn of. */
 
 import { bindingOf, bindingsUsedIn, usesOf } from '../../analysis/values/bindings';
-import { calledFunction, callSitesOf, everyCallSeen } from '../../analysis/values/data-flow';
+import { calledFunction, everyCallSeen, localCallsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
@@ -27,7 +27,7 @@ export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kep
         edits.set(binding.at, isStatement ? removeWithSpaceAfter(file, match.range) : insertAt(binding.at.range.start, '_'));
       }
       const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
-      if (!def || !everyCallSeen(file, def) || !callSitesOf(file, def).every(isGone)) continue;
+      if (!def || !everyCallSeen(file, def) || !localCallsOf(file, def).every(isGone)) continue;
       for (const { clause } of def.clauses) {
         gone.add(clause);
         edits.set(clause, replace(withPreamble(file, clause.range), ''));

@@ -2,7 +2,7 @@
 
 import { isBeside } from '../../analysis/sources/file-role';
 import { bindingOf } from '../../analysis/values/bindings';
-import { callSitesOf, definitionsOf } from '../../analysis/values/data-flow';
+import { definitionsOf, localCallsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf as literalOf, type Value } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
@@ -46,7 +46,7 @@ export function conditionOf(file: FileFacts, e: Expr, depth = 0): Condition | un
   }
   const def = functionClauseOf(file, e)?.def;
   if (def && def.clauses.length > 1) return { text: `it runs only in one clause of ${code(def.name)}` };
-  return def?.kind === 'defp' ? ofAll(callSitesOf(file, def)) : undefined;
+  return def?.kind === 'defp' ? ofAll(localCallsOf(file, def)) : undefined;
 }
 
 function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undefined {

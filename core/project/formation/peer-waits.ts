@@ -1,9 +1,18 @@
 /** Where the code of a node needs other nodes before it has started, or before it answers a probe with success. */
 
-import { callersOfFunction, placeOf, runsElsewhere, type Spot, spotOf, spotsOf, stepAt, stepsIn } from '../../analysis/calls/call-graph';
+import {
+  type CallSite,
+  callersOfFunction,
+  callSiteOf,
+  callSitesInFunction,
+  placeOf,
+  runsElsewhere,
+  stepAt,
+  stepsIn,
+} from '../../analysis/calls/call-graph';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
-import { branchEndsOf, callSitesOf, definitionsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { branchEndsOf, definitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';
 import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
@@ -163,7 +172,7 @@ const waitsIn = (file: FileFacts) => {
     return (timeout?.kind === 'atom' && timeout.value === 'infinity') || isRequired;
   });
   const forNodes = functionsIn(file).flatMap((def) => {
-    const again = callSitesOf(file, def).filter((call) => functionClauseOf(file, call)?.def === def);
+    const again = localCallsOf(file, def).filter((call) => functionClauseOf(file, call)?.def === def);
     // One that counts its attempts or reads a clock gives up.
     const givesUp =
       again.some(({ args }) => args.some((arg) => arg.kind !== 'variable' && arg.kind !== 'attribute')) ||
@@ -178,8 +187,10 @@ const waitsIn = (file: FileFacts) => {
       .some((e) => e.kind === 'receive' && !e.after && e.clauses.every(({ patterns }) => atomOrTagOf(patterns[0]) === 'nodeup')),
   );
   return [...forTables, ...forNodes, ...forEvent].flatMap((call) => {
-    const spot = spotOf(file, call);
-    return spot ? { within: `${spot.by.module}.${spot.by.name}`, start: call.callee.start, isForTables: forTables.includes(call) } : [];
+    const site = callSiteOf(file, call);
+    return site
+      ? { within: `${site.function.module}.${site.function.name}`, start: call.callee.start, isForTables: forTables.includes(call) }
+      : [];
   });
 };
 
@@ -205,22 +216,22 @@ function followsServer({ children, code }: ProjectFacts, module: string): boolea
 /** A call that keeps the application from serving HTTP until another node is there. */
 export function bootWaitOf(project: ProjectFacts, hasDisk: boolean): Place | undefined {
   const { code, children } = project;
-  const blocksBoot = ({ by, at }: Spot): boolean =>
-    by.callback === 'Application.start/2'
-      ? !by.steps.slice(0, at).some(({ calls }) => calls === 'Supervisor.start_link')
-      : /^(?:init|start_link)$/.test(by.name) && children.has(by.module) && !followsServer(project, by.module);
-  const spots = code
+  const blocksBoot = ({ function: fn, at }: CallSite): boolean =>
+    fn.callback === 'Application.start/2'
+      ? !fn.steps.slice(0, at).some(({ calls }) => calls === 'Supervisor.start_link')
+      : /^(?:init|start_link)$/.test(fn.name) && children.has(fn.module) && !followsServer(project, fn.module);
+  const sites = code
     .gather([/wait_for_tables|Node\.list|erlang\.nodes|nodeup/, /wait_for_tables|sleep|receive/], waitsIn)
     .filter(({ isForTables }) => !isForTables || (hasDisk && awaitsCopies(code)))
     .flatMap(({ within, start }) =>
       code
         .functionsNamed(within)
-        .flatMap(spotsOf)
-        .filter((spot) => placeOf(spot).range.start === start),
+        .flatMap(callSitesInFunction)
+        .filter((site) => placeOf(site).range.start === start),
     );
-  const isDirect = (spot: Spot): boolean => !runsElsewhere(stepAt(spot));
-  const found = spots.filter(isDirect).find((spot) => {
-    const ways = reachedFrom([spot], ({ by }) => (by.callback ? [] : callersOfFunction(code, by).filter(isDirect)));
+  const isDirect = (site: CallSite): boolean => !runsElsewhere(stepAt(site));
+  const found = sites.filter(isDirect).find((site) => {
+    const ways = reachedFrom([site], ({ function: fn }) => (fn.callback ? [] : callersOfFunction(code, fn).filter(isDirect)));
     return [...ways].some(blocksBoot);
   });
   return found && placeOf(found);

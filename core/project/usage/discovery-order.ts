@@ -1,6 +1,6 @@
 /** Where node discovery stands in the supervision tree: what starts before it, and what after. */
 
-import { depth, searchFor, spotOf } from '../../analysis/calls/call-graph';
+import { callSiteOf, depth, searchFor } from '../../analysis/calls/call-graph';
 import { type Makeup, makeupOf, merged } from '../../analysis/calls/value-composition';
 import type { Code } from '../../analysis/summaries/project-code';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
@@ -92,6 +92,6 @@ const connecting = searchFor(/connect|ping|world|start_link|start_child/, (_code
 
 /** Whether nodes may be connected after the call. A supervisor counts: it may have started discovery. */
 export function mayConnect(code: Code, file: FileFacts, call: Call): boolean {
-  const spots = [call, ...call.args.filter((arg) => arg.kind === 'capture')].flatMap((each) => spotOf(file, each) ?? []);
-  return spots.some((spot) => connecting(code, spot) !== undefined);
+  const sites = [call, ...call.args.filter((arg) => arg.kind === 'capture')].flatMap((each) => callSiteOf(file, each) ?? []);
+  return sites.some((site) => connecting(code, site) !== undefined);
 }

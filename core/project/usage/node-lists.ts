@@ -1,7 +1,7 @@
 /** Lists of visible nodes that stand where a configured list belongs. */
 
 import { visibleListBehind } from '../../analysis/nodes/visible-nodes';
-import { calledFunction, callSitesOf, definitionOf } from '../../analysis/values/data-flow';
+import { calledFunction, definitionOf, localCallsOf } from '../../analysis/values/data-flow';
 import { usesOfValue } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
@@ -17,7 +17,7 @@ export function replaceableNodeList(file: FileFacts, list: Expr): Expr | undefin
   );
   if (isTested) return undefined;
   const home = functionClauseOf(file, visible);
-  if (!home || home === functionClauseOf(file, list) || (home.def.kind === 'defp' && callSitesOf(file, home.def).length === 1))
+  if (!home || home === functionClauseOf(file, list) || (home.def.kind === 'defp' && localCallsOf(file, home.def).length === 1))
     return visible;
   // The function that lists them has other callers, so only this call can be replaced.
   return list.kind === 'call' && list.args.length === 0 && calledFunction(file, list) && definitionOf(file, list) === visible

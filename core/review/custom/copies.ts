@@ -1,6 +1,6 @@
 /** Caches and ETS tables that a message from another node changes: by a broadcast, or by a call on every node. */
 
-import { calleesOf, does, libraryOf, placeOf, type Spot, spotsOf, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, calleesOf, callSitesInFunction, does, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { lifetimeOf } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { cacheChangedBy } from '../../analysis/stores/local-caches';
@@ -41,20 +41,20 @@ export const syncedLimit: PartKind = {
   needs: [],
 };
 
-const countsHit = (spot: Spot): boolean =>
-  /RateLimit|Throttl/.test(spot.by.module) && /(?:throttle|\.hit|\.inc|\.check_rate)$/.test(stepAt(spot).calls);
+const countsHit = (site: CallSite): boolean =>
+  /RateLimit|Throttl/.test(site.function.module) && /(?:throttle|\.hit|\.inc|\.check_rate)$/.test(stepAt(site).calls);
 
 export function copiesOf(code: Code): readonly Sighting[] {
   const functions = (words: RegExp) => code.filesWith([words]).flatMap((file) => file.functions);
-  const called = functions(remoteWords).flatMap((by) => spotsOf(by).filter((spot) => runsOnAllNodes(code, spot)));
-  const heard = functions(/handle_(?:info|cast)/).flatMap((by) => heardSpots(code, by));
-  const wrapped = functions(wrapperWords).flatMap((by) => wrappedCallsOf(code, by));
-  const passed = functions(remoteWords).flatMap((wrapper) => (fansOut(code, wrapper) ? spotsPassedTo(code, wrapper) : []));
+  const called = functions(remoteWords).flatMap((fn) => callSitesInFunction(fn).filter((site) => runsOnAllNodes(code, site)));
+  const heard = functions(/handle_(?:info|cast)/).flatMap((fn) => heardSites(code, fn));
+  const wrapped = functions(wrapperWords).flatMap((fn) => wrappedCallsOf(code, fn));
+  const passed = functions(remoteWords).flatMap((wrapper) => (fansOut(code, wrapper) ? sitesPassedTo(code, wrapper) : []));
   return [
     ...wrapped.flatMap(({ start, runs }) => changesFrom(code, start, 'by a call on the other nodes', runs)),
     ...[...called, ...passed].flatMap((start) => changesFrom(code, start, 'by a call on the other nodes')),
-    ...heard.filter(countsHit).map((start) => ({ kind: syncedLimit, name: quoted(start.by.module), ...placeOf(start) })),
-    ...heard.flatMap((start) => changesFrom(code, start, `on a message to ${quoted(start.by.module)}`)),
+    ...heard.filter(countsHit).map((start) => ({ kind: syncedLimit, name: quoted(start.function.module), ...placeOf(start) })),
+    ...heard.flatMap((start) => changesFrom(code, start, `on a message to ${quoted(start.function.module)}`)),
     ...code.gather(['quote', remoteWords], quotedCopiesIn).map((found) => ({ ...found, kind: syncedCopy })),
   ];
 }
@@ -70,25 +70,25 @@ const listsNodes = (code: Code, { steps }: Summary): boolean =>
 const listing: ReadonlySet<Doing> = new Set(['lists nodes']);
 
 /** A call to one node counts where its function goes through the list of nodes. */
-function runsOnAllNodes(code: Code, spot: Spot): boolean {
-  const step = stepAt(spot);
+function runsOnAllNodes(code: Code, site: CallSite): boolean {
+  const step = stepAt(site);
   const runners = [...step.under, ...(libraryOf(code, step)?.callback ? [step.calls] : [])].filter((name) => remote.has(name));
-  return runners.some((name) => toMany.test(name)) || (runners.length > 0 && goesThroughNodes(code, spot.by));
+  return runners.some((name) => toMany.test(name)) || (runners.length > 0 && goesThroughNodes(code, site.function));
 }
 
-const goesThroughNodes = (code: Code, by: Summary): boolean =>
-  listsNodes(code, by) && !by.steps.some(({ calls }) => /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/.test(calls));
+const goesThroughNodes = (code: Code, fn: Summary): boolean =>
+  listsNodes(code, fn) && !fn.steps.some(({ calls }) => /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/.test(calls));
 
 /** The function that a wrapper of the project runs on all nodes: `Cluster.multicast(Cache, :drop, [id])`. */
-function wrappedCallsOf(code: Code, by: Summary): readonly { readonly start: Spot; readonly runs: Step }[] {
-  return spotsOf(by).flatMap((start) => {
+function wrappedCallsOf(code: Code, fn: Summary): readonly { readonly start: CallSite; readonly runs: Step }[] {
+  return callSitesInFunction(fn).flatMap((start) => {
     const step = stepAt(start);
     const at = step.args.findIndex(
       ({ constant }, index) => /^[A-Z]/.test(constant ?? '') && step.args[index + 1]?.constant?.startsWith(':'),
     );
     const isWrapper = (callee: Summary): boolean =>
       callee.steps.some(
-        ({ calls }) => remote.has(calls) && (toMany.test(calls) || goesThroughNodes(code, callee) || goesThroughNodes(code, by)),
+        ({ calls }) => remote.has(calls) && (toMany.test(calls) || goesThroughNodes(code, callee) || goesThroughNodes(code, fn)),
       );
     if (at < 0 || !calleesOf(code, step).some(isWrapper)) return [];
     return { start, runs: { ...step, calls: `${step.args[at]?.constant}.${step.args[at + 1]?.constant?.slice(1)}`, args: [] } };
@@ -98,38 +98,38 @@ function wrappedCallsOf(code: Code, by: Summary): readonly { readonly start: Spo
 const running: ReadonlySet<Doing> = new Set(['runs on other nodes']);
 
 /** Whether a function of the project makes a remote call to each of several nodes. */
-function fansOut(code: Code, by: Summary): boolean {
-  const isForAll = /(?:^|_)(?:all|each|every)_(?:\w{1,40}_)?nodes?|everywhere/.test(by.name) || goesThroughNodes(code, by);
-  return by.arity > 0 && by.steps.some((step) => (isForAll || toMany.test(step.calls)) && does(code, step, running, 2));
+function fansOut(code: Code, fn: Summary): boolean {
+  const isForAll = /(?:^|_)(?:all|each|every)_(?:\w{1,40}_)?nodes?|everywhere/.test(fn.name) || goesThroughNodes(code, fn);
+  return fn.arity > 0 && fn.steps.some((step) => (isForAll || toMany.test(step.calls)) && does(code, step, running, 2));
 }
 
 /** The calls in the functions that are passed to it: `Cluster.on_all_nodes(fn -> Cache.drop(id) end)`. */
-const spotsPassedTo = (code: Code, wrapper: Summary): readonly Spot[] =>
+const sitesPassedTo = (code: Code, wrapper: Summary): readonly CallSite[] =>
   code
     .filesCalling(wrapper)
-    .flatMap(({ functions }) => functions.flatMap(spotsOf))
-    .filter((spot) => stepAt(spot).under.includes(`${wrapper.module}.${wrapper.name}`));
+    .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
+    .filter((site) => stepAt(site).under.includes(`${wrapper.module}.${wrapper.name}`));
 
 const listening: ReadonlySet<Doing> = new Set(['listens']);
 const telling: ReadonlySet<Doing> = new Set(['tells all nodes']);
 
 /** The calls of a callback that run on a message which another node may have sent. A page or a channel is not on every node. */
-function heardSpots(code: Code, by: Summary): readonly Spot[] {
-  if (!/^handle_(?:info|cast)$/.test(by.name) || lifetimeOf({ kind: 'callback', by, through: [] }) !== undefined) return [];
-  const siblings = code.functionsOf(by.module);
-  const subscribes = by.name === 'handle_info' && siblings.some(({ steps }) => steps.some((step) => does(code, step, listening, 2)));
+function heardSites(code: Code, fn: Summary): readonly CallSite[] {
+  if (!/^handle_(?:info|cast)$/.test(fn.name) || lifetimeOf({ kind: 'callback', function: fn, through: [] }) !== undefined) return [];
+  const siblings = code.functionsOf(fn.module);
+  const subscribes = fn.name === 'handle_info' && siblings.some(({ steps }) => steps.some((step) => does(code, step, listening, 2)));
   if (!subscribes && !siblings.some((each) => each.steps.some(isSend) && sendsToPeers(code, each))) return [];
   const isSent = (tag: string, senders: readonly Summary[]): boolean =>
     senders.some((sender) =>
       sender.steps.some((step) => step.args.some(({ constant }) => constant === tag) && leavesNode(code, sender, step)),
     );
-  const open = code.gatherIn(by.path, openClausesIn);
-  const heard = by.heads.map(([tag], clause) => {
-    if (tag === undefined) return subscribes && open.includes(`${by.module} ${clause}`);
+  const open = code.gatherIn(fn.path, openClausesIn);
+  const heard = fn.heads.map(([tag], clause) => {
+    if (tag === undefined) return subscribes && open.includes(`${fn.module} ${clause}`);
     if (tag === ':notification') return subscribes;
     return isSent(tag, subscribes ? code.filesWith([lastPart(tag.replace(/^:/, ''))]).flatMap(({ functions }) => functions) : siblings);
   });
-  return spotsOf(by).filter((spot) => heard[stepAt(spot).clause]);
+  return callSitesInFunction(fn).filter((site) => heard[stepAt(site).clause]);
 }
 
 /** The clauses of `handle_info/2` for a struct, a map, `{Module, …}` or any message. A tuple without a tag is the reply of a task or a port. */
@@ -140,51 +140,51 @@ const openClausesIn = (file: FileFacts): readonly string[] =>
     ),
   );
 
-const leavesNode = (code: Code, by: Summary, step: Step): boolean =>
-  /\.(?:broadcast|publish)/.test(step.calls) || does(code, step, telling) || (isSend(step) && sendsToPeers(code, by));
+const leavesNode = (code: Code, fn: Summary, step: Step): boolean =>
+  /\.(?:broadcast|publish)/.test(step.calls) || does(code, step, telling) || (isSend(step) && sendsToPeers(code, fn));
 
 /** To `{name, node}`, or to something that is computed: not to `self()` or a local name. */
 const isSend = ({ calls, args: [to] }: Step): boolean =>
   /\.[as]bcast$/.test(calls) ||
   (/\.(?:send|cast)$/.test(calls) && (to?.size === 2 || (to?.from.some((source) => source !== 'Kernel.self') ?? false)));
 
-const sendsToPeers = (code: Code, by: Summary): boolean =>
-  by.steps.some(({ calls }) => toMany.test(calls) || libraryFunctions.get(calls)?.visible !== undefined) || listsNodes(code, by);
+const sendsToPeers = (code: Code, fn: Summary): boolean =>
+  fn.steps.some(({ calls }) => toMany.test(calls) || libraryFunctions.get(calls)?.visible !== undefined) || listsNodes(code, fn);
 
 /** Functions that are followed from the message to the change. */
 const hops = 3;
 
 /** `runs` is the call that the other nodes make, where that is not the one at `start`. */
-function changesFrom(code: Code, start: Spot, how: string, runs?: Step): readonly Sighting[] {
-  const first = runs ? code.functionsNamed(runs.calls).flatMap(spotsOf) : [start];
-  const depths = new Map<Summary, number>(first.map(({ by }) => [by, 0]));
-  const reached = reachedFrom(first, (spot) => {
-    const depth = (depths.get(spot.by) ?? 0) + 1;
-    const callees = depth > hops ? [] : calleesOf(code, stepAt(spot)).filter((callee) => !depths.has(callee));
+function changesFrom(code: Code, start: CallSite, how: string, runs?: Step): readonly Sighting[] {
+  const first = runs ? code.functionsNamed(runs.calls).flatMap(callSitesInFunction) : [start];
+  const depths = new Map<Summary, number>(first.map(({ function: fn }) => [fn, 0]));
+  const reached = reachedFrom(first, (site) => {
+    const depth = (depths.get(site.function) ?? 0) + 1;
+    const callees = depth > hops ? [] : calleesOf(code, stepAt(site)).filter((callee) => !depths.has(callee));
     for (const callee of callees) depths.set(callee, depth);
-    return callees.flatMap((callee) => spotsOf(callee).filter((inner) => takesMessage(inner, stepAt(spot))));
+    return callees.flatMap((callee) => callSitesInFunction(callee).filter((inner) => takesMessage(inner, stepAt(site))));
   });
-  const names = new Set([...reached].flatMap((spot) => changedBy(code, spot, start) ?? []));
+  const names = new Set([...reached].flatMap((site) => changedBy(code, site, start) ?? []));
   return [...names].map((name) => ({ kind: syncedCopy, name, note: `Changed ${how}.`, ...placeOf(start) }));
 }
 
 /** Of a server's callback, only the clauses for the message that is sent. */
-function takesMessage(spot: Spot, { args }: Step): boolean {
-  const tag = spot.by.callback === undefined ? undefined : spot.by.heads[stepAt(spot).clause]?.[0];
+function takesMessage(site: CallSite, { args }: Step): boolean {
+  const tag = site.function.callback === undefined ? undefined : site.function.heads[stepAt(site).clause]?.[0];
   return tag === undefined || args.some(({ constant }) => constant === tag);
 }
 
 /** The name of the cache that a call changes. Filling it after a miss is no update. */
-function changedBy(code: Code, spot: Spot, start: Spot): string | undefined {
-  const { calls } = stepAt(spot);
-  const known = libraryOf(code, stepAt(spot));
+function changedBy(code: Code, site: CallSite, start: CallSite): string | undefined {
+  const { calls } = stepAt(site);
+  const known = libraryOf(code, stepAt(site));
   const isTableChange = /^:ets\.(?:update_(?:counter|element)|select_replace)$/.test(calls);
   if (!isTableChange && (!known || !/^(?:fills|clears) cache$/.test(known.does) || known.onMiss)) return undefined;
-  const { module, steps } = spot.by;
+  const { module, steps } = site.function;
   if (splitName(calls).module === 'GenServer.State') return /Cache/.test(module) ? `the state of ${quoted(module)}` : undefined;
   const refills = known?.does === 'fills cache' && steps.some((step) => libraryOf(code, step)?.does === 'reads cache');
-  if (refills && module !== start.by.module) return undefined;
-  const name = isTableChange ? stepAt(spot).args[0]?.constant : cacheChangedBy(code, spot)?.split(' ').at(-1);
+  if (refills && module !== start.function.module) return undefined;
+  const name = isTableChange ? stepAt(site).args[0]?.constant : cacheChangedBy(code, site)?.split(' ').at(-1);
   if (name === undefined) return `a table or cache of ${quoted(module)}`;
   return calls.startsWith(':persistent_term') ? `persistent terms under ${quoted(name)}` : quoted(name);
 }

@@ -1,7 +1,7 @@
 /** Raft clusters whose members follow the nodes that are visible now. */
 
 import type { Code } from '../../analysis/summaries/project-code';
-import { callSitesOf, reachedFrom } from '../../analysis/values/data-flow';
+import { localCallsOf, reachedFrom } from '../../analysis/values/data-flow';
 import { namesTag } from '../../analysis/values/pattern-matching';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
@@ -40,7 +40,7 @@ const loopedOver = (file: FileFacts, call: Call): readonly Expr[] =>
 
 function callersOf(file: FileFacts, call: Call): readonly Call[] {
   const def = functionClauseOf(file, call)?.def;
-  return def ? callSitesOf(file, def) : [];
+  return def ? localCallsOf(file, def) : [];
 }
 
 const handlesNodeEvent = (file: FileFacts, call: Call): boolean =>

@@ -1,4 +1,4 @@
-import { branchesAround, callSitesOf } from '../../analysis/values/data-flow';
+import { branchesAround, localCallsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
@@ -152,7 +152,7 @@ function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
 /** Where the children of a private function are used, when one place calls it; else where they stand. */
 function usedAt(file: FileFacts, child: Expr): Expr {
   const def = functionClauseOf(file, child)?.def;
-  const [caller, ...others] = def?.kind === 'defp' ? callSitesOf(file, def) : [];
+  const [caller, ...others] = def?.kind === 'defp' ? localCallsOf(file, def) : [];
   return caller && others.length === 0 ? caller : child;
 }
 

@@ -51,9 +51,9 @@ const hasSeveralNodes = ({ hasSigns, replicas }: ProjectFacts): boolean => hasSi
 /** Stores that the project has written itself. */
 function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const { code } = project;
-  for (const by of summaryOf(file).functions) {
-    for (const [at, step] of by.steps.entries()) {
-      const change = { by, at };
+  for (const fn of summaryOf(file).functions) {
+    for (const [at, step] of fn.steps.entries()) {
+      const change = { function: fn, at };
       const cache = libraryOf(code, step)?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
       if (cache === undefined) continue;
       yield {

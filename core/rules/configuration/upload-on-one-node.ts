@@ -1,4 +1,4 @@
-import { spotOf } from '../../analysis/calls/call-graph';
+import { callSiteOf } from '../../analysis/calls/call-graph';
 import { entriesOf, lifetimeOf } from '../../analysis/processes/entry-points';
 import { definitionOf, dependenciesOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
@@ -21,7 +21,7 @@ export default {
     if (!project || !(evidenceOf(project) === 'signs' || runsSeveral(project))) return;
     for (const call of callsTo(file, copying)) {
       const [, target] = call.args;
-      if (!target || !isStatic(file, target) || !entriesOf(project.code, spotOf(file, call)).some(lifetimeOf)) continue;
+      if (!target || !isStatic(file, target) || !entriesOf(project.code, callSiteOf(file, call)).some(lifetimeOf)) continue;
       yield {
         range: call.callee,
         message:

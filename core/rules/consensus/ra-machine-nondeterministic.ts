@@ -1,5 +1,5 @@
 import { bindingAt, usesOf } from '../../analysis/values/bindings';
-import { callSitesOf, resultsOf } from '../../analysis/values/data-flow';
+import { localCallsOf, resultsOf } from '../../analysis/values/data-flow';
 import { clockOf } from '../../analysis/values/known-functions';
 import { originsOf } from '../../analysis/values/origins';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
@@ -83,7 +83,7 @@ function choosesModule(file: FileFacts, e: Expr, seen = new Set<number>()): bool
   }
   const clause = functionClauseOf(file, e);
   if (!clause || !resultsOf(clause.clause.body).includes(e)) return false;
-  const callers = callSitesOf(file, clause.def);
+  const callers = localCallsOf(file, clause.def);
   return callers.length > 0 && callers.every((caller) => choosesModule(file, caller, seen));
 }
 

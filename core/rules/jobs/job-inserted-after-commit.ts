@@ -1,4 +1,4 @@
-import { findIn, isRunBy, placeOf, searchFor, spotsIn } from '../../analysis/calls/call-graph';
+import { callSitesIn, findIn, isRunBy, placeOf, searchFor } from '../../analysis/calls/call-graph';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { capturesOf, dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../elixir/facts';
@@ -38,7 +38,7 @@ const rows = searchFor(/[Rr]epo/, (_, { calls }) => /(?:^|\.)\w*Repo\.insert(?:_
 
 /** The calls that insert a job, themselves or through a function of the project. */
 function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
-  const places = new Set(spotsIn(file, body).flatMap((spot) => (jobs(code, spot, 2) ? [placeOf(spot).range.end] : [])));
+  const places = new Set(callSitesIn(file, body).flatMap((site) => (jobs(code, site, 2) ? [placeOf(site).range.end] : [])));
   if (places.size === 0) return [];
   const found = callsBelow(body).filter((e) => places.has(e.callee.end));
   return found.filter((call) => !found.some((other) => other !== call && isWithin(other, call)));
@@ -57,5 +57,5 @@ function isInTransaction(code: Code, file: FileFacts, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
   // Whoever was handed the function may call it anywhere.
   if (def && capturesOf(file, def).length > 0) return true;
-  return spotsIn(file, call).some((spot) => isRunBy(code, spot, 'transaction'));
+  return callSitesIn(file, call).some((site) => isRunBy(code, site, 'transaction'));
 }

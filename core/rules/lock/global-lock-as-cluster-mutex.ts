@@ -1,4 +1,4 @@
-import { placeOf, type Spot, searchFor, spotOf, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, callSitesIn, placeOf, searchFor, stepAt } from '../../analysis/calls/call-graph';
 import { hasEffect } from '../../analysis/calls/external-effects';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, precedes } from '../../analysis/values/data-flow';
@@ -19,7 +19,7 @@ export default {
     const code = codeAround(file, project);
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       if (!hasRealRequester(file, call) || !asksAllVisible(file, call)) continue;
-      const at = findUnderLock(file, call, (spot) => effects(code, spot, 1));
+      const at = findUnderLock(file, call, (site) => effects(code, site, 1));
       const effect = at && effects(code, at, 1);
       if (!effect) continue;
       yield {
@@ -41,13 +41,13 @@ function asksAllVisible(file: FileFacts, call: Call): boolean {
 }
 
 /** What runs while the lock is held: the function that it is given, or what follows in the same function. */
-function findUnderLock(file: FileFacts, call: Call, is: (spot: Spot) => unknown): Spot | undefined {
-  if (call.name === 'trans') return call.args[1] && spotsIn(file, definitionOf(file, call.args[1])).find(is);
+function findUnderLock(file: FileFacts, call: Call, is: (site: CallSite) => unknown): CallSite | undefined {
+  if (call.name === 'trans') return call.args[1] && callSitesIn(file, definitionOf(file, call.args[1])).find(is);
   const end = functionClauseOf(file, call)?.ids.end ?? 0;
   for (let id = call.id + 1; id < end; id++) {
     const e = file.byId[id];
-    const spot = e?.kind === 'call' && precedes(file, call, e) && spotOf(file, e);
-    if (spot && is(spot)) return spot;
+    const site = e?.kind === 'call' && precedes(file, call, e) && callSiteOf(file, e);
+    if (site && is(site)) return site;
   }
   return undefined;
 }

@@ -1,4 +1,4 @@
-import { spotOf } from '../../analysis/calls/call-graph';
+import { callSiteOf } from '../../analysis/calls/call-graph';
 import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
@@ -49,5 +49,5 @@ export default {
 /** A function that nothing calls yet may get any number of callers. */
 function mayRunConcurrently(code: Code, file: FileFacts, write: Call): boolean {
   if (isRunByMany(code, file, write)) return true;
-  return !isOneOff(file, write) && entriesOf(code, spotOf(file, write)).some(({ kind }) => kind !== 'callback');
+  return !isOneOff(file, write) && entriesOf(code, callSiteOf(file, write)).some(({ kind }) => kind !== 'callback');
 }

@@ -1,4 +1,4 @@
-import { findIn, placeOf, spotOf } from '../../analysis/calls/call-graph';
+import { callSiteOf, findIn, placeOf } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { namesThisNode } from '../../analysis/values/known-functions';
@@ -28,11 +28,11 @@ export default {
     if (calls.length === 0 || !hasPeers(project, file.path)) return;
     const restoring = new Set(calls.filter((call) => isOwnCookie(code, file, call)));
     for (const call of calls) {
-      const spot = spotOf(file, call);
-      if (!spot || restoring.has(call) || isNodeSetup(project, spot)) continue;
+      const site = callSiteOf(file, call);
+      if (!site || restoring.has(call) || isNodeSetup(project, site)) continue;
       const later = laterCalls(file, call);
       const direct = later.find((each) => findIn(dials, code, file, each));
-      const dial = direct ? findIn(dials, code, file, direct) : dialElsewhere(code, spot);
+      const dial = direct ? findIn(dials, code, file, direct) : dialElsewhere(code, site);
       if (!dial || !reachesOneNode(code, file, call, direct, dial)) continue;
       const isRestored = later.some((each) => restoring.has(each));
       yield {

@@ -1,4 +1,4 @@
-import { placeOf, type Spot } from '../../analysis/calls/call-graph';
+import { type CallSite, placeOf } from '../../analysis/calls/call-graph';
 import { isRun } from '../../analysis/calls/reachability';
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { lastPart } from '../../analysis/sources/project-sources';
@@ -122,8 +122,8 @@ function listenerOf({ path, broken }: FileFacts, module: ModuleDef): Listener {
 interface Missed {
   readonly what: string;
   readonly message: Message;
-  readonly at: Spot;
-  readonly subscription: Spot;
+  readonly at: CallSite;
+  readonly subscription: CallSite;
 }
 
 /** The messages of `sending` that a process of `own` subscribes to and has no clause for. They may be two versions of a project. */
@@ -131,14 +131,15 @@ function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending:
   const module = clauses && own.code.moduleNamed(name);
   if (!module || mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
   const missed = new Map<string, Missed>();
-  const callbacks = own.code.functionsOf(name).filter((by) => by.path === path && by.callback !== undefined);
-  for (const subscription of callbacks.flatMap((by) => [...subscriptionsOf(own.code, by)])) {
+  const callbacks = own.code.functionsOf(name).filter((fn) => fn.path === path && fn.callback !== undefined);
+  for (const subscription of callbacks.flatMap((fn) => [...subscriptionsOf(own.code, fn)])) {
     for (const { message, at } of broadcastsTo(sending.code, subscription.topic).filter((one) => mayReach(one, subscription))) {
       const what = shown(message);
       // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
       if (isSentOn || missed.has(what) || clauses.some((patterns) => patterns.every((pattern) => mayMatch(pattern, message)))) continue;
-      if (!isApplication(sending) || isRun(sending.code, at.by)) missed.set(what, { what, message, at, subscription: subscription.at });
+      if (!isApplication(sending) || isRun(sending.code, at.function))
+        missed.set(what, { what, message, at, subscription: subscription.at });
     }
   }
   return [...missed.values()];

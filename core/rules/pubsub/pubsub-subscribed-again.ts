@@ -1,4 +1,4 @@
-import { calleesOf, does, findIn, isCall, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, calleesOf, callSitesIn, does, findIn, isCall, placeOf, searchFor, stepAt } from '../../analysis/calls/call-graph';
 import { messagesToItself, rowsRead } from '../../analysis/stores/local-caches';
 import type { Code } from '../../analysis/summaries/project-code';
 import { branchesAround } from '../../analysis/values/data-flow';
@@ -48,7 +48,7 @@ export default {
 interface Subscribing {
   readonly call: Call;
   /** What subscribes: the call, or one that it leads to. */
-  readonly to: Spot;
+  readonly to: CallSite;
 }
 
 /** The first call of a callback that subscribes to what the page may have subscribed to before. */
@@ -59,26 +59,26 @@ function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionC
   const isOwn = def.name === 'handle_info' && sendsItself(code, module.name, clause.clause.patterns[0]);
   const calls = callsIn(file, clause);
   if (isOwn || calls.some(({ name }) => leaves.test(name))) return undefined;
-  for (const spot of spotsIn(file, clause.clause.body)) {
-    const to = subscribingBy(project, spot);
-    const call = to && calls.find(({ callee }) => callee.start === placeOf(spot).range.start);
-    const sources = stepAt(spot).args.flatMap(({ from }) => from);
+  for (const site of callSitesIn(file, clause.clause.body)) {
+    const to = subscribingBy(project, site);
+    const call = to && calls.find(({ callee }) => callee.start === placeOf(site).range.start);
+    const sources = stepAt(site).args.flatMap(({ from }) => from);
     if (to && call && !isAsked(file, call) && !sources.some((source) => isNew(code, def.name, source))) return { call, to };
   }
   return undefined;
 }
 
 /** What subscribes when a call runs, whatever the page has done before. */
-function subscribingBy(project: ProjectFacts, spot: Spot, hops = 3): Spot | undefined {
+function subscribingBy(project: ProjectFacts, site: CallSite, hops = 3): CallSite | undefined {
   const { code } = project;
-  const found = subscribes(code, spot, hops);
-  if (!found || found === spot) return found;
-  for (const by of calleesOf(code, stepAt(spot))) {
+  const found = subscribes(code, site, hops);
+  if (!found || found === site) return found;
+  for (const fn of calleesOf(code, stepAt(site))) {
     // `apply_action(socket, :show, params)`: what runs depends on the page.
-    if (by.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
-    for (const [at, { start }] of by.places.steps.entries()) {
-      const to = subscribingBy(project, { by, at }, hops - 1);
-      if (to && code.gatherIn(by.path, unaskedCallsIn).includes(start)) return to;
+    if (fn.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
+    for (const [at, { start }] of fn.places.steps.entries()) {
+      const to = subscribingBy(project, { function: fn, at }, hops - 1);
+      if (to && code.gatherIn(fn.path, unaskedCallsIn).includes(start)) return to;
     }
   }
   return undefined;

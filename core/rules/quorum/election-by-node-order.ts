@@ -1,6 +1,6 @@
 import { namedValuesIn, namesQuorum } from '../../analysis/nodes/quorum';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
-import { callingClausesOf, callSitesOf, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
+import { callingClausesOf, definitionOf, exprsRunBy, localCallsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
@@ -114,7 +114,7 @@ function isProtected(file: FileFacts, e: Expr, hops = 2): boolean {
   const own = functionClauseOf(file, e);
   if (!own) return false;
   if (checksItself(own, file) || hasQuorumGuard(own.def, file)) return true;
-  const callers = hops > 0 ? callSitesOf(file, own.def) : [];
+  const callers = hops > 0 ? localCallsOf(file, own.def) : [];
   return callers.length > 0 && callers.every((call) => isProtected(file, call, hops - 1));
 }
 

@@ -14,10 +14,10 @@ export default {
 
   *check(file, { project }) {
     if (!project) return;
-    for (const by of summaryOf(file).functions) {
-      for (const at of by.steps.keys()) {
-        const cache = cacheChangedBy(project.code, { by, at });
-        const range = by.places.steps[at];
+    for (const fn of summaryOf(file).functions) {
+      for (const at of fn.steps.keys()) {
+        const cache = cacheChangedBy(project.code, { function: fn, at });
+        const range = fn.places.steps[at];
         if (cache === undefined || !range) continue;
         yield {
           range,
@@ -30,7 +30,7 @@ export default {
             { unless: 'the cache expires', cache },
             { unless: 'the cache holds no rows', cache },
             { unless: 'other nodes renew the cache', cache },
-            { unless: 'no row is written with it', cache, change: { by, at } },
+            { unless: 'no row is written with it', cache, change: { function: fn, at } },
           ],
         };
       }

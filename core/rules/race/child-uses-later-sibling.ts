@@ -1,4 +1,4 @@
-import { calleesOf, libraryOf, placeOf, type Spot, someWayTo, stepsIn } from '../../analysis/calls/call-graph';
+import { type CallSite, calleesOf, libraryOf, placeOf, someWayTo, stepsIn } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
@@ -40,7 +40,7 @@ export default {
           cause: String(children[0]?.range.start),
           ...(found.isLater && { severity: 'info' }),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
-          related: [{ message: 'The later child is used here.', ...placeOf(found.spot) }],
+          related: [{ message: 'The later child is used here.', ...placeOf(found.site) }],
         };
       }
     }
@@ -68,7 +68,7 @@ function listsOf(file: FileFacts): readonly (readonly Child[])[] {
 /** A server or table that a process uses when it has just been started. */
 interface Use {
   readonly name: string;
-  readonly spot: Spot;
+  readonly site: CallSite;
   /** Not at once: mostly the other one is there by then. */
   readonly isLater: boolean;
 }
@@ -77,11 +77,11 @@ function usesAtStart(code: Code, module: string): readonly Use[] {
   const functions = code.functionsOf(module);
   const callbacks = functions.filter(({ callback = '' }) => /^GenServer\.(?:init\/1|handle_(?:continue|info)\/2)$/.test(callback));
   const messages = callbacks.length > 0 ? firstMessages(code, module) : new Map<string, number>();
-  return callbacks.flatMap((by) =>
-    by.steps.flatMap(({ clause }, at): readonly Use[] => {
-      const after = by.name === 'handle_info' ? messages.get(by.heads[clause]?.[0] ?? '') : 0;
+  return callbacks.flatMap((fn) =>
+    fn.steps.flatMap(({ clause }, at): readonly Use[] => {
+      const after = fn.name === 'handle_info' ? messages.get(fn.heads[clause]?.[0] ?? '') : 0;
       if (after === undefined) return [];
-      return [...usesOf(code, { by, at }, 3)].map(([name, spot]) => ({ name, spot, isLater: after > 0 }));
+      return [...usesOf(code, { function: fn, at }, 3)].map(([name, site]) => ({ name, site, isLater: after > 0 }));
     }),
   );
 }
@@ -92,37 +92,37 @@ const moments = 5000;
 /** What a process sends itself when it starts, and after how many milliseconds it gets it, where those are few. */
 function firstMessages(code: Code, module: string): ReadonlyMap<string, number> {
   const messages = new Map<string, number>();
-  for (const by of code.functionsOf(module)) {
-    for (const [at, { calls, args }] of by.steps.entries()) {
+  for (const fn of code.functionsOf(module)) {
+    for (const [at, { calls, args }] of fn.steps.entries()) {
       const message = args[1]?.constant;
       if (message === undefined || !/^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) continue;
       const after = calls.endsWith('_after') ? Number(args[2]?.constant) : 0;
-      if (after <= moments && someWayTo(code, { by, at }, isAtStart)?.by.module === module) messages.set(message, after);
+      if (after <= moments && someWayTo(code, { function: fn, at }, isAtStart)?.function.module === module) messages.set(message, after);
     }
   }
   return messages;
 }
 
-const known = onceInCode<string, ReadonlyMap<string, Spot>>();
-const none: ReadonlyMap<string, Spot> = new Map();
+const known = onceInCode<string, ReadonlyMap<string, CallSite>>();
+const none: ReadonlyMap<string, CallSite> = new Map();
 
 /** The servers and tables that a call gets to, by their names. */
-function usesOf(code: Code, spot: Spot, hops: number): ReadonlyMap<string, Spot> {
-  const call = spot.by.steps[spot.at] as Step;
+function usesOf(code: Code, site: CallSite, hops: number): ReadonlyMap<string, CallSite> {
+  const call = site.function.steps[site.at] as Step;
   // Who catches exits, or looks first, is prepared.
   if (call.under.includes('catch')) return none;
   const library = libraryOf(code, call);
   if (library) {
     const name = call.args[library.store ?? 0]?.constant;
     const isUse = library.does === 'calls a server' || (call.calls.startsWith(':ets.') && library.does !== 'starts cache');
-    return isUse && name !== undefined ? new Map([[name, spot]]) : none;
+    return isUse && name !== undefined ? new Map([[name, site]]) : none;
   }
   if (hops === 0) return none;
-  const found = new Map<string, Spot>();
+  const found = new Map<string, CallSite>();
   for (const callee of calleesOf(code, call)) {
     const inside = known(code, `${callee.module}.${callee.name}/${callee.arity} ${hops}`, () => {
       const isPrepared = callee.steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
-      return new Map(isPrepared ? [] : callee.steps.flatMap((_, at) => [...usesOf(code, { by: callee, at }, hops - 1)]).reverse());
+      return new Map(isPrepared ? [] : callee.steps.flatMap((_, at) => [...usesOf(code, { function: callee, at }, hops - 1)]).reverse());
     });
     for (const [name, at] of inside) if (!found.has(name)) found.set(name, at);
   }

@@ -1,4 +1,4 @@
-import { findIn, libraryOf, onEveryWayTo, searchFor, spotOf } from '../../analysis/calls/call-graph';
+import { callSiteOf, findIn, libraryOf, onEveryWayTo, searchFor } from '../../analysis/calls/call-graph';
 import { clientOr } from '../../analysis/calls/external-effects';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
@@ -33,9 +33,9 @@ export default {
       for (const table of tables) before.add(table);
       const read = tables.flatMap((table) => readsByOthers(file).get(table) ?? [])[0];
       const fill = read && fillAfter(file, clause, tables, clear);
-      const spot = fill && project && spotOf(file, clear);
+      const site = fill && project && callSiteOf(file, clear);
       // While its process starts, the table was empty before.
-      if (!fill || (spot && onEveryWayTo(project.code, spot, isAtStart))) continue;
+      if (!fill || (site && onEveryWayTo(project.code, site, isAtStart))) continue;
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
       const between = callsIn(file, clause).filter(({ range }) => clear.range.start < range.start && range.start < end);

@@ -1,4 +1,4 @@
-import { type Spot, spotOf, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, stepAt } from '../../analysis/calls/call-graph';
 import { type Entry, entriesOf, lifetimeOf } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { lostUpdates } from '../../analysis/stores/lost-updates';
@@ -19,19 +19,19 @@ export default {
   *check(file, { project }) {
     if (!project || file.calls.has(':ets.give_away') || callsTo(file, [':ets.delete/1']).length > 0) return;
     for (const call of callsTo(file, [':ets.new/2'])) {
-      const spot = hasTableOption(file, call, 'named_table') && !hasTableOption(file, call, 'heir') ? spotOf(file, call) : undefined;
-      const name = spot && stepAt(spot).args[0]?.constant;
-      if (!spot || name === undefined) continue;
-      const entries = entriesOf(project.code, spot);
+      const site = hasTableOption(file, call, 'named_table') && !hasTableOption(file, call, 'heir') ? callSiteOf(file, call) : undefined;
+      const name = site && stepAt(site).args[0]?.constant;
+      if (!site || name === undefined) continue;
+      const entries = entriesOf(project.code, site);
       const first = entries.find(lifetimeOf);
-      if (!first || entries.some(mayStay) || isCreatedElsewhere(project.code, name, spot)) continue;
+      if (!first || entries.some(mayStay) || isCreatedElsewhere(project.code, name, site)) continue;
       yield {
         range: call.callee,
         about: name,
         ...(!accumulates(file) && { severity: 'info' as const }),
         message: `ETS table owned by a short-lived process: it is deleted when the ${lifetimeOf(first)} process that created it exits. Create it in \`Application.start/2\`.`,
         suggestions: () => tableOwnerSuggestions(project.code, file, call, name),
-        related: [{ message: 'The call comes from here.', path: first.by.path, range: first.by.places.name }],
+        related: [{ message: 'The call comes from here.', path: first.function.path, range: first.function.places.name }],
       };
     }
   },
@@ -44,18 +44,19 @@ const accumulates = onceFor(
 
 /** Supervisors call `start_link` without a call that is written down. */
 function mayStay(entry: Entry): boolean {
-  if (entry.kind === 'uncalled') return /^(?:start|start_link|child_spec)$/.test(entry.by.name);
+  if (entry.kind === 'uncalled') return /^(?:start|start_link|child_spec)$/.test(entry.function.name);
   return entry.kind !== 'task' && lifetimeOf(entry) === undefined;
 }
 
 /** Whether a file that names the table, or its module, may create it in a process that stays. */
-function isCreatedElsewhere(code: Code, name: string, own: Spot): boolean {
-  const files = [name.replace(/^:/, ''), own.by.module].flatMap((word) => code.filesWith([lastPart(word), ':ets.new']));
+function isCreatedElsewhere(code: Code, name: string, own: CallSite): boolean {
+  const files = [name.replace(/^:/, ''), own.function.module].flatMap((word) => code.filesWith([lastPart(word), ':ets.new']));
   return files
     .flatMap(({ functions }) => functions)
-    .some((by) =>
-      by.steps.some(
-        ({ calls, args }, at) => calls === ':ets.new' && (args[0]?.constant ?? name) === name && entriesOf(code, { by, at }).some(mayStay),
+    .some((fn) =>
+      fn.steps.some(
+        ({ calls, args }, at) =>
+          calls === ':ets.new' && (args[0]?.constant ?? name) === name && entriesOf(code, { function: fn, at }).some(mayStay),
       ),
     );
 }

@@ -1,4 +1,4 @@
-import { findIn, spotsIn, stepAt } from '../../analysis/calls/call-graph';
+import { callSitesIn, findIn, stepAt } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
@@ -32,7 +32,7 @@ export default {
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
       const index = uniquenessOf(project, table, found, key?.name);
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
-      const isRescued = spotsIn(file, insert).some((spot) => stepAt(spot).under.includes('rescue'));
+      const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       if (isSafe !== false && (isRescued || !raises)) continue;
       const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
       const stake = isSafe === false ? stakeOfInsert(file, project, found) : undefined;
@@ -48,7 +48,7 @@ export default {
             ? []
             : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
-        ...(project && { unless: spotsIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
+        ...(project && { unless: callSitesIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       });
     }
   },

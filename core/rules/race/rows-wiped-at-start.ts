@@ -1,4 +1,4 @@
-import { libraryOf, placeOf, searchFor, spotsIn } from '../../analysis/calls/call-graph';
+import { callSitesIn, libraryOf, placeOf, searchFor } from '../../analysis/calls/call-graph';
 import { roleOf } from '../../analysis/sources/file-role';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
@@ -25,8 +25,8 @@ export default {
     const code = codeAround(file, project);
     for (const e of file.exprs) {
       if (e.kind !== 'call' || !starting.test(functionClauseOf(file, e)?.def.callback ?? '')) continue;
-      const wipe = spotsIn(file, e)
-        .map((spot) => findOnEveryStart(wipes, code, spot))
+      const wipe = callSitesIn(file, e)
+        .map((site) => findOnEveryStart(wipes, code, site))
         .find(Boolean);
       if (!wipe || isContinuedConditionally(code, file, e)) continue;
       const place = placeOf(wipe);

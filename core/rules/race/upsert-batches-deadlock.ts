@@ -1,4 +1,4 @@
-import { isRunBy, placeOf, runsElsewhere, type Spot, someWayTo, spotOf, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, isRunBy, placeOf, runsElsewhere, someWayTo, stepAt } from '../../analysis/calls/call-graph';
 import { isRunByMany } from '../../analysis/processes/entry-points';
 import { isLockedByCallers } from '../../analysis/processes/mutual-exclusion';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
@@ -50,11 +50,11 @@ export default {
     const code = codeAround(file, project);
     for (const upsert of upsertsIn(file).slice(0, mostUpserts)) {
       const { call, rows, target, conflict } = upsert;
-      const spot = spotOf(file, call);
+      const site = callSiteOf(file, call);
       const parts = partsOf(file, rows);
-      if (!spot || isOrdered(file, code, spot, parts, target) || areDisjoint(parts) || someWayTo(code, spot, takesLock)) continue;
-      const parallel = someWayTo(code, spot, (each) => runsInParallel(code, each) || undefined);
-      if (!parallel && (!isRunByMany(code, file, call) || isLockedByCallers(code, spot).holds)) continue;
+      if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts) || someWayTo(code, site, takesLock)) continue;
+      const parallel = someWayTo(code, site, (each) => runsInParallel(code, each) || undefined);
+      if (!parallel && (!isRunByMany(code, file, call) || isLockedByCallers(code, site).holds)) continue;
       // Who removes duplicates from a batch, or adds to a row, expects the same key again.
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
       yield {
@@ -63,7 +63,7 @@ export default {
           'Deadlock between upserts: concurrent batches can lock shared rows in different orders, and one is aborted. Sort the rows by the conflict target.',
         ...(!(parallel && repeats && !isScoped(file, parts, target)) && { severity: 'info' }),
         ...(parallel && { related: [{ message: 'Batches run concurrently here.', ...placeOf(parallel) }] }),
-        suggestions: () => sortSuggestions(file, upsert, parts, !parallel && isRunBy(code, spot, 'transaction')),
+        suggestions: () => sortSuggestions(file, upsert, parts, !parallel && isRunBy(code, site, 'transaction')),
       };
     }
   },
@@ -135,7 +135,7 @@ const traitsIn = (file: FileFacts) =>
 
 const traitsOf = (code: Code, name: string) => gatherNamed(code, name, traitsIn);
 
-function isOrdered(file: FileFacts, code: Code, spot: Spot, parts: readonly Expr[], target: readonly string[]): boolean {
+function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly Expr[], target: readonly string[]): boolean {
   const fieldsIn = (e: Expr): readonly string[] =>
     [...descendants(e)].flatMap((part) => (part.kind === 'field' ? part.name : part.kind === 'atom' ? part.value : []));
   const keys = [...target, ...parts.flatMap((e) => target.flatMap((key) => (valueOfPair(e, key) ? fieldsIn(e) : [])))];
@@ -147,9 +147,9 @@ function isOrdered(file: FileFacts, code: Code, spot: Spot, parts: readonly Expr
     if (sorting.test(name)) return fields.length === 0 || fields.some((field) => keys.includes(field));
     return keying.test(name) || (!calledFunction(file, e) && code.defines(e.module ?? '') && sortsIn(name));
   };
-  const sortsFirst = (caller: Spot): true | undefined =>
-    (caller.by.path !== file.path && sortsIn(`${caller.by.module}.${caller.by.name}`)) || undefined;
-  return parts.some(orders) || someWayTo(code, spot, sortsFirst) !== undefined;
+  const sortsFirst = (caller: CallSite): true | undefined =>
+    (caller.function.path !== file.path && sortsIn(`${caller.function.module}.${caller.function.name}`)) || undefined;
+  return parts.some(orders) || someWayTo(code, site, sortsFirst) !== undefined;
 }
 
 /** Chunks of a list without duplicates. */
@@ -168,20 +168,20 @@ const isScoped = (file: FileFacts, parts: readonly Expr[], target: readonly stri
     }),
   );
 
-const takesLock = ({ by }: Spot): true | undefined =>
-  by.steps.some(
+const takesLock = ({ function: fn }: CallSite): true | undefined =>
+  fn.steps.some(
     ({ calls, args }) =>
       /(?<![a-z])lock/.test(calls) || args.some(({ constant, template }) => /advisory|^LOCK /i.test(constant ?? template ?? '')),
   ) || undefined;
 
 /** In a stream of tasks, or in tasks that a loop starts. */
-function runsInParallel(code: Code, spot: Spot): boolean {
-  const { by } = spot;
-  const { under } = stepAt(spot);
+function runsInParallel(code: Code, site: CallSite): boolean {
+  const { function: fn } = site;
+  const { under } = stepAt(site);
   if (under.some((name) => /async_stream|^Flow\./.test(name)))
-    return !by.steps.some(({ args }) => args.at(-1)?.options?.max_concurrency === '1');
-  const loops = runsElsewhere(stepAt(spot)) ? traitsOf(code, `${by.module}.${by.name}`).flatMap(({ tasksInLoops }) => tasksInLoops) : [];
-  return loops.some((range) => contains(range, placeOf(spot).range));
+    return !fn.steps.some(({ args }) => args.at(-1)?.options?.max_concurrency === '1');
+  const loops = runsElsewhere(stepAt(site)) ? traitsOf(code, `${fn.module}.${fn.name}`).flatMap(({ tasksInLoops }) => tasksInLoops) : [];
+  return loops.some((range) => contains(range, placeOf(site).range));
 }
 
 /** None where the order of the result matters, or where one transaction holds the locks of several chunks. */

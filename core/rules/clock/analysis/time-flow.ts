@@ -8,9 +8,9 @@ import {
   argumentsPassedTo,
   branchEndsOf,
   calledFunction,
-  callSitesOf,
   capturesOf,
   definitionOf,
+  localCallsOf,
   resultsOfFunction,
 } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
@@ -317,7 +317,7 @@ class Tracer {
       if (index === def.arity - 1) return this.ofPlace(clause, 'state', path);
       return this.ofPlace(clause, `message ${def.name} ${tagOf(pattern)}`, path);
     }
-    if (callSitesOf(file, def).length > this.writers) return this.end('isUnknown');
+    if (localCallsOf(file, def).length > this.writers) return this.end('isUnknown');
     const fallback = def.clauses[0]?.defaults.get(index) ?? defaults.get(index);
     const passed = [...(fallback ? [fallback] : []), ...argumentsPassedTo(file, def, index)];
     const captures = capturesOf(file, def);

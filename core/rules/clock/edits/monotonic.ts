@@ -3,7 +3,7 @@
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, isOnlyUse } from '../../../analysis/values/bindings';
-import { calledFunction, callSitesOf, definitionOf } from '../../../analysis/values/data-flow';
+import { calledFunction, definitionOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import {
   exprsIn,
@@ -50,7 +50,7 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   const helpers: string[] = [];
   for (const reading of readings) {
     const helper = calledFunction(file, reading);
-    const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).every((call) => readings.has(call));
+    const isOnlyForThis = helper?.kind === 'defp' && localCallsOf(file, helper).every((call) => readings.has(call));
     if (isOnlyForThis) helpers.push(helper.name);
     rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
   }
@@ -132,7 +132,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
     isRecorded(check.trace) && besides.length > 0 && besides.every(({ write, base }) => base && parentOf(file, write)?.kind === 'pair');
   const rewrite = new MonotonicRewrite(file, [check], shifts);
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
-  const isOnlyForThis = helper?.kind === 'defp' && callSitesOf(file, helper).length === 1;
+  const isOnlyForThis = helper?.kind === 'defp' && localCallsOf(file, helper).length === 1;
   const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, now)) || now];
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
@@ -217,7 +217,7 @@ function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, fiel
     return map?.kind === 'map' && (!map.struct || (map.struct.kind === 'alias' && map.struct.name === moduleOf(file, time)?.name));
   }
   const { source } = binding;
-  if (source.from !== 'parameter' || source.path.some(({ step }) => step !== 'tuple') || callSitesOf(file, source.clause.def).length > 0)
+  if (source.from !== 'parameter' || source.path.some(({ step }) => step !== 'tuple') || localCallsOf(file, source.clause.def).length > 0)
     return false;
   edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
   return source.clause.def.clauses.length === 1 && source.clause.def.callback === undefined;

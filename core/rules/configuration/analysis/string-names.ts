@@ -2,7 +2,7 @@
 
 import { gatherNamed } from '../../../analysis/summaries/descriptions';
 import { bindingOf } from '../../../analysis/values/bindings';
-import { branchEndsOf, calledFunction, callSitesOf, capturesOf, definitionOf, definitionsOf } from '../../../analysis/values/data-flow';
+import { branchEndsOf, calledFunction, capturesOf, definitionOf, definitionsOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import {
   exprsIn,
@@ -93,7 +93,7 @@ function valuesOf(file: FileFacts, e: Expr, as: Shape): readonly Sought[] {
   if (source.from !== 'parameter' || source.clause.def.clauses.length > 1) return [];
   const { def } = source.clause;
   const visited = (source.index === 0 && as === 'one' ? capturesOf(file, def) : []).flatMap((capture) => listGivenTo(file, capture) ?? []);
-  const given = callSitesOf(file, def).flatMap(({ args }) => args[source.index] ?? []);
+  const given = localCallsOf(file, def).flatMap(({ args }) => args[source.index] ?? []);
   return [...given.map((each): Sought => [each, as]), ...visited.map((each): Sought => [each, 'list'])];
 }
 

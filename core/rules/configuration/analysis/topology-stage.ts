@@ -1,7 +1,7 @@
 /** Topologies that the project chooses only outside of production, by a name of its own for the environment. */
 
 import { usesOfPattern } from '../../../analysis/values/bindings';
-import { callSitesOf } from '../../../analysis/values/data-flow';
+import { localCallsOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
 import { exprsIn, type FileFacts, functionClauseOf, moduleOf, stepsUpFrom } from '../../../elixir/facts';
@@ -27,7 +27,7 @@ function stagesAt(file: FileFacts, e: Expr, hops = 3): number {
   const own = functionClauseOf(file, e);
   if (!own) return stages;
   const clauses = own.def.clauses.map(({ clause }) => clause);
-  return stages & ofClause(file, own.clause, clauses) & (own.def.kind === 'defp' ? whereUsed(callSitesOf(file, own.def)) : all);
+  return stages & ofClause(file, own.clause, clauses) & (own.def.kind === 'defp' ? whereUsed(localCallsOf(file, own.def)) : all);
 }
 
 const maxUses = 8;

@@ -1,6 +1,6 @@
 /** Replaces what differs between the replicas of a machine with what the leader decided: a field of `meta`, or a part of the command. */
 
-import { callingClausesOf, callSitesOf, everyCallSeen, reachedFrom } from '../../../analysis/values/data-flow';
+import { callingClausesOf, everyCallSeen, localCallsOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
 import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
@@ -103,7 +103,7 @@ function passMeta(
       const name = needing.has(clause) ? nameIn(clause) : '_meta';
       edits.push(appendTo(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));
     }
-    for (const site of callSitesOf(file, def)) {
+    for (const site of localCallsOf(file, def)) {
       const last = site.piped && site.args.length === 1 ? undefined : site.args.at(-1);
       if (site.applied || (last?.kind === 'list' && last.bare)) return undefined;
       edits.push(appendTo(file, site.callee.end, last, nameAt(site)));

@@ -3,7 +3,7 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { boundTo, parameterBehind } from '../../../analysis/values/bindings';
-import { branchesOf, callSitesOf, definitionOf, dependenciesOf, dependsOn, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { branchesOf, definitionOf, dependenciesOf, dependsOn, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import {
@@ -81,7 +81,7 @@ function testedBefore(file: FileFacts, call: Call): readonly Expr[] {
 function sitesOf(file: FileFacts, operation: Call): readonly Site[] {
   const own = functionClauseOf(file, operation);
   const isHelper = own?.def.clauses.length === 1 && callsByName(own, file).get(calledName(operation))?.length === 1;
-  return [operation, ...(isHelper ? callSitesOf(file, own.def) : [])].map((call) => ({ operation, call }));
+  return [operation, ...(isHelper ? localCallsOf(file, own.def) : [])].map((call) => ({ operation, call }));
 }
 
 const callsByName = onceFor((clause: FunctionClause, file: FileFacts) => groupBy(callsIn(file, clause), calledName));

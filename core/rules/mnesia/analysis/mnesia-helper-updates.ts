@@ -2,7 +2,7 @@
 
 import { protectionOf } from '../../../analysis/processes/mutual-exclusion';
 import { boundTo, parameterOf } from '../../../analysis/values/bindings';
-import { callSitesOf, definitionOf, dependenciesOf, inputsOf, reachedFrom, resultsOf } from '../../../analysis/values/data-flow';
+import { definitionOf, dependenciesOf, inputsOf, localCallsOf, reachedFrom, resultsOf } from '../../../analysis/values/data-flow';
 import { callsTo, type FileFacts, type FunctionDef, functionClauseOf, groupBy } from '../../../elixir/facts';
 import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
 import { isMadeFrom, type RowUpdate, rowReads, sameTerm } from './mnesia';
@@ -13,7 +13,7 @@ export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
   for (const [own, each] of groupBy(reads, ({ call }) => functionClauseOf(file, call))) {
     const returned = reachedFrom(own ? resultsOf(own.clause.body) : [], (e) => inputsOf(file, e));
     const read = each.find(({ call }) => returned.has(call));
-    if (own?.def.clauses.length === 1 && read) for (const site of callSitesOf(file, own.def)) sites.set(site, { ...read, site });
+    if (own?.def.clauses.length === 1 && read) for (const site of localCallsOf(file, own.def)) sites.set(site, { ...read, site });
   }
   const helpers = new Set<FunctionDef>();
   return callsTo(file, [':mnesia.dirty_write/1', ':mnesia.dirty_write/2']).flatMap((write) =>
@@ -43,5 +43,5 @@ function sitesOf(
   if (def?.clauses.length !== 1 || at === undefined) return [{ site: write, record }];
   if (seen.has(def)) return [];
   seen.add(def);
-  return callSitesOf(file, def).map((site) => ({ site, record: site.args[at] }));
+  return localCallsOf(file, def).map((site) => ({ site, record: site.args[at] }));
 }

@@ -5,7 +5,7 @@ import { hasEffect } from '../../../analysis/calls/external-effects';
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
-import { calledFunction, callSitesOf, everyCallSeen, precedes } from '../../../analysis/values/data-flow';
+import { calledFunction, everyCallSeen, localCallsOf, precedes } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
@@ -34,7 +34,7 @@ export function transactionSuggestions(code: Code, file: FileFacts, update: RowU
 function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Call): readonly TextEdit[] | undefined {
   const own = functionClauseOf(file, operation);
   const edits = own && lockingEdits([own.clause.body], operation);
-  if (!own || !edits || (everyCallSeen(file, own.def) && callSitesOf(file, own.def).length === 1)) return edits;
+  if (!own || !edits || (everyCallSeen(file, own.def) && localCallsOf(file, own.def).length === 1)) return edits;
   const site = [read, write].find((call) => calledFunction(file, call) === own.def);
   const body = soleStatementOf(own.clause.body);
   const isNested = contains(write.range, read.range) && site === write;

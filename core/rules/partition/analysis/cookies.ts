@@ -1,13 +1,13 @@
 /** Where the default cookie is set to reach a node: the connection that follows, and whether every node does the same. */
 
 import {
+  type CallSite,
   callersOf,
+  callSitesInFunction,
   findInFunction,
   onEveryWayTo,
   placeOf,
-  type Spot,
   searchFor,
-  spotsOf,
   stepAt,
 } from '../../../analysis/calls/call-graph';
 import { acrossFiles, makeupOf } from '../../../analysis/calls/value-composition';
@@ -28,28 +28,28 @@ export function isOwnCookie(code: Code, file: FileFacts, { args }: Call): boolea
 
 const startsDistribution = searchFor(/\bNode\b|net_kernel/, (_code, { calls }) => calls === 'Node.start' || calls === ':net_kernel.start');
 
-const startsNode = onceInCode<Summary, Spot | undefined>();
+const startsNode = onceInCode<Summary, CallSite | undefined>();
 
 /** Whether every node runs this before it meets its peers, so that all end up with the same cookie. */
-export function isNodeSetup(project: ProjectFacts, spot: Spot): boolean {
+export function isNodeSetup(project: ProjectFacts, site: CallSite): boolean {
   const { code } = project;
-  const isSetup = (way: Spot): boolean | undefined => {
-    const { by } = way;
-    if (startsNode(code, by, () => findInFunction(startsDistribution, code, by))) return true;
-    if (by.callback === undefined) return undefined;
-    if (code.moduleNamed(by.module)?.behaviours.includes('Application')) return precedesChildren(code, way);
-    return by.name === 'init' && startsBeforeDiscovery(project, by.module) === true;
+  const isSetup = (way: CallSite): boolean | undefined => {
+    const { function: fn } = way;
+    if (startsNode(code, fn, () => findInFunction(startsDistribution, code, fn))) return true;
+    if (fn.callback === undefined) return undefined;
+    if (code.moduleNamed(fn.module)?.behaviours.includes('Application')) return precedesChildren(code, way);
+    return fn.name === 'init' && startsBeforeDiscovery(project, fn.module) === true;
   };
-  return onEveryWayTo(code, spot, isSetup) !== undefined;
+  return onEveryWayTo(code, site, isSetup) !== undefined;
 }
 
 const closuresIn = (file: FileFacts) =>
   collect(file.exprs, (e) => (parentOf(file, e)?.kind === 'tuple' && (e.kind === 'fn' || e.kind === 'capture') ? [e.range] : []));
 
 /** Whether a call in `start/2` runs before the supervision tree starts: not after it, and not in a `{Task, fun}` child. */
-function precedesChildren(code: Code, spot: Spot): boolean {
-  const { path, range } = placeOf(spot);
-  const isAfterStart = spot.by.steps.slice(0, spot.at).some(({ calls }) => calls === 'Supervisor.start_link');
+function precedesChildren(code: Code, site: CallSite): boolean {
+  const { path, range } = placeOf(site);
+  const isAfterStart = site.function.steps.slice(0, site.at).some(({ calls }) => calls === 'Supervisor.start_link');
   return !isAfterStart && !code.gatherIn(path, closuresIn).some((closure) => contains(closure, range));
 }
 
@@ -68,16 +68,16 @@ export function laterCalls(file: FileFacts, call: Call): readonly Call[] {
 }
 
 /** A connection that a caller makes afterwards, or that another function of the module makes. */
-export function dialElsewhere(code: Code, spot: Spot): Spot | undefined {
-  const after = callersOf(code, spot).flatMap(({ by, at }) => spotsOf(by).slice(at + 1));
-  const siblings = code.functionsOf(spot.by.module).flatMap((by) => (by === spot.by ? [] : spotsOf(by)));
+export function dialElsewhere(code: Code, site: CallSite): CallSite | undefined {
+  const after = callersOf(code, site).flatMap(({ function: fn, at }) => callSitesInFunction(fn).slice(at + 1));
+  const siblings = code.functionsOf(site.function.module).flatMap((fn) => (fn === site.function ? [] : callSitesInFunction(fn)));
   return after.map((each) => dials(code, each)).find(Boolean) ?? siblings.map((each) => dials(code, each, 0)).find(Boolean);
 }
 
 const loopsIn = (file: FileFacts) => file.exprs.filter(isEnumeration).map(({ range }) => range);
 
 /** False where one cookie is set for a list of nodes: that is how a node joins its own cluster. */
-export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: Call | undefined, dial: Spot): boolean {
+export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: Call | undefined, dial: CallSite): boolean {
   const places = [placeOf(dial), ...(direct ? [{ path: file.path, range: direct.callee }] : [])];
   return !places.some(({ path, range }) =>
     code.gatherIn(path, loopsIn).some((loop) => contains(loop, range) && !(path === file.path && contains(loop, set.range))),
@@ -85,10 +85,10 @@ export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: C
 }
 
 /** The node, as the function that sets the cookie names it. */
-export function targetOf(direct: Call, dial: Spot): Expr | undefined {
+export function targetOf(direct: Call, dial: CallSite): Expr | undefined {
   if (connectFunctions.includes(`${direct.module}.${direct.name}`)) return direct.args[0];
   const step = stepAt(dial);
   const parameter = step.args[nodeIndexOf(step) ?? -1]?.parameter;
-  const isCalled = dial.by.module === direct.module && dial.by.name === direct.name;
+  const isCalled = dial.function.module === direct.module && dial.function.name === direct.name;
   return argumentOf(direct, 'node') ?? (isCalled && parameter !== undefined ? direct.args[parameter] : undefined);
 }

@@ -1,6 +1,7 @@
 /** Who is told what through PubSub: the topics that a process subscribes to, and the messages that are broadcast to them. */
 
 import {
+  type CallSite,
   calleesOf,
   callersOfFunction,
   isClauseFor,
@@ -8,7 +9,6 @@ import {
   libraryCallsIn,
   libraryOf,
   runsElsewhere,
-  type Spot,
   searchFor,
   stepAt,
 } from '../../../analysis/calls/call-graph';
@@ -29,13 +29,13 @@ export interface Broadcast {
   readonly server?: string | undefined;
   readonly message: Message;
   /** Where it is called with all that is known. */
-  readonly at: Spot;
+  readonly at: CallSite;
 }
 
 export interface Subscription {
   readonly topic: string;
   readonly server: string | undefined;
-  readonly at: Spot;
+  readonly at: CallSite;
 }
 
 /** The PubSub server that a call names before its topic, where it is written there. */
@@ -73,18 +73,18 @@ const textOf = ({ constant, template, parameter }: Term = unknown): string =>
   constant?.replace(/^:/, '') ?? template ?? (parameter === undefined ? '*' : `{${parameter}}`);
 
 /** The topics that are subscribed to by the process which runs the function. */
-export function* subscriptionsOf(code: Code, by: Summary, args?: readonly Term[], hops = depth): Iterable<Subscription> {
-  for (const [at, each] of by.steps.entries()) {
+export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[], hops = depth): Iterable<Subscription> {
+  for (const [at, each] of fn.steps.entries()) {
     step();
-    if (runsElsewhere(each) || (args && !isClauseFor(by, each.clause, args))) continue;
+    if (runsElsewhere(each) || (args && !isClauseFor(fn, each.clause, args))) continue;
     const library = libraryOf(code, each);
     const given_ = args ? each.args.map((arg) => given(arg, args)) : each.args;
     if (library) {
       const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknown) : undefined;
-      if (topic !== undefined) yield { topic, server: serverOf(given_, library), at: { by, at } };
-    } else if (hops > 0 && subscribes(code, { by, at }, hops)) {
+      if (topic !== undefined) yield { topic, server: serverOf(given_, library), at: { function: fn, at } };
+    } else if (hops > 0 && subscribes(code, { function: fn, at }, hops)) {
       // A callback that calls its own clauses subscribes to nothing more.
-      const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || keyOf(callee) !== keyOf(by));
+      const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || keyOf(callee) !== keyOf(fn));
       for (const callee of callees) yield* subscriptionsOf(code, callee, given_, hops - 1);
     }
   }
@@ -103,12 +103,12 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
     apart(() => {
       const found = new Map<string, Broadcast[]>();
       for (const file of code.filesWith([broadcastWords])) {
-        for (const spot of libraryCallsIn(file)) {
-          const each = stepAt(spot);
+        for (const site of libraryCallsIn(file)) {
+          const each = stepAt(site);
           const known = libraryOf(code, each);
           if (known?.does !== 'tells all nodes') continue;
           const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
-          for (const one of broadcastsAt(code, spot, topic, message, known.isEvent === true, depth))
+          for (const one of broadcastsAt(code, site, topic, message, known.isEvent === true, depth))
             addToGroup(found, one.topic, { ...one, server: serverOf(each.args, known) });
         }
       }
@@ -119,12 +119,12 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
 }
 
 /** What is sent by a call: by those who call the function that it stands in, where they say what goes to which topic. */
-function* broadcastsAt(code: Code, at: Spot, topic: Term, message: Term, isEvent: boolean, hops: number): Iterable<Broadcast> {
+function* broadcastsAt(code: Code, at: CallSite, topic: Term, message: Term, isEvent: boolean, hops: number): Iterable<Broadcast> {
   step();
-  const callers = hops > 0 && (isOpen(topic) || isOpen(message)) ? callersOfFunction(code, at.by) : [];
+  const callers = hops > 0 && (isOpen(topic) || isOpen(message)) ? callersOfFunction(code, at.function) : [];
   for (const caller of callers) {
     const { args } = stepAt(caller);
-    if (!isClauseFor(at.by, stepAt(at).clause, args)) continue;
+    if (!isClauseFor(at.function, stepAt(at).clause, args)) continue;
     yield* broadcastsAt(code, caller, given(topic, args), given(message, args), isEvent, hops - 1);
   }
   const to = topicOf(code, topic);
@@ -142,11 +142,11 @@ const announcesRow = (message: Message, topic: string): boolean =>
   'tag' in message && [':created', `:${/\b(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
 /** A topic with the id of a row that was inserted just now has no subscribers yet. */
-function isOfNewRow(code: Code, at: Spot, hops = 2): boolean {
-  const doings = at.by.steps.map((each) => libraryOf(code, each)?.does);
+function isOfNewRow(code: Code, at: CallSite, hops = 2): boolean {
+  const doings = at.function.steps.map((each) => libraryOf(code, each)?.does);
   if (doings.includes('inserts rows') || doings.includes('changes rows')) return !doings.includes('changes rows');
-  const callers = hops > 0 ? callersOfFunction(code, at.by) : [];
-  const here = callers.filter((caller) => isClauseFor(at.by, stepAt(at).clause, stepAt(caller).args));
+  const callers = hops > 0 ? callersOfFunction(code, at.function) : [];
+  const here = callers.filter((caller) => isClauseFor(at.function, stepAt(at).clause, stepAt(caller).args));
   return here.length > 0 && here.every((caller) => isOfNewRow(code, caller, hops - 1));
 }
 

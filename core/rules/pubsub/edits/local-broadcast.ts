@@ -1,6 +1,6 @@
 /** Turns a broadcast to all nodes into one to this node. */
 
-import { callSitesOf, everyCallSeen, reachedFrom } from '../../../analysis/values/data-flow';
+import { everyCallSeen, localCallsOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
@@ -11,7 +11,7 @@ import type { TextEdit } from '../../../text/positions';
 /** Also in private functions, as long as only the callback leads there. */
 export function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
   const defsOf = (calls: readonly Call[]) => calls.flatMap((call) => functionClauseOf(file, call)?.def ?? []);
-  const callers = reachedFrom(defsOf(broadcasts), (def) => (def === callback ? [] : defsOf(callSitesOf(file, def))));
+  const callers = reachedFrom(defsOf(broadcasts), (def) => (def === callback ? [] : defsOf(localCallsOf(file, def))));
   const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
   const isOwn = [...callers].every((def) => def === callback || everyCallSeen(file, def));
   return isOwn && edits.length === broadcasts.length ? [{ title: 'Broadcast to this node only', edits }] : [];

@@ -1,6 +1,6 @@
 /** Suggestions for processes that subscribe to topics. */
 
-import { placeOf, type Spot } from '../../../analysis/calls/call-graph';
+import { type CallSite, placeOf } from '../../../analysis/calls/call-graph';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import {
@@ -53,7 +53,7 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
 }
 
 /** `call` stands in the callback, and `to` is the `subscribe` that it leads to. */
-export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: Spot): readonly Suggestion[] {
+export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
   return [...moveToMount(file, call), ...suggest('Unsubscribe from the topic first', first && placedIn(file, path, first))];

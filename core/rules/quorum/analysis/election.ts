@@ -5,10 +5,10 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
 import {
   calledFunction,
-  callSitesOf,
   definitionOf,
   dependenciesOf,
   ingredientsOf,
+  localCallsOf,
   resultsOfFunction,
 } from '../../../analysis/values/data-flow';
 import { hasWord } from '../../../analysis/values/name-words';
@@ -52,7 +52,7 @@ export const hasGuardAmong = (file: FileFacts, exprs: readonly Expr[]): boolean 
 
 function isInUnusedPredicate(file: FileFacts, e: Expr): boolean {
   const def = functionClauseOf(file, e)?.def;
-  return def?.name.endsWith('?') === true && callSitesOf(file, def).length === 0;
+  return def?.name.endsWith('?') === true && localCallsOf(file, def).length === 0;
 }
 
 const quorumExprsIn = onceFor((file: FileFacts) => new Set(quorumComparisonsIn(file).map(({ expr }) => expr)));

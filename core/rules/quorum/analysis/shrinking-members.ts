@@ -1,7 +1,7 @@
 /** Member sets that a module keeps itself, and from which it removes a node that is lost. */
 
 import { handlesNodedown, isRemoval } from '../../../analysis/nodes/visible-nodes';
-import { callSitesOf, dependenciesOf } from '../../../analysis/values/data-flow';
+import { dependenciesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { hasWord } from '../../../analysis/values/name-words';
 import {
   ancestorsOf,
@@ -27,7 +27,7 @@ export function losesMembers(file: FileFacts, collection: Expr): boolean {
   return !!names?.size && [...dependenciesOf(file, collection)].some((e) => names.has(nameOf(e)));
 }
 
-const runsOnNodedown = onceFor((def: FunctionDef, file: FileFacts) => callSitesOf(file, def).some((call) => handlesNodedown(file, call)));
+const runsOnNodedown = onceFor((def: FunctionDef, file: FileFacts) => localCallsOf(file, def).some((call) => handlesNodedown(file, call)));
 
 const shrinkingSetsIn = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<string> => {
   const exprs = exprsIn(file, module);

@@ -3,7 +3,7 @@
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { usesOfPattern } from '../../../analysis/values/bindings';
-import { calledFunction, callSitesOf, capturesOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import {
   exprsIn,
@@ -113,7 +113,7 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
   const parent = parentOf(file, e);
   if (!parent) {
     const def = functionClauseOf(file, e)?.def;
-    const calls = def && !def.name.startsWith('handle_') && capturesOf(file, def).length === 0 ? callSitesOf(file, def) : [];
+    const calls = def && !def.name.startsWith('handle_') && capturesOf(file, def).length === 0 ? localCallsOf(file, def) : [];
     return calls.length > 0 ? calls.flatMap((call) => from(call, call)) : [undefined];
   }
   if (parent.kind === 'match') return parent.pattern.kind === 'variable' ? boundUses(parent) : [undefined];

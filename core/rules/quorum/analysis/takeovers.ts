@@ -4,11 +4,11 @@ import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
 import {
   branchesAround,
-  callSitesOf,
   definitionOf,
   definitionsOf,
   exprsRunBy,
   ingredientsOf,
+  localCallsOf,
   resultsOf,
 } from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
@@ -63,7 +63,7 @@ export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
   if (!clause) return [];
   const [message] = clause.clause.patterns;
-  if (!/^handle_(?:info|cast|continue)$/.test(clause.def.name)) return callSitesOf(file, clause.def);
+  if (!/^handle_(?:info|cast|continue)$/.test(clause.def.name)) return localCallsOf(file, clause.def);
   return exprsIn(file, clause.def.module).flatMap((atom) => {
     if (atom.kind !== 'atom' || message?.kind !== 'atom' || atom.value !== message.value || patternIds(file).has(atom.id)) return [];
     const parent = parentOf(file, atom);

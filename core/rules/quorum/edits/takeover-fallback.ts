@@ -1,7 +1,7 @@
 /** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
-import { callSitesOf, definitionsOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
+import { definitionsOf, exprsRunBy, localCallsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -132,7 +132,7 @@ function restartedTimer(
   // A delay between the loss of the leader and the takeover is no watchdog.
   if (starts.every((start) => functionClauseOf(file, start) !== clause && reasonOf(file, start))) return {};
   const helper = functionClauseOf(file, timer)?.def;
-  const calls = helper?.kind === 'defp' ? callSitesOf(file, helper) : [];
+  const calls = helper?.kind === 'defp' ? localCallsOf(file, helper) : [];
   if (helper && state && helper.arity === 1 && calls.length > 0 && calls[0] && shapeOf(file, calls[0]).kind === 'map') {
     return { next: `${helper.name}(${state})` };
   }

@@ -1,13 +1,13 @@
 /** Code that runs on every start of a process, as opposed to code behind a test that tells a first start from a restart. */
 
 import {
+  type CallSite,
   calleesOf,
   depth,
   isClauseFor,
   libraryOf,
   placeOf,
   type Search,
-  type Spot,
   stepAt,
   stepsIn,
 } from '../../../analysis/calls/call-graph';
@@ -83,21 +83,21 @@ function isGuarded(code: Code, process: string, path: string, range: Range, isGi
 }
 
 /** What the search finds from a call in a start callback, on a path that no test for a first start guards. */
-export function findOnEveryStart(search: Search, code: Code, start: Spot): Spot | undefined {
-  const process = start.by.module;
-  const visit = (spot: Spot, hops: number, isGivenState: boolean): Spot | undefined => {
-    const found = search(code, spot, hops);
-    const { path, range } = placeOf(spot);
+export function findOnEveryStart(search: Search, code: Code, start: CallSite): CallSite | undefined {
+  const process = start.function.module;
+  const visit = (site: CallSite, hops: number, isGivenState: boolean): CallSite | undefined => {
+    const found = search(code, site, hops);
+    const { path, range } = placeOf(site);
     if (!found || isGuarded(code, process, path, range, isGivenState)) return undefined;
-    if (found.by === spot.by && found.at === spot.at) return found;
-    const { args } = stepAt(spot);
+    if (found.function === site.function && found.at === site.at) return found;
+    const { args } = stepAt(site);
     const calls = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
     const given = acrossFiles(code, { ...merged([]), calls });
     const passesState = readsLastingState(code, process, given.calls);
-    for (const by of calleesOf(code, stepAt(spot))) {
-      if (passesState && choosesClause(by)) continue;
-      for (const [at, { clause }] of by.steps.entries()) {
-        const inner = (by.callback || isClauseFor(by, clause, args)) && visit({ by, at }, hops - 1, passesState);
+    for (const fn of calleesOf(code, stepAt(site))) {
+      if (passesState && choosesClause(fn)) continue;
+      for (const [at, { clause }] of fn.steps.entries()) {
+        const inner = (fn.callback || isClauseFor(fn, clause, args)) && visit({ function: fn, at }, hops - 1, passesState);
         if (inner) return inner;
       }
     }

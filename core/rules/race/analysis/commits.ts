@@ -1,6 +1,6 @@
 /** What runs before the database has committed, and what others notice of it: caches that are cleared, messages that are sent. */
 
-import { findIn, isCall, libraryOf, type Search, type Spot, searchFor, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, findIn, isCall, libraryOf, type Search, searchFor, stepAt } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
@@ -43,7 +43,7 @@ export interface Early {
   readonly kind: 'answered in transaction' | 'cleared in transaction' | 'told in transaction' | 'cleared before write';
   /** The call in this file that does so, and where it ends up. */
   readonly at: Call;
-  readonly does?: Spot;
+  readonly does?: CallSite;
   /** What the transaction runs. */
   readonly body?: Expr;
   /** The last write that comes after the call, outside of a transaction. */
@@ -51,7 +51,7 @@ export interface Early {
 }
 
 /** The first call of a kind that runs when an expression of the file does. */
-type Find = (e: Expr, hops?: number) => Spot | undefined;
+type Find = (e: Expr, hops?: number) => CallSite | undefined;
 
 /** Tables and processes of OTP hold much that is no copy of a row. */
 const ofOtp = /^:|^GenServer/;
@@ -71,7 +71,7 @@ const clearsOwn = searchFor(
       cache !== undefined &&
       !cache.expiring &&
       cache.loaders.size > 0 &&
-      !cache.touches.some((touch) => touch.does === 'reads cache' && touch.by === at.by && stepAt(touch).clause === step.clause)
+      !cache.touches.some((touch) => touch.does === 'reads cache' && touch.function === at.function && stepAt(touch).clause === step.clause)
     );
   },
 );
@@ -225,7 +225,7 @@ function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): read
 
 interface Clearing {
   readonly at: Call;
-  readonly does: Spot;
+  readonly does: CallSite;
 }
 
 /** Whether the later one does the same: through the same function, or for the same cache. */
@@ -263,4 +263,4 @@ function onceByName<Answer>(answer: (name: string) => Answer): (name: string) =>
   };
 }
 
-const isSame = (a: Spot, b: Spot): boolean => a.by === b.by && a.at === b.at;
+const isSame = (a: CallSite, b: CallSite): boolean => a.function === b.function && a.at === b.at;

@@ -79,12 +79,12 @@ export function servedFrom(code: Code, module: string): Served {
 }
 
 /** `request`, `LiveView` or `connection`, if the endpoint runs the function for one. */
-function clientOf({ module, routes, paths }: Served, by: Summary): string | undefined {
-  if (by.name === '') return paths.has(by.path) ? 'request' : undefined;
-  const per = /^(?:on_mount|connect)$/.test(by.name) ? 'connection' : knownBehaviours.get(by.behaviour ?? '')?.per;
-  if (by.name === 'init' || per === 'job' || per === 'pool') return undefined;
-  if (by.behaviour === web.liveComponent) return routes.some(({ macro }) => macro === 'live') ? per : undefined;
-  return by.module === module || routes.some(({ to }) => `.${by.module}`.endsWith(`.${to}`)) ? per : undefined;
+function clientOf({ module, routes, paths }: Served, fn: Summary): string | undefined {
+  if (fn.name === '') return paths.has(fn.path) ? 'request' : undefined;
+  const per = /^(?:on_mount|connect)$/.test(fn.name) ? 'connection' : knownBehaviours.get(fn.behaviour ?? '')?.per;
+  if (fn.name === 'init' || per === 'job' || per === 'pool') return undefined;
+  if (fn.behaviour === web.liveComponent) return routes.some(({ macro }) => macro === 'live') ? per : undefined;
+  return fn.module === module || routes.some(({ to }) => `.${fn.module}`.endsWith(`.${to}`)) ? per : undefined;
 }
 
 export interface Use extends Place {
@@ -118,21 +118,21 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
   };
   const words = [name, ...tables, ...(isOfEndpoint ? [served.module] : [])].map((each) => lastPart(each).replace(/^:/, ''));
   const functions = [...new Set(words.flatMap((word) => code.filesWith([word])))].flatMap((file) => file.functions);
-  const uses = functions.flatMap((by): readonly (readonly [Summary, Place])[] => {
-    if (looksFirst(by)) return [];
-    const at = by.steps.findIndex((call) => isUse(call) && !isPrepared(call));
-    if (at >= 0) return [[by, placeOf({ by, at })]];
+  const uses = functions.flatMap((fn): readonly (readonly [Summary, Place])[] => {
+    if (looksFirst(fn)) return [];
+    const at = fn.steps.findIndex((call) => isUse(call) && !isPrepared(call));
+    if (at >= 0) return [[fn, placeOf({ function: fn, at })]];
     // A function that only builds `{:via, Registry, {Name, key}}`.
-    const isVia = /Registry$/.test(spec.module) && by.answer?.constant === ':via' && by.names.includes(name);
-    return isVia ? [[by, { path: by.path, range: by.places.name }]] : [];
+    const isVia = /Registry$/.test(spec.module) && fn.answer?.constant === ':via' && fn.names.includes(name);
+    return isVia ? [[fn, { path: fn.path, range: fn.places.name }]] : [];
   });
   const isRepo = usesOneOf(code, spec.module, web.repos);
   const isJobs = spec.module === web.jobsChild || usesOneOf(code, spec.module, [web.jobsChild]);
   // Sockets are closed at once, but a request may run until the web server's drain ends.
   return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
     const seen = new Set<Summary>();
-    const isClient = (by: Summary): boolean => (onlyRequests ? clientOf(served, by) === 'request' : clientOf(served, by) !== undefined);
-    const found = uses.find(([by]) => isRunFor(code, by, isClient, seen));
+    const isClient = (fn: Summary): boolean => (onlyRequests ? clientOf(served, fn) === 'request' : clientOf(served, fn) !== undefined);
+    const found = uses.find(([fn]) => isRunFor(code, fn, isClient, seen));
     return found && { ...found[1], name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
   });
 }
@@ -151,14 +151,14 @@ const isPrepared = (call: Step): boolean =>
   runsElsewhere(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
 
 /** `seen` has the functions that have led nowhere. */
-function isRunFor(code: Code, start: Summary, isClient: (by: Summary) => boolean, seen: Set<Summary>): boolean {
+function isRunFor(code: Code, start: Summary, isClient: (fn: Summary) => boolean, seen: Set<Summary>): boolean {
   const ways = new Set([start]);
-  for (const by of ways) {
-    if (isClient(by)) return true;
-    if (seen.has(by) || seen.add(by).size > 4 * maxFunctions || by.callback !== undefined || by.name === '') continue;
-    for (const caller of callersOfFunction(code, by)) {
+  for (const fn of ways) {
+    if (isClient(fn)) return true;
+    if (seen.has(fn) || seen.add(fn).size > 4 * maxFunctions || fn.callback !== undefined || fn.name === '') continue;
+    for (const caller of callersOfFunction(code, fn)) {
       const call = stepAt(caller);
-      if (!runsElsewhere(call) && !call.under.includes('catch') && !looksFirst(caller.by)) ways.add(caller.by);
+      if (!runsElsewhere(call) && !call.under.includes('catch') && !looksFirst(caller.function)) ways.add(caller.function);
     }
   }
   return false;

@@ -1,6 +1,6 @@
 /** Ecto: a new balance that is computed here, and written by another function: `Accounts.update(user, %{balance: user.balance - price})`. */
 
-import { calleesOf, libraryOf, spotOf, stepAt } from '../../../analysis/calls/call-graph';
+import { calleesOf, callSiteOf, libraryOf, stepAt } from '../../../analysis/calls/call-graph';
 import { isRunByMany } from '../../../analysis/processes/entry-points';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
@@ -19,8 +19,8 @@ export function* handedSums(code: Code, file: FileFacts): Iterable<FieldUpdate> 
       const old = addedTo(definitionOf(file, value));
       if (!old || (key && textOf(key) !== old.name) || !sameValue(file, old.subject, row)) continue;
       const sum = { update, row, value, field: old.name, isMoney: false };
-      const spot = isWorth(sum) ? spotOf(file, update) : undefined;
-      if (spot && updatesWith(code, stepAt(spot), [0], [1]) && isRunByMany(code, file, update)) yield sum;
+      const site = isWorth(sum) ? callSiteOf(file, update) : undefined;
+      if (site && updatesWith(code, stepAt(site), [0], [1]) && isRunByMany(code, file, update)) yield sum;
     }
   }
 }

@@ -11,8 +11,8 @@ import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 
 export function isHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  const by = summaryAround(file, update.write.call);
-  if ((by && isTestSupport(by)) || isInTransaction(file, update) || isSeqlock(file, update, all)) return true;
+  const fn = summaryAround(file, update.write.call);
+  if ((fn && isTestSupport(fn)) || isInTransaction(file, update) || isSeqlock(file, update, all)) return true;
   return (isReadThrough(file, update) || isMemoFill(file, update)) && !isSumOf(file, update.write.value, update.read.call);
 }
 

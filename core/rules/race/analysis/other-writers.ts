@@ -1,6 +1,6 @@
 /** Whether code outside of a critical section writes the same data. */
 
-import { callersOfFunction, placeOf, type Spot, spotOf, spotsOf, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, callersOfFunction, callSiteOf, callSitesInFunction, placeOf, stepAt } from '../../../analysis/calls/call-graph';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
@@ -10,31 +10,31 @@ import { contains, type Range } from '../../../text/positions';
 
 /** Another call of a write of the same store that is not seen to name another table or key. Start-up code aside. */
 export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section: Range): boolean {
-  const spot = spotOf(file, write);
-  if (!spot) return false;
-  const own = stepAt(spot);
+  const site = callSiteOf(file, write);
+  if (!site) return false;
+  const own = stepAt(site);
   const isWrite = ({ calls }: Step): boolean =>
     calls === own.calls || (calls.startsWith(`${write.module}.`) && nounOfWrite(calls.slice(calls.lastIndexOf('.') + 1)) !== undefined);
   const writers = code
     .functionsOf(write.module ?? '')
     .filter(({ name }) => name === write.name || (!write.local && nounOfWrite(name) === ''));
   const others = writers[0]
-    ? writers.flatMap((callee) => callersOfFunction(code, callee)).filter(({ by }) => !writers.includes(by))
+    ? writers.flatMap((callee) => callersOfFunction(code, callee)).filter(({ function: fn }) => !writers.includes(fn))
     : code
-        .functionsOf(spot.by.module)
-        .flatMap(spotsOf)
+        .functionsOf(site.function.module)
+        .flatMap(callSitesInFunction)
         .filter((each) => isWrite(stepAt(each)));
   const namesOther = ({ args }: Step): boolean =>
     own.args
       .slice(0, Math.max(own.arity - 1, write.module === 'GenServer' ? 2 : 0))
       .some(({ constant }, at) => constant !== undefined && (args[at]?.constant ?? constant) !== constant);
-  const isInside = (each: Spot): boolean => placeOf(each).path === file.path && contains(section, placeOf(each).range);
+  const isInside = (each: CallSite): boolean => placeOf(each).path === file.path && contains(section, placeOf(each).range);
   return others.some(
     (each) =>
       !isInside(each) &&
-      !(each.by.isPrivate && callersOfFunction(code, each.by).length === 0) &&
+      !(each.function.isPrivate && callersOfFunction(code, each.function).length === 0) &&
       !namesOther(stepAt(each)) &&
       !stepAt(each).under.includes(':global.trans') &&
-      (each.by === spot.by || !/^(?:init|start|start_link)$/.test(each.by.name)),
+      (each.function === site.function || !/^(?:init|start|start_link)$/.test(each.function.name)),
   );
 }

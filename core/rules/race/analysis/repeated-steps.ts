@@ -1,6 +1,6 @@
 /** Ecto: what each of two requests does that have both passed a check, and what it costs that it happens twice. */
 
-import { libraryOf, placeOf, type Spot, searchFor, spotsIn, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, callSitesIn, libraryOf, placeOf, searchFor, stepAt } from '../../../analysis/calls/call-graph';
 import { clientOr, hasEffect } from '../../../analysis/calls/external-effects';
 import type { Entry } from '../../../analysis/processes/entry-points';
 import type { Race } from '../../../analysis/ranking';
@@ -53,20 +53,20 @@ export function doneTwice(
 /** What a function does that others notice each time. */
 export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: ProjectFacts | undefined): readonly Twice[] {
   const code = codeAround(file, project);
-  const spots = new Map(spotsIn(file, clause.body).map((spot) => [placeOf(spot).range.start, spot]));
+  const sites = new Map(callSitesIn(file, clause.body).map((site) => [placeOf(site).range.start, site]));
   const text = textOf(file, clause.range);
   return [...descendants(clause.body)].flatMap((at): readonly Twice[] => {
-    const spot = at.kind === 'call' ? spots.get(at.callee.start) : undefined;
-    if (at.kind !== 'call' || !spot) return [];
+    const site = at.kind === 'call' ? sites.get(at.callee.start) : undefined;
+    if (at.kind !== 'call' || !site) return [];
     const sum = additionBy(file, at, undefined, project);
     const stake: Stake = { kind: valuableIn(wordsIn(sum?.field ?? '')) ?? 'money' };
-    const does = seenByOthers(code, spot);
+    const does = seenByOthers(code, site);
     const changed: readonly Twice[] =
       sum && isWorth(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
     // A charge cannot be refunded in full twice.
     const isRefused =
       /idempoten/i.test(text) || (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !/\bamount\b/.test(text));
-    const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, spot);
+    const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, site);
     if (paid) return [{ what: `\`${at.name}\` runs twice`, isMild: true, at, stake: paid }];
     return does ? [...changed, { what: whatIs(stepAt(does)), isMild: true, at, isRefused }] : changed;
   });
@@ -77,15 +77,15 @@ const idempotence = /on_conflict|exists\?|idempoten/;
 const delivering = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 
 /** A function of the project that is named for paying or delivering, and adds a row, adds to one or asks another system each time. */
-function stakeOfStep(code: Code, spot: Spot): Stake | undefined {
-  const { module, name } = splitName(stepAt(spot).calls);
+function stakeOfStep(code: Code, site: CallSite): Stake | undefined {
+  const { module, name } = splitName(stepAt(site).calls);
   // `Credits.add` pays; `Credits.update_withdrawal` only changes a row of that context.
-  const named = module === spot.by.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
+  const named = module === site.function.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
   const kind = hasWord(named, paying) ? 'money' : hasWord(named, delivering) ? 'stock' : undefined;
   // `send_refund_email` tells of it.
   if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
-  const effect = accumulating(code, spot);
-  const mayFindItDone = code.mayReach(stepAt(spot).calls, idempotence, 1);
+  const effect = accumulating(code, site);
+  const mayFindItDone = code.mayReach(stepAt(site).calls, idempotence, 1);
   return effect && !mayFindItDone && !/Refund\.create/.test(stepAt(effect).calls) ? { kind } : undefined;
 }
 
@@ -133,8 +133,8 @@ export function raceOf(file: FileFacts, project: ProjectFacts | undefined, trans
   const isClaim = !twice || (setsOwner && twice.at !== update && precedes(file, update, twice.at));
   const ofRow: Stake | undefined = isPayment ? { kind: 'payment' } : isClaim ? { kind: 'ownership' } : undefined;
   // One LiveView takes a double click in turn, and of a unique job there is one for the row.
-  const meets = ({ by }: Entry): boolean =>
-    !isUniqueWorker(code, by.module) && (twice?.stake !== undefined || !isPayment || !knownBehaviours.get(by.behaviour ?? '')?.isProcess);
+  const meets = ({ function: fn }: Entry): boolean =>
+    !isUniqueWorker(code, fn.module) && (twice?.stake !== undefined || !isPayment || !knownBehaviours.get(fn.behaviour ?? '')?.isProcess);
   return { write: update, field, stake: twice?.stake ?? (twice?.isRefused ? undefined : ofRow), meets };
 }
 
@@ -147,6 +147,6 @@ export function stakeOfInsert(
   const code = codeAround(file, project);
   if (hasWord(lastPart(schema), payments) && !hasWord(lastPart(schema), /^(?:method|setting|account|config)s?$/))
     return { kind: 'payment' };
-  const others = spotsIn(file, branch).filter((spot) => placeOf(spot).range.start !== insert.callee.start);
-  return others.map((spot) => stakeOfStep(code, spot)).find(Boolean);
+  const others = callSitesIn(file, branch).filter((site) => placeOf(site).range.start !== insert.callee.start);
+  return others.map((site) => stakeOfStep(code, site)).find(Boolean);
 }

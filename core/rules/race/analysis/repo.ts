@@ -1,6 +1,6 @@
 /** Ecto: what keeps two writers of one row apart. */
 
-import { findIn, type Spot, searchFor, someWayTo, spotsIn } from '../../../analysis/calls/call-graph';
+import { type CallSite, callSitesIn, findIn, searchFor, someWayTo } from '../../../analysis/calls/call-graph';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
@@ -33,12 +33,12 @@ export function isLocked(file: FileFacts, e: Expr, project: ProjectFacts | undef
 const locked = onceInCode<string, boolean>();
 
 function holdsLock(code: Code, file: FileFacts, body: Expr): boolean {
-  const isHeld = ({ by }: Spot) => (by !== spot?.by && by.steps.some(takesLock)) || undefined;
-  const [spot] = spotsIn(file, body);
+  const isHeld = ({ function: fn }: CallSite) => (fn !== site?.function && fn.steps.some(takesLock)) || undefined;
+  const [site] = callSitesIn(file, body);
   return (
     holdsRowLock(body) ||
     findIn(locking, code, file, body, 1) !== undefined ||
-    (spot !== undefined && someWayTo(code, spot, isHeld, 2) !== undefined)
+    (site !== undefined && someWayTo(code, site, isHeld, 2) !== undefined)
   );
 }
 

@@ -1,6 +1,6 @@
 /** Who else writes a table of this node. */
 
-import { spotOf } from '../../../analysis/calls/call-graph';
+import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { entriesOf, isRunByMany } from '../../../analysis/processes/entry-points';
 import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -10,10 +10,12 @@ import { knownBehaviours } from '../../../libraries/functions';
 
 /** Whether the callers point to one owner: one server, or callbacks that the project dispatches itself, and no task or request. */
 export function mayHaveOneWriter(code: Code, file: FileFacts, write: Call): boolean {
-  const entries = entriesOf(code, spotOf(file, write));
+  const entries = entriesOf(code, callSiteOf(file, write));
   if (entries.some(({ kind }) => kind === 'task') || isRunByMany(code, file, write) || isWrittenByEveryNode(code, file, write))
     return false;
-  const servers = new Set(entries.flatMap(({ kind, by }) => (kind === 'callback' ? by.module : [])));
+  const servers = new Set(entries.flatMap(({ kind, function: fn }) => (kind === 'callback' ? fn.module : [])));
   const isDispatched = (module: string) => code.moduleNamed(module)?.behaviours.some((name) => !knownBehaviours.has(name));
-  return servers.size === 1 || (servers.size === 0 && entries.some(({ by, through }) => through.length > 0 && isDispatched(by.module)));
+  return (
+    servers.size === 1 || (servers.size === 0 && entries.some(({ function: fn, through }) => through.length > 0 && isDispatched(fn.module)))
+  );
 }

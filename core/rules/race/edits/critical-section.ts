@@ -5,7 +5,7 @@ import { hasEffect } from '../../../analysis/calls/external-effects';
 import { isInTask } from '../../../analysis/processes/entry-points';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedIn, bindingsUsedOutside } from '../../../analysis/values/bindings';
-import { calledFunction, callSitesOf, everyCallSeen } from '../../../analysis/values/data-flow';
+import { calledFunction, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, hasPart } from '../../../elixir/ir';
@@ -62,7 +62,7 @@ export function withoutHelpers(file: FileFacts, calls: readonly Call[], edits: r
   const [gone, unused] = [new Set(calls), new Set<FunctionDef>()];
   for (const call of gone) {
     const def = calledFunction(file, call);
-    if (!def || !everyCallSeen(file, def) || !callSitesOf(file, def).every((site) => gone.has(site))) continue;
+    if (!def || !everyCallSeen(file, def) || !localCallsOf(file, def).every((site) => gone.has(site))) continue;
     if (edits.some(({ newText }) => new RegExp(String.raw`(?<![\w.])${def.name.replace('?', '\\?')}\(`).test(newText))) continue;
     unused.add(def);
     for (const inner of def.clauses.flatMap(({ clause }) => callsBelow(clause))) gone.add(inner);

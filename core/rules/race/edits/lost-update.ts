@@ -1,6 +1,6 @@
 /** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set and a lock. */
 
-import { findIn, libraryOf, searchFor, spotOf } from '../../../analysis/calls/call-graph';
+import { callSiteOf, findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
 import { backingOf, isExternal } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
@@ -71,7 +71,7 @@ export function lostUpdateSuggestions(
     return [isHot ? undefined : lockFor(subject, isOneKey)].flatMap((each) => each ?? []);
   }
   // Nodes that are not connected each get the lock. A store that the project does not define may be external too.
-  const isOutside = isExternal(code, spotOf(file, call));
+  const isOutside = isExternal(code, callSiteOf(file, call));
   const isUnknown = isNamed(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
   const mayBeApart = (isOutside || isUnknown) && (!project || evidenceOf(project) !== 'signs');
   const optimistic = isAlone && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
@@ -96,9 +96,9 @@ const storing = searchFor(/./, (code, step) => /rows$|^(?:writes store|asks anot
 
 /** The read is answered from a copy on this node, and the write goes elsewhere: under a lock the copy is as stale as before. */
 function readsCache({ code, file, update: { read, write } }: Subject): boolean {
-  const [reading, writing] = [spotOf(file, read.call), spotOf(file, write.call)];
+  const [reading, writing] = [callSiteOf(file, read.call), callSiteOf(file, write.call)];
   if (!reading || !writing || !caching(code, reading)) return false;
-  return [reading, writing].some((spot) => storing(code, spot) !== undefined || isExternal(code, spot));
+  return [reading, writing].some((site) => storing(code, site) !== undefined || isExternal(code, site));
 }
 
 /** The arguments that say which value is written. */

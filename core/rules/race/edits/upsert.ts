@@ -1,6 +1,6 @@
 /** Ecto: inserts that leave a conflict to the database, and still return the row that is stored. */
 
-import { isRunBy, spotOf } from '../../../analysis/calls/call-graph';
+import { callSiteOf, isRunBy } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, definitionOf, precedes, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
@@ -69,15 +69,15 @@ export function firstRowSuggestions(file: FileFacts, project: ProjectFacts | und
   if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, insert, columns);
 
   const clause = functionClauseOf(file, insert);
-  const [retry, [row, options], spot] = [clause && retryOf(file, clause), insert.args, spotOf(file, insert)];
-  if (!clause || !retry || !row || options || !spot || !isRepo(insert)) return [];
+  const [retry, [row, options], site] = [clause && retryOf(file, clause), insert.args, callSiteOf(file, insert)];
+  if (!clause || !retry || !row || options || !site || !isRepo(insert)) return [];
   // A failed insert aborts the transaction around it.
   if (
     statementOf(file, insert) !== insert ||
     later[0] ||
     !endsFunction(file, insert) ||
     statementsAfter(file, insert)[0] ||
-    isRunBy(code, spot, 'transaction')
+    isRunBy(code, site, 'transaction')
   )
     return [];
   if (

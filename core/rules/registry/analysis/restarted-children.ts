@@ -1,6 +1,6 @@
 /** Whether a child is started again: by its supervisor, or by another process through that. */
 
-import { callersOf, type Spot, someWayTo, spotOf, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, callersOf, callSiteOf, someWayTo, stepAt } from '../../../analysis/calls/call-graph';
 import { type Makeup, makeupOf } from '../../../analysis/calls/value-composition';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
@@ -33,11 +33,11 @@ interface Restart {
 
 const restartsIn = (file: FileFacts): readonly Restart[] =>
   callsTo(file, [...restarting, ...starting]).flatMap((call) => {
-    const spot = spotOf(file, call);
-    if (!spot) return [];
-    const { module, name, arity } = spot.by;
+    const site = callSiteOf(file, call);
+    if (!site) return [];
+    const { module, name, arity } = site.function;
     const [supervisor, child] = [makeupOf(file, call.args.slice(0, 1)), makeupOf(file, call.args.slice(1))];
-    return { module, name, arity, at: spot.at, needsSpec: call.name === 'restart_child', supervisor, child };
+    return { module, name, arity, at: site.at, needsSpec: call.name === 'restart_child', supervisor, child };
   });
 
 /** The atoms that stand as `id:` in child specifications, with the modules that these name. */
@@ -76,24 +76,24 @@ export function isRestartedElsewhere(project: ProjectFacts, module: string): boo
   );
   // The supervisor drops the specification of a temporary child that returns `:ignore`.
   const isTemporary = code.moduleNamed(module)?.uses.some(({ options }) => options.restart === ':temporary');
-  const isPassed = (caller: Spot): boolean =>
+  const isPassed = (caller: CallSite): boolean =>
     stepAt(caller).args.some(({ constant }) => constant === module || ids.some((id) => constant === `:${id}`));
-  const reacts = ({ by }: Spot): true | undefined =>
-    /\.handle_(?:info|event)\//.test(by.callback ?? '') ||
-    code.functionsOf(by.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => watching.test(calls))) ||
+  const reacts = ({ function: fn }: CallSite): true | undefined =>
+    /\.handle_(?:info|event)\//.test(fn.callback ?? '') ||
+    code.functionsOf(fn.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => watching.test(calls))) ||
     undefined;
 
   return code.gather([/start_child\b/], restartsIn).some((restart) => {
-    const by = code.functionsOf(restart.module).find(({ name, arity }) => name === restart.name && arity === restart.arity);
-    if (!by?.steps[restart.at] || (restart.needsSpec && isTemporary)) return false;
-    const spot = { by, at: restart.at };
+    const fn = code.functionsOf(restart.module).find(({ name, arity }) => name === restart.name && arity === restart.arity);
+    if (!fn?.steps[restart.at] || (restart.needsSpec && isTemporary)) return false;
+    const site = { function: fn, at: restart.at };
     const child = makeupInProject(project, restart.module, restart.child);
     const { modules, atoms } = makeupInProject(project, restart.module, restart.supervisor);
     const isAnyChild =
       child.calls.some((name) => name.endsWith('.which_children')) && [...modules, ...atoms].some((name) => supervisors.includes(name));
     const isNamed =
       child.modules.includes(module) || child.calls.includes(`${module}.child_spec`) || ids.some((id) => child.atoms.includes(id));
-    const ways = isAnyChild || isNamed ? [spot] : child.isGiven ? callersOf(code, spot).filter(isPassed) : [];
+    const ways = isAnyChild || isNamed ? [site] : child.isGiven ? callersOf(code, site).filter(isPassed) : [];
     return ways.some((way) => someWayTo(code, way, reacts));
   });
 }

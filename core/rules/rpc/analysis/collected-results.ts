@@ -1,7 +1,7 @@
 /** Follows the result of a remote call through lists, tuples, accumulators and the functions of its file, to a use that takes it for a value. */
 
 import { usesOfPattern } from '../../../analysis/values/bindings';
-import { callSitesOf, capturesOf } from '../../../analysis/values/data-flow';
+import { capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, onceFor, type Part, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, calledName, type Expr, isAtom, isEnumeration } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
@@ -103,7 +103,7 @@ function returnedFrom(file: FileFacts, clause: Clause, layers: Layers): readonly
   if (holder) return holder.kind === 'fn' ? givenBy(file, holder, layers) : [{ e: holder, layers }];
   const def = functionClauseOf(file, clause)?.def;
   if (!def) return [];
-  return [...callSitesOf(file, def).map((e) => ({ e, layers })), ...capturesOf(file, def).flatMap((each) => givenBy(file, each, layers))];
+  return [...localCallsOf(file, def).map((e) => ({ e, layers })), ...capturesOf(file, def).flatMap((each) => givenBy(file, each, layers))];
 }
 
 /** What becomes of the results of a function that is an argument. */

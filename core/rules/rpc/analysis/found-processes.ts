@@ -1,6 +1,6 @@
 /** Processes that are found in the whole cluster, and handed on by functions of the project. */
 
-import { callersOfFunction, type Spot, stepAt, summaryAround } from '../../../analysis/calls/call-graph';
+import { type CallSite, callersOfFunction, stepAt, summaryAround } from '../../../analysis/calls/call-graph';
 import { gatherNamed } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
@@ -77,13 +77,13 @@ export const clusterSourceOf = (code: Code, file: FileFacts, e: Expr): Call | un
   [...takenFrom(file, e)].find((call) => isSearch(file, call) || finds(code, calledName(call)));
 
 /** A call that gives such a process to the function whose parameter this is. */
-export function handedIn(code: Code, file: FileFacts, e: Expr): Spot | undefined {
+export function handedIn(code: Code, file: FileFacts, e: Expr): CallSite | undefined {
   const source = parameterBehind(file, e);
   if (!source) return undefined;
-  const asksNot = ({ module, name }: Spot['by']): boolean => handingsOf(code, `${module}.${name}`).length > 0;
-  const by = summaryAround(file, e);
-  return (by && !by.callback && asksNot(by) ? callersOfFunction(code, by) : []).find((caller) => {
+  const asksNot = ({ module, name }: CallSite['function']): boolean => handingsOf(code, `${module}.${name}`).length > 0;
+  const fn = summaryAround(file, e);
+  return (fn && !fn.callback && asksNot(fn) ? callersOfFunction(code, fn) : []).find((caller) => {
     const [nearest] = stepAt(caller).args[source.index]?.from ?? [];
-    return typeof nearest === 'string' && finds(code, nearest) && asksNot(caller.by);
+    return typeof nearest === 'string' && finds(code, nearest) && asksNot(caller.function);
   });
 }

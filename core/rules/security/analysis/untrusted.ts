@@ -2,7 +2,7 @@
 
 import { behaviourTaking } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf, type Path } from '../../../analysis/values/bindings';
-import { calledFunction, callSitesOf, everyCallSeen, partOf, resultsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, everyCallSeen, localCallsOf, partOf, resultsOf } from '../../../analysis/values/data-flow';
 import { callsTo, type FileFacts, type FunctionClause, firstFound, moduleOf, onceFor } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, type Clause, children, type Expr, isVariable, keywordValue, tupleItems } from '../../../elixir/ir';
 import { functionsThat, libraryFunctions } from '../../../libraries/functions';
@@ -164,7 +164,7 @@ function fromParameter(
   if (entry) return entry;
   if (clause.patterns.length === 2 && index === 0 && def.name === 'handle_info') return fromMessage(clause, binding.at);
   if (hops === 0 || !everyCallSeen(search.file, def)) return undefined;
-  return firstFound(callSitesOf(search.file, def), (call) => {
+  return firstFound(localCallsOf(search.file, def), (call) => {
     const arg = call.args.length === def.arity ? call.args[index] : undefined;
     return arg && sourceOf(search, arg, path, hops - 1);
   });
