@@ -20,7 +20,6 @@ export type Condition =
 
 /** How the project settles a condition. */
 export interface Settled {
-  readonly condition: Condition;
   /** Whether it holds: then there is nothing to report. */
   readonly holds: boolean;
   /** What was found out, and where. */
@@ -33,9 +32,9 @@ const known = onceInCode<string, Settled>();
 export function settle(code: Code, condition: Condition): Settled {
   const answer = (): Settled => {
     try {
-      return apart(() => settledBy(answerTo(code, condition), condition));
+      return apart(() => settledBy(answerTo(code, condition)));
     } catch (error) {
-      if (error instanceof OutOfSteps) return { condition, holds: true, message: 'The project is too complex to analyse this.' };
+      if (error instanceof OutOfSteps) return { holds: true, message: 'The project is too complex to analyse this.' };
       throw error;
     }
   };
@@ -54,9 +53,9 @@ function keyOfCondition(condition: Condition): string {
   return `${unless} ${condition.cache} ${keyOf(condition.change.function)} ${stepAt(condition.change).calls} ${stepAt(condition.change).clause}`;
 }
 
-function settledBy({ holds, because, shows, at }: Answer, condition: Condition): Settled {
+function settledBy({ holds, because, shows, at }: Answer): Settled {
   const message = because ?? shows;
-  return { condition, holds, ...(message !== undefined && { message }), ...(at && { place: placeOf(at) }) };
+  return { holds, ...(message !== undefined && { message }), ...(at && { place: placeOf(at) }) };
 }
 
 function answerTo(code: Code, condition: Condition): Answer {

@@ -203,6 +203,11 @@ function judged(
   function* standing(findings: readonly Finding[], rule: Rule, { project }: Context): Iterable<Finding> {
     const told = new Set<string>();
     for (const finding of findings) {
+      if (finding.silencedBy) {
+        const { message, range, path = file.path } = finding.silencedBy;
+        settled.push({ ...finding, rule, by: { holds: true, message, place: { path, range } } });
+        continue;
+      }
       if (finding.about !== undefined && told.has(finding.about)) continue;
       const answers: Settled[] = [];
       for (const condition of finding.unless ?? []) {

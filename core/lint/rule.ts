@@ -122,6 +122,8 @@ export interface Finding {
   readonly suggestions?: () => readonly Suggestion[];
   /** It is reported unless one of them holds in the project; without a project it is not. */
   readonly unless?: readonly Condition[];
+  /** The guard that makes this code correct. The finding is not reported, and `--why` names the guard. */
+  readonly silencedBy?: Related | undefined;
   /** What it is about: of several findings of a rule about one thing only the first in the file is reported. */
   readonly about?: string;
   /** Findings of a rule with the same cause in one file are shown as one. The others are its related places, and keep their edits. */
