@@ -2,8 +2,9 @@
 
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
-import { type Answer, type CallSite, does, keyOf, onEveryWayTo, placeOf, stepAt } from './calls/call-graph';
+import { type Answer, type CallSite, does, keyOf, placeOf, stepAt } from './calls/call-graph';
 import { isLockedByCallers } from './processes/mutual-exclusion';
+import { onEveryWayTo } from './solver/ways';
 import { isBeside } from './sources/file-role';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
 import { isAskedByNoRequest } from './stores/request-state';

@@ -73,7 +73,17 @@ const borders: readonly Border[] = [
   {
     name: 'no folder of the analysis imports one that stands above or beside it',
     files: /^core\/analysis\//,
-    allows: layers('core/analysis', ['values sources', 'summaries', 'calls nodes', 'processes', 'stores', 'conditions', 'ranking']),
+    allows: layers('core/analysis', [
+      'values sources',
+      'summaries',
+      'calls',
+      'solver',
+      'nodes',
+      'processes',
+      'stores',
+      'conditions',
+      'ranking',
+    ]),
     refuses: [['core/analysis/values/origins', 'core/analysis/calls/call-graph']],
   },
   {

@@ -2,7 +2,8 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { callersOf, does, isRunBy, searchFor, stepAt } from '../../core/analysis/calls/call-graph';
+import { callersOf, does, searchFor, stepAt } from '../../core/analysis/calls/call-graph';
+import { isRunBy } from '../../core/analysis/solver/ways';
 import type { Code } from '../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';

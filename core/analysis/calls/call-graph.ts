@@ -262,34 +262,8 @@ export function runnersOf(file: FileFacts, call: Call | Capture): readonly strin
 /** More functions than these are not looked at: what so many use has no callers that would say something about it. */
 export const maxFunctions = 50;
 
-/** The nearest call for which `holds` is true, if every way to this one has such a call. Where it is undefined, the callers decide. */
-export function onEveryWayTo(code: Code, call: CallSite, holds: (site: CallSite) => boolean | undefined): CallSite | undefined {
-  const seen = new Set<Summary>();
-  const ways = new Set([call]);
-  let found: CallSite | undefined;
-  for (const site of ways) {
-    const answer = holds(site);
-    const callers = answer === undefined && seen.add(site.function).size <= maxFunctions ? callersOf(code, site) : [];
-    if (answer) found ??= site;
-    else if (callers.length === 0) return undefined;
-    for (const caller of callers) ways.add(caller);
-  }
-  return found;
-}
-
-/** Whether what runs a call does such a thing, `Repo.transaction(fn -> … end)`: where the call stands, or where its function is called. */
-export const isRunBy = (code: Code, site: CallSite, what: Doing): boolean =>
-  someWayTo(code, site, (each) => stepAt(each).under.some((name) => runsIn(code, name, what)) || undefined) !== undefined;
-
-/** This call, or one that leads to it, for which `holds` is true. Where it is false, the callers are not asked. */
-export function someWayTo(code: Code, call: CallSite, holds: (site: CallSite) => boolean | undefined, hops = depth): CallSite | undefined {
-  const answer = holds(call);
-  if (answer !== undefined || hops === 0) return answer ? call : undefined;
-  return firstFound(callersOf(code, call), (caller) => someWayTo(code, caller, holds, hops - 1));
-}
-
 /** Whether a function runs what it is given in that way: of a library, or one of the project that hands it on. */
-function runsIn(code: Code, name: string, what: Doing): boolean {
+export function runsIn(code: Code, name: string, what: Doing): boolean {
   const library = libraryOf(code, { calls: name });
   if (library) return library.does === what;
   return code

@@ -3,19 +3,10 @@
 import { collect, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours } from '../../libraries/functions';
-import {
-  type Answer,
-  type CallSite,
-  callersOfFunction,
-  depth,
-  onEveryWayTo,
-  placeOf,
-  runsElsewhere,
-  stepAt,
-  stepsIn,
-} from '../calls/call-graph';
+import { type Answer, type CallSite, callersOfFunction, depth, placeOf, runsElsewhere, stepAt, stepsIn } from '../calls/call-graph';
 import { type Entry, entriesOf, entriesOfFunction, isInTask, lifetimeOf } from '../processes/entry-points';
 import { type Instances, instancesOf } from '../processes/instances';
+import { onEveryWayTo } from '../solver/ways';
 import type { Code } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';

@@ -1,6 +1,7 @@
 /** What runs while a node or a process starts. */
 
-import { type CallSite, callSiteOf, someWayTo } from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf } from '../../analysis/calls/call-graph';
+import { someWayTo } from '../../analysis/solver/ways';
 import { codeAround } from '../../analysis/summaries/project-code';
 import type { Summary } from '../../analysis/summaries/summary';
 import type { FileFacts } from '../../elixir/facts';

@@ -1,4 +1,5 @@
-import { callSitesIn, findIn, isRunBy, placeOf, searchFor } from '../../analysis/calls/call-graph';
+import { callSitesIn, findIn, placeOf, searchFor } from '../../analysis/calls/call-graph';
+import { isRunBy } from '../../analysis/solver/ways';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { capturesOf, dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../elixir/facts';

@@ -1,4 +1,5 @@
-import { type CallSite, calleesOf, libraryOf, placeOf, someWayTo, stepsIn } from '../../analysis/calls/call-graph';
+import { type CallSite, calleesOf, libraryOf, placeOf, stepsIn } from '../../analysis/calls/call-graph';
+import { someWayTo } from '../../analysis/solver/ways';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';

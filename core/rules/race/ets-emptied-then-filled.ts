@@ -1,6 +1,7 @@
-import { callSiteOf, findIn, libraryOf, onEveryWayTo, searchFor } from '../../analysis/calls/call-graph';
+import { callSiteOf, findIn, libraryOf, searchFor } from '../../analysis/calls/call-graph';
 import { clientOr } from '../../analysis/calls/external-effects';
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
+import { onEveryWayTo } from '../../analysis/solver/ways';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';

@@ -1,6 +1,7 @@
-import { type CallSite, callSiteOf, isRunBy, placeOf, runsElsewhere, someWayTo, stepAt } from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../../analysis/calls/call-graph';
 import { isRunByMany } from '../../analysis/processes/entry-points';
 import { isLockedByCallers } from '../../analysis/processes/mutual-exclusion';
+import { isRunBy, someWayTo } from '../../analysis/solver/ways';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { parameterBehind } from '../../analysis/values/bindings';

@@ -5,12 +5,12 @@ import {
   callersOf,
   callSitesInFunction,
   findInFunction,
-  onEveryWayTo,
   placeOf,
   searchFor,
   stepAt,
 } from '../../../analysis/calls/call-graph';
 import { acrossFiles, makeupOf } from '../../../analysis/calls/value-composition';
+import { onEveryWayTo } from '../../../analysis/solver/ways';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../../analysis/summaries/summary';
 import { precedes } from '../../../analysis/values/data-flow';

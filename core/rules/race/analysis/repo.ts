@@ -1,6 +1,7 @@
 /** Ecto: what keeps two writers of one row apart. */
 
-import { type CallSite, callSitesIn, findIn, searchFor, someWayTo } from '../../../analysis/calls/call-graph';
+import { type CallSite, callSitesIn, findIn, searchFor } from '../../../analysis/calls/call-graph';
+import { someWayTo } from '../../../analysis/solver/ways';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';

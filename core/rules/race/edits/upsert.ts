@@ -1,6 +1,7 @@
 /** Ecto: inserts that leave a conflict to the database, and still return the row that is stored. */
 
-import { callSiteOf, isRunBy } from '../../../analysis/calls/call-graph';
+import { callSiteOf } from '../../../analysis/calls/call-graph';
+import { isRunBy } from '../../../analysis/solver/ways';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { branchesOf, calledFunction, definitionOf, precedes, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';

@@ -1,7 +1,8 @@
 /** Whether a child is started again: by its supervisor, or by another process through that. */
 
-import { type CallSite, callersOf, callSiteOf, someWayTo, stepAt } from '../../../analysis/calls/call-graph';
+import { type CallSite, callersOf, callSiteOf, stepAt } from '../../../analysis/calls/call-graph';
 import { type Makeup, makeupOf } from '../../../analysis/calls/value-composition';
+import { someWayTo } from '../../../analysis/solver/ways';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
