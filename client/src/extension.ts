@@ -1,5 +1,5 @@
 /** The extension: starts the server and offers the commands. The same for a desktop and for a browser. */
-import { commands, EventEmitter, type ExtensionContext, window } from 'vscode';
+import { CancellationError, commands, EventEmitter, type ExtensionContext, window } from 'vscode';
 import { type BaseLanguageClient, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
   drillFindingCommand,
@@ -11,6 +11,7 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../core/workspace/protocol';
+import { discardCancelledPulls } from './cancelled-pulls';
 import { codeActionsOf } from './code-actions';
 import { createConfiguration } from './configuration';
 import { createCrashes, offerLog } from './crashes';
@@ -73,11 +74,10 @@ export async function activate(
     diagnosticPullOptions: { onChange: true, onSave: true },
     middleware: {
       provideCodeActions: codeActionsOf(() => started),
-      async provideDiagnostics(document, previous, token, next) {
-        const report = await next(document, previous, token);
-        linted.fire();
-        return report;
-      },
+      ...discardCancelledPulls(
+        () => new CancellationError(),
+        () => linted.fire(),
+      ),
     },
   });
 

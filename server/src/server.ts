@@ -26,7 +26,7 @@ import { rules } from '../../core/rules/index';
 import { isNotebook } from '../../core/text/livebook';
 import { innermost } from '../../core/workspace/around';
 import { configurationName } from '../../core/workspace/configurations';
-import type { FileSystem } from '../../core/workspace/files';
+import { type FileSystem, textOf } from '../../core/workspace/files';
 import { nameOf, pathWithin, placeIn } from '../../core/workspace/places';
 import {
   type ClusterFacts,
@@ -163,6 +163,11 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     return true;
   }
 
+  /** After Don't Save the stored text holds again. Versions cannot tell: an editor may open a document with a restored, unsaved text. */
+  async function refreshIfDiscarded(closed: TextDocument): Promise<void> {
+    if ((await textOf(files, placeOf(URI.parse(closed.uri)))) !== closed.getText()) diagnostics.refresh();
+  }
+
   documents.onDidOpen(({ document }) => diagnostics.opened(document));
   documents.onDidChangeContent(({ document }) => {
     if (fileChanged(document.uri) && !isElixir(document)) diagnostics.refresh();
@@ -177,7 +182,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     diagnostics.refresh();
   });
   documents.onDidClose(({ document }) => {
-    fileChanged(document.uri);
+    if (fileChanged(document.uri)) guard(connection, `Closing ${document.uri}`, refreshIfDiscarded(document));
     diagnostics.closed(document);
   });
   documents.listen(connection);

@@ -99,3 +99,24 @@ test('a client that is published to is told of the other files without a save', 
   await editor.change(uri(app), application.replace('[Shop.Leader]', '[{Highlander, Shop.Leader}]'));
   await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length === 0);
 });
+
+test("after Don't Save, a client that is published to is told of the other files", async (t) => {
+  const [app, leader] = ['lib/shop/application.ex', 'lib/shop/leader.ex'] as const;
+  const { editor, uri } = await opened(t, inMemory, [app, leader], { capabilities: isPublishedTo });
+  await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length > 0);
+  await editor.change(uri(app), application.replace('[Shop.Leader]', '[{Highlander, Shop.Leader}]'));
+  await editor.published(uri(leader), ({ diagnostics }) => diagnostics.length === 0);
+  const earlier = new Set(editor.publications);
+  await editor.close(uri(app));
+  const { diagnostics } = await editor.published(uri(leader), (params) => !earlier.has(params));
+  assert.equal(diagnostics[0]?.code, 'global-name-already-started');
+});
+
+test("after Don't Save of a text that was restored unsaved, a client that pulls is asked to pull again", async (t) => {
+  const [leader, helper] = ['lib/shop/leader.ex', 'lib/shop/names.ex'] as const;
+  const { editor, uri, rulesOf } = await opened(t, inMemory, [leader]);
+  await editor.open(uri(helper), names.replace('name}}', '{name, node()}}}'));
+  assert.deepEqual(await rulesOf(leader), []);
+  await Promise.all([editor.refresh(), editor.close(uri(helper))]);
+  assert.deepEqual(await rulesOf(leader), started);
+});

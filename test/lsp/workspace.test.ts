@@ -150,6 +150,18 @@ test('a pull of the workspace that waits can be cancelled, and does not keep the
   assert.equal(await ended, 0);
 });
 
+test('a client that kept only part of a cancelled pull gets the rest without a change', async (t) => {
+  const folder = temporaryFolder(t, 'shop');
+  const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all' } });
+  const kept = previousOf(await pullWorkspace(editor)).filter(({ uri }) => !uri.endsWith('/election.ex'));
+  assert.deepEqual(summaryOf(folder, await pullWorkspace(editor, kept)), [['lib/shop/election.ex', 2]]);
+
+  // A client that never keeps this result id is not answered in a loop.
+  const pending = pullWorkspace(editor, kept);
+  await editor.changeFiles([{ uri: uriOf(folder, 'lib/shop/clock.ex'), type: FileChangeType.Changed }]);
+  assert.equal((await pending).items.length, 5);
+});
+
 /** Says that it shows progress, and keeps what it was told. */
 async function watchful(t: TestContext, folder: string, settings: unknown) {
   const capabilities = { ...pulls, window: { workDoneProgress: true } };

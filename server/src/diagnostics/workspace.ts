@@ -78,6 +78,18 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
   const waiting = new Set<() => void>();
   const asked = new Set<{ readonly since: number; answer(summary: WorkspaceSummary): void }>();
   let stopped = false;
+  /** The files that were reported since the client last showed what it holds. */
+  const unconfirmed = new Set<string>();
+
+  /** A client that cancels a pull discards what is on its way. Each report is repeated once, so a client that keeps no result ids cannot loop. */
+  function lostReports(previous: ReadonlyMap<string, string>): WorkspaceDocumentDiagnosticReport[] {
+    const closed = [...unconfirmed].filter((uri) => !documents.get(uri));
+    unconfirmed.clear();
+    return closed.flatMap((uri) => {
+      const report = reports.last(uri, previous.get(uri));
+      return report?.kind === 'full' ? { ...report, uri, version: null } : [];
+    });
+  }
 
   function touched(): void {
     generation++;
@@ -112,6 +124,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       // Reading a large project for the first time takes longer than anybody has to wait who gave up.
       const diagnostics = await Promise.race([linting, scan.cancelled]);
       if (diagnostics === undefined) return;
+      unconfirmed.add(name);
       scan.files++;
       scan.findings += diagnostics.length;
       yield { ...reports.of(name, diagnostics, previous.get(name)), uri: name, version: document?.version ?? null };
@@ -189,7 +202,10 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       // A token that was cancelled before it came here tells nobody any more.
       // A client that has nothing yet is not kept waiting, unless the user wanted no more.
       const isKnown = scanned === generation && (previousResultIds.length > 0 || givenUp === generation);
+      const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
       if (isKnown && !token.isCancellationRequested) {
+        const lost = lostReports(previous);
+        if (lost.length > 0) return { items: lost };
         await new Promise<void>((resume) => {
           waiting.add(resume);
           token.onCancellationRequested(() => resume());
@@ -197,7 +213,6 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       }
       if (stopped) return { items: [] };
       const items: WorkspaceDocumentDiagnosticReport[] = [];
-      const previous = new Map(previousResultIds.map(({ uri, value }) => [uri, value]));
       await scanWorkspace(previous, token, (report) => {
         items.push(report);
         if (progress && items.length >= batch) progress.report({ items: items.splice(0) });
