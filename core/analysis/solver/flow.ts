@@ -1,0 +1,186 @@
+/**
+ * Where a value comes from, in the whole project. A rule names the sources, its own steps and the barriers; variables, patterns, collections, calls,
+ * defaults, attributes, `Ecto.Multi`, state, messages, replies, ETS and a child's options are followed for it.
+ *
+ *     const shrinking = defineFlow('shrinking nodes', {
+ *       from: (_file, e) => e.kind === 'call' && doesAny(e, 'lists nodes') && calledName(e),
+ *       through: (_file, e) => (e.kind === 'call' && counting.has(calledName(e)) ? each(e.args.slice(0, 1), []) : undefined),
+ *       stopAt: (_file, e) => settings.has(calledName(e)),
+ *     });
+ *     const { verdict, sources } = shrinking.into(file, total, project?.code);
+ *
+ * `Flow` in `values/flow/backward.ts` describes these functions, and `Selector` in `parts.ts` the paths. They see one file, and what `from` returns is
+ * plain data: each file answers for its own part of the way, and the cache records that answer.
+ */
+
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { step } from '../../elixir/step-budget';
+import type { Place } from '../../text/positions';
+import { lastPart } from '../sources/project-sources';
+import type { Code, Find } from '../summaries/project-code';
+import { type End, type Flow, type Frame, type Port, partsAt, traceBack, type Visit } from '../values/flow/backward';
+import { each, type Part, type Selectors } from '../values/flow/parts';
+
+export interface Source<Found> {
+  readonly found: Found;
+  readonly at: Place;
+  /** Only in the file that asks. */
+  readonly expr: Expr | undefined;
+  /** The last expression of the asking file before the way first leaves it; else the source. */
+  readonly exit: Expr;
+  /** One place in each function on the way, from the use to the source. */
+  readonly path: readonly Place[];
+}
+
+export interface Answer<Found> {
+  /** `yes`: some way leads to a source. `no`: all end in literals and barriers. */
+  readonly verdict: 'yes' | 'no' | 'unknown';
+  /** The nearest first. */
+  readonly sources: readonly Source<Found>[];
+  /** How the other ways end; empty where the value comes only from sources. */
+  readonly ends: ReadonlySet<End['kind']>;
+}
+
+export interface ProjectFlow<Found> {
+  /** Traces the part `path` of `e`; without `code`, within the file. */
+  into(file: FileFacts, e: Expr, code?: Code, path?: Selectors): Answer<Found>;
+}
+
+/** What a file is asked: about a port, or about an argument of one of its calls. */
+type Question = readonly [Port | Resumed, Selectors];
+type Resumed = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
+
+interface Reached {
+  readonly id: number;
+  readonly path: readonly Place[];
+}
+
+/** The part of the ways that lies in one file. */
+interface Leg<Found> {
+  readonly file: string;
+  readonly sources: readonly (Reached & { readonly found: Found })[];
+  readonly ends: readonly (Reached & Omit<End, 'at'> & { readonly frames: readonly Frame[] })[];
+}
+
+interface Way<Found> {
+  readonly leg: Leg<Found>;
+  readonly before: readonly Place[];
+  readonly exit: Expr | undefined;
+  /** The calls in other files that were entered, innermost last. */
+  readonly callers: readonly { readonly file: string; readonly call: number; readonly frames: readonly Frame[] }[];
+}
+
+/** How many parts of ways are followed, and how many calls deep into other files. */
+const legLimit = 40;
+const callLimit = 3;
+
+/** The name tells flows apart in the cache, so define each once, at the top level. */
+export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<Found> {
+  const finds = new Map<string, Find<unknown>>();
+
+  function legsIn(file: FileFacts, [port, path]: Question): readonly Leg<Found>[] {
+    const call = port.kind === 'resumed' ? file.byId[port.call] : undefined;
+    const [parts, frames] =
+      port.kind === 'resumed'
+        ? [each([call?.kind === 'call' ? call.args[port.index] : undefined], path), port.frames]
+        : partsAt(file, port, path);
+    return parts.length > 0 ? [legOf(file, flow, parts, frames)] : [];
+  }
+
+  /** The legs in the asking file and in the others that `gather` names. */
+  function ask(file: FileFacts, question: Question, gather: (find: Find<unknown>) => readonly unknown[]): readonly Leg<Found>[] {
+    const key = `flow ${name} ${JSON.stringify(question)}`;
+    let find = finds.get(key);
+    if (!find) finds.set(key, (find = findFor(key, question)));
+    return (gather(find) as readonly Leg<Found>[]).filter((leg) => leg.file !== file.path);
+  }
+
+  // The cache knows a function by its source.
+  const findFor = (key: string, question: Question) => Object.assign((file: FileFacts) => legsIn(file, question), { toString: () => key });
+
+  function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = []): Answer<Found> {
+    const ways: Way<Found>[] = [{ leg: legOf(file, flow, [[e, path]], []), before: [], exit: undefined, callers: [] }];
+    const [sources, ends, asked] = [new Map<string, Source<Found>>(), new Set<End['kind']>(), new Set<string>()];
+    for (const { leg, before, exit, callers } of ways) {
+      const exprOf = ({ id }: Reached) => (leg.file === file.path ? file.byId[id] : undefined);
+      for (const source of leg.sources) {
+        const [expr, key, path] = [exprOf(source), `${leg.file} ${source.id}`, [...before, ...source.path]];
+        if (!sources.has(key)) sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr ?? e, path });
+      }
+      for (const end of leg.ends) {
+        step();
+        const [port, path = []] = end.port ?? [];
+        const isCut = ways.length > legLimit || (port?.kind === 'result' && callers.length >= callLimit);
+        if (!port || !code || isCut) {
+          if (!end.isSupplied || isCut) ends.add(end.kind);
+          continue;
+        }
+        const caller = port.kind === 'caller' ? callers.at(-1) : undefined;
+        const entered = { file: leg.file, call: end.id, frames: end.frames };
+        const next = port.kind === 'result' ? [...callers, entered] : caller ? callers.slice(0, -1) : [];
+        const resumed = caller &&
+          port.kind === 'caller' && { kind: 'resumed' as const, call: caller.call, index: port.index, frames: caller.frames };
+        const question: Question = [resumed || port, path];
+        const key = JSON.stringify([question, caller?.file, next]);
+        if (asked.has(key)) continue;
+        asked.add(key);
+        const own = (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question) : [];
+        const others = ask(file, question, (find) => {
+          if (!caller) return gatherFor(code, port, find);
+          return caller.file === file.path ? [] : code.gatherIn(caller.file, find);
+        });
+        const legs = [...own, ...others.filter((other) => other.file !== leg.file)];
+        if (legs.length === 0 && !end.isSupplied) ends.add(end.kind);
+        for (const leg of legs) ways.push({ leg, before: [...before, ...end.path], exit: exit ?? exprOf(end), callers: next });
+      }
+    }
+    const isOpen = [...ends].some((kind) => kind !== 'literal' && kind !== 'barrier');
+    return { verdict: sources.size > 0 ? 'yes' : isOpen ? 'unknown' : 'no', sources: [...sources.values()], ends };
+  }
+
+  return { into };
+}
+
+function legOf<Found>(file: FileFacts, flow: Flow<Found>, parts: readonly Part[], frames: readonly Frame[]): Leg<Found> {
+  const { sources, ends } = traceBack(file, flow, parts, frames);
+  return {
+    file: file.path,
+    sources: sources.map(({ found, at }) => ({ found, id: at.e.id, path: placesTo(file, at) })),
+    ends: ends.map(({ at, ...end }) => ({ ...end, id: at.e.id, frames: at.frames, path: end.port ? placesTo(file, at) : [] })),
+  };
+}
+
+/** The last expression that the way visits in each function. */
+function placesTo(file: FileFacts, last: Visit): readonly Place[] {
+  const kept = [last.e];
+  for (let at = last.previous; at; at = at.previous) {
+    if (functionClauseOf(file, at.e) !== functionClauseOf(file, kept[0] as Expr)) kept.unshift(at.e);
+  }
+  return kept.map(({ range: { start, end } }) => ({ path: file.path, range: { start, end } }));
+}
+
+/** Asks the files that may pass something into a port. */
+function gatherFor(code: Code, port: Port, find: Find<unknown>): readonly unknown[] {
+  if (port.kind === 'caller') return [];
+  const last = lastPart(port.module).replace(/\W/g, '');
+  const where = (pattern: string) => code.gather([last, new RegExp(pattern.replaceAll('MODULE', String.raw`[\w.]*\b${last}\b`))], find);
+  switch (port.kind) {
+    case 'result':
+    case 'reply':
+      return code.gatherAt(port.module, find);
+    case 'argument':
+      if (!/^(?:start_link|child_spec)$/.test(port.name)) return code.gatherCalling(`${port.module}.${port.name}`, find);
+      return where(String.raw`\{\s*MODULE,|\b${last}\.${port.name}\b`);
+    case 'init':
+      return where(String.raw`\.start(?:_link)?\(\s*MODULE`);
+    case 'message':
+      return where(String.raw`(?:call|cast|send|send_after)\(\s*(?:\{(?::global, )?)?MODULE`);
+    case 'table':
+      return port.name ? code.gather([':ets.insert', lastPart(port.name)], find) : [];
+    case 'term':
+      return port.module ? [] : code.gather([':persistent_term.put', port.name], find);
+    default:
+      return [];
+  }
+}

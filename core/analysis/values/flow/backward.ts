@@ -1,0 +1,369 @@
+/** Follows a value back to where it is made, within one file. `solver/flow.ts` goes on in the other files. */
+
+import {
+  callsTo,
+  type FileFacts,
+  type FunctionClause,
+  type FunctionDef,
+  findFunction,
+  findModule,
+  functionClauseOf,
+  parentOf,
+} from '../../../elixir/facts';
+import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
+import { step } from '../../../elixir/step-budget';
+import { bindingOf } from '../bindings';
+import { branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf } from '../data-flow';
+import { answersOf } from '../result-branches';
+import { argumentParts, resultParts, returnedBy } from './containers';
+import { below, each, everything, isWildcard, type Part, patternAround, placeIn, type Selectors, underKey, values, within } from './parts';
+import { childOptionsIn, keyOf, type Place, placeRead, tagIn, writesTo } from './places';
+
+/**
+ * What a rule says of its values. Each function is asked about the part `path` of `e`, for every expression on the way, in this order. A parameter or
+ * a received message is visited as its whole pattern.
+ */
+export interface Flow<Found> {
+  /** A barrier: the value is not followed past it. */
+  stopAt?(file: FileFacts, e: Expr, path: Selectors): boolean;
+  /** A source: what there is to say of it. It is not followed further. */
+  from?(file: FileFacts, e: Expr, path: Selectors): Found | false | undefined;
+  /** A step of the rule's own, in place of the usual one. */
+  through?(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined;
+  /** The result of an operator, an interpolation or an unknown function comes from all its operands. */
+  readonly isComputed?: boolean;
+  /** How many nested calls are remembered, so that a parameter leads back only to the call that was entered. 3 by default. */
+  readonly frames?: number;
+  /** How many expressions are visited before the answer is unknown. */
+  readonly limit?: number;
+}
+
+/** A call that was entered, by ids; `call` is undefined for one in another file. */
+export interface Frame {
+  readonly def: number;
+  readonly call: number | undefined;
+  readonly arity: number;
+}
+
+export interface Visit {
+  readonly e: Expr;
+  readonly path: Selectors;
+  readonly frames: readonly Frame[];
+  /** The visit that led here, nearer to the use. */
+  readonly previous: Visit | undefined;
+}
+
+type Named = { readonly module: string; readonly name: string; readonly arity: number };
+
+/** Where a value enters a file. */
+export type Port =
+  | Place
+  | (Named & { readonly kind: 'result' })
+  | (Named & { readonly kind: 'argument'; readonly index: number })
+  /** An argument of the call through which the file was entered. */
+  | { readonly kind: 'caller'; readonly index: number };
+
+/** Where a way ends without a source. At a `literal` and a `barrier` it is certain that none lies behind. */
+export interface End {
+  readonly kind: 'literal' | 'barrier' | 'operator' | 'call' | 'parameter' | 'message' | 'stored' | 'unknown';
+  readonly at: Visit;
+  /** Other files may know more about this part of the port. */
+  readonly port?: readonly [Port, Selectors] | undefined;
+  /** This file has callers or writers, which were followed. */
+  readonly isSupplied?: boolean;
+}
+
+export interface Trace<Found> {
+  /** The nearest first. */
+  readonly sources: readonly { readonly found: Found; readonly at: Visit }[];
+  readonly ends: readonly End[];
+  readonly visits: readonly Visit[];
+}
+
+/** A place or a parameter with more writers than this is not followed, unless the flow has no limit. */
+const writerLimit = 28;
+const pathLimit = 6;
+
+export function traceBack<Found>(file: FileFacts, flow: Flow<Found>, start: readonly Part[], frames: readonly Frame[] = []): Trace<Found> {
+  return new Tracer(file, flow).run(start, frames);
+}
+
+/** The parameter whose whole pattern `e` is. */
+export function parameterAt(file: FileFacts, e: Expr): { readonly owner: FunctionClause; readonly index: number } | undefined {
+  const owner = file.owners.get(file.parents[e.id] ?? -1);
+  const index = owner?.clause.patterns.indexOf(e) ?? -1;
+  return owner && index >= 0 ? { owner, index } : undefined;
+}
+
+const idOf = (def: FunctionDef): number => def.clauses[0]?.clause.id ?? -1;
+
+const defaultOf = (def: FunctionDef, index: number): Expr | undefined =>
+  def.clauses.find(({ defaults }) => defaults.has(index))?.defaults.get(index);
+
+/** Which of so many arguments a parameter gets; -1 where it has its default. The last defaults are left out first. */
+export function positionOf(def: FunctionDef, index: number, arity: number): number {
+  if (arity === def.arity) return index;
+  const all = Array.from({ length: def.arity }, (_, at) => at);
+  const omitted = all.filter((at) => defaultOf(def, at)).slice(arity - def.arity);
+  return all.filter((at) => !omitted.includes(at)).indexOf(index);
+}
+
+/** What a file passes into a port, and the frame in which that stands. */
+export function partsAt(file: FileFacts, port: Port, path: Selectors): readonly [readonly Part[], Frame[]] {
+  if (port.kind === 'caller') return [[], []];
+  if (port.kind === 'result') {
+    const module = findModule(file, port.module);
+    const def = module && findFunction(module, port.name, port.arity);
+    const bodies = def?.clauses.map(({ clause }) => clause.body) ?? [];
+    return [each(bodies, path), def ? [{ def: idOf(def), call: undefined, arity: port.arity }] : []];
+  }
+  if (port.kind === 'argument') {
+    const passed = callsTo(file, [`${port.module}.${port.name}/${port.arity}`]).map(({ args }) => args[port.index]);
+    const isChild = port.arity === 1 && /^(?:start_link|child_spec)$/.test(port.name);
+    return [each([...passed, ...(isChild ? (childOptionsIn(file).get(port.module) ?? []) : [])], path), []];
+  }
+  const parts = writesTo(file, port).flatMap(({ way, value, from }) => {
+    const rest = below(way, path);
+    return rest ? each([value], [...from, ...rest]) : [];
+  });
+  return [parts, []];
+}
+
+class Tracer<Found> {
+  private readonly sources: { found: Found; at: Visit }[] = [];
+  private readonly ends: End[] = [];
+  private readonly visits: Visit[] = [];
+  private readonly seen = new Set<string | number>();
+  private readonly file: FileFacts;
+  private readonly flow: Flow<Found>;
+  private readonly limit: number;
+  private readonly writers: number;
+
+  constructor(file: FileFacts, flow: Flow<Found>) {
+    this.file = file;
+    this.flow = flow;
+    this.limit = flow.limit ?? 1000;
+    this.writers = Number.isFinite(this.limit) ? writerLimit : this.limit;
+  }
+
+  run(start: readonly Part[], frames: readonly Frame[]): Trace<Found> {
+    const { file, flow, sources, ends, visits } = this;
+    this.add(start, undefined, frames);
+    for (const [count, at] of visits.entries()) {
+      step();
+      const { e, path } = at;
+      if (count > this.limit || path.length > pathLimit) this.end('unknown', at);
+      else if (flow.stopAt?.(file, e, path)) this.end('barrier', at);
+      else {
+        const found = flow.from?.(file, e, path);
+        if (found !== undefined && found !== false) sources.push({ found, at });
+        else this.add(flow.through?.(file, e, path) ?? this.inputsOf(at), at, at.frames);
+      }
+    }
+    return { sources, ends, visits };
+  }
+
+  private add(parts: readonly Part[], previous: Visit | undefined, frames: readonly Frame[]): readonly Part[] {
+    for (const [e, path] of parts) {
+      const key = path.length + frames.length === 0 ? e.id : `${e.id} ${path.join()} ${frames.map(({ call }) => call ?? 'outer').join()}`;
+      if (!this.seen.has(key)) this.visits.push({ e, path, frames, previous });
+      this.seen.add(key);
+    }
+    return [];
+  }
+
+  private end(kind: End['kind'], at: Visit, port?: End['port'], isSupplied = false): readonly Part[] {
+    this.ends.push({ kind, at, port, isSupplied });
+    return [];
+  }
+
+  /** A value that is made here has no inputs, but its parts may have. */
+  private made(at: Visit, parts: readonly Part[]): readonly Part[] {
+    return at.path.length === 0 && parts.length === 0 ? this.end('literal', at) : parts;
+  }
+
+  private computed(kind: End['kind'], at: Visit, port?: End['port']): readonly Part[] {
+    const operands = this.flow.isComputed ? children(at.e).flatMap((e) => (e.kind === 'fn' ? returnedBy(this.file, e) : e)) : [];
+    if (kind === 'call' || operands.length === 0) this.end(kind, at, port);
+    return each(operands, [everything]);
+  }
+
+  /** The parts from which this one is directly taken. */
+  private inputsOf(at: Visit): readonly Part[] {
+    const { file } = this;
+    const { e, path } = at;
+    const parent = parentOf(file, e);
+    if (parent?.kind === 'clause' && parent.patterns.includes(e)) {
+      const holder = parentOf(file, parent);
+      const parameter = parameterAt(file, e);
+      if (parameter) return this.ofParameter(at, parameter.owner, parameter.index);
+      if (holder?.kind === 'fn') return this.ofArgument(at, holder, parent.patterns.indexOf(e));
+      if (holder?.kind !== 'cond') return this.end(holder?.kind === 'receive' ? 'message' : 'unknown', at);
+    }
+    switch (e.kind) {
+      case 'variable':
+        return this.ofVariable(at, e);
+      case 'attribute': {
+        const written = definitionsOf(file, e);
+        return written.length > 0 ? each(written, path) : this.end('unknown', at);
+      }
+      case 'field':
+        return [[e.subject, [`.${e.name}`, ...path]]];
+      case 'access':
+        return [[e.subject, [...underKey(e.key), ...path]]];
+      case 'tuple':
+      case 'pair':
+      case 'list':
+      case 'map':
+        return this.made(at, partsOfConstructor(file, e, path));
+      case 'string':
+      case 'charlist':
+      case 'sigil':
+      case 'bitstring':
+        return path[0] === everything || this.flow.isComputed ? each(children(e), [everything]) : this.made(at, []);
+      case 'for': {
+        const start = e.options.filter(({ key }) => !isAtom(key, 'uniq')).map(({ value }) => value);
+        const bodies = e.clauses.map(({ body }) => body);
+        return this.made(at, [...each([...start, ...bodies], path), ...(bodies.length > 0 ? [] : within(['item'], e.body, path))]);
+      }
+      case 'binary':
+        if (/^(?:\|\||or|\+\+)$/.test(e.operator)) return each([e.left, e.right], path);
+        if (/^(?:&&|and|--)$/.test(e.operator)) return each([e.operator === '--' ? e.left : e.right], path);
+        return this.computed('operator', at);
+      case 'unary':
+        return e.operator === '^' ? [[e.operand, path]] : this.computed('operator', at);
+      case 'call':
+        return this.ofCall(at, e);
+      case 'apply': {
+        const results = returnedBy(file, e.fun);
+        return results.some(({ kind }) => kind === 'capture') || bindingOf(file, e.fun)?.source.from !== 'value'
+          ? this.computed('call', at)
+          : each(results, path);
+      }
+      case 'capture':
+        return this.end('call', at, e.module ? [{ kind: 'result', module: e.module, name: e.name, arity: e.arity }, path] : undefined);
+      case 'unknown':
+        return this.end('unknown', at);
+      default: {
+        // Without `else`, a `with` returns the value that did not match.
+        const unmatched = e.kind === 'with' && e.otherwise.length === 0 && /:error$/.test(path[0] ?? '') ? arrowValuesOf(e) : [];
+        const ends = e.kind === 'block' ? e.body.slice(-1) : (branchEndsOf(e) ?? []);
+        return this.made(at, each([...ends, ...unmatched], path));
+      }
+    }
+  }
+
+  private ofVariable(at: Visit, variable: Variable): readonly Part[] {
+    const binding = bindingOf(this.file, variable);
+    if (!binding) return this.end('unknown', at);
+    const { source, clause } = binding;
+    const [pattern, way] = patternAround(this.file, binding.at);
+    const path = [...way, ...at.path];
+    const holder = clause && parentOf(this.file, clause);
+    if (source.from === 'value') return [[source.expr, path]];
+    if (source.from === 'accumulator') {
+      return each([source.initial, ...(holder && 'clauses' in holder ? holder.clauses.map(({ body }) => body) : [])], path);
+    }
+    const call = holder && parentOf(this.file, holder);
+    const isUpdate = call?.kind === 'call' && call.name.startsWith('update');
+    return source.from === 'element' && !isUpdate ? [[source.expr, ['item', ...path]]] : [[pattern, path]];
+  }
+
+  private ofCall(at: Visit, call: Call): readonly Part[] {
+    const { file } = this;
+    const { path, frames } = at;
+    const def = calledFunction(file, call);
+    if (def) {
+      const frame = { def: idOf(def), call: call.id, arity: call.args.length };
+      const isNew = frames.length < (this.flow.frames ?? 3) && frames.every((other) => other.def !== frame.def);
+      const bodies = clausesCalledBy(file, call).map(({ body }) => body);
+      return this.add(each(bodies, path), at, isNew ? [...frames, frame] : frames);
+    }
+    const read = placeRead(file, call, path);
+    if (read) return [...this.ofPlace(at, read.place, read.path), ...(read.fallback ?? [])];
+    const parts = resultParts(file, call, path);
+    if (parts && (parts.length > 0 || !this.flow.isComputed || call.module === 'Ecto.Multi')) return this.made(at, parts);
+    const { module, name, args } = call;
+    return this.computed('call', at, module ? [{ kind: 'result', module, name, arity: args.length }, path] : undefined);
+  }
+
+  /** What this file writes to a place, in whichever call. */
+  private ofPlace(at: Visit, place: Place, path: Selectors): readonly Part[] {
+    const { length } = writesTo(this.file, place);
+    const key = `${keyOf(place)} ${path.join()}`;
+    if (this.seen.has(key)) return [];
+    this.seen.add(key);
+    if (length > this.writers * (place.kind === 'state' ? 5 : 1)) return this.end('unknown', at);
+    const kind = place.kind === 'message' ? 'message' : place.kind === 'reply' ? 'call' : 'stored';
+    this.end(kind, at, [place, path], length > 0);
+    return this.add(partsAt(this.file, place, path)[0], at, []);
+  }
+
+  /** What a function is given by the calls that take it as an argument, or that apply it. */
+  private ofArgument(at: Visit, fun: Expr, index: number): readonly Part[] {
+    const { file } = this;
+    const takers = answersOf(file, fun).flatMap((use) => parentOf(file, use) ?? []);
+    return takers.flatMap((taker) => {
+      if (taker.kind === 'match' || taker.kind === 'block') return [];
+      if (taker.kind === 'apply') return each([taker.args[index]], at.path);
+      if (taker.kind !== 'call') return this.end('unknown', at);
+      const read = placeRead(file, taker, at.path, index);
+      return read ? this.ofPlace(at, read.place, read.path) : (argumentParts(taker, index, at.path) ?? this.end('unknown', at));
+    });
+  }
+
+  private ofParameter(at: Visit, { def }: FunctionClause, index: number): readonly Part[] {
+    const { file } = this;
+    const { path, frames } = at;
+    const module = def.module.name;
+    const passedBy = (calls: readonly Call[]) =>
+      each(
+        calls.map(({ args }) => args[positionOf(def, index, args.length)] ?? defaultOf(def, index)),
+        path,
+      );
+    const calls = localCallsOf(file, def);
+    const top = frames.at(-1);
+    if (top?.def === idOf(def)) {
+      const position = positionOf(def, index, top.arity);
+      const call = file.byId[top.call ?? -1];
+      if (call?.kind === 'call') this.add(passedBy([call]), at, frames.slice(0, -1));
+      else if (position < 0) this.add(each([defaultOf(def, index)], path), at, []);
+      else this.end('parameter', at, [{ kind: 'caller', index: position }, path]);
+      const own = def.clauses.flatMap((clause) => callsTo(file, [`${module}.${def.name}`], clause));
+      return passedBy(own.filter((each) => calledFunction(file, each) === def && functionClauseOf(file, each)?.def === def));
+    }
+    if (def.callback !== undefined) {
+      if (def.name === 'init') return this.ofPlace(at, { kind: 'init', module, name: '' }, path);
+      if (index === def.arity - 1) return this.ofPlace(at, { kind: 'state', module, name: '' }, path);
+      return this.ofPlace(at, { kind: 'message', module, name: `${def.name} ${index === 0 ? tagIn(at.e) : '?'}` }, path);
+    }
+    if (calls.length > this.writers) return this.end('unknown', at);
+    const captures = capturesOf(file, def).filter(({ arity }) => arity === def.arity);
+    const captured = captures.flatMap((capture) => this.ofArgument(at, capture, index));
+    if (def.kind === 'defp') return calls.length + captures.length > 0 ? [...passedBy(calls), ...captured] : this.end('parameter', at);
+    const passed = [...each([defaultOf(def, index)], path), ...captured];
+    const ports: Port[] = [];
+    for (let arity = def.minArity; arity <= def.arity; arity++) {
+      const position = positionOf(def, index, arity);
+      if (position >= 0) ports.push({ kind: 'argument', module, name: def.name, arity, index: position });
+    }
+    for (const port of ports) passed.push(...partsAt(file, port, path)[0]);
+    const isSupplied = passed.some(([e]) => functionClauseOf(file, e)?.def !== def || e === defaultOf(def, index));
+    for (const port of ports) this.end('parameter', at, [port, path], isSupplied);
+    return passed;
+  }
+}
+
+/** A field that a map or a keyword list sets hides that of its base. */
+function partsOfConstructor(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+  const held = children(e);
+  const parts = held.flatMap((child) => {
+    const key = child.kind === 'pair' ? underKey(child.key) : values;
+    const isByName = child.kind === 'pair' && key !== values && (e.kind === 'map' || path[0] !== 'item');
+    return isByName ? within(key, child.value, path) : within(placeIn(e, child) ?? [], child, path);
+  });
+  if (e.kind !== 'map' || isWildcard(path) || !path[0]?.startsWith('.')) return parts;
+  if (e.pairs.some(({ key }) => underKey(key)[0] === path[0])) return parts.filter(([part]) => part !== e.base);
+  const initial = e.struct?.kind === 'alias' && !e.base ? findModule(file, e.struct.name)?.struct?.get(path[0].slice(1)) : undefined;
+  return [...parts, ...each([initial], path.slice(1))];
+}

@@ -1,0 +1,146 @@
+/** How the functions of `Map`, `Enum`, `Ecto.Multi` and their like move values into and out of collections. */
+
+import { type FileFacts, findFunction, findModule } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, pairsOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import { definitionOf, resultsOf, resultsOfFunction } from '../data-flow';
+import { accessPathOf, below, each, isWildcard, type Part, type Selectors, underKey, values, within } from './parts';
+
+/** What a function that is passed as an argument returns. */
+export function returnedBy(file: FileFacts, given: Expr | undefined): readonly Expr[] {
+  const fun = given?.kind === 'variable' ? definitionOf(file, given) : given;
+  if (fun?.kind === 'fn') return fun.clauses.flatMap(({ body }) => resultsOf(body));
+  const module = fun?.kind === 'capture' ? findModule(file, fun.module) : undefined;
+  const def = module && fun?.kind === 'capture' ? findFunction(module, fun.name, fun.arity) : undefined;
+  return def ? resultsOfFunction(def) : fun ? [fun] : [];
+}
+
+/** The result has all or some of the items of the first argument. */
+export const keepsItems =
+  /^(?:(?:Enum|Stream|Map|MapSet|List|Keyword)\.(?:filter|reject|delete|drop|take|take_while|drop_while|take_random|slice|sort|sort_by|shuffle|reverse|uniq|uniq_by|dedup|to_list|keydelete|from_struct|flatten|wrap|validate!)|Kernel\.(?:tl|tap|dbg)|:lists\.(?:u?sort|reverse)|Task\.await(?:_many)?)$/;
+export const picksItem = /^(?:Enum\.(?:find|at|fetch!|min|max|min_by|max_by|random)|List\.(?:first|last|keyfind)|Kernel\.hd)$/;
+export const dropsItems =
+  /^(?:Enum\.(?:each|any\?|all\?|count|empty\?)|Map\.has_key\?|Kernel\.(?:map_size|length|is_nil|is_integer|is_map|is_map_key|is_list))$/;
+
+const setsField = (call: Call): boolean =>
+  /^(?:Map|Keyword)\.(?:put|put_new|replace!?)$/.test(calledName(call)) || doesAny(call, 'sets field');
+
+/** Where the part `path` of a call's result comes from; undefined for a function that is not known. */
+export function resultParts(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+  const name = calledName(call).replace(/^Keyword\.(?=get|fetch|pop|update|merge|new|keys|values)/, 'Map.');
+  const [first, second, third] = call.args;
+  if (!first) return /^(?:Map|MapSet|Ecto\.Multi)\.new$/.test(name) ? [] : undefined;
+  const same: Part = [first, path];
+  const fromFunction = (place: Selectors) => returnedBy(file, call.args.at(-1)).flatMap((e) => within(place, e, path));
+  const stored = (place: Selectors) => [below(place, path)].flatMap((rest) => (rest ? each([first], [...underKey(second), ...rest]) : []));
+  if (keepsItems.test(name)) return [same];
+  if (picksItem.test(name)) return [[first, ['item', ...path]]];
+  if (dropsItems.test(name)) return [];
+  if (call.module === 'Ecto.Multi') return changesOf(file, call, path);
+  if (doesAny(call, 'transaction') && call.module !== ':mnesia') {
+    const result = call.name === 'transaction' || definitionOf(file, first).kind !== 'fn' ? ['1/2:ok'] : [];
+    return returnedBy(file, first).flatMap((e) => within(result, e, path));
+  }
+  if (setsField(call) && call.module !== undefined && third) {
+    const place = underKey(second);
+    return [...(place !== values && place[0] === path[0] && call.name !== 'put_new' ? [] : [same]), ...within(place, third, path)];
+  }
+  switch (name) {
+    case 'Map.update':
+    case 'Map.update!':
+      return [same, ...fromFunction(underKey(second)), ...within(underKey(second), call.args[3] && third, path)];
+    case 'Kernel.put_in':
+    case 'Kernel.update_in': {
+      const [root, way] = accessPathOf(call) ?? [];
+      return root && way && [[root, path], ...(call.name === 'put_in' ? within(way, call.args.at(-1), path) : fromFunction(way))];
+    }
+    case 'Kernel.get_in': {
+      const [root, way] = accessPathOf(call) ?? [];
+      return root && way && [[root, [...way, ...path]]];
+    }
+    case 'Map.get':
+    case 'Map.fetch!':
+      return [...stored([]), ...each([third], path)];
+    case 'Map.get_lazy':
+      return [...stored([]), ...fromFunction([])];
+    case 'Map.fetch':
+      return stored(['1/2:ok']);
+    case 'Map.pop':
+    case 'Map.pop!':
+      return [...stored(['0/2']), ...within(['0/2'], third, path), ...within(['1/2'], first, path)];
+    case 'Map.keys':
+    case 'Map.values':
+      return each([first], path.length === 0 ? [] : ['item', call.name === 'keys' ? '0/2' : '1/2', ...(below(['item'], path) ?? path)]);
+    case 'Enum.split_with':
+    case 'Map.split_with':
+      return [[first, isWildcard(path) ? path : path.slice(1)]];
+    case 'Map.new':
+    case 'MapSet.new':
+    case 'Enum.map':
+    case 'Stream.map':
+      return second ? fromFunction(['item']) : [same];
+    case 'MapSet.put':
+    case 'List.insert_at':
+      return [same, ...within(['item'], call.args.at(-1), path)];
+    case 'Enum.into':
+      return [...each([second], path), ...(third ? fromFunction(['item']) : [same])];
+    case 'Enum.flat_map':
+    case 'Kernel.then':
+    case 'Agent.get':
+    case 'Task.async':
+      return fromFunction([]);
+    case 'Enum.reduce':
+    case 'List.foldl':
+      return third && [...each([second], path), ...fromFunction([])];
+    case ':ets.foldl':
+    case ':ets.foldr':
+      return each([second, ...returnedBy(file, first)], path);
+    case 'Kernel.struct':
+    case 'Kernel.struct!':
+    case 'Map.merge':
+      if (third) return undefined;
+      return each(pairsOf(second).some(({ key }) => underKey(key)[0] === path[0] && path[0] !== 'item') ? [second] : call.args, path);
+    case 'Enum.concat':
+      return second ? each(call.args, path) : [[first, ['item', ...path]]];
+    case 'Kernel.max':
+    case 'Kernel.min':
+      return each(call.args, path);
+    case 'Kernel.elem': {
+      const index = second && definitionOf(file, second);
+      return index?.kind === 'integer' ? [[first, [`${index.value}/`, ...path]]] : undefined;
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** An `Ecto.Multi` stands for its changes: the result of each step under the step's name. */
+function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+  const [multi, name, value] = call.args;
+  if (/^(?:merge|append|prepend)$/.test(call.name)) return each([multi, ...returnedBy(file, name)], path);
+  if (path[0] === 'step') {
+    if (call.name === 'put') return each([value], path.slice(1));
+    return call.name === 'run' && call.args.length === 3 ? each(returnedBy(file, value), ['1/2:ok', ...path.slice(1)]) : undefined;
+  }
+  const place = underKey(name && definitionOf(file, name));
+  const rest = below(place, path);
+  return [
+    ...(rest && place !== values && !isWildcard(path) ? [] : each([multi], path)),
+    ...each([rest && call], ['step', ...(rest ?? [])]),
+  ];
+}
+
+/** What a call passes to the function that it is given, as argument `index`. */
+export function argumentParts(call: Call, index: number, path: Selectors): readonly Part[] | undefined {
+  const [first, second] = call.args;
+  if (!first) return undefined;
+  if (call.module === 'Ecto.Multi') return index === (call.name === 'run' ? 1 : 0) ? [[first, path]] : undefined;
+  if (/^Kernel\.(?:then|tap)$/.test(calledName(call))) return [[first, path]];
+  if (calledName(call) === 'Kernel.update_in') {
+    const [root, way] = accessPathOf(call) ?? [];
+    return root && way && [[root, [...way, ...path]]];
+  }
+  if (/^(?:Map|Keyword)\.update/.test(calledName(call))) return [[first, [...underKey(second), ...path]]];
+  if (/^(?:fold[lr]|reduce)$/.test(call.name) && index === 1) return each([second], path);
+  return index === 0 && /^(?:Enum|Stream|Map|Task)$/.test(call.module ?? '') ? [[first, ['item', ...path]]] : undefined;
+}

@@ -1,0 +1,105 @@
+/** Names a value inside another one. A map is a collection of `{key, value}` tuples, as it is to `Enum`. */
+
+import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, stringValue, tagOf } from '../../../elixir/ir';
+
+/**
+ * Selects a part of a value: `item` of a collection, `.name` a field, `1/2` the second of a pair, `1/` the second of any tuple, `1/2:ok` the second of
+ * `{:ok, _}`, `step` the result of one step of an `Ecto.Multi`; or one of the two wildcards.
+ */
+export type Selector = string;
+
+/** Outermost first; empty for the value itself. */
+export type Selectors = readonly Selector[];
+
+/** An expression, and the way to a value inside it. */
+export type Part = readonly [Expr, Selectors];
+
+/** The value and all that it contains. */
+export const everything = '**';
+/** The same without named fields. */
+export const unnamed = '*';
+/** The values of a map. */
+export const values: Selectors = ['item', '1/2'];
+
+export const isWildcard = ([first]: Selectors): boolean => first === everything || first === unnamed;
+
+/** The same part of each expression. */
+export const each = (exprs: readonly (Expr | undefined)[], path: Selectors): readonly Part[] =>
+  exprs.filter((e) => e !== undefined).map((e) => [e, path]);
+
+/** The way to what is stored under a key. */
+export function underKey(key: Expr | undefined): Selectors {
+  const name = key?.kind === 'atom' ? key.value : stringValue(key);
+  return name === undefined ? values : [`.${name}`];
+}
+
+export function positionIn(tuple: Expr & { kind: 'tuple' }, item: Expr): Selector {
+  const tag = tagOf(tuple);
+  return `${tuple.items.indexOf(item)}/${tuple.items.length}${tag === undefined ? '' : `:${tag}`}`;
+}
+
+/** Whether two selectors may name the same part. */
+export function overlap(a: Selector, b: Selector): boolean {
+  if (a === b || !/^\d/.test(a)) return a === b;
+  const other = b.split(/[/:]/);
+  return a.split(/[/:]/).every((piece, at) => !piece || !other[at] || piece === other[at]);
+}
+
+/** What is left of `path` inside the part at `place`; undefined where it leads elsewhere. */
+export function below(place: Selectors, path: Selectors): Selectors | undefined {
+  for (const [at, selector] of place.entries()) {
+    const wanted = path[at];
+    if (wanted === everything || (wanted === unnamed && !selector.startsWith('.'))) return [wanted];
+    if (wanted === undefined || !overlap(selector, wanted)) return undefined;
+  }
+  return path.slice(place.length);
+}
+
+/** The part `path` of something that holds `e` at `place`. */
+export function within(place: Selectors, e: Expr | undefined, path: Selectors): readonly Part[] {
+  const rest = e && below(place, path);
+  return e && rest ? [[e, rest]] : [];
+}
+
+/** Where a tuple, a list, a map or a pair holds one of its children; undefined for any other parent. */
+export function placeIn(parent: Expr, child: Expr): Selectors | undefined {
+  if (parent.kind === 'tuple') return [positionIn(parent, child)];
+  if (parent.kind === 'pair') return [parent.key === child ? '0/2' : '1/2'];
+  if (parent.kind === 'list') return parent.tail === child ? [] : ['item'];
+  if (parent.kind !== 'map') return undefined;
+  return parent.base === child ? [] : parent.struct === child ? ['.__struct__'] : ['item'];
+}
+
+/** The whole pattern in which a variable is bound, and the way from there to the variable. */
+export function patternAround(file: FileFacts, variable: Expr): Part {
+  let [pattern, path]: Part = [variable, []];
+  for (let parent = parentOf(file, pattern); parent && !/^(?:clause|arrow)$/.test(parent.kind); parent = parentOf(file, pattern)) {
+    if (parent.kind === 'match' && !isInPattern(file, parent)) break;
+    const isNamed = pattern.kind === 'pair' && underKey(pattern.key) !== values;
+    if (pattern.kind === 'pair' && isNamed) path = [...underKey(pattern.key), ...path.slice(1)];
+    else path = [...(placeIn(parent, pattern) ?? []), ...path];
+    pattern = parent;
+  }
+  return [pattern, path];
+}
+
+function isInPattern(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'clause') return parent.patterns.includes(e) && parentOf(file, parent)?.kind !== 'cond';
+  if ((parent?.kind === 'match' || parent?.kind === 'arrow') && parent.pattern === e) return true;
+  return parent !== undefined && /^(?:tuple|list|map|pair|match)$/.test(parent.kind) && isInPattern(file, parent);
+}
+
+/** The collection and the way into it that `put_in(a.b[c], …)` or `put_in(a, [:b, c], …)` names. */
+export function accessPathOf({ args, name }: Call): Part | undefined {
+  const [target, keys] = args;
+  if (args.length === (name === 'get_in' ? 2 : 3))
+    return target && keys?.kind === 'list' ? [target, keys.items.flatMap(underKey)] : undefined;
+  const path: Selector[] = [];
+  let root = target;
+  for (; root?.kind === 'field' || root?.kind === 'access'; root = root.subject) {
+    path.unshift(...(root.kind === 'field' ? [`.${root.name}`] : underKey(root.key)));
+  }
+  return root && [root, path];
+}

@@ -1,0 +1,163 @@
+/** The places through which values pass outside of calls: process state, Agents, ETS tables, messages and replies, the options of a child. */
+
+import { addToGroup, callsTo, type FileFacts, findModule, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
+import { definitionOf } from '../data-flow';
+import { returnedBy } from './containers';
+import { each, type Part, type Selectors } from './parts';
+
+export interface Place {
+  readonly kind: 'state' | 'agent' | 'table' | 'term' | 'init' | 'message' | 'reply';
+  /** The module that it belongs to; empty for a named table or a term. */
+  readonly module: string;
+  /** Of a table, a key, or a request; a message has its handler before it: `handle_cast put`. */
+  readonly name: string;
+}
+
+/** The part `from` of `value` becomes the part `way` of a place. */
+export interface Write {
+  readonly place: Place;
+  readonly way: Selectors;
+  readonly value: Expr;
+  readonly from: Selectors;
+}
+
+export const keyOf = ({ kind, module, name }: Place): string => `${kind} ${module} ${name}`;
+
+/** The position of the new state in what a callback returns. */
+const states = ['1/:ok', '1/:noreply', '2/:reply', '1/:keep_state', '2/:next_state'];
+
+const storing = [
+  ...[':ets.insert', ':ets.insert_new', 'Process.put', ':persistent_term.put', 'Kernel.send', 'Process.send_after'],
+  ...['start', 'start_link', 'update', 'cast', 'get_and_update'].map((name) => `Agent.${name}`),
+  ...['start', 'start_link', 'cast', 'call'].map((name) => `GenServer.${name}`),
+  'Supervisor.start_link/3',
+];
+
+const writesIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly Write[]> => {
+  const writes = new Map<string, Write[]>();
+  for (const write of [...callsTo(file, storing).flatMap((call) => storedBy(file, call)), ...file.modules.flatMap(returnedIn)]) {
+    addToGroup(writes, keyOf(write.place), write);
+  }
+  return writes;
+});
+
+export const writesTo = (file: FileFacts, place: Place): readonly Write[] => writesIn(file).get(keyOf(place)) ?? [];
+
+/** The states and replies that the callbacks of a module return. */
+function returnedIn({ name: module, functions }: ModuleDef): readonly Write[] {
+  return functions
+    .flatMap((def) => (def.callback === undefined ? [] : def.clauses))
+    .flatMap(({ def, clause: { body: value, patterns } }) => [
+      ...states.map((at): Write => ({ place: { kind: 'state', module, name: '' }, way: [], value, from: [at] })),
+      ...(def.name === 'handle_call' ? ['1/:reply', '2/4:stop'] : []).map(
+        (at): Write => ({ place: { kind: 'reply', module, name: tagIn(patterns[0]) }, way: [], value, from: [at] }),
+      ),
+    ]);
+}
+
+/** What a message, or a pattern for one, begins with. */
+export function tagIn(e: Expr | undefined): string {
+  return e?.kind === 'match' ? tagIn(e.pattern) || tagIn(e.value) : (atomOrTagOf(e) ?? '');
+}
+
+const ownModule = (file: FileFacts, e: Expr): string => moduleOf(file, e)?.name ?? '';
+
+/** A table by its name; all tables that a module reaches through a variable or a field count as one. */
+export function tableOf(file: FileFacts, e: Expr): Place {
+  const made = definitionOf(file, e);
+  const name = made.kind === 'atom' ? made.value : made.kind === 'alias' ? made.name : '';
+  return { kind: 'table', module: name ? '' : ownModule(file, e), name };
+}
+
+function termOf(file: FileFacts, { module }: Call, key: Expr): Place {
+  const name = definitionOf(file, key);
+  return { kind: 'term', module: module === 'Process' ? ownModule(file, key) : '', name: tagOf(name) ?? textOf(file, name.range) };
+}
+
+/** The module of the server that a call addresses: the one that it names, or else the caller's own, as in a client function. */
+function serverOf(file: FileFacts, server: Expr): string {
+  const made = definitionOf(file, server);
+  const named = made.kind === 'tuple' ? made.items[tagOf(made) === 'global' ? 1 : 0] : made;
+  const own = moduleOf(file, server);
+  const isServer = own?.functions.some(({ callback }) => callback !== undefined);
+  return named?.kind === 'alias' && (findModule(file, named.name) || !isServer || !named.name.startsWith(`${own?.name}.`))
+    ? named.name
+    : (own?.name ?? '');
+}
+
+/** What a call stores or sends to a process of the project; nothing if it is no such call. */
+export function storedBy(file: FileFacts, call: Call): readonly Write[] {
+  const [first, second] = call.args;
+  if (!first) return [];
+  const all = (place: Place, written: readonly (Expr | undefined)[], way: Selectors = [], from: Selectors = []) =>
+    each(written, from).map(([value]) => ({ place, way, value, from }));
+  const agent = (): Place => ({ kind: 'agent', module: ownModule(file, call), name: '' });
+  const message = (module: string, handler: string) =>
+    all({ kind: 'message', module, name: `${handler} ${tagIn(second && definitionOf(file, second))}` }, [second]);
+  switch (calledName(call)) {
+    case ':ets.insert':
+    case ':ets.insert_new':
+      return all(tableOf(file, first), [second], second && /^(?:list|for)$/.test(definitionOf(file, second).kind) ? [] : ['item']);
+    case 'Process.put':
+    case ':persistent_term.put':
+      return all(termOf(file, call, first), [second]);
+    case 'Agent.start':
+    case 'Agent.start_link':
+      return all(agent(), returnedBy(file, first));
+    case 'Agent.update':
+    case 'Agent.cast':
+      return all(agent(), returnedBy(file, second));
+    case 'Agent.get_and_update':
+      return all(agent(), returnedBy(file, second), [], ['1/2']);
+    case 'GenServer.start':
+    case 'GenServer.start_link':
+    case 'Supervisor.start_link':
+      return first.kind === 'list' ? [] : all({ kind: 'init', module: serverOf(file, first), name: '' }, [second]);
+    case 'GenServer.cast':
+    case 'GenServer.call':
+      return message(serverOf(file, first), `handle_${call.name}`);
+    case 'Kernel.send':
+    case 'Process.send_after':
+      if (first.kind === 'alias') return message(first.name, 'handle_info');
+      return calledName(definitionOf(file, first)) === 'Kernel.self' ? message(ownModule(file, call), 'handle_info') : [];
+    default:
+      return [];
+  }
+}
+
+export interface Read {
+  readonly place: Place;
+  readonly path: Selectors;
+  readonly fallback?: readonly Part[];
+}
+
+/** The place that a call returns a part of; with `argument`, the place that it passes to its function. */
+export function placeRead(file: FileFacts, call: Call, path: Selectors, argument?: number): Read | undefined {
+  const [first, second, third] = call.args;
+  const name = calledName(call);
+  if (!first) return undefined;
+  if (argument !== undefined) {
+    if (call.module === 'Agent') return { place: { kind: 'agent', module: ownModule(file, call), name: '' }, path };
+    return /^:ets\.fold[lr]$/.test(name) && third && argument === 0 ? { place: tableOf(file, third), path: ['item', ...path] } : undefined;
+  }
+  if (/^:ets\.(?:lookup|tab2list|match_object|take)$/.test(name)) return { place: tableOf(file, first), path };
+  if (name === ':ets.lookup_element' && third?.kind === 'integer') {
+    return { place: tableOf(file, first), path: ['item', `${third.value - 1}/`, ...path], fallback: each([call.args[3]], path) };
+  }
+  if (name === 'GenServer.call' && second) {
+    return { place: { kind: 'reply', module: serverOf(file, first), name: tagIn(definitionOf(file, second)) }, path };
+  }
+  if (!/^(?:Process|:persistent_term)\.get$/.test(name)) return undefined;
+  return { place: termOf(file, call, first), path, fallback: each([second], path) };
+}
+
+/** The `argument` of each `{Module, argument}`, by module: a supervisor passes it to `start_link/1`. */
+export const childOptionsIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly Expr[]> => {
+  const options = new Map<string, Expr[]>();
+  for (const e of file.exprs) {
+    const [module, argument, other] = e.kind === 'tuple' ? e.items : [];
+    if (module?.kind === 'alias' && argument && !other) addToGroup(options, module.name, argument);
+  }
+  return options;
+});
