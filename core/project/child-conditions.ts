@@ -1,8 +1,9 @@
 /** Whether all nodes start a child, or a condition decides that. */
 
-import { bindingAt, usesOf } from '../analysis/values/bindings';
+import { inFile, sitesLeadingTo } from '../analysis/solver/ways';
+import { usesOfPattern } from '../analysis/values/bindings';
 import { calledFunction, dependenciesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../analysis/values/data-flow';
-import { exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
+import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { childrenIn } from './children';
 import type { ChildPlace, ProjectFacts } from './project';
@@ -25,7 +26,7 @@ const isSetAtBoot = ({ config }: ProjectFacts, key: string): boolean =>
 const conditionalChildren = (file: FileFacts) =>
   childrenIn(file).flatMap(({ range }) => {
     const child = exprsAt(file, range).at(-1);
-    const conditions = child ? conditionsOf(file, child, 4) : [];
+    const conditions = child ? conditionsOf(file, child) : [];
     if (conditions.length === 0) return [];
     const inputs = conditions.flatMap((condition) => [...dependenciesOf(file, condition)]);
     const calls = exprsRunBy(file, inputs).filter((e): e is Call => e.kind === 'call' && !calledFunction(file, e));
@@ -40,23 +41,18 @@ const conditionalChildren = (file: FileFacts) =>
   });
 
 /** The conditions on the way from an expression to the supervisor, through variables and the functions of its file. */
-function conditionsOf(file: FileFacts, e: Expr, hops: number): readonly Expr[] {
-  const onEveryWay = (ways: readonly Expr[]): readonly Expr[] => {
-    const each = hops > 0 ? ways.map((way) => conditionsOf(file, way, hops - 1)) : [];
-    return each.every((conditions) => conditions.length > 0) ? each.flat() : [];
-  };
-  const conditions: Expr[] = [];
-  for (const [parent, at] of stepsUpFrom(file, e)) {
-    conditions.push(...conditionsAt(file, parent, at));
-    const binding = parent.kind === 'match' ? bindingAt(file, parent.pattern) : undefined;
-    const uses = binding ? usesOf(file, binding) : [];
-    // What both branches of one condition use is started in any case.
-    if (uses.length === 1) conditions.push(...onEveryWay(uses));
-  }
-  const def = functionClauseOf(file, e)?.def;
-  const sites = def ? localCallsOf(file, def) : [];
-  const choices = def && def.clauses.length > 1 ? sites.flatMap(({ args }) => args) : [];
-  return [...conditions, ...choices, ...(sites.length === 1 ? onEveryWay(sites) : [])];
+function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
+  const callsOf = inFile(file).callers;
+  // A value that both branches of one condition use is started in any case, so only single uses are followed.
+  const callers = (e: Expr): readonly Expr[] =>
+    [...[...ancestorsOf(file, e)].map((above) => (above.kind === 'match' ? usesOfPattern(file, above.pattern) : [])), callsOf(e)]
+      .filter((uses) => uses.length === 1)
+      .flat();
+  return sitesLeadingTo([child], { callers, limits: { hops: 4 } }).flatMap((e) => {
+    const def = functionClauseOf(file, e)?.def;
+    const choices = def && def.clauses.length > 1 ? localCallsOf(file, def).flatMap(({ args }) => args) : [];
+    return [...[...stepsUpFrom(file, e)].flatMap(([parent, at]) => conditionsAt(file, parent, at)), ...choices];
+  });
 }
 
 function conditionsAt(file: FileFacts, parent: Expr, at: Expr): readonly Expr[] {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { isRun } from '../../core/analysis/calls/reachability';
+import { isRun } from '../../core/analysis/processes/reachability';
 import { summaryOf } from '../../core/analysis/summaries/summary-reads';
 import { createExtractor } from '../../core/elixir/extract';
 import { parsedProject } from '../support/project';

@@ -19,6 +19,7 @@ import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
 import type { CallSite, FileSummary, Step, Summary, Term } from '../summaries/summary';
 import { summaryOf } from '../summaries/summary-reads';
+import { overlap } from '../values/pattern-matching';
 
 export type { CallSite };
 
@@ -80,25 +81,18 @@ export function calleesOf(code: Code, call: Asked): readonly Summary[] {
 const takes = ({ minArity, arity }: Summary, given: number): boolean => minArity <= given && given <= arity;
 
 /** Whether the clause of a callback may take the message of a call: always, but where both begin with different atoms. */
-function mayTake(callee: Summary, clause: number, { args = [] }: Asked): boolean {
-  const message = callee.heads[clause]?.[0];
-  const sent = messageOf(callee, args);
-  return !isServer(callee) || message === undefined || sent === undefined || message === sent;
-}
+const mayTake = (callee: Summary, clause: number, { args = [] }: Asked): boolean =>
+  !isServer(callee) || overlap(callee.heads[clause]?.[0], messageOf(callee, args));
 
-/** Whether the clause may be run with what the function is given: its head asks for nothing else, and no earlier one asks for just that. */
+/** Whether the clause may be run with these arguments: its head asks for nothing else, and no earlier one asks for just that. */
 export function isClauseFor({ heads }: Summary, clause: number, args: readonly Term[]): boolean {
-  const isOther = (head: string | undefined, at: number): boolean => {
-    const given = args[at]?.constant;
-    return head !== undefined && given !== undefined && head !== given;
-  };
   const own = heads[clause] ?? [];
-  const takes = (earlier: readonly (string | undefined)[]): boolean =>
-    !earlier.some(isOther) && earlier.some((head, at) => head !== undefined && head === args[at]?.constant && own[at] === undefined);
-  return !own.some(isOther) && !heads.slice(0, clause).some(takes);
+  const given = own.map((_, at) => args[at]?.constant);
+  const isCloser = (head: string | undefined, at: number): boolean => head !== undefined && head === given[at] && own[at] === undefined;
+  return overlap(own, given) && !heads.slice(0, clause).some((earlier) => overlap(earlier, given) && earlier.some(isCloser));
 }
 
-/** What a server is sent: it stands behind its name. */
+/** The message is the argument after the server's name. */
 const messageOf = ({ module }: Summary, args: readonly Term[]): string | undefined =>
   args[args.findIndex(({ constant }) => constant === module) + 1]?.constant;
 

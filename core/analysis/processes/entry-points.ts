@@ -5,16 +5,17 @@ import { type Call, type Capture, type Expr, isAtom } from '../../elixir/ir';
 import { apart } from '../../elixir/step-budget';
 import { knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
-import { type CallSite, callersOfFunction, callSiteOf, maxFunctions, runsElsewhere, stepAt, summaryAround } from '../calls/call-graph';
+import { type CallSite, callSiteOf, maxFunctions, runsElsewhere, stepAt, summaryAround } from '../calls/call-graph';
+import { byFunction, waysTo } from '../solver/ways';
 import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 
 /** Where a process enters the code of the project on its way to a call. */
 export interface Entry {
-  /** `callback`: of `by.behaviour`. `task`: started in `by`. `uncalled`: nothing calls `by`. `unknown`: too many functions lead there. */
+  /** `callback`: of `function.behaviour`. `task`: started in `function`. `uncalled`: nothing calls `function`. `unknown`: too many functions lead there. */
   readonly kind: 'callback' | 'task' | 'uncalled' | 'unknown';
   readonly function: Summary;
-  /** The calls from `by` down to the function that was asked about. */
+  /** The calls from `function` down to the function that was asked about. */
   readonly through: readonly CallSite[];
 }
 
@@ -36,20 +37,16 @@ export function isInTask(file: FileFacts, call: Call | Capture): boolean {
 export const entriesOfFunction = (code: Code, fn: Summary): readonly Entry[] =>
   known(code, fn, '', () => apart(() => [...findEntries(code, fn)]));
 
-function* findEntries(code: Code, start: Summary): Iterable<Entry> {
-  const ways = new Map<Summary, readonly CallSite[]>([[start, []]]);
-  let looked = 0;
-  for (const [fn, through] of ways) {
-    if (fn.behaviour !== undefined) yield { kind: 'callback', function: fn, through };
-    else if (++looked > maxFunctions) yield { kind: 'unknown', function: fn, through };
-    else {
-      const callers = callersOfFunction(code, fn);
-      if (callers.length === 0) yield { kind: 'uncalled', function: fn, through };
-      for (const caller of callers) {
-        if (runsElsewhere(stepAt(caller))) yield { kind: 'task', function: caller.function, through: [caller, ...through] };
-        else if (!ways.has(caller.function)) ways.set(caller.function, [caller, ...through]);
-      }
-    }
+function* findEntries(code: Code, fn: Summary): Iterable<Entry> {
+  const start = { function: fn, at: 0 };
+  const isTask = (site: CallSite): boolean => site !== start && runsElsewhere(stepAt(site));
+  const stopAt = (site: CallSite) => isTask(site) || site.function.behaviour !== undefined || undefined;
+  const entered = new Set<Summary>();
+  for (const { site, path, end } of waysTo([start], { ...byFunction(code), stopAt, limits: { functions: maxFunctions } })) {
+    if (!end || (!isTask(site) && entered.has(site.function))) continue;
+    const kind = isTask(site) ? 'task' : end === 'found' ? 'callback' : end === 'limit' ? 'unknown' : 'uncalled';
+    if (kind !== 'task') entered.add(site.function);
+    yield { kind, function: site.function, through: path.slice(0, -1) };
   }
 }
 

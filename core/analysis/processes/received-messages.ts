@@ -1,26 +1,19 @@
 /** Messages that a process takes. */
 
 import { exprsIn, type FileFacts, type ModuleDef, onceFor } from '../../elixir/facts';
-import { type Expr, tupleItems } from '../../elixir/ir';
 import { knownBehaviours, wordsFor } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
 import type { ModuleSummary } from '../summaries/summary';
+import { isTuple, shapeOfPattern } from '../values/pattern-matching';
 
 /** Whether any clause of the module, of `handle_info` or another function or a `receive`, takes a tuple of this tag and size. */
 export function takesMessage(file: FileFacts, module: ModuleDef, tag: string, size: number): boolean {
-  return messagesTaken(module, file).has(`${tag}/${size}`);
+  return tuplesTaken(module, file).some((shape) => shape[0] === tag && shape.length === size);
 }
 
-const messagesTaken = onceFor((module: ModuleDef, file: FileFacts) => {
-  const patterns = exprsIn(file, module).flatMap((e) => (e.kind === 'clause' ? e.patterns : []));
-  return new Set(patterns.flatMap(tagsOf));
-});
-
-function tagsOf(pattern: Expr): readonly string[] {
-  if (pattern.kind === 'match') return [...tagsOf(pattern.pattern), ...tagsOf(pattern.value)];
-  const [first] = tupleItems(pattern);
-  return first?.kind === 'atom' && pattern.kind === 'tuple' ? [`${first.value}/${pattern.items.length}`] : [];
-}
+const tuplesTaken = onceFor((module: ModuleDef, file: FileFacts) =>
+  exprsIn(file, module).flatMap((e) => (e.kind === 'clause' ? e.patterns.map((pattern) => shapeOfPattern(pattern)).filter(isTuple) : [])),
+);
 
 /** Libraries with known behaviours, by the first part of their names: their `use` brings no clauses of the project's own. */
 const plain = new Set(['Agent', 'Task', ...wordsFor([...knownBehaviours.keys()])]);

@@ -1,11 +1,12 @@
 /** The walk from a call up to its callers: through the summaries of the project, or through the IR of one file. */
 
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import type { Doing } from '../../libraries/library';
 import { type CallSite, callersOf, callersOfFunction, depth, keyOf, maxFunctions, runsIn, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
+import { usesOfPattern } from '../values/bindings';
 import { localCallsOf } from '../values/data-flow';
 
 /** The edges that a walk follows. A site may carry data along, such as the arguments substituted so far. */
@@ -55,6 +56,19 @@ export const inFile = (file: FileFacts): Required<Callers<Expr>> => ({
     return def ? localCallsOf(file, def) : [];
   },
   key: (e) => functionClauseOf(file, e)?.def ?? e,
+});
+
+/** Where the value of an expression goes in its file: the reads of the variable or attribute that holds it, or the calls of its private function. */
+export const byUse = (file: FileFacts): Callers<Expr> => ({
+  callers(e) {
+    for (const holder of ancestorsOf(file, e)) {
+      if (holder.kind === 'attribute-write')
+        return exprsIn(file, moduleOf(file, e) ?? file).filter((read) => read.kind === 'attribute' && read.name === holder.name);
+      const reads = holder.kind === 'match' ? usesOfPattern(file, holder.pattern) : [];
+      if (reads.length > 0) return reads;
+    }
+    return functionClauseOf(file, e)?.def.kind === 'defp' ? inFile(file).callers(e) : [];
+  },
 });
 
 export const clauseOf = (site: CallSite): string => `${keyOf(site.function)} ${stepAt(site).clause}`;

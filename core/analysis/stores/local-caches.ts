@@ -11,7 +11,6 @@ import {
   callersInModule,
   callersOf,
   does,
-  keyOf,
   libraryCallsIn,
   libraryOf,
   maxFunctions,
@@ -22,6 +21,7 @@ import {
   stepsIn,
 } from '../calls/call-graph';
 import { lifetimeOf } from '../processes/entry-points';
+import { clauseOf, inProject, sitesLeadingTo, someWay, someWayTo } from '../solver/ways';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
@@ -147,7 +147,7 @@ function findContents(code: Code, { touches, expiring }: Cache): Contents {
   const counts = fills.some((fill) => stepAt(fill).args.some(({ from }) => from.includes(':ets.lookup')));
   const rows = collect(fills, (fill) => rowsPutBy(code, fill, counts ? 0 : 3));
   const loading = new Set(rows.map(({ function: fn }) => fn));
-  const loaders = new Set(rows.length > 0 ? waysTo(code, reads, 3).flatMap(({ function: fn }) => (loading.has(fn) ? fn : [])) : []);
+  const loaders = new Set(rows.length > 0 ? sitesAbove(code, reads, 3).flatMap(({ function: fn }) => (loading.has(fn) ? fn : [])) : []);
   const refills = loaders.size > 0 || fills.some((fill) => fillsByItself(fill) || nearCallers(code, fill).some((fn) => readers.has(fn)));
   const fillers = [...new Set([...fills, ...rows].map(({ function: fn }) => fn))];
   return { touches, expiring, readers, loaders, holdsRows: rows.length > 0, refills, fillers };
@@ -163,21 +163,13 @@ const rowsPutBy = (code: Code, fill: CallSite, hops: number) =>
     ),
   );
 
-export const clauseOf = (site: CallSite): string => `${keyOf(site.function)} ${stepAt(site).clause}`;
-
-/** The calls, and those that lead to them, the nearest first: one for each clause. */
-export function waysTo(code: Code, sites: readonly CallSite[], hops = 6, without?: ReadonlySet<string>): readonly CallSite[] {
-  const ways = new Map<string, CallSite>();
-  for (let left = hops, next = sites; left >= 0; left--) {
-    next = next.flatMap((site) => {
-      const key = clauseOf(site);
-      if (ways.has(key) || without?.has(key)) return [];
-      ways.set(key, site);
-      return left > 0 && ways.size <= maxFunctions ? callersOf(code, site) : [];
-    });
-  }
-  return [...ways.values()];
-}
+/** The calls, and those that lead to them, the nearest first. The clauses in `without` end a way. */
+export const sitesAbove = (code: Code, sites: readonly CallSite[], hops = 6, without?: ReadonlySet<string>): readonly CallSite[] =>
+  sitesLeadingTo(sites, {
+    ...inProject(code),
+    stopAt: (site) => (without?.has(clauseOf(site)) ? false : undefined),
+    limits: { hops, functions: maxFunctions },
+  });
 
 /** `cache_spec(:users, 5)`: a function that names the library without using the cache, and may make an expiry of its other arguments. */
 function isChildSpec(code: Code, site: CallSite, name: string): boolean {
@@ -193,11 +185,9 @@ const knownNear = onceForSummary<readonly Summary[]>();
 
 /** The function, and those of its module that get to it in one or two calls. */
 function nearCallers(code: Code, site: CallSite): readonly Summary[] {
-  return knownNear(code, site.function, `${stepAt(site).clause}`, () => {
-    const callers = (each: CallSite) => callersInModule(code, each);
-    const near = callers(site);
-    return [site, ...near, ...near.flatMap(callers)].map(({ function: fn }) => fn);
-  });
+  return knownNear(code, site.function, `${stepAt(site).clause}`, () =>
+    sitesLeadingTo([site], { callers: (each) => callersInModule(code, each), limits: { hops: 2 } }).map((each) => each.function),
+  );
 }
 
 const changes = ({ touches }: Cache): readonly Touch[] =>
@@ -258,13 +248,15 @@ export const rowsRead: ReadonlySet<Doing> = new Set(['reads rows']);
 
 /** The calls of whose answers a value is made, and where they stand: also in the functions that hand it in, or send it. */
 export function sourcesOf(code: Code, site: CallSite, term: Term | undefined, hops = 3): readonly { calls: string; function: Summary }[] {
-  return (term?.from ?? []).flatMap((source) => {
-    if (typeof source === 'string') return [{ calls: source, function: site.function }];
-    return (hops > 0 ? callersOf(code, site) : []).flatMap((caller) => {
-      const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
-      return sourcesOf(code, caller, stepAt(caller).args[isSent ? source + 1 : source], hops - 1);
-    });
-  });
+  const passed = (caller: CallSite, parameter: number) => {
+    const isSent = libraryOf(code, stepAt(caller))?.callback !== undefined;
+    return { site: caller, from: stepAt(caller).args[isSent ? parameter + 1 : parameter]?.from ?? [] };
+  };
+  return sitesLeadingTo([{ site, from: term?.from ?? [] }], {
+    callers: (callee) =>
+      callee.from.flatMap((at) => (typeof at === 'number' ? callersOf(code, callee.site).map((each) => passed(each, at)) : [])),
+    limits: { hops },
+  }).flatMap((each) => each.from.flatMap((calls) => (typeof calls === 'string' ? { calls, function: each.site.function } : [])));
 }
 
 /** Whether other nodes change it as well: on a message that each of them takes, by a remote call, or again and again. */
@@ -273,7 +265,7 @@ export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
   const cache = contentsOf(code, name);
   for (const touch of by ?? changes(cache)) {
-    const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, touch.does, cache, new Set());
+    const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, cache);
     if (at) return { holds: true, because: 'Other nodes refresh it here.', at };
   }
   return { holds: false };
@@ -281,25 +273,19 @@ export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch
 
 const remote: ReadonlySet<Doing> = new Set(['runs on other nodes']);
 
-function heardFrom(code: Code, site: CallSite, what: Doing, cache: Contents, seen: Set<Summary>): CallSite | undefined {
-  const { function: fn } = site;
-  const { under, clause } = stepAt(site);
-  if (under.some((name) => does(code, { calls: name }, remote))) return site;
-  // What is put there because it was not there renews nothing.
-  if (what === 'fills cache' && cache.readers.has(fn)) return undefined;
-  if (fn.name === 'handle_info' && fn.arity === 2) {
-    // A page or a channel is open where its user is.
+function heardFrom(code: Code, touch: Touch, cache: Contents): CallSite | undefined {
+  const stopAt = (site: CallSite): boolean | undefined => {
+    const { function: fn } = site;
+    const call = stepAt(site);
+    if (libraryOf(code, call)?.does === 'runs on other nodes' || call.under.some((calls) => does(code, { calls }, remote))) return true;
+    // Filling on a miss is no refresh.
+    if (touch.does === 'fills cache' && cache.readers.has(fn)) return false;
+    if (fn.name !== 'handle_info' || fn.arity !== 2) return undefined;
+    // A page or a channel is open only on the node of its user.
     const isEverywhere = lifetimeOf({ kind: 'callback', function: fn, through: [] }) === undefined;
-    return isEverywhere && hears(code, fn, fn.heads[clause]?.[0], what === 'clears cache' && !cache.refills) ? site : undefined;
-  }
-  if (seen.has(fn) || seen.size > maxFunctions) return undefined;
-  seen.add(fn);
-  for (const caller of callersOf(code, site)) {
-    if (libraryOf(code, stepAt(caller))?.does === 'runs on other nodes') return caller;
-    const found = heardFrom(code, caller, what, cache, seen);
-    if (found) return found;
-  }
-  return undefined;
+    return isEverywhere && hears(code, fn, fn.heads[call.clause]?.[0], touch.does === 'clears cache' && !cache.refills);
+  };
+  return someWay<CallSite>(touch, { ...inProject(code), stopAt, limits: { functions: maxFunctions } }).found;
 }
 
 /** Whether a message comes from outside of the process, or from its own timer again and again. */
@@ -352,25 +338,17 @@ export function changesAlone(code: Code, name: string, change: CallSite): Answer
   const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
   const cached = new Set(fillers.flatMap((fn) => [...schemasIn(code, fn, rowsRead)]));
   const fills = touches.some((touch) => touch.function === change.function && touch.at === change.at && touch.does === 'fills cache');
-  const seen = new Set<Summary>();
-  let sites: readonly CallSite[] = [change];
-  for (let hops = 0; hops < 3; hops++) {
-    // What fills the cache after a search in it keeps what it has just read.
-    if (fills) sites = sites.filter(({ function: fn }) => !readers.has(fn) && !loaders.has(fn));
-    for (const site of sites) {
-      const at = writes(code, site.function, '', () => writesIn(code, site.function)).find((write) => {
-        // An entry that is new is on no other node; where they search in vain they look into the database.
-        if (write.at === site.at || (fills && refills && write.onlyInserts)) return false;
-        if (stepAt(write).clause !== stepAt(site).clause) return false;
-        return write.schemas.some((schema) => cached.has(schema));
-      });
-      if (at) return { holds: false, shows: 'The row is written here.', at };
-    }
-    sites = sites.flatMap((site) => {
-      if (seen.has(site.function)) return [];
-      seen.add(site.function);
-      return callersOf(code, site);
+  const writeBeside = (site: CallSite) =>
+    writes(code, site.function, '', () => writesIn(code, site.function)).find((write) => {
+      // No other node has an entry for a new row: on a miss they read the database.
+      if (write.at === site.at || (fills && refills && write.onlyInserts)) return false;
+      return stepAt(write).clause === stepAt(site).clause && write.schemas.some((schema) => cached.has(schema));
     });
-  }
-  return { holds: true, because: 'The code that changes it writes no database row.' };
+  // A fill after a lookup stores what was just read.
+  const isRefill = ({ function: fn }: CallSite): boolean => fills && (readers.has(fn) || loaders.has(fn));
+  const site = someWayTo(code, change, (each) => (isRefill(each) ? false : writeBeside(each) !== undefined || undefined), 2);
+  const at = site && writeBeside(site);
+  return at
+    ? { holds: false, shows: 'The row is written here.', at }
+    : { holds: true, because: 'The code that changes it writes no database row.' };
 }

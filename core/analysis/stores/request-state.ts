@@ -1,10 +1,12 @@
 /** What one request leaves in the memory of its node, and the next one looks for. */
+
 import { functionsThat, namesOf } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import { type Answer, type CallSite, callersOf, does, libraryOf, stepAt } from '../calls/call-graph';
 import { lifetimeOf, takesRequest } from '../processes/entry-points';
+import { clauseOf } from '../solver/ways';
 import type { Code } from '../summaries/project-code';
-import { clauseOf, contentsOf, isRenewedElsewhere, sourcesOf, waysTo } from './local-caches';
+import { contentsOf, isRenewedElsewhere, sitesAbove, sourcesOf } from './local-caches';
 
 const elsewhere: ReadonlySet<Doing> = new Set(['reads rows', 'reads store', 'runs on other nodes', 'asks another system']);
 const random: ReadonlySet<Doing> = new Set(['draws at random']);
@@ -21,17 +23,17 @@ export function isAskedByNoRequest(code: Code, name: string, fill: CallSite): An
   if (refills && !drawn) return { holds: true, because: 'A request recreates the entry on a miss.' };
   const isOfUser = ({ function: fn }: CallSite): boolean =>
     fn.name !== 'call' && lifetimeOf({ kind: 'callback', function: fn, through: [] }) !== undefined;
-  if (!waysTo(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request writes the entry.' };
-  // What is not drawn counts where a plug decides by it: a ban, an idempotency key.
+  if (!sitesAbove(code, [fill]).some(isOfUser)) return { holds: true, because: 'No request writes the entry.' };
+  // Non-random entries matter only if a plug reads them: a ban, an idempotency key.
   const depends = ({ function: fn }: CallSite): boolean => takesRequest(fn) && (drawn || fn.name === 'call');
   const fills = touches.filter((touch) => touch.does === 'fills cache');
-  const filling = new Set(waysTo(code, fills).map(clauseOf));
+  const filling = new Set(sitesAbove(code, fills).map(clauseOf));
   for (const read of touches.filter((touch) => touch.does !== 'fills cache')) {
     const key = stepAt(read).args[libraryOf(code, stepAt(read))?.key ?? -1];
     // A cache that is filled in several places may hold several things: the module and the key tell them apart.
     if (!key?.from.length || (fills.length > 1 && (read.function.module !== fill.function.module || (refills && !key.template)))) continue;
     if (key.template && !stepAt(fill).args.every(({ template }) => key.template?.startsWith(stem(template)))) continue;
-    const ways = waysTo(code, [read], 6, filling);
+    const ways = sitesAbove(code, [read], 6, filling);
     const own = ways.filter(({ function: fn }) => fn.module === read.function.module);
     if (own.some(({ function: fn }) => fn.steps.some((step) => does(code, step, elsewhere, 1)))) continue;
     const at = ways.find((way) => depends(way) && callersOf(code, way).length === 0);

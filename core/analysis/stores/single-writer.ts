@@ -6,7 +6,7 @@ import { knownBehaviours } from '../../libraries/functions';
 import { type Answer, type CallSite, callersOfFunction, depth, placeOf, runsElsewhere, stepAt, stepsIn } from '../calls/call-graph';
 import { type Entry, entriesOf, entriesOfFunction, isInTask, lifetimeOf } from '../processes/entry-points';
 import { type Instances, instancesOf } from '../processes/instances';
-import { onEveryWayTo } from '../solver/ways';
+import { everyWay, onEveryWayTo } from '../solver/ways';
 import type { Code } from '../summaries/project-code';
 import type { Step, Summary } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';
@@ -99,15 +99,19 @@ const runsOnEveryNode = (code: Code, { module, instances }: Server): boolean =>
   instances?.per === 'node' && !stepsIn(code, module).some(({ calls }) => namesLease(calls));
 
 /** Whether every caller gives its own pid for this parameter of the function, which is the key. */
-export function isKeyedByCallers(code: Code, { function: fn }: CallSite, parameter: number, hops = depth): Answer {
-  const callers = hops > 0 ? callersOfFunction(code, fn) : [];
-  const givesOwn = (caller: CallSite): boolean => {
-    const handedOn = stepAt(caller).args[parameter]?.parameter;
-    if (handedOn !== undefined) return !runsElsewhere(stepAt(caller)) && isKeyedByCallers(code, caller, handedOn, hops - 1).holds;
-    return code.gatherIn(caller.function.path, ownPidsIn).includes(`${placeOf(caller).range.start} ${parameter}`);
-  };
-  const [at] = callers;
-  return at && callers.every(givesOwn) ? { holds: true, because: 'Every caller writes under its own pid.', at } : { holds: false };
+export function isKeyedByCallers(code: Code, call: CallSite, key: number): Answer {
+  const start = { site: call, argument: -1 };
+  const handedOn = ({ site, argument }: typeof start) => (argument < 0 ? key : stepAt(site).args[argument]?.parameter);
+  const { path, found } = everyWay(start, {
+    callers: (callee) => callersOfFunction(code, callee.site.function).map((site) => ({ site, argument: handedOn(callee) ?? key })),
+    stopAt(caller) {
+      const { site, argument } = caller;
+      if (handedOn(caller) !== undefined) return caller !== start && runsElsewhere(stepAt(site)) ? false : undefined;
+      return code.gatherIn(site.function.path, ownPidsIn).includes(`${placeOf(site).range.start} ${argument}`);
+    },
+    limits: { hops: depth },
+  });
+  return found ? { holds: true, because: 'Every caller writes under its own pid.', at: (path.at(-2) ?? found).site } : { holds: false };
 }
 
 /** The arguments that are `self()`, or a tuple with it: where the call stands, and their index. */

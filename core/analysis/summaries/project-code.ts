@@ -20,6 +20,7 @@ import {
   runs,
   type Words,
 } from '../sources/text-searches';
+import type { Shape } from '../values/pattern-matching';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 import { functionsCalled, functionsOfModule, moduleIn, summaryIn } from './summary-reads';
 
@@ -31,7 +32,7 @@ export type Find<Item> = NoInfer<Derive<readonly Plain<Item>[]>> & Derive<readon
 /** Data without IR and without functions. */
 type Plain<Data> = Data extends Expr | Part | ((...args: never) => unknown)
   ? never
-  : Data extends ReadonlySet<string>
+  : Data extends ReadonlySet<string> | readonly Shape[]
     ? Data
     : Data extends ReadonlyMap<string, infer Item>
       ? ReadonlyMap<string, Plain<Item>>

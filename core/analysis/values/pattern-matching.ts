@@ -1,23 +1,102 @@
-/** Whether a pattern takes a value of which the shape is known. */
+/** Whether a pattern or a clause matches a value of which only the shape is known. */
 
 import type { FunctionClause, FunctionDef } from '../../elixir/facts';
-import { type Expr, tagOf } from '../../elixir/ir';
+import { type Clause, type Expr, stringValue, tagOf, tupleItems } from '../../elixir/ir';
 
-/** An atom without its colon, or a tuple. Undefined is a part that is not known. */
-export type Shape = string | undefined | readonly Shape[];
+/** A value or a pattern as plain data: an atom without its colon, a tuple, or another term. Undefined may be anything. */
+export type Shape = string | undefined | readonly Shape[] | Term;
+
+interface Term {
+  /** `atom` stands for all atoms at once, so a clause that asks for a particular one does not match it. */
+  readonly kind: 'atom' | 'map' | 'string' | 'other';
+  /** The text of a string, or the last part of a struct's name: its alias may come from a `use`. */
+  readonly name?: string | undefined;
+  readonly fields?: Readonly<Record<string, Shape>>;
+}
+
+export const isTuple = (shape: Shape): shape is readonly Shape[] => Array.isArray(shape);
+
+/** `resolve` replaces a module attribute by its value. */
+export function shapeOfPattern(e: Expr | undefined, resolve?: (attribute: Expr) => Expr): Shape {
+  const of = (part: Expr): Shape => shapeOfPattern(part, resolve);
+  switch (e?.kind) {
+    case 'match':
+      return of(e.pattern) ?? of(e.value);
+    case 'attribute':
+      return resolve && shapeOfPattern(resolve(e));
+    case 'atom':
+      return e.value;
+    case 'tuple':
+      return e.items.map(of);
+    case 'map': {
+      const fields = Object.fromEntries(e.pairs.flatMap(({ key, value }) => (key.kind === 'atom' ? [[key.value, of(value)]] : [])));
+      return { kind: 'map', name: e.struct?.kind === 'alias' ? e.struct.name.split('.').at(-1) : undefined, fields };
+    }
+    case 'string':
+      return { kind: 'string', name: stringValue(e) };
+    case 'binary':
+      return e.operator === '<>' ? { kind: 'string' } : undefined;
+    default:
+      return e && /^(?:list|charlist|integer|float|bitstring|alias)$/.test(e.kind) ? { kind: 'other' } : undefined;
+  }
+}
+
+/** Whether some value has both shapes. */
+export function overlap(a: Shape, b: Shape): boolean {
+  if (a === undefined || b === undefined) return true;
+  if (typeof a === 'string' || typeof b === 'string') return a === b;
+  if (isTuple(a) || isTuple(b)) return isTuple(a) && isTuple(b) && a.length === b.length && a.every((item, at) => overlap(item, b[at]));
+  return (
+    a.kind === b.kind && overlap(a.name, b.name) && Object.entries(a.fields ?? {}).every(([key, field]) => overlap(field, b.fields?.[key]))
+  );
+}
 
 /** Only a certain no is false. */
-export function mayMatch(pattern: Expr | undefined, shape: Shape): boolean {
-  if (!pattern || shape === undefined) return true;
-  if (pattern.kind === 'match') return mayMatch(pattern.pattern, shape) && mayMatch(pattern.value, shape);
-  if (pattern.kind === 'atom') return pattern.value === shape;
-  if (pattern.kind !== 'tuple') return !/^(?:list|map|string|charlist|integer|float|bitstring|alias)$/.test(pattern.kind);
-  return typeof shape !== 'string' && shape.length === pattern.items.length && pattern.items.every((item, at) => mayMatch(item, shape[at]));
+export const mayMatch = (pattern: Expr | undefined, value: Shape): boolean => overlap(shapeOfPattern(pattern), value);
+
+/** Whether a clause matches the value by its first pattern and its guard; undefined where that is not certain. */
+export function clauseMatches(
+  { patterns: [pattern], guard }: Pick<Clause, 'patterns' | 'guard'>,
+  value: Shape,
+  shapeOf: (pattern: Expr) => Shape = shapeOfPattern,
+): boolean | undefined {
+  if (!pattern) return undefined;
+  const shape = shapeOf(pattern);
+  if (!overlap(shape, value) || (guard && fails(guard, new Map(variablesOf(pattern, value))))) return false;
+  return (!guard && (matchesAll(pattern) || (shape !== undefined && shape === value))) || undefined;
+}
+
+const matchesAll = (pattern: Expr): boolean =>
+  pattern.kind === 'match' ? matchesAll(pattern.pattern) && matchesAll(pattern.value) : pattern.kind === 'variable';
+
+function variablesOf(pattern: Expr, value: Shape): readonly (readonly [string, Shape])[] {
+  if (pattern.kind === 'match') return [...variablesOf(pattern.pattern, value), ...variablesOf(pattern.value, value)];
+  if (pattern.kind === 'variable') return [[pattern.name, value]];
+  return isTuple(value) ? tupleItems(pattern).flatMap((item, at) => variablesOf(item, value[at])) : [];
+}
+
+const typeTest = /^is_(?:atom|tuple|pid|reference|port|map|struct|list|binary|bitstring|number|integer|float|function)$/;
+
+/** Whether a guard is certainly false. Only atoms and tuples are tested. */
+function fails(guard: Expr, variables: ReadonlyMap<string, Shape>): boolean {
+  const of = (e: Expr | undefined): Shape => (e?.kind === 'variable' ? variables.get(e.name) : shapeOfPattern(e));
+  const isAnyAtom = (shape: Shape): boolean => typeof shape === 'object' && !isTuple(shape) && shape.kind === 'atom';
+  if (guard.kind === 'call') {
+    const tested = of(guard.args[0]);
+    const passed = isTuple(tested) ? 'is_tuple' : typeof tested === 'string' || isAnyAtom(tested) ? 'is_atom' : guard.name;
+    return guard.module === 'Kernel' && typeTest.test(guard.name) && guard.name !== passed;
+  }
+  if (guard.kind !== 'binary') return false;
+  const { operator, left, right } = guard;
+  if (operator === 'and') return fails(left, variables) || fails(right, variables);
+  if (operator === 'or' || operator === 'when') return fails(left, variables) && fails(right, variables);
+  if (operator === 'in') return right.kind === 'list' && !right.tail && right.items.every((item) => !overlap(of(left), of(item)));
+  return /^===?$/.test(operator) && (isAnyAtom(of(left)) || isAnyAtom(of(right)) || !overlap(of(left), of(right)));
 }
 
 /** The first clause of a callback that may match the message. */
 export const clauseMatching = (def: FunctionDef | undefined, message: Shape): FunctionClause | undefined =>
-  def?.clauses.find(({ clause }) => mayMatch(clause.patterns[0], message));
+  def?.clauses.find(({ clause }) => clauseMatches(clause, message) !== false);
 
 /** Whether a pattern names the tag: `{:badrpc, reason}`. */
 export function namesTag(pattern: Expr, tag: string): boolean {

@@ -1,11 +1,11 @@
 /** The condition under which the code reaches a piece of discovery configuration, for display. */
 
+import { byUse, waysTo } from '../../analysis/solver/ways';
 import { isBeside } from '../../analysis/sources/file-role';
-import { bindingOf } from '../../analysis/values/bindings';
-import { definitionsOf, localCallsOf } from '../../analysis/values/data-flow';
+import { definitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf as literalOf, type Value } from '../../analysis/values/evaluation/value';
-import { ancestorsOf, collect, type FileFacts, functionClauseOf, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { collect, type FileFacts, functionClauseOf, stepsUpFrom, textOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isVariable, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { code } from '../../text/markdown';
@@ -18,35 +18,21 @@ export interface Condition {
   readonly variable?: { readonly name: string; readonly fallback?: string; readonly isCompared: boolean };
 }
 
-const readsIn = onceFor((file: FileFacts) =>
-  groupBy(
-    file.exprs.filter((e) => e.kind === 'variable'),
-    (e) => definitionsOf(file, e)[0],
-  ),
-);
-
 /** The innermost branch around the expression, or around every use of the variable or private function that holds it. */
-export function conditionOf(file: FileFacts, e: Expr, depth = 0): Condition | undefined {
-  if (depth > 3) return undefined;
-  const ofAll = (uses: readonly Expr[]): Condition | undefined => {
-    const conditions = uses.length > 4 ? [] : uses.map((use) => conditionOf(file, use, depth + 1));
-    // Uses in different branches may cover every case.
-    return conditions.every((each) => each?.text === conditions[0]?.text) ? conditions[0] : undefined;
-  };
-  let child = e;
-  for (const parent of ancestorsOf(file, e)) {
+export function conditionOf(file: FileFacts, e: Expr): Condition | undefined {
+  const ways = [...waysTo([e], { ...byUse(file), stopAt: (use) => conditionAround(file, use) && true, limits: { hops: 3 } })];
+  const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site)] : []));
+  // Uses in different branches may cover every case.
+  return others.every((each) => each?.text === first?.text) ? first : undefined;
+}
+
+function conditionAround(file: FileFacts, e: Expr): Condition | undefined {
+  for (const [parent, child] of stepsUpFrom(file, e)) {
     const found = environmentsAt(file, child) === environmentsAt(file, parent) ? branchOf(file, parent, child) : undefined;
     if (found) return found;
-    if (parent.kind === 'match' && parent.pattern.kind === 'variable') {
-      const reads = (readsIn(file).get(parent.value) ?? []).filter((each) => each !== parent.pattern && bindingOf(file, each));
-      const used = ofAll(reads);
-      if (used) return used;
-    }
-    child = parent;
   }
   const def = functionClauseOf(file, e)?.def;
-  if (def && def.clauses.length > 1) return { text: `it runs only in one clause of ${code(def.name)}` };
-  return def?.kind === 'defp' ? ofAll(localCallsOf(file, def)) : undefined;
+  return def && def.clauses.length > 1 ? { text: `it runs only in one clause of ${code(def.name)}` } : undefined;
 }
 
 function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undefined {

@@ -1,15 +1,7 @@
 /** Where the code of a node needs other nodes before it has started, or before it answers a probe with success. */
 
-import {
-  type CallSite,
-  callersOfFunction,
-  callSiteOf,
-  callSitesInFunction,
-  placeOf,
-  runsElsewhere,
-  stepAt,
-  stepsIn,
-} from '../../analysis/calls/call-graph';
+import { type CallSite, callSiteOf, callSitesInFunction, placeOf, runsElsewhere, stepAt, stepsIn } from '../../analysis/calls/call-graph';
+import { byFunction, someWay } from '../../analysis/solver/ways';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
 import { branchEndsOf, definitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
@@ -229,10 +221,7 @@ export function bootWaitOf(project: ProjectFacts, hasDisk: boolean): Place | und
         .flatMap(callSitesInFunction)
         .filter((site) => placeOf(site).range.start === start),
     );
-  const isDirect = (site: CallSite): boolean => !runsElsewhere(stepAt(site));
-  const found = sites.filter(isDirect).find((site) => {
-    const ways = reachedFrom([site], ({ function: fn }) => (fn.callback ? [] : callersOfFunction(code, fn).filter(isDirect)));
-    return [...ways].some(blocksBoot);
-  });
+  const stopAt = (site: CallSite) => !runsElsewhere(stepAt(site)) && (blocksBoot(site) || (site.function.callback ? false : undefined));
+  const found = sites.find((site) => someWay(site, { ...byFunction(code), stopAt }).found);
   return found && placeOf(found);
 }

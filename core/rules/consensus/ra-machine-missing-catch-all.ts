@@ -1,5 +1,5 @@
+import { clauseMatches } from '../../analysis/values/pattern-matching';
 import { type FileFacts, type FunctionClause, findFunction } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
 import { insertAt } from '../../lint/edits/basic';
 import type { Fix, Rule } from '../../lint/rule';
 import { indentationAt, lineEnding } from '../../text/positions';
@@ -18,7 +18,8 @@ export default {
       const clauses = findFunction(machine, 'apply', 3)?.clauses ?? [];
       const [first] = clauses;
       const last = clauses.at(-1);
-      if (!first || !last || clauses.some((c) => !c.clause.guard && matchesAll(c.clause.patterns[1]))) continue;
+      if (!first || !last || clauses.some(({ clause }) => clauseMatches({ ...clause, patterns: clause.patterns.slice(1) }, undefined)))
+        continue;
       yield {
         range: first.nameRange,
         message:
@@ -28,11 +29,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-function matchesAll(pattern: Expr | undefined): boolean {
-  if (pattern?.kind === 'match') return matchesAll(pattern.pattern) && matchesAll(pattern.value);
-  return pattern?.kind === 'variable';
-}
 
 function appendClause(file: FileFacts, last: FunctionClause): Fix {
   const { start, end } = last.clause.range;

@@ -1,25 +1,16 @@
 import { type CallSite, placeOf } from '../../analysis/calls/call-graph';
-import { isRun } from '../../analysis/calls/reachability';
+import { isRun } from '../../analysis/processes/reachability';
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { lastPart } from '../../analysis/sources/project-sources';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { ModuleSummary } from '../../analysis/summaries/summary';
+import { overlap, type Shape, shapeOfPattern } from '../../analysis/values/pattern-matching';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import { findFunction, isProcess } from '../../elixir/facts';
 import type { Finding, Related, Rule, Suggestion } from '../../lint/rule';
 import { evidenceOf, isApplication } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import {
-  broadcastsTo,
-  isNearMiss,
-  type Message,
-  mayMatch,
-  mayReach,
-  type Pattern,
-  patternsOf,
-  shown,
-  subscriptionsOf,
-} from './analysis/broadcasts';
+import { broadcastsTo, isNearMiss, type Message, mayReach, shapeOfMessage, shown, subscriptionsOf } from './analysis/broadcasts';
 import { clauseSuggestions } from './edits/pubsub-subscriber';
 
 export default {
@@ -52,7 +43,7 @@ function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, mi
   const patterns = findFunction(module, 'handle_info', 2)?.clauses.flatMap(({ clause }) => clause.patterns[0] ?? []) ?? [];
   const nearMisses = missed.flatMap(({ what, message }) =>
     patterns
-      .filter((e) => patternsOf(e).some((pattern) => isNearMiss(pattern, message)))
+      .filter((e) => isNearMiss(shapeOfPattern(e), message))
       .map(({ range }) => ({ message: `This clause nearly matches ${what}.`, range })),
   );
   const subscribed = missed.slice(0, 1).map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
@@ -108,15 +99,15 @@ interface Listener {
   readonly name: string;
   readonly path: string;
   /** What each clause of `handle_info/2` takes; undefined where no message can crash the process. */
-  readonly clauses: readonly (readonly Pattern[])[] | undefined;
+  readonly clauses: readonly Shape[] | undefined;
 }
 
 const listenersIn = (file: FileFacts) => file.modules.map((module) => listenerOf(file, module));
 
 function listenerOf({ path, broken }: FileFacts, module: ModuleDef): Listener {
-  const clauses = findFunction(module, 'handle_info', 2)?.clauses.map(({ clause }) => patternsOf(clause.patterns[0]));
+  const clauses = findFunction(module, 'handle_info', 2)?.clauses.map(({ clause }) => shapeOfPattern(clause.patterns[0]));
   const isSafe = broken || !isProcess(module) || module.behaviours.includes('Phoenix.LiveComponent');
-  return { name: module.name, path, clauses: isSafe || clauses?.some(({ length }) => length === 0) ? undefined : clauses };
+  return { name: module.name, path, clauses: isSafe || clauses?.includes(undefined) ? undefined : clauses };
 }
 
 interface Missed {
@@ -137,7 +128,7 @@ function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending:
       const what = shown(message);
       // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
-      if (isSentOn || missed.has(what) || clauses.some((patterns) => patterns.every((pattern) => mayMatch(pattern, message)))) continue;
+      if (isSentOn || missed.has(what) || clauses.some((pattern) => overlap(pattern, shapeOfMessage(message)))) continue;
       if (!isApplication(sending) || isRun(sending.code, at.function))
         missed.set(what, { what, message, at, subscription: subscription.at });
     }

@@ -1,10 +1,9 @@
 /** Topologies that the project chooses only outside of production, by a name of its own for the environment. */
 
-import { usesOfPattern } from '../../../analysis/values/bindings';
-import { localCallsOf } from '../../../analysis/values/data-flow';
+import { byUse, waysTo } from '../../../analysis/solver/ways';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
-import { exprsIn, type FileFacts, functionClauseOf, moduleOf, stepsUpFrom } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, stepsUpFrom } from '../../../elixir/facts';
 import { type Clause, type Expr, pairsOf } from '../../../elixir/ir';
 import { bitOf, environmentOf, environmentsAt } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
@@ -18,26 +17,28 @@ export function isForRunningAlone(file: FileFacts, topology: TopologyExpr): bool
 const all = bitOf('dev') | bitOf('test') | bitOf('prod');
 
 /** The environments in which the value is used, by the names that select it. */
-function stagesAt(file: FileFacts, e: Expr, hops = 3): number {
+function stagesAt(file: FileFacts, e: Expr): number {
+  const { callers } = byUse(file);
+  const ways = waysTo([{ use: e, stages: stagesAround(file, e) }], {
+    callers({ use, stages }) {
+      const uses = callers(use);
+      return uses.length > maxUses ? [] : uses.map((next) => ({ use: next, stages: stages & stagesAround(file, next) }));
+    },
+    limits: { hops: 3 },
+  });
+  return [...ways].reduce((sum, { site, end }) => (end ? sum | site.stages : sum), 0);
+}
+
+function stagesAround(file: FileFacts, e: Expr): number {
   const environment = environmentOf(environmentsAt(file, e));
   let stages = environment ? bitOf(environment) : all;
-  const whereUsed = (uses: readonly Expr[]): number =>
-    uses.length === 0 || uses.length > maxUses || hops === 0 ? all : uses.reduce((sum, use) => sum | stagesAt(file, use, hops - 1), 0);
-  for (const [parent, child] of stepsUpFrom(file, e)) stages &= selectedBy(file, parent, child) & whereUsed(readsOf(file, parent));
+  for (const [parent, child] of stepsUpFrom(file, e)) stages &= selectedBy(file, parent, child);
   const own = functionClauseOf(file, e);
-  if (!own) return stages;
-  const clauses = own.def.clauses.map(({ clause }) => clause);
-  return stages & ofClause(file, own.clause, clauses) & (own.def.kind === 'defp' ? whereUsed(localCallsOf(file, own.def)) : all);
+  const clauses = own?.def.clauses.map(({ clause }) => clause) ?? [];
+  return own ? stages & ofClause(file, own.clause, clauses) : stages;
 }
 
 const maxUses = 8;
-
-/** The uses of the variable or attribute that an expression sets. */
-function readsOf(file: FileFacts, e: Expr): readonly Expr[] {
-  if (e.kind === 'attribute-write')
-    return exprsIn(file, moduleOf(file, e) ?? file).filter((read) => read.kind === 'attribute' && read.name === e.name);
-  return e.kind === 'match' ? usesOfPattern(file, e.pattern) : [];
-}
 
 const stageOf = (file: FileFacts, e: Expr | undefined): number => (e && e.kind !== 'variable' ? bitOf(textOf(evaluate(file, e)) ?? '') : 0);
 

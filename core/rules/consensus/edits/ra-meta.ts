@@ -1,6 +1,7 @@
 /** Replaces what differs between the replicas of a machine with what the leader decided: a field of `meta`, or a part of the command. */
 
-import { callingClausesOf, everyCallSeen, localCallsOf, reachedFrom } from '../../../analysis/values/data-flow';
+import { sitesLeadingTo } from '../../../analysis/solver/ways';
+import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
 import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
@@ -82,25 +83,25 @@ function passMeta(
   machine: ModuleDef,
   calls: readonly Call[],
 ): { edits: readonly TextEdit[]; nameAt(e: Expr): string } | undefined {
-  const needing = reachedFrom(
+  const needing = sitesLeadingTo(
     calls.flatMap((call) => functionClauseOf(file, call) ?? []),
-    (clause) => (isApply(clause) ? [] : callingClausesOf(file, clause.def)),
+    { callers: (clause) => callingClausesOf(file, clause.def), stopAt: (clause) => isApply(clause) || undefined },
   );
   const nameIn = (clause: FunctionClause): string => metaVariable(clause) ?? freshName(file, clause.clause.body, 'meta');
   const nameAt = (e: Expr): string => nameIn(functionClauseOf(file, e) as FunctionClause);
   const edits: TextEdit[] = [];
-  for (const clause of [...needing].filter(isApply)) {
+  for (const clause of needing.filter(isApply)) {
     const [first] = clause.clause.patterns;
     if (!first || clause.def.module !== machine) return undefined;
     if (metaVariable(clause)) continue;
     edits.push(first.kind === 'variable' ? replace(first.range, nameIn(clause)) : insertAt(first.range.end, ` = ${nameIn(clause)}`));
   }
-  for (const def of new Set([...needing].filter((clause) => !isApply(clause)).map(({ def }) => def))) {
+  for (const def of new Set(needing.filter((clause) => !isApply(clause)).map(({ def }) => def))) {
     const hasSpec = textOf(file, machine.range).includes(`@spec ${def.name}(`);
     const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
     if (!everyCallSeen(file, def) || def.minArity < def.arity || hasSpec || isTaken) return undefined;
     for (const clause of def.clauses) {
-      const name = needing.has(clause) ? nameIn(clause) : '_meta';
+      const name = needing.includes(clause) ? nameIn(clause) : '_meta';
       edits.push(appendTo(file, clause.nameRange.end, clause.clause.patterns.at(-1), name));
     }
     for (const site of localCallsOf(file, def)) {

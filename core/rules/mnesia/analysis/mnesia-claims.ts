@@ -5,6 +5,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { boundTo, parameterBehind } from '../../../analysis/values/bindings';
 import { branchesOf, definitionOf, dependenciesOf, dependsOn, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
+import { clauseMatches } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import {
   ancestorsOf,
@@ -195,11 +196,8 @@ const questions: Readonly<Record<string, readonly [string, string]>> = {
 
 const negation = (truth: boolean | undefined): boolean | undefined => (truth === undefined ? undefined : !truth);
 
-function matches({ patterns: [pattern], guard }: Pick<Clause, 'patterns' | 'guard'>, value: Known): boolean | undefined {
-  if (!pattern || value === undefined) return undefined;
-  if (pattern.kind !== 'variable' && literalOf(pattern) !== value) return literalOf(pattern) === undefined ? undefined : false;
-  return guard ? undefined : true;
-}
+const matches = ({ patterns, guard }: Pick<Clause, 'patterns' | 'guard'>, value: Known): boolean | undefined =>
+  value === undefined ? undefined : clauseMatches({ patterns }, value, literalOf) && (guard ? undefined : true);
 
 /** Whether this branch runs. */
 function isTaken(branch: Expr, within: Expr, of: (e: Expr | undefined) => Known): boolean | undefined {

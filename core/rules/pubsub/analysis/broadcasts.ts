@@ -12,11 +12,12 @@ import {
   searchFor,
   stepAt,
 } from '../../../analysis/calls/call-graph';
+import { everyWay, waysTo } from '../../../analysis/solver/ways';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, onceForName } from '../../../analysis/summaries/project-code';
 import type { Summary, Term } from '../../../analysis/summaries/summary';
+import { isTuple, type Shape } from '../../../analysis/values/pattern-matching';
 import { addToGroup } from '../../../elixir/facts';
-import { atomOrTagOf, type Expr, keywordValue, stringValue } from '../../../elixir/ir';
 import { apart, step } from '../../../elixir/step-budget';
 import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
@@ -108,7 +109,7 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
           const known = libraryOf(code, each);
           if (known?.does !== 'tells all nodes') continue;
           const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
-          for (const one of broadcastsAt(code, site, topic, message, known.isEvent === true, depth))
+          for (const one of broadcastsAt(code, { at: site, topic, message }, known.isEvent === true))
             addToGroup(found, one.topic, { ...one, server: serverOf(each.args, known) });
         }
       }
@@ -118,20 +119,38 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
   return all.get(topic) ?? [];
 }
 
-/** What is sent by a call: by those who call the function that it stands in, where they say what goes to which topic. */
-function* broadcastsAt(code: Code, at: CallSite, topic: Term, message: Term, isEvent: boolean, hops: number): Iterable<Broadcast> {
-  step();
-  const callers = hops > 0 && (isOpen(topic) || isOpen(message)) ? callersOfFunction(code, at.function) : [];
-  for (const caller of callers) {
-    const { args } = stepAt(caller);
-    if (!isClauseFor(at.function, stepAt(at).clause, args)) continue;
-    yield* broadcastsAt(code, caller, given(topic, args), given(message, args), isEvent, hops - 1);
+/** A broadcast as one of its callers sees it. */
+interface Sent {
+  readonly at: CallSite;
+  readonly topic: Term;
+  readonly message: Term;
+}
+
+const callersOfClause = (code: Code, at: CallSite): readonly CallSite[] =>
+  callersOfFunction(code, at.function).filter((caller) => isClauseFor(at.function, stepAt(at).clause, stepAt(caller).args));
+
+/** What a call sends. Where its topic or message is a parameter, each caller sends its own. */
+function* broadcastsAt(code: Code, call: Sent, isEvent: boolean): Iterable<Broadcast> {
+  const ways = waysTo([call], {
+    callers: ({ at, topic, message }) =>
+      callersOfClause(code, at).map((site) => ({
+        at: site,
+        topic: given(topic, stepAt(site).args),
+        message: given(message, stepAt(site).args),
+      })),
+    stopAt: ({ at, topic, message }) =>
+      !(isOpen(topic) || isOpen(message)) || callersOfFunction(code, at.function).length === 0 || undefined,
+    limits: { hops: depth },
+  });
+  for (const { site, end } of ways) {
+    if (end !== 'found' && end !== 'limit') continue;
+    const { at, topic, message } = site;
+    const to = topicOf(code, topic);
+    const what = isEvent ? eventOf(message) : messageOf(message);
+    if (to === undefined || !what) continue;
+    const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
+    if (!hasId || !(announcesRow(what, to) || isOfNewRow(code, at))) yield { topic: to, message: what, at };
   }
-  const to = topicOf(code, topic);
-  const what = isEvent ? eventOf(message) : messageOf(message);
-  if (callers.length > 0 || to === undefined || !what) return;
-  const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
-  if (!hasId || !(announcesRow(what, to) || isOfNewRow(code, at))) yield { topic: to, message: what, at };
 }
 
 /** Whether it depends on what the function is given. */
@@ -142,12 +161,12 @@ const announcesRow = (message: Message, topic: string): boolean =>
   'tag' in message && [':created', `:${/\b(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
 /** A topic with the id of a row that was inserted just now has no subscribers yet. */
-function isOfNewRow(code: Code, at: CallSite, hops = 2): boolean {
-  const doings = at.function.steps.map((each) => libraryOf(code, each)?.does);
-  if (doings.includes('inserts rows') || doings.includes('changes rows')) return !doings.includes('changes rows');
-  const callers = hops > 0 ? callersOfFunction(code, at.function) : [];
-  const here = callers.filter((caller) => isClauseFor(at.function, stepAt(at).clause, stepAt(caller).args));
-  return here.length > 0 && here.every((caller) => isOfNewRow(code, caller, hops - 1));
+function isOfNewRow(code: Code, at: CallSite): boolean {
+  const stopAt = ({ function: fn }: CallSite): boolean | undefined => {
+    const doings = fn.steps.map((each) => libraryOf(code, each)?.does);
+    return doings.includes('changes rows') ? false : doings.includes('inserts rows') || undefined;
+  };
+  return everyWay(at, { callers: (site) => callersOfClause(code, site), stopAt, limits: { hops: 2 } }).answer === 'yes';
 }
 
 const eventOf = ({ constant }: Term): Message | undefined => (constant === undefined ? undefined : { event: constant });
@@ -157,36 +176,18 @@ function messageOf({ constant, struct, size = 0 }: Term): Message | undefined {
   return constant !== undefined && (size > 0 ? /^[:A-Z]/ : /^:/).test(constant) ? { tag: constant, size } : undefined;
 }
 
-/** What a pattern asks of a message; what is undefined may be anything. An atom is a tuple of size 0. */
-export type Pattern =
-  | { readonly kind: 'tuple'; readonly size: number; readonly tag: string | undefined }
-  | { readonly kind: 'map'; readonly struct: string | undefined; readonly event: string | undefined }
-  | { readonly kind: 'other' };
-
-/** A message has to match all of them: both sides of `=`, and none for a variable. */
-export function patternsOf(e: Expr | undefined): readonly Pattern[] {
-  if (e?.kind === 'match') return [...patternsOf(e.pattern), ...patternsOf(e.value)];
-  if (e?.kind === 'atom' || e?.kind === 'tuple')
-    return [{ kind: 'tuple', size: e.kind === 'atom' ? 0 : e.items.length, tag: atomOrTagOf(e) }];
-  if (e?.kind !== 'map') return e && ['string', 'list', 'integer', 'bitstring'].includes(e.kind) ? [{ kind: 'other' }] : [];
-  return [{ kind: 'map', struct: e.struct?.kind === 'alias' ? e.struct.name : undefined, event: stringValue(keywordValue(e, 'event')) }];
-}
-
-/** Only a certain no is false. */
-export function mayMatch(pattern: Pattern, message: Message): boolean {
-  if ('tag' in message)
-    return pattern.kind === 'tuple' && pattern.size === message.size && (!pattern.tag || `:${pattern.tag}` === message.tag);
-  if (pattern.kind !== 'map') return false;
-  // An alias may come from a `use`.
-  if ('struct' in message) return !pattern.struct || lastPart(pattern.struct) === lastPart(message.struct);
-  return pattern.event === undefined || pattern.event === message.event;
+export function shapeOfMessage(message: Message): Shape {
+  if ('event' in message) return { kind: 'map', fields: { event: { kind: 'string', name: message.event } } };
+  if ('struct' in message) return { kind: 'map', name: lastPart(message.struct) };
+  const tag: Shape = message.tag.startsWith(':') ? message.tag.slice(1) : { kind: 'other' };
+  return message.size === 0 ? tag : [tag, ...Array(message.size - 1).fill(undefined)];
 }
 
 /** Whether a pattern seems to be meant for a message that it does not match: it has its tag and another size, or nearly its tag. */
-export function isNearMiss(pattern: Pattern, message: Message): boolean {
-  if (!('tag' in message) || pattern.kind !== 'tuple' || pattern.tag === undefined) return false;
-  const stemOf = (tag: string): string => tag.replace(/^:|(?:e?[ds]|e)$/g, '');
-  return stemOf(pattern.tag) === stemOf(message.tag);
+export function isNearMiss(pattern: Shape, message: Message): boolean {
+  const tag = isTuple(pattern) ? pattern[0] : pattern;
+  const stemOf = (name: string): string => name.replace(/^:|(?:e?[ds]|e)$/g, '');
+  return 'tag' in message && typeof tag === 'string' && stemOf(tag) === stemOf(message.tag);
 }
 
 export const shown = (message: Message): string => {

@@ -1,8 +1,9 @@
 /** Turns a broadcast to all nodes into one to this node. */
 
-import { everyCallSeen, localCallsOf, reachedFrom } from '../../../analysis/values/data-flow';
+import { inFile, sitesLeadingTo } from '../../../analysis/solver/ways';
+import { everyCallSeen } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../../elixir/facts';
-import type { Call } from '../../../elixir/ir';
+import type { Call, Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { renameCall } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
@@ -10,10 +11,10 @@ import type { TextEdit } from '../../../text/positions';
 
 /** Also in private functions, as long as only the callback leads there. */
 export function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
-  const defsOf = (calls: readonly Call[]) => calls.flatMap((call) => functionClauseOf(file, call)?.def ?? []);
-  const callers = reachedFrom(defsOf(broadcasts), (def) => (def === callback ? [] : defsOf(localCallsOf(file, def))));
+  const defOf = (e: Expr) => functionClauseOf(file, e)?.def;
+  const callers = sitesLeadingTo<Expr>(broadcasts, { ...inFile(file), stopAt: (call) => defOf(call) === callback || undefined });
   const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
-  const isOwn = [...callers].every((def) => def === callback || everyCallSeen(file, def));
+  const isOwn = callers.map(defOf).every((def) => !def || def === callback || everyCallSeen(file, def));
   return isOwn && edits.length === broadcasts.length ? [{ title: 'Broadcast to this node only', edits }] : [];
 }
 

@@ -1,6 +1,7 @@
 /** What the requests of an endpoint need of the other children, and what those need of the endpoint. */
 
 import {
+  type CallSite,
   callersOfFunction,
   does,
   libraryOf,
@@ -10,6 +11,7 @@ import {
   stepAt,
   stepsIn,
 } from '../../../analysis/calls/call-graph';
+import { someWay } from '../../../analysis/solver/ways';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../../analysis/summaries/summary';
@@ -130,10 +132,14 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
   const isJobs = spec.module === web.jobsChild || usesOneOf(code, spec.module, [web.jobsChild]);
   // Sockets are closed at once, but a request may run until the web server's drain ends.
   return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
-    const seen = new Set<Summary>();
     const isClient = (fn: Summary): boolean => (onlyRequests ? clientOf(served, fn) === 'request' : clientOf(served, fn) !== undefined);
-    const found = uses.find(([fn]) => isRunFor(code, fn, isClient, seen));
-    return found && { ...found[1], name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
+    const found = firstRunFor(
+      code,
+      uses.map(([fn]) => fn),
+      isClient,
+    );
+    const place = uses.find(([fn]) => fn === found)?.[1];
+    return place && { ...place, name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
   });
 }
 
@@ -150,18 +156,15 @@ const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(
 const isPrepared = (call: Step): boolean =>
   runsElsewhere(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
 
-/** `seen` has the functions that have led nowhere. */
-function isRunFor(code: Code, start: Summary, isClient: (fn: Summary) => boolean, seen: Set<Summary>): boolean {
-  const ways = new Set([start]);
-  for (const fn of ways) {
-    if (isClient(fn)) return true;
-    if (seen.has(fn) || seen.add(fn).size > 4 * maxFunctions || fn.callback !== undefined || fn.name === '') continue;
-    for (const caller of callersOfFunction(code, fn)) {
-      const call = stepAt(caller);
-      if (!runsElsewhere(call) && !call.under.includes('catch') && !looksFirst(caller.function)) ways.add(caller.function);
-    }
-  }
-  return false;
+/** The first of the functions that a client runs, on a way that is not prepared for a missing process. */
+function firstRunFor(code: Code, functions: readonly Summary[], isClient: (fn: Summary) => boolean): Summary | undefined {
+  const isUnprepared = (site: CallSite): boolean =>
+    !runsElsewhere(stepAt(site)) && !stepAt(site).under.includes('catch') && !looksFirst(site.function);
+  const followed = new Set<Summary>();
+  const mayFollow = (fn: Summary): boolean =>
+    !followed.has(fn) && followed.add(fn).size <= 4 * maxFunctions && fn.callback === undefined && fn.name !== '';
+  const callers = (fn: Summary) => callersOfFunction(code, fn).flatMap((site) => (isUnprepared(site) ? site.function : []));
+  return functions.find((start) => someWay(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found);
 }
 
 const reaches = (code: Code, module: string, names: readonly string[], word: RegExp, hops = 3): boolean =>

@@ -2,9 +2,10 @@
 
 import { apart } from '../../elixir/step-budget';
 import { libraryFunctions } from '../../libraries/functions';
+import { callersOfFunction, keyOf, maxFunctions } from '../calls/call-graph';
+import { someWay } from '../solver/ways';
 import { type Code, onceInCode } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
-import { callersOfFunction, keyOf, maxFunctions } from './call-graph';
 
 const known = onceInCode<string, boolean>();
 
@@ -12,13 +13,12 @@ const known = onceInCode<string, boolean>();
 export const isRun = (code: Code, fn: Summary): boolean => known(code, keyOf(fn), () => apart(() => findsWay(code, fn)));
 
 function findsWay(code: Code, fn: Summary): boolean {
-  const seen = new Set([fn]);
-  for (const each of seen) {
-    if (each.name === '' || seen.size > maxFunctions || isEntered(code, each)) return true;
-    if (code.filesCalling(each).some(({ broken }) => broken)) return true;
-    for (const caller of callersOfFunction(code, each)) seen.add(caller.function);
-  }
-  return false;
+  const { answer } = someWay(fn, {
+    callers: (each) => callersOfFunction(code, each).map((caller) => caller.function),
+    stopAt: (each) => each.name === '' || isEntered(code, each) || code.filesCalling(each).some(({ broken }) => broken) || undefined,
+    limits: { functions: maxFunctions },
+  });
+  return answer !== 'no';
 }
 
 /** Whether something else than a call that is written runs the function: a library, or code that has its name as a value. */
