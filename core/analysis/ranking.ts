@@ -4,10 +4,9 @@ import type { FileFacts } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { knownBehaviours } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
-import { type CallSite, callSiteOf, placeOf, stepAt } from './calls/call-graph';
+import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
 import type { Condition } from './conditions';
 import { type Entry, isInOwnProcess } from './processes/entry-points';
-import { tagsOf } from './stores/accesses';
 import { isSumOf, isWrittenByEveryNode, namesThisNode } from './stores/lost-updates';
 import { writerOnEveryNode, writersOf } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
@@ -34,7 +33,6 @@ export interface Race {
 interface Ranked {
   readonly severity?: string;
   readonly strict?: boolean;
-  readonly cause?: string;
   readonly related?: readonly { readonly message: string; readonly range: Range; readonly path?: string }[];
   readonly unless?: readonly Condition[];
 }
@@ -63,7 +61,6 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   ];
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
   return {
-    ...(read && { cause: [stepAt(call).calls, ...tagsOf(call)].join(' ') }),
     ...finding,
     ...(isMild ? { severity: 'info' } : isGrave && { severity: 'warning' }),
     ...(everyNode && { onlyInCluster: true }),

@@ -117,6 +117,7 @@ export { default as hordeMembersMissing } from './registry/horde-members-missing
 export { default as hordeNameConflictSwallowed } from './registry/horde-name-conflict-swallowed';
 export { default as registerResultIgnored } from './registry/register-result-ignored';
 export { default as registryCheckThenAct } from './registry/registry-check-then-act';
+export { default as singletonsExhaustRestarts } from './registry/singletons-exhaust-restarts';
 export { default as swarmMessageUnhandled } from './registry/swarm-message-unhandled';
 export { default as synWallClockConflict } from './registry/syn-wall-clock-conflict';
 export { default as erpcBadrpcClause } from './rpc/erpc-badrpc-clause';

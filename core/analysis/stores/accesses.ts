@@ -15,7 +15,7 @@ function tagOf(term: Term | undefined): string | undefined {
 }
 
 /** Of the store and the key. A message to a server begins with its verb, and a write ends with its value. */
-export function tagsOf(site: CallSite): readonly (string | undefined)[] {
+function tagsOf(site: CallSite): readonly (string | undefined)[] {
   const { calls, args } = stepAt(site);
   const isRow = args.at(-1)?.size !== undefined && calls.startsWith(':');
   const place = calls.startsWith('GenServer.') ? args.slice(0, 1) : isWrite(site) && !isRow ? args.slice(0, -1) : args;

@@ -2,7 +2,7 @@ import { callSiteOf } from '../../analysis/calls/call-graph';
 import { entriesOf, isOneOff, isRunByMany } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { type FileFacts, moduleOf } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAlone, rowUpdates } from './analysis/mnesia';
@@ -33,7 +33,6 @@ export default {
           severity: 'info' as const,
         }),
         ...(update.isClaim && { about: `claim ${read.id}` }),
-        cause: moduleOf(file, write)?.name ?? '',
         message: update.isClaim
           ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
           : kind === 'outside'

@@ -1,5 +1,6 @@
 import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
-import { precedes } from '../../analysis/values/data-flow';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
@@ -30,11 +31,13 @@ export default {
     for (const create of callsTo(file, [':mnesia.create_schema/1', ':mnesia.create_schema/2', 'Memento.Schema.create/1'])) {
       const start = startBefore(file, create);
       if (start) {
+        const needsDisc = needsSchemaOnDisc(codeAround(file, context.project));
         yield {
           range: create.callee,
-          severity: 'error',
-          message:
-            'Mnesia schema created after start: the call fails, and so does creating tables with `disc_copies`. Create the schema before `:mnesia.start/0`.',
+          ...(needsDisc && { severity: 'error' }),
+          message: needsDisc
+            ? 'Mnesia schema created after start: the call fails, and so does creating tables with `disc_copies`. Create the schema before `:mnesia.start/0`.'
+            : 'Mnesia schema created after start: the call fails and has no effect. Remove it, or create the schema before `:mnesia.start/0`.',
           related: [{ message: 'Mnesia is started here.', range: start.range }],
           suggestions: () => stopFirstSuggestions(file, start, create),
         };
@@ -83,6 +86,13 @@ function fromVisible(file: FileFacts, context: Context, call: Call, index: numbe
   return { range: nodes.range, message: `${what} Use a configured node list.`, suggestions };
 }
 
+/** Tables in memory need none, and `change_table_copy_type(:schema, …)` writes it while Mnesia runs. */
+const needsSchemaOnDisc = (code: Code): boolean =>
+  ['disc_copies', 'disc_only_copies'].some(code.names) && code.gather(['change_table_copy_type'], schemaConversionsIn).length === 0;
+
+const schemaConversionsIn = (file: FileFacts) =>
+  callsTo(file, [':mnesia.change_table_copy_type/3']).flatMap(({ args, range }) => (isAtom(args[0], 'schema') ? range : []));
+
 const starts = /^(?::mnesia\.start|Memento\.start|(?:Application|:application)\.(?:start|ensure_started|ensure_all_started))$/;
 
 /** The start of Mnesia before the call, in the same function, with nothing in between that may stop it. */
@@ -98,7 +108,7 @@ const startsAndStops = onceFor((clause: FunctionClause, file: FileFacts) => {
   const calls = callsIn(file, clause);
   return {
     starts: calls.filter((call) => starts.test(`${call.module}.${call.name}`) && isMnesia(call)),
-    stops: calls.filter(({ name }) => name.includes('stop')),
+    stops: calls.filter((call) => exprsRunBy(file, [call]).some((e) => e.kind === 'call' && e.name === 'stop' && isMnesia(e))),
   };
 });
 

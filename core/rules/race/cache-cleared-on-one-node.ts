@@ -24,7 +24,6 @@ export default {
           ...(!project.replicas.some(({ count }) => count > 1) && { severity: 'info' as const }),
           message:
             'Stale cache on other nodes: this changes only the local cache, so they keep serving the old value. Broadcast the change and apply it on every node.',
-          about: cache,
           suggestions: () => onOtherNodes(file, range),
           unless: [
             { unless: 'the cache expires', cache },

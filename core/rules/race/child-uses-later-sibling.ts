@@ -38,7 +38,8 @@ export default {
         yield {
           range,
           suggestions: () => (isNeeded ? [] : startAfter(file, range, other.range)),
-          cause: String(children[0]?.range.start),
+          // Starting the later child first fixes all that use it.
+          cause: String(other.range.start),
           ...(found.isLater && { severity: 'info' }),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
           related: [{ message: 'The later child is used here.', ...placeOf(found.site) }],

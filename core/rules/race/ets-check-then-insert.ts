@@ -5,6 +5,7 @@ import { isOwnKey } from '../../analysis/stores/lost-updates';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
+import { claimsIn } from './analysis/ets-claims';
 import { conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
 import { hasTableOption, isWritableByMany } from './analysis/stores';
 import { firstInsertSuggestions } from './edits/ets';
@@ -19,12 +20,12 @@ const harms = {
 
 export default {
   id: 'ets-check-then-insert',
-  summary: 'An ETS key is checked and then inserted in two separate steps.',
+  summary: 'An ETS row is checked and then written in two separate steps.',
   category: 'consistency',
   severity: 'info',
   fixable: 'safe',
   hasSuggestions: true,
-  triggers: { calls: [':ets.insert/2'] },
+  triggers: { calls: [':ets.insert/2', ':ets.update_element/3'] },
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file)) {
@@ -46,6 +47,17 @@ export default {
         message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : ' and check its result'}.`,
         related: [{ message: 'The key is checked here.', range: asked.range }],
         ...(fix ? { fix } : { suggestions: () => firstInsertSuggestions(codeAround(file, project), file, found) }),
+      });
+    }
+    for (const { asked, write, table } of claimsIn(codeAround(file, project), file)) {
+      if (mayBeCallback(file, write) || !isWritableByMany(file, table) || protectionOf(file, write)) continue;
+      const race = { write, stake: asked.name === 'lookup' ? undefined : ({ kind: 'ownership' } as const) };
+      yield ranked(file, project, race, {
+        range: write.range,
+        about: `claim ${asked.id}`,
+        message:
+          'Check-then-act race: two processes can both read the old state of this row, and both claim it. Use `:ets.select_replace/2` and check that it returns 1.',
+        related: [{ message: 'The old state is read here.', range: asked.range }],
       });
     }
   },

@@ -1,12 +1,13 @@
 import { ranked } from '../../analysis/ranking';
 import { isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
+import { stakeOfValue } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { constantOf } from '../../analysis/values/evaluation/evaluate';
-import { groupBy, moduleOf } from '../../elixir/facts';
+import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { helperReads } from './analysis/ets-columns';
-import { isCounter, isRate } from './analysis/ets-counters';
+import { isCounter, isRate, losesEntries } from './analysis/ets-counters';
 import { etsApi, isWritableByMany } from './analysis/stores';
+import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 import { updateCounter } from './edits/update-counter';
 
@@ -31,14 +32,15 @@ export default {
       const counting = updateCounter(code, file, update);
       const fix = counting?.isPlain && { title: counting.title, edits: counting.edits };
       const remedy = counter ? '`:ets.update_counter/4`' : '`:ets.select_replace/2` with a retry';
-      const race = { ...write, read: read.call, write: write.call, isApproximate: isRate(file, update) };
+      const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);
+      const stake = mayLoseData ? stakeOfValue(code, file, read.call, write.call, write.value) : undefined;
+      const race = { ...write, read: read.call, write: write.call, stake, isApproximate: isRate(file, update) };
       yield ranked(file, project, race, {
         range: write.call.range,
         about: `write ${write.call.id}`,
-        cause: `${moduleOf(file, write.call)?.name} ${constantOf(file, write.store) ?? write.call.id}`,
         message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}, or let one process write.`,
         ...(!counter && { severity: 'info' }),
-        ...(!sum && { strict: true }),
+        ...(!sum && (!mayLoseData || (stake && 'at' in stake)) && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],
         ...(fix ? { fix } : { suggestions: () => lostUpdateSuggestions(code, file, update, updates, project) }),
       });

@@ -39,7 +39,6 @@ export default {
       const race = { write: insert, stake };
       yield ranked(file, project, race, {
         range: insert.callee,
-        cause: [found.schema, ...(found.columns ?? [])].join(' '),
         ...(!isLong && { severity: 'info' as const }),
         message: `Check-then-insert race: ${consequenceOf(index)}`,
         // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.

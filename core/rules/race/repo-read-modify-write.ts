@@ -39,8 +39,8 @@ export default {
       const race = { write: update, field, stake };
       yield ranked(file, project, race, {
         range: value?.range ?? update.callee,
-        about: field,
-        cause: field,
+        // One lock on the read covers every update that is computed from it.
+        ...(read && { about: `${field} ${read.id}` }),
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Lost update: this read-modify-write can overwrite a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])}. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
         suggestions: () => [

@@ -1,9 +1,12 @@
 import { protectionOf } from '../../analysis/processes/mutual-exclusion';
-import { definitionsOf } from '../../analysis/values/data-flow';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { usesVariableBoundIn } from '../../analysis/values/bindings';
+import { definitionsOf, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
-import { answersOf, branchesFor } from '../../analysis/values/result-branches';
+import { mayMatch } from '../../analysis/values/pattern-matching';
+import { answersOf, branchesFor, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, callsBelow, type Expr, isUnderscored } from '../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, callsBelow, type Expr, isAtom, isUnderscored } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups, registrationsIn, starterOf } from '../../project/usage/cluster-names';
@@ -20,10 +23,11 @@ export default {
   hasSuggestions: true,
   triggers: { calls: [...lookups, onThisNode] },
 
-  *check(file) {
+  *check(file, { project }) {
+    const code = codeAround(file, project);
     for (const call of callsTo(file, [...lookups, onThisNode])) {
       const lookup = lookupOf(file, call) ?? { call, absent: 'empty' as const, registry: undefined };
-      const start = blindStart(file, lookup);
+      const start = blindStart(code, file, lookup);
       if (!start || isLocked(file, lookupBefore(file, start) ?? call, lookup.registry === undefined)) continue;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
       const registration = isRegistration(start) ? start : registrationAfter(file, start);
@@ -59,16 +63,17 @@ function isLocked(file: FileFacts, call: Call, isLocal: boolean): boolean {
 
 /** A start in the branch for "not found" that cannot be answered with "someone else has it". */
 function blindStart(
+  code: Code,
   file: FileFacts,
   lookup: Pick<Lookup, 'call' | 'absent'> & { readonly registry: string | undefined },
 ): Call | undefined {
-  const starts = notFoundBranches(file, lookup).flatMap((branch) => startsIn(file, branch));
+  const starts = notFoundBranches(file, lookup).flatMap((branch) => startsIn(code, file, branch));
   return starts.find((start) => {
     // A process without a name always starts: what counts is what becomes of its registration.
     const registration = isRegistration(start) ? undefined : registrationAfter(file, start);
     if (registration && branchesFor(file, registration).some(({ pattern }) => !isSuccess(pattern))) return false;
     if (registration && isTested(file, registration)) return false;
-    if (isAsserted(file, start)) return true;
+    if (isAsserted(file, start) || (!registration && !isRegistration(start) && refusesLoser(code, file, start))) return true;
     // With `:global` a second start under the name fails, and only a process that was started without it is left over.
     return (
       lookup.registry !== undefined && isDropped(file, start) && (lookup.registry !== ':global' || starterOf(file, start) !== undefined)
@@ -93,6 +98,27 @@ function isAsserted(file: FileFacts, start: Call): boolean {
   return parent?.kind === 'case' && parent.subject === start && parent.clauses.every((c) => c.patterns.every(isSuccess));
 }
 
+const alreadyStarted = ['error', ['already_started', undefined]];
+
+/** Whether `{:error, {:already_started, pid}}` ends in the clause for any error, which gives up. */
+function refusesLoser(code: Code, file: FileFacts, start: Call): boolean {
+  const clauses = usesOfValue(file, start).flatMap((use) => {
+    const holder = use.kind === 'matched' ? parentOf(file, use.at) : undefined;
+    if (use.kind !== 'matched' || holder?.kind !== 'with' || use.at.kind !== 'arrow') return (use.kind === 'matched' && use.clauses) || [];
+    return use.patterns.every(isSuccess) ? holder.otherwise : [];
+  });
+  const taker = clauses.find(({ patterns }) => mayMatch(patterns[0], alreadyStarted));
+  if (!taker || exprsRunBy(file, [taker, start]).some((e) => isAtom(e, 'already_started') || (e.kind === 'call' && isLookup(e))))
+    return false;
+  const results = resultsOf(taker.body);
+  // A reason that is passed on may be handled by a caller.
+  const passesReason = results.some((e) => usesVariableBoundIn(file, e, taker.range));
+  if (passesReason ? code.names('already_started') : code.mayReach(calledName(start), /already_started/, 2)) return false;
+  return results.every((e) => atomOrTagOf(e) !== 'ok');
+}
+
+const isLookup = (call: Call): boolean => [...lookups, onThisNode].some((name) => name.split('/')[0] === calledName(call));
+
 function isSuccess(pattern: Expr): boolean {
   return /^(?:ok|yes)$/.test(atomOrTagOf(pattern) ?? '');
 }
@@ -104,12 +130,15 @@ function isDropped(file: FileFacts, start: Call): boolean {
 }
 
 /** Calls in the code that start a process or register one: directly, or through a function of the module that only does so. */
-function startsIn(file: FileFacts, code: Expr): readonly Call[] {
-  return callsBelow(code).filter((e) => [e, ...definitionsOf(file, e)].some(isStart));
+function startsIn(code: Code, file: FileFacts, branch: Expr): readonly Call[] {
+  return callsBelow(branch).filter((e) => [e, ...definitionsOf(file, e)].some((each) => isStart(code, each)));
 }
 
-function isStart(call: Expr): boolean {
+function isStart(code: Code, call: Expr): boolean {
   if (call.kind !== 'call' || libraryFunctionOf(call)?.idempotent) return false;
   if (/^(?:start_child|start_link|register_name)$/.test(call.name)) return call.module !== undefined || call.receiver !== undefined;
-  return doesAny(call, 'registers name', 'starts child') || (/^(?:GenServer|Agent)$/.test(call.module ?? '') && call.name === 'start');
+  return (
+    doesAny(call, 'registers name', 'starts child') ||
+    (call.name === 'start' && (/^(?:GenServer|Agent)$/.test(call.module ?? '') || code.mayReach(calledName(call), /\.start/, 0)))
+  );
 }

@@ -149,11 +149,11 @@ step('a comment at the first place leaves the last one as the problem', async ()
   assert.equal(await problem(/Also in|The same cause/).count(), 0);
 });
 
-step('all places of one cause are fixed at once, from any of them', async () => {
+step('all findings of a rule in a file are fixed at once, from any of them', async () => {
   await workbench.open('seats.ex');
-  await problem(/Lost update.*Also in 1 more place/).waitFor();
+  await problem('Lost update').nth(1).waitFor();
   await goTo(seats, 'insert(:seats, {show, left +');
   await workbench.quickFix('Fix all');
-  await problem('Lost update').waitFor({ state: 'detached' });
+  await problem('Lost update').first().waitFor({ state: 'detached' });
   assert.equal(await workbench.line(':ets.update_counter').count(), 2);
 });

@@ -111,6 +111,8 @@ export function harmOf(
   return won.every((e) => e === insert || isYes(e)) && lost.every(isNo) ? 'two winners' : undefined;
 }
 
+export const tellsWinner = (code: Expr): boolean => [isYes, isNo].every((is) => resultsOf(code).some(is));
+
 function isYes(e: Expr): boolean {
   return /^(?:true|ok)$/.test(atomOrTagOf(e) ?? '');
 }

@@ -1,9 +1,10 @@
-/** What kind of number an ETS update changes. */
+/** What kind of value an ETS update changes: a counter, a rate or a collection. */
 
-import { isSumOf, type LostUpdate } from '../../../analysis/stores/lost-updates';
+import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
-import { descendants, type Expr } from '../../../elixir/ir';
+import { calledName, descendants, type Expr, pairsOf } from '../../../elixir/ir';
 
 /** A token bucket or an average: what was read is scaled, as in `(now - last) * rate`. */
 export const isRate = (file: FileFacts, { read, write }: LostUpdate): boolean =>
@@ -28,4 +29,28 @@ function isChecked(file: FileFacts, { read, write }: LostUpdate): boolean {
   const outermost = [...ancestorsOf(file, write.call)].filter(({ kind }) => /^(?:if|case|cond|with)$/.test(kind)).at(-1);
   const compares = (e: Expr) => e.kind === 'binary' && /^[<>]=?$/.test(e.operator) && e.id < write.call.id && dependsOn(file, e, read.call);
   return outermost !== undefined && [...descendants(outermost)].some(compares);
+}
+
+/** Whether one writer can drop what another has added: an item, an entry under the caller's key, or a field that only the other one sets. */
+export function losesEntries(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
+  const own = keysSet(file, update);
+  if (own.includes(undefined)) return ![...dependenciesOf(file, update.write.value)].some((e) => calledName(e) === 'Enum.take');
+  const others = all.filter(({ read, write }) => read.call !== update.read.call && sameOrAbsent(file, write.store, update.write.store));
+  return (
+    own.length > 0 && others.map((other) => keysSet(file, other)).some((keys) => keys.length > 0 && !keys.some((key) => own.includes(key)))
+  );
+}
+
+/** The keys that an update sets in the collection that it has read; undefined for a computed key and for a new item. */
+function keysSet(file: FileFacts, { read, write }: LostUpdate): readonly (string | undefined)[] {
+  const isOld = (e: Expr | undefined): boolean => e !== undefined && dependsOn(file, e, read.call);
+  const keysOf = (e: Expr) => (pairsOf(e).length > 0 ? pairsOf(e).map(({ key }) => constantOf(file, key)) : [undefined]);
+  return [...dependenciesOf(file, write.value)].flatMap((e) => {
+    if (e.kind === 'map') return isOld(e.base) ? keysOf(e) : [];
+    if (e.kind === 'list') return isOld(e.tail) ? [undefined] : [];
+    if (e.kind === 'binary') return e.operator === '++' && isOld(e) ? [undefined] : [];
+    const [old, given] = e.kind === 'call' && /^(?:Map|MapSet|Keyword)\.(?:put|merge|update|union)/.test(calledName(e)) ? e.args : [];
+    if (!given || !isOld(old)) return [];
+    return calledName(e).endsWith('.merge') ? keysOf(definitionOf(file, given)) : [constantOf(file, given)];
+  });
 }

@@ -1,0 +1,69 @@
+/** ETS: rows that are moved on from the state in which they were read, whatever their state is by then. */
+
+import type { Code } from '../../../analysis/summaries/project-code';
+import { pathOf } from '../../../analysis/values/bindings';
+import { definitionOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { callsTo, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { bothOrders, type Call, descendants, type Expr, tupleItems } from '../../../elixir/ir';
+import { contains } from '../../../text/positions';
+import { rowWrittenBy } from './ets-columns';
+import { tellsWinner } from './ets-conditional-inserts';
+
+export interface Claim {
+  readonly asked: Call;
+  readonly write: Call;
+  readonly table: Expr;
+}
+
+const reading = ['select', 'match', 'match_object', 'tab2list', 'lookup'].map((name) => `:ets.${name}`);
+
+export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
+  return callsTo(file, [':ets.insert/2', ':ets.update_element/3']).flatMap((write) => {
+    const [clause, [table, given]] = [functionClauseOf(file, write), write.args];
+    if (!clause || !table || !given) return [];
+    const key = write.name === 'insert' ? tupleItems(definitionOf(file, given))[0] : given;
+    const asked = callsTo(file, reading, clause).find((read) => {
+      const [from, by] = read.args;
+      if (!key || !from || !sameValue(file, from, table) || !precedes(file, read, write)) return false;
+      if (!(read.name === 'lookup' && by ? sameValue(file, by, key) : dependsOn(file, key, read))) return false;
+      const columns = rowWrittenBy(code, file, write)?.columns;
+      return statesAskedFor(file, read, write, exprsIn(file, clause)).some(([at, state]) => {
+        const [old, value] = [constantOf(file, state), columns?.get(at)];
+        // By its key a row is claimed only if it gets an owner, or if the caller learns who won.
+        if (read.name === 'lookup' && constantOf(file, value) !== undefined && !tellsWinner(clause.clause.body)) return false;
+        return at > 0 && value && /^:(?!_$|"?\$)/.test(old ?? '') && constantOf(file, value) !== old && !dependsOn(file, value, read);
+      });
+    });
+    return asked ? { asked, write, table } : [];
+  });
+}
+
+type Test = readonly [column: number, value: Expr];
+
+/** What columns are compared with on the way to the write: in a match specification, a pattern or a condition. */
+function statesAskedFor(file: FileFacts, read: Call, write: Call, exprs: readonly Expr[]): readonly Test[] {
+  const [, given] = read.name === 'lookup' ? [] : read.args;
+  const spec = given && definitionOf(file, given);
+  const [head, guards] = spec?.kind === 'list' ? tupleItems(spec.items[0]) : [spec];
+  const equalities = guards ? [...descendants(guards)].map((e) => tupleItems(e, 3)).filter(([operator]) => isEquality(operator)) : [];
+  const ofSpec = tupleItems(head).map(
+    (item, at): Test => [at, equalities.find(([, left]) => left && sameValue(file, left, item))?.[2] ?? item],
+  );
+  const ofCode = exprs.flatMap((e): readonly Test[] => {
+    if (e.range.start > write.range.start) return [];
+    if (e.kind === 'binary' && /^===?$/.test(e.operator))
+      return bothOrders(e).flatMap(([column, value]): Test[] => {
+        const last = pathOf(file, column).at(-1);
+        return last?.step === 'tuple' && dependsOn(file, column, read) ? [[last.index, value]] : [];
+      });
+    const holder = e.kind === 'clause' && contains(e.range, write.range) ? parentOf(file, e) : undefined;
+    const [pattern, value] =
+      e.kind === 'arrow' ? [e.pattern, e.value] : e.kind === 'clause' && holder?.kind === 'case' ? [e.patterns[0], holder.subject] : [];
+    if (!value || definitionOf(file, value) !== read) return [];
+    return tupleItems(pattern?.kind === 'list' ? pattern.items[0] : pattern).map((item, at) => [at, item]);
+  });
+  return [...ofSpec, ...ofCode];
+}
+
+const isEquality = (e: Expr | undefined): boolean => e?.kind === 'atom' && /^=:?=$/.test(e.value);

@@ -1,0 +1,53 @@
+import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { constantOf, evaluate, numberOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { listOf } from '../../analysis/values/evaluation/value';
+import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
+import { arrowValuesOf, type Expr, isAlias, isEnumeration, tupleItems } from '../../elixir/ir';
+import { singletonWrapper } from '../../libraries/highlander';
+import { appendItem, replace } from '../../lint/edits/basic';
+import { suggest } from '../../lint/edits/code';
+import type { Rule } from '../../lint/rule';
+
+const defaultRestarts = 3;
+
+export default {
+  id: 'singletons-exhaust-restarts',
+  summary: 'A supervisor has more cluster singletons than it allows restarts, so it exits when nodes meet.',
+  category: 'availability',
+  severity: 'warning',
+  onlyInCluster: true,
+  hasSuggestions: true,
+  triggers: { words: [singletonWrapper.module], pattern: /Supervisor/ },
+
+  *check(file) {
+    for (const call of callsTo(file, ['Supervisor.start_link/2', 'Supervisor.init/2'])) {
+      const [children, given] = call.args;
+      const options = optionsIn(file, given);
+      const limit = options.get('max_restarts');
+      const allowed = limit ? numberOf(file, limit) : defaultRestarts;
+      // Under the other strategies one restart covers several children.
+      if (!children || allowed === undefined || constantOf(file, options.get('strategy')) !== ':one_for_one') continue;
+      const singletons = ingredientsOf(file, children).filter((e) => isAlias(tupleItems(e, 2)[0], singletonWrapper.module));
+      const count = singletons.reduce((sum, child) => sum + copiesOf(file, child), 0);
+      if (count <= allowed) continue;
+      const [list, raised] = [given && definitionOf(file, given), String(count + defaultRestarts)];
+      yield {
+        range: call.callee,
+        message: `Restart limit too low: a node that joins can lose all ${count} singletons at once, and this supervisor exits after ${allowed} restarts. Raise \`max_restarts\`.`,
+        related: singletons.map(({ range }) => ({ message: 'A name conflict restarts this child.', range })),
+        suggestions: () =>
+          suggest(
+            'Allow a restart for each singleton',
+            limit ? replace(limit.range, raised) : list?.kind === 'list' ? appendItem(file, list, `max_restarts: ${raised}`) : undefined,
+          ),
+      };
+    }
+  },
+} satisfies Rule;
+
+/** How many children a specification stands for: in a loop, one for each item of the list. */
+function copiesOf(file: FileFacts, child: Expr): number {
+  const loop = [...ancestorsOf(file, child)].find(isEnumeration);
+  const [list] = loop?.kind === 'for' ? arrowValuesOf(loop) : loop?.kind === 'call' && loop.name === 'map' ? loop.args : [];
+  return (list && listOf(evaluate(file, list)).items.length) || 1;
+}
