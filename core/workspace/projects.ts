@@ -1,7 +1,7 @@
 /** The Mix projects of the workspace: found from a file upwards, read once, and kept up to date file by file. */
 
 import { isFetchedOrBuilt } from '../analysis/sources/file-role';
-import { noSources, type SourceFile, type Sources } from '../analysis/sources/project-sources';
+import { noSources, type SourceFile, type Sources, type Tuning } from '../analysis/sources/project-sources';
 import type { Recorder } from '../analysis/sources/source-file';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
@@ -71,13 +71,14 @@ export interface ProjectsOptions {
   readonly extract: Extract;
   /** The cache of a project, where the host has one. */
   readonly recorderOf?: ((root: string) => Recorder) | undefined;
+  readonly tuning?: Tuning;
   /** More files than this, and the project is not read; absent: all are. */
   maxFiles?(root: string): Promise<number>;
   /** A project has more files than that. */
   onTooLarge?(root: string, limit: number): void;
 }
 
-export function createProjects({ files, around, extract, recorderOf, maxFiles, onTooLarge }: ProjectsOptions): Projects {
+export function createProjects({ files, around, extract, recorderOf, tuning, maxFiles, onTooLarge }: ProjectsOptions): Projects {
   const loneFiles = noSources(extract);
   const projects = new Map<string, Project>();
   /** Text of `mix.exs` by folder. */
@@ -111,7 +112,7 @@ export function createProjects({ files, around, extract, recorderOf, maxFiles, o
       root,
       recorder,
       files: new Map(),
-      sources: noSources(extract, recorder),
+      sources: noSources(extract, recorder, tuning),
       manifests: new Map(),
       stale: new Set(),
       updating: Promise.resolve(),

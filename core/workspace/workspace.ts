@@ -11,7 +11,7 @@ import { folderOf, nameOf, pathWithin } from './places';
 import { createProjects, type Projects, type ProjectsOptions } from './projects';
 import { type Walk, type WalkOptions, walk } from './walk';
 
-export interface WorkspaceOptions extends Pick<ProjectsOptions, 'files' | 'maxFiles' | 'onTooLarge' | 'extract' | 'recorderOf'> {
+export interface WorkspaceOptions extends Omit<ProjectsOptions, 'around'> {
   /** The folders that the user has opened or named. */
   folders(): readonly string[];
   /** All rules that a configuration may name. */

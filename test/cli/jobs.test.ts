@@ -4,7 +4,11 @@ import { cpSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { MessageChannel, Worker } from 'node:worker_threads';
-import { type Batch, done } from '../../cli/src/lint/parser-threads';
+import { createThreads } from '../../cli/src/lint/parser-threads';
+import { type Batch, done, type Result } from '../../cli/src/lint/thread-protocol';
+import { noSources } from '../../core/analysis/sources/project-sources';
+import { summarise } from '../../core/analysis/summaries/summary';
+import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
 import { asProcess, directory, elapsed, mix, netsplit, write } from './netsplit';
 
@@ -29,16 +33,59 @@ test('the report and the notes are the same for every number of threads', async 
   }
 });
 
+const web = (alias: string) => ({
+  path: 'lib/web.ex',
+  text: `defmodule Web do\n  defmacro __using__(_) do\n    quote do\n      alias ${alias}\n    end\n  end\nend\n`,
+});
+const page = { path: 'lib/page.ex', text: 'defmodule Page do\n  use Web\n  def show(id), do: Repo.get(Post, id)\nend\n' };
+
+const program = path.resolve('dist/parser-thread.js');
+
 // A run would hide it if the thread did nothing: it would only be slower.
-test('the other thread makes the tree that this one would, and ends', async () => {
+test('the other thread makes the tree that this one would, summarises what is wanted, and ends', async () => {
   const { port1, port2 } = new MessageChannel();
-  const states = new Int32Array(new SharedArrayBuffer(8)).fill(done, 0, 1);
-  const workerData: Batch = { texts: [mix, elapsed], states, port: port2 };
-  const worker = new Worker(path.resolve('dist/parser-thread.js'), { workerData, transferList: [port2], execArgv: [] });
-  const exited = once(worker, 'exit');
-  const [answer] = await once(port1, 'message');
-  assert.deepEqual(answer, { index: 1, tree: (await loadParser()).pack(elapsed) });
-  assert.deepEqual(await exited, [0]);
+  const states = () => new Int32Array(new SharedArrayBuffer(12));
+  const files = [web('Shop.Repo'), page, { path: 'lib/a.ex', text: elapsed }];
+  const workerData: Batch = { files, parsing: states().fill(done, 0, 1), summarising: states(), port: port2 };
+  const worker = new Worker(program, { workerData, transferList: [port2], execArgv: [] });
+  const results: Result[] = [];
+  port1.on('message', (result) => results.push(result)).postMessage([0, 1]);
+  assert.deepEqual((await Promise.all([once(worker, 'exit'), once(port1, 'close')]))[0], [0]);
+  const { pack } = await loadParser();
+  assert.deepEqual(
+    results.map((result) => ('tree' in result ? result : result.index)),
+    [{ index: 1, tree: pack(page.text) }, { index: 2, tree: pack(elapsed) }, 1],
+  );
+});
+
+test('a summary of another thread is taken only if each `use` brings the same here', async (t) => {
+  const extract = await createExtractor();
+  for (const [alias, isTaken] of [
+    ['Shop.Repo', true],
+    ['Blog.Repo', false],
+  ] as const) {
+    const threads = createThreads(program, 2);
+    t.after(threads.forget);
+    const started = once(process, 'worker');
+    threads.announce([web('Shop.Repo'), page]);
+    threads.summarise([page]);
+    const [worker] = await started;
+    worker.ref();
+    await once(worker, 'exit');
+
+    const texts = new Map([web(alias), page].map((file) => [file.path, file.text]));
+    const lowered: string[] = [];
+    const counting: typeof extract = (...source) => {
+      lowered.push(source[0]);
+      return extract(...source);
+    };
+    const sources = noSources(counting, undefined, threads).with(texts);
+    const summary = sources.at(page.path)?.derived(summarise);
+    assert.equal(summary?.functions[0]?.steps[0]?.calls, `${alias}.get`);
+    assert.deepEqual(summary, noSources(extract).with(texts).at(page.path)?.derived(summarise));
+    assert.equal(lowered.includes(page.path), !isTaken);
+    assert.deepEqual(sources.macros.uses(), [['Web', undefined]], 'the cache has to know of the `use`');
+  }
 });
 
 test('a number of threads that is none', async (t) => {

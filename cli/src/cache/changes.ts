@@ -1,6 +1,6 @@
 /** How a project differs from what its cache was written for. */
 
-import { hasMacro, type Use } from '../../../core/analysis/sources/macros';
+import { hasMacro, type Macros, type Use } from '../../../core/analysis/sources/macros';
 import type { SourceFile, Sources } from '../../../core/analysis/sources/project-sources';
 import { nothingStored, type Stored } from './stored';
 
@@ -20,12 +20,16 @@ export interface Snapshot {
   readonly manifests: string;
 }
 
-export const broughtBy = ({ macros }: Sources, use: Use): string => JSON.stringify(macros.broughtBy(...use) ?? null);
+export const broughtBy = (macros: Macros, use: Use): string => JSON.stringify(macros.broughtBy(...use) ?? null);
 
 export function changesSince(stored: Stored, { sources, files, digests, manifests }: Snapshot): Changes {
   const paths = new Set([...digests.keys(), ...stored.files.keys()].filter((path) => digests.get(path) !== stored.files.get(path)?.digest));
   const isMacro = (path: string): boolean => stored.files.get(path)?.hasMacro || hasMacro(files.get(path)?.text ?? '');
-  if (stored.uses.length > 0 && [...paths].some(isMacro) && stored.uses.some(([use, brought]) => broughtBy(sources, use) !== brought))
+  if (
+    stored.uses.length > 0 &&
+    [...paths].some(isMacro) &&
+    stored.uses.some(([use, brought]) => broughtBy(sources.macros, use) !== brought)
+  )
     return { stored: nothingStored, paths: new Set(digests.keys()) };
   return { stored: stored.manifests === manifests ? stored : { ...stored, results: new Map() }, paths };
 }

@@ -14,36 +14,56 @@ export function digestOf(...parts: readonly (string | Uint8Array)[]): string {
 /** 64 bits. One is only ever compared with that of the earlier answer to the same question. */
 export type Hash = readonly [number, number];
 
+/** The hash in the making. `hashOf` is not re-entered: it reads only data. */
+let [high, low] = [0, 0];
+
 /** Of plain data, by its content. A run has tens of thousands of small answers, for which serialising and SHA-256 take several times as long. */
 export function hashOf(data: unknown): Hash {
-  let [high, low] = [0x6a09e667, 0x3c6ef372];
-  const mix = (unit: number): void => {
-    high = Math.imul(high ^ unit, 0x9e3779b1);
-    high ^= high >>> 15;
-    low = Math.imul(low ^ unit, 0x85ebca77);
-    low ^= low >>> 13;
-  };
-  // Each value begins with its kind and size, which are negative so that no character is taken for them.
-  const addText = (kind: number, text: string): void => {
-    mix(~(text.length * 8 + kind));
-    for (let at = 0; at < text.length; at++) mix(text.charCodeAt(at));
-  };
-  const addAll = (kind: number, items: readonly unknown[]): void => {
-    step();
-    mix(~(items.length * 8 + kind));
-    for (const item of items) add(item);
-  };
-  const add = (value: unknown): void => {
-    if (typeof value === 'string') addText(0, value);
-    else if (typeof value === 'function') throw new Error('A function has no hash.');
-    else if (typeof value !== 'object' || value === null || value instanceof RegExp) addText(1, String(value));
-    else if (Array.isArray(value)) addAll(2, value);
-    else if (value instanceof Map || value instanceof Set) addAll(3, [...value]);
-    else {
-      addAll(4, Object.keys(value));
-      addAll(5, Object.values(value));
-    }
-  };
+  high = 0x6a09e667;
+  low = 0x3c6ef372;
   add(data);
   return [high, low];
+}
+
+/** Mixes in a head, which is negative so that no character is taken for one, and the text. The loop calls nothing, since `check` runs without inlining. */
+function mix(kind: number, size: number, text: string): void {
+  let a = high;
+  let b = low;
+  for (let at = -1; at < text.length; at++) {
+    const unit = at < 0 ? ~(size * 8 + kind) : text.charCodeAt(at);
+    a = Math.imul(a ^ unit, 0x9e3779b1);
+    a ^= a >>> 15;
+    b = Math.imul(b ^ unit, 0x85ebca77);
+    b ^= b >>> 13;
+  }
+  high = a;
+  low = b;
+}
+
+function addAll(kind: number, items: readonly unknown[]): void {
+  step();
+  mix(kind, items.length, '');
+  for (let at = 0; at < items.length; at++) add(items[at]);
+}
+
+function add(value: unknown): void {
+  if (typeof value === 'string') mix(0, value.length, value);
+  else if (typeof value === 'function') throw new Error('A function has no hash.');
+  else if (Array.isArray(value)) addAll(2, value);
+  else if (value instanceof Map || value instanceof Set) addAll(3, [...value]);
+  else if (typeof value === 'object' && value !== null && !(value instanceof RegExp)) addFields(value);
+  else {
+    const text = String(value);
+    mix(1, text.length, text);
+  }
+}
+
+function addFields(value: object): void {
+  step();
+  mix(4, 0, '');
+  for (const key in value) {
+    mix(5, key.length, key);
+    add(value[key as keyof object]);
+  }
+  mix(6, 0, '');
 }

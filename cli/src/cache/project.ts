@@ -1,6 +1,5 @@
 /** Results about the files of one project, kept between runs with what they read. A result is returned only while all of that still holds. */
 
-import { deserialize, serialize } from 'node:v8';
 import { questionNamed } from '../../../core/analysis/sources/file-queries';
 import { hasMacro } from '../../../core/analysis/sources/macros';
 import type { Derive, Recorder, Slot, SourceFile } from '../../../core/analysis/sources/source-file';
@@ -10,6 +9,7 @@ import { type FileRead, memoOf, noteRead, type Read, type SearchRead, unrecorded
 import { ruleBudget } from '../../../core/lint/linter';
 import { broughtBy, changesSince, type Snapshot } from './changes';
 import { digestOf, type Hash, hashOf } from './digest';
+import { decode, encode } from './encoding';
 import { emptyGraph, type ReadId, searchAt, writeGraph } from './graph';
 import type { Result, Stored, StoredFile } from './stored';
 import { createValidation } from './validation';
@@ -158,10 +158,10 @@ export function createProjectCache(before: Stored): ProjectCache {
       if (!isOwn(source)) return make();
       const name = nameOf(derive);
       const encoded = encodedOf(source.path, name);
-      if (encoded) return deserialize(encoded);
+      if (encoded) return decode(encoded);
       const data = make();
       try {
-        tableAt(derived, source.path).set(name, serialize(data));
+        tableAt(derived, source.path).set(name, encode(data));
       } catch {
         // It is not plain data, so each run derives it.
       }
@@ -186,7 +186,7 @@ export function createProjectCache(before: Stored): ProjectCache {
         for (const [kind, { key, value, read }] of kinds)
           tableAt(all, path).set(kind, { key, value, read: read === undefined ? read : graph.add(read) });
       const { sources, files = new Map<string, SourceFile>(), manifests = '' } = snapshot ?? {};
-      const asked = sources?.macros.uses().map((use) => [use, broughtBy(sources, use)] as const) ?? [];
+      const asked = sources?.macros.uses().map((use) => [use, broughtBy(sources.macros, use)] as const) ?? [];
       return {
         files: new Map([...files].map(([path, source]) => [path, currentFile(path, source)])),
         manifests,

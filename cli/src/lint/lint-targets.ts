@@ -115,8 +115,10 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       const text = readTarget(target);
       return text === undefined ? [] : [{ target, text }];
     });
+    const isCold = !cache || cache.of(root).isEmpty;
     // Without a cache most of the code that runs is parsed, for its own findings or for those of other files.
-    if (!cache || cache.of(root).isEmpty) threads?.announce(texts.filter(({ target }) => mayRun(target)).map(({ text }) => text));
+    if (isCold)
+      threads?.announce(texts.flatMap(({ target, text }) => (mayRun(target.settings) ? { path: target.settings.path, text } : [])));
     const project =
       root === undefined
         ? undefined
@@ -136,7 +138,12 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       const job = { settings, text, project, candidates, previous, offering };
       jobs.set(target, job);
     }
-    threads?.announce([...jobs].flatMap(([{ file }, job]) => (steps.needsTree(job) ? codeOf(file, job.text) : [])));
+    const needed = [...jobs].flatMap(([{ file, settings }, job]) =>
+      steps.needsTree(job) ? { path: settings.path, text: codeOf(file, job.text) } : [],
+    );
+    // Three quarters of the files with candidates are summarised, and few of the others. With a warm cache most summaries are stored.
+    threads?.announce(needed);
+    threads?.summarise(isCold ? needed.filter(mayRun) : []);
     for (const { target } of unneeded) markDone(target);
     for (const target of loweredFirst([...jobs.keys()], request.lowered ?? [])) {
       const job = jobs.get(target) as LintJob;
@@ -223,7 +230,7 @@ function* loweredFirst(targets: readonly Target[], lowered: string[]): Iterable<
   }
 }
 
-const mayRun = ({ settings }: Target): boolean => settings.path.endsWith('.ex') && roleOf(settings.path) !== 'test';
+const mayRun = ({ path }: { readonly path: string }): boolean => path.endsWith('.ex') && roleOf(path) !== 'test';
 
 /** `mix.lock` has no findings of its own, but those of other files depend on its versions. */
 function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonly Note[] {

@@ -31,6 +31,9 @@ interface RunOptions {
   readonly past?: Past | undefined;
 }
 
+/** Ten times what the editor keeps: a run is short, and would otherwise lower a third of its files twice. */
+const keptText = 4_000_000;
+
 export async function openWorkspace(cwd: string, named: readonly string[], options: RunOptions = {}): Promise<RunWorkspace> {
   const { disk = createDisk(), timings = noTimings, past, threads } = options;
   const opened = slashed(cwd);
@@ -46,6 +49,7 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
       folders: () => [opened, ...others],
       rules,
       recorderOf: cache?.of,
+      tuning: { keptText, derivedAhead: threads?.derivedAhead },
       extract(...source) {
         lowered.push(source[0]);
         return timings.measure('parse', () => extract(...source));

@@ -1,16 +1,52 @@
-/** What another thread runs: the parser, and nothing else of the program. */
+/** What another thread runs: it parses its batch, and then summarises those of its files that are wanted. */
 import { workerData } from 'node:worker_threads';
+import { hasMacro, macrosIn, type Use } from '../../../core/analysis/sources/macros';
+import { summarise } from '../../../core/analysis/summaries/summary';
+import { createExtractor, type Extract } from '../../../core/elixir/extract';
 import { loadParser } from '../../../core/elixir/parser';
-import { type Batch, done, type Parsed, taken, waiting } from './parser-threads';
+import type { PackedTree } from '../../../core/elixir/read';
+import { withBudget } from '../../../core/elixir/step-budget';
+import { broughtBy } from '../cache/changes';
+import { encode } from '../cache/encoding';
+import { type Batch, done, type File, type Result, taken, type Wanted, waiting } from './thread-protocol';
 
-const { texts, states, port }: Batch = workerData;
+const { files, parsing, summarising, port }: Batch = workerData;
+const trees = new Map<string, PackedTree>();
+const send = (result: Result): void => port.postMessage(result);
 
-void loadParser().then(({ pack }) => {
-  for (const [index, text] of texts.entries()) {
-    if (Atomics.compareExchange(states, index, waiting, taken) !== waiting) continue;
-    const parsed: Parsed = { index, tree: pack(text) };
-    port.postMessage(parsed, [parsed.tree.nodes.buffer]);
-    Atomics.store(states, index, done);
-    Atomics.notify(states, index);
+function parseAll(pack: (text: string) => PackedTree): void {
+  for (const [index, { text }] of files.entries()) {
+    if (Atomics.compareExchange(parsing, index, waiting, taken) !== waiting) continue;
+    const tree = pack(text);
+    trees.set(text, tree);
+    send({ index, tree });
+    Atomics.store(parsing, index, done);
+    Atomics.notify(parsing, index);
   }
+}
+
+function summariseAll(wanted: Wanted, extract: Extract): void {
+  const macros = macrosIn(new Map(files.flatMap(({ path, text }) => (hasMacro(text) ? [[path, text]] : []))), extract);
+  for (const index of wanted) {
+    const { path, text } = files[index] as File;
+    if (!trees.has(text) || Atomics.compareExchange(summarising, index, waiting, done) !== waiting) continue;
+    const asked: Use[] = [];
+    const file = extract(path, text, {
+      broughtBy(...use) {
+        asked.push(use);
+        return macros.broughtBy(...use);
+      },
+    });
+    // A summary has its own limit of steps only within a budget. The main thread decides about one that reaches the limit.
+    withBudget(1, () => {
+      const summary = summarise(file);
+      if (!summary.broken) send({ index, summary: encode(summary), uses: asked.map((use) => [use, broughtBy(macros, use)]) });
+    });
+  }
+}
+
+void loadParser().then(async ({ pack }) => {
+  parseAll(pack);
+  const extract = await createExtractor((text, parse) => trees.get(text) ?? parse(text));
+  port.once('message', (wanted: Wanted) => summariseAll(wanted, extract));
 });

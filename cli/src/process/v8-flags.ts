@@ -17,7 +17,7 @@ export function tuneForCheck(): void {
   if (node > 24) return;
   tuneForCommands();
   setFlagsFromString('--no-turbo-inlining');
-  // The IR of a file outlives a few collections and then dies. Allocated in the old space at once, it would raise the peak.
-  setFlagsFromString('--no-allocation-site-pretenuring');
+  // Most of what survives is IR that is kept to the end, so a full collection frees little.
+  setFlagsFromString('--heap-growing-percent=100');
   setFlagsFromString(node < 21 ? '--interrupt-budget=1000000' : '--invocation-count-for-turbofan=30000');
 }

@@ -14,9 +14,6 @@ import type { Derive, Recorder, SourceFile, Sources } from './source-file';
 
 export type { Derive, SourceFile, Sources };
 
-/** Characters of the files whose IR is kept because they were asked for last. */
-const keptText = 400_000;
-
 /** Edits after which a test that nobody made again is forgotten: each name that is typed makes one, and it holds the files of its time. */
 const keptEdits = 100;
 
@@ -38,9 +35,17 @@ export function aloneIn(file: FileFacts): Sources {
   return noSources(() => file).with(new Map([[file.path, file.text]]));
 }
 
+/** What a host may change to save time. No answer depends on it. */
+export interface Tuning {
+  /** Characters of the files whose IR is kept because they were asked for last. */
+  readonly keptText?: number;
+  /** What another thread has derived from the same text under the same macros, if anything. */
+  readonly derivedAhead?: ((source: SourceFile, derive: Derive<unknown>, macros: Macros) => unknown) | undefined;
+}
+
 /** A project without files. */
-export function noSources(extract: Extract, recorder?: Recorder): Sources {
-  const open = opener(extract, recorder);
+export function noSources(extract: Extract, recorder?: Recorder, tuning: Tuning = {}): Sources {
+  const open = opener(extract, recorder, tuning);
   /** All states of the project share these: when each file was last changed, and when each test was last made. */
   const changedAt = new Map<string, number>();
   const tested = new Map<string, Tested>();
@@ -152,7 +157,7 @@ function lastGoodOf(source: SourceFile | undefined): SourceFile | undefined {
 
 const isBroken = ({ broken }: FileFacts): boolean => broken;
 
-function opener(extract: Extract, recorder?: Recorder): (path: string, text: string, macros: Macros, earlier?: SourceFile) => SourceFile {
+function opener(extract: Extract, recorder: Recorder | undefined, { keptText = 400_000, derivedAhead }: Tuning) {
   const recent = new Map<SourceFile, FileFacts>();
   let size = 0;
 
@@ -166,7 +171,7 @@ function opener(extract: Extract, recorder?: Recorder): (path: string, text: str
     recent.set(source, facts);
   }
 
-  return (path, text, macros, earlier) => {
+  return (path: string, text: string, macros: Macros, earlier?: SourceFile): SourceFile => {
     let data: Map<Derive<unknown>, unknown> | undefined;
     let fingerprint: Uint8Array | undefined;
     let handedOut: Pick<WeakRef<FileFacts>, 'deref'> | undefined;
@@ -195,6 +200,8 @@ function opener(extract: Extract, recorder?: Recorder): (path: string, text: str
       },
       derived<Data>(derive: Derive<Data>) {
         const make = (): Data => {
+          const ahead = derivedAhead?.(source, derive, macros);
+          if (ahead !== undefined) return ahead as Data;
           // A file of a project that is looked at alone has the same data.
           const facts = read();
           const origin = sourceOf(facts);
