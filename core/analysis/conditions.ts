@@ -3,7 +3,6 @@
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
 import { type Answer, type CallSite, does, keyOf, placeOf, stepAt } from './calls/call-graph';
-import { isLockedByCallers } from './processes/mutual-exclusion';
 import { onEveryWayTo } from './solver/ways';
 import { isBeside } from './sources/file-role';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
@@ -15,7 +14,7 @@ export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: CallSite }
   | { readonly unless: 'no listener reads rows'; readonly message: string }
-  | { readonly unless: 'only scripts run it' | 'its callers hold a lock'; readonly call: CallSite }
+  | { readonly unless: 'only scripts run it'; readonly call: CallSite }
   | ({ readonly unless: 'one server runs it' } & Written)
   | { readonly unless: 'its callers are the keys'; readonly call: CallSite; readonly parameter: number };
 
@@ -77,8 +76,6 @@ function answerTo(code: Code, condition: Condition): Answer {
       return isRunByOneServer(code, condition);
     case 'its callers are the keys':
       return isKeyedByCallers(code, condition.call, condition.parameter);
-    case 'its callers hold a lock':
-      return isLockedByCallers(code, condition.call);
     case 'only scripts run it':
       return isRunByScripts(code, condition.call);
   }

@@ -1,17 +1,20 @@
 /** How much a lost update or a check-then-act race weighs: by what is lost, and by who can race. All rules of such races ask here. */
 
-import type { FileFacts } from '../elixir/facts';
+import { type FileFacts, moduleOf } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { knownBehaviours } from '../libraries/functions';
-import type { Place, Range } from '../text/positions';
+import type { Range } from '../text/positions';
 import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
 import type { Condition } from './conditions';
-import { type Entry, isInOwnProcess } from './processes/entry-points';
+import { type Entry, isInOwnProcess, isOneOff } from './processes/entry-points';
+import { type Around, type Guard, guardAt, lockOver, namedLockOver } from './stores/guards';
 import { isSumOf, isWrittenByEveryNode, namesThisNode } from './stores/lost-updates';
 import { writerOnEveryNode, writersOf } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
 import { type Code, codeAround } from './summaries/project-code';
 import { parameterOf } from './values/bindings';
+import { namesProcess } from './values/name-words';
+import { mayComeFrom } from './values/origins';
 
 export interface Race {
   readonly write: Call;
@@ -19,6 +22,9 @@ export interface Race {
   readonly read?: Call | undefined;
   readonly value?: Expr | undefined;
   readonly key?: Expr | undefined;
+  /** Where there is no `read`: the calls that may read what is checked. */
+  readonly checked?: readonly Expr[];
+  readonly isDirty?: boolean;
   /** A rate or an average, which an update more or less hardly changes. */
   readonly isApproximate?: boolean;
   /** Of a row in the database. */
@@ -33,21 +39,19 @@ export interface Race {
 interface Ranked {
   readonly severity?: string;
   readonly strict?: boolean;
+  readonly silencedBy?: Partial<Guard> | undefined;
   readonly related?: readonly { readonly message: string; readonly range: Range; readonly path?: string }[];
   readonly unless?: readonly Condition[];
 }
 
-interface Around {
-  readonly code: Code;
-  readonly package?: Place;
-}
-
-/** The finding with its rank, and with the conditions under which one process writes. What cannot be classified stays as it is. */
+/** The finding with its guard, or with its rank and the conditions under which one process writes. What cannot be classified stays as it is. */
 export function ranked<const Finding extends Ranked>(file: FileFacts, project: Around | undefined, race: Race, finding: Finding): Finding {
   const { write, read, value } = race;
   const call = callSiteOf(file, write);
-  if (!call) return finding;
+  const silencedBy = finding.silencedBy ?? guardOf(file, project, race);
+  if (silencedBy || !call) return { ...finding, silencedBy };
   const code = codeAround(file, project);
+  const named = namedLockOver(file, write);
   const stake = race.stake ?? (read && !finding.strict ? stakeOfValue(code, file, read, write, value) : undefined);
   const everyNode = isWrittenByEveryNode(code, file, write) ? writerOnEveryNode(code, call) : undefined;
   const racer = everyNode ?? racerOf(code, call, race, stake);
@@ -57,24 +61,45 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   const related = [
     ...(finding.related ?? []),
     ...(isMild ? [{ message: mild[stake.kind], ...stake.at }] : []),
+    ...(named ? [guardAt(file, named, 'This may be a lock, but its code does not show one.')] : []),
     ...(racer && (isGrave || everyNode) ? [placeOfRacer(racer, isMild ? undefined : stake, racer === everyNode)] : []),
   ];
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
   return {
     ...finding,
-    ...(isMild ? { severity: 'info' } : isGrave && { severity: 'warning' }),
+    ...(isMild || named || isNamedOwn(race.key) ? { severity: 'info' } : isGrave && { severity: 'warning' }),
     ...(everyNode && { onlyInCluster: true }),
     ...(related.length > 0 && { related }),
     ...(unless.length > 0 && { unless }),
   };
 }
 
+function guardOf(file: FileFacts, project: Around | undefined, race: Race): Guard | undefined {
+  const { read, write, key, checked = read ? [read] : [], isDirty = false } = race;
+  if (key && mayComeFrom(file, key, 'self')) return guardAt(file, key, 'Each process writes under its own pid.');
+  if (read && isInOwnProcess(file, write) && !isWrittenByEveryNode(codeAround(file, undefined), file, write))
+    return ownProcessOf(file, write);
+  return lockOver(file, project, { reads: checked, write, isDirty });
+}
+
+export const ownProcessOf = (file: FileFacts, write: Call): Guard | undefined =>
+  isInOwnProcess(file, write) ? guardAt(file, write, 'Only the callbacks of one process run this, one at a time.') : undefined;
+
+/** A person runs a Mix task, so it has no rival. A name that suggests a data migration only lowers the severity. */
+export function asOneOff<const Finding extends Ranked>(file: FileFacts, write: Call, finding: Finding): Finding {
+  const isTask = moduleOf(file, write)?.name.startsWith('Mix.Tasks.');
+  if (isTask) return { ...finding, silencedBy: guardAt(file, write, 'Only a manually run Mix task runs this.') };
+  return isOneOff(file, write) ? { ...finding, severity: 'info' } : finding;
+}
+
+/** A key that is named like a pid is probably the caller's own. */
+const isNamedOwn = (key: Expr | undefined): boolean => key?.kind === 'variable' && namesProcess(key.name);
+
 /** A race needs two processes. The callers of a package are not known, so it has none of these. */
 function oneWriterConditions(file: FileFacts, call: CallSite, { write, key, field }: Race): readonly Condition[] {
   const parameter = key && parameterOf(file, key);
   return [
     { unless: 'one server runs it', call, field, isOfNode: namesThisNode(file, write) },
-    { unless: 'its callers hold a lock', call },
     ...(parameter === undefined ? [] : [{ unless: 'its callers are the keys', call, parameter } as const]),
   ];
 }

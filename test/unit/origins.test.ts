@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { protectionOf } from '../../core/analysis/processes/mutual-exclusion';
 import { fieldWrites } from '../../core/analysis/summaries/field-writes';
 import { definitionOf, dependsOn, precedes, sameValue } from '../../core/analysis/values/data-flow';
 import { hasRealRequester } from '../../core/analysis/values/lock-arguments';
@@ -240,21 +239,6 @@ test('definitions are followed through variables, attributes and functions', () 
   const [call] = [...file.calls.values()].flat().filter((c) => c.name === 'use_it');
   const definition = definitionOf(file, call!.args[0]!);
   assert.equal(file.text.slice(definition.range.start, definition.range.end), 'div(@n, 2)');
-});
-
-test('protection: transactions, real locks, the one process that runs the code', () => {
-  const protectedBy = (body: string, around = 'def f(k) do\nBODY\nend'): string | undefined => {
-    const file = extract('a.ex', `defmodule A do\n  use GenServer\n${around.replace('BODY', body)}\nend`);
-    const [write] = callsTo(file, [':ets.insert']);
-    return protectionOf(file, write!)?.kind;
-  };
-  const write = ':ets.insert(:t, {k, 1})';
-  assert.equal(protectedBy(write), undefined);
-  assert.equal(protectedBy(`:mnesia.transaction(fn -> ${write} end)`), 'transaction');
-  assert.equal(protectedBy(`:global.trans({k, self()}, fn -> ${write} end)`), 'lock');
-  assert.equal(protectedBy(`:global.trans({:lock, :all}, fn -> ${write} end)`), undefined);
-  assert.equal(protectedBy(write, 'def handle_call({:put, k}, _from, s) do\nBODY\n{:reply, :ok, s}\nend'), 'process');
-  assert.equal(protectedBy(write, 'def handle_cast(k, s), do: {:noreply, put(s, k)}\ndefp put(s, k) do\nBODY\ns\nend'), 'process');
 });
 
 test('a requester of a global lock that is the same for everybody is none', () => {

@@ -31,7 +31,7 @@ const lists: Readonly<Record<string, List>> = {
     cases: [
       {
         rule: 'kv-get-then-put',
-        says: 'nothing',
+        says: 'info',
         code: 'def hit(key), do: with_lock(fn -> Storage.put(key, Storage.get(key) + 1) end)',
       },
     ],
@@ -60,7 +60,7 @@ const lists: Readonly<Record<string, List>> = {
       {
         after: 'elixir-lang/elixir',
         rule: 'ets-read-modify-write',
-        says: 'nothing',
+        says: 'info',
         code: `
           def new, do: :ets.new(:hooks, [:named_table, :public])
           def hook(pid, hook) do
@@ -313,7 +313,7 @@ const lists: Readonly<Record<string, List>> = {
     cases: [
       {
         rule: 'global-lock-result-ignored',
-        says: 'nothing',
+        says: 'info',
         code: `
           def maybe_sweep(nodes) do
             :global.trans({:sweep, self()}, &Carts.sweep/0, nodes, 0)

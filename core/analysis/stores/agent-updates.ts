@@ -5,7 +5,7 @@ import { type Call, type Clause, type Expr, isAtom, onlyClauseOf, type Variable 
 import { bindingOf, parameterOf, pathOf } from '../values/bindings';
 import { clausesCalledBy, dependenciesOf, localCallsOf, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
-import { changesValue, isGuarded, type LostUpdate, sameOrAbsent } from './lost-updates';
+import { changesValue, type LostUpdate, sameOrAbsent } from './lost-updates';
 
 export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
   const writes = callsTo(file, ['Agent.update', 'Agent.cast']);
@@ -29,8 +29,7 @@ function updatesThroughClients(file: FileFacts, inner: Call): readonly LostUpdat
       const isSameKey = key ? e.args.length === 1 && sameOrAbsent(file, e.args[0], key) : e.args.length === 0;
       return isSameKey && sameOrAbsent(file, get.args[0], store) && changesValue(file, value, e);
     });
-    const update = read && { read: { call: read, store, key }, write: { call, store, key, value } };
-    return update && !isGuarded(file, update) ? update : [];
+    return read ? { read: { call: read, store, key }, write: { call, store, key, value } } : [];
   });
 }
 
@@ -49,8 +48,7 @@ function directUpdates(file: FileFacts, writes: readonly Call[]): readonly LostU
           changesValue(file, value, e) &&
           (!key || inputs.some((input) => selects(file, input, key))),
       );
-      const update = read && { read: { call: read, store, key }, write: { call, store, key, value } };
-      if (update && !isGuarded(file, update)) return update;
+      if (read) return { read: { call: read, store, key }, write: { call, store, key, value } };
     }
     return [];
   });

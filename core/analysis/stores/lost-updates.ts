@@ -3,8 +3,7 @@
 import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { callSiteOf, summaryAround } from '../calls/call-graph';
-import { protectionOf } from '../processes/mutual-exclusion';
-import { type Code, codeAround } from '../summaries/project-code';
+import type { Code } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import {
   branchEndsOf,
@@ -17,7 +16,6 @@ import {
   resultsOf,
   sameValue,
 } from '../values/data-flow';
-import { namesProcess } from '../values/name-words';
 import { mayComeFrom } from '../values/origins';
 import { writerOnEveryNode } from './single-writer';
 
@@ -40,7 +38,7 @@ export interface LostUpdate {
 /** The reads and writes of one kind of store. */
 export type Api = readonly StoreAccess[];
 
-/** Reads and writes of the same place in the same function, where the written value is computed from the one read and nothing guards both. */
+/** Reads and writes of the same place in the same function, where the written value is computed from the one read. */
 export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
   const reads = groupBy(api, ({ call, value }) => (value ? undefined : functionClauseOf(file, call)));
   return api.flatMap(({ value, ...write }) => {
@@ -49,16 +47,8 @@ export function lostUpdates(file: FileFacts, api: Api): readonly LostUpdate[] {
     const inputs = dependenciesOf(file, value);
     const before = reads.get(clause)?.filter(({ call }) => inputs.has(call) && precedes(file, call, write.call));
     const read = before?.find((each) => samePlace(file, each, write) && isComputedFrom(file, value, each.call));
-    const update = read && { read, write: { ...write, value } };
-    return update && !isGuarded(file, update) ? update : [];
+    return read ? { read, write: { ...write, value } } : [];
   });
-}
-
-/** Whether only one process at a time runs the read and the write for this key. */
-export function isGuarded(file: FileFacts, { read, write }: LostUpdate, code = codeAround(file, undefined)): boolean {
-  const protections = [write, read].flatMap(({ call }) => protectionOf(file, call) ?? []);
-  if (isOwnKey(file, write.key) || protections.some(({ kind }) => kind !== 'process')) return true;
-  return protections.length > 0 && !isWrittenByEveryNode(code, file, write.call);
 }
 
 /** Whether each node has a server that writes the same data by this call. */
@@ -104,10 +94,4 @@ export function sameOrAbsent(file: FileFacts, a: Expr | undefined, b: Expr | und
 /** Something that depends on what was read, and is not just that again, is the value. */
 function isComputedFrom(file: FileFacts, value: Expr, read: Call): boolean {
   return resultsOf(definitionOf(file, value)).some((result) => result !== read && dependsOn(file, result, read));
-}
-
-/** Whether each process writes under a key of its own: the key is, or holds, a pid of the caller. */
-export function isOwnKey(file: FileFacts, key: Expr | undefined): boolean {
-  if (!key) return false;
-  return mayComeFrom(file, key, 'self') || (key.kind === 'variable' && namesProcess(key.name));
 }

@@ -10,7 +10,7 @@ import { wordsIn } from '../values/name-words';
 import { mayComeFrom } from '../values/origins';
 import { isArgumentOf } from './agent-updates';
 import { backingOf, readsStore } from './backing';
-import { changesValue, isGuarded, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
+import { changesValue, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
 import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './operations';
 
 export interface NamedUpdate extends LostUpdate {
@@ -29,8 +29,7 @@ export function namedUpdates(code: Code, file: FileFacts): readonly NamedUpdate[
       if (libraryFunctionOf(call)?.atomic || !functionClauseOf(file, call)) return [];
       const writes = operationsOf(file, call).filter(({ name }) => nounOfWrite(name) !== undefined);
       if (writes.length === 0 || (call.args[0] && isRebound(file, call, call.args[0]))) return [];
-      const update = writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each));
-      return update && !isGuarded(file, update, code) ? update : [];
+      return writes.flatMap((writing) => updatesBy(file, writing)).find((each) => isShared(code, file, each)) ?? [];
     },
   );
 }

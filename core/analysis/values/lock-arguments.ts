@@ -13,7 +13,7 @@ export const guardsNothing = (file: FileFacts, call: Call): boolean =>
 export const isExempt = (call: Call): boolean => libraryFunctionOf(call)?.notFor?.some((atom) => isAtom(call.args[0], atom)) ?? false;
 
 /** Names that a requester has whose value differs from caller to caller. */
-const requesterName = /pid|owner|from|ref|requester|node|caller|holder/i;
+const requesterName = /(?:^|[_.:])(?:pid|owner|from|ref|node|caller|holder|requester(?:_id)?)\W*$/i;
 
 /** Whether the lock id of `:global.trans` or `:global.set_lock` names a requester that differs from caller to caller, or may do so. */
 export function hasRealRequester(file: FileFacts, call: Call): boolean {
@@ -51,7 +51,5 @@ const keyName = /(?:^|_)(?:name|key)$/;
 /** Whether a call computes a key from what its caller was given, and so gives every caller the same one: `table_name(module)`. */
 function isKeyOf(file: FileFacts, requester: Expr, call: Call): boolean {
   const isNamed = keyName.test(call.name) || (requester.kind === 'variable' && keyName.test(requester.name));
-  const says = `${call.name} ${requester.kind === 'variable' ? requester.name : ''}`;
-  if (!isNamed || call.args.length === 0 || requesterName.test(says)) return false;
-  return call.args.every((arg) => !differs(file, arg));
+  return isNamed && call.args.length > 0 && call.args.every((arg) => !differs(file, arg));
 }

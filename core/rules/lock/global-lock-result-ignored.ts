@@ -1,3 +1,4 @@
+import { guardAt } from '../../analysis/stores/guards';
 import { numberOf } from '../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../analysis/values/lock-arguments';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
@@ -21,8 +22,12 @@ export default {
       if (numberOf(file, call.args.at(-1)) === undefined || !hasRealRequester(file, call)) continue;
       const lacks = unnoticed(file, call);
       if (lacks === undefined) continue;
+      const isOptional = call.name === 'trans' && isStatement(file, call) && numberOf(file, call.args.at(-1)) === 0;
+      const own = functionClauseOf(file, call)?.def;
       yield {
         range: call.callee,
+        ...(isOptional && /^(?:maybe|try)_/.test(own?.name ?? '') && { severity: 'info' }),
+        ...(isOptional && /^handle_(?:info|cast|continue)$/.test(own?.name ?? '') && { silencedBy: guardAt(file, call, leftToHolder) }),
         message:
           call.name === 'trans'
             ? `Unhandled lock failure: when retries run out, \`:global.trans/4\` skips the function and returns \`:aborted\`${lacks}. Handle \`:aborted\`.`
@@ -44,7 +49,7 @@ function unnoticed(file: FileFacts, call: Call): string | undefined {
   if (call.name === 'set_lock' && isOnlyLogged(file, call)) return ', but the work still runs';
   const refusal = call.name === 'trans' ? 'aborted' : 'false';
   const parent = parentOf(file, call);
-  if (isStatement(file, call)) return call.name === 'trans' && skipsOnPurpose(file, call) ? undefined : '';
+  if (isStatement(file, call)) return '';
   if (parent?.kind !== 'case' || parent.subject !== call) return undefined;
   if (parent.clauses.some(({ patterns: [pattern] }) => mayMatch(pattern, refusal))) return undefined;
   return ', which no clause matches';
@@ -58,8 +63,4 @@ function isOnlyLogged(file: FileFacts, call: Call): boolean {
   return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger');
 }
 
-/** A recurring task that tries once and leaves the work to whoever holds the lock: nobody waits for its result. */
-function skipsOnPurpose(file: FileFacts, call: Call): boolean {
-  const name = functionClauseOf(file, call)?.def.name ?? '';
-  return numberOf(file, call.args.at(-1)) === 0 && /^(?:handle_(?:info|cast|continue)|maybe_|try_)/.test(name);
-}
+const leftToHolder = 'This callback tries once and has no caller to answer, so it leaves the work to the holder of the lock.';

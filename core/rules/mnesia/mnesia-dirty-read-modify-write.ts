@@ -27,20 +27,25 @@ export default {
       const race = update.isClaim
         ? { read, write, stake: { kind: 'ownership' } as const }
         : { read, write, value: write.args.at(write.args.length === 1 ? 0 : 1) };
-      yield ranked(file, project, race, {
-        range: write.range,
-        ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && {
-          severity: 'info' as const,
-        }),
-        ...(update.isClaim && { about: `claim ${read.id}` }),
-        message: update.isClaim
-          ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
-          : kind === 'outside'
-            ? 'Lost update: the row was read before this transaction, so concurrent writes are overwritten. Read it inside, with `:mnesia.read(table, key, :write)`.'
-            : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
-        related: [{ message: 'The row is read here.', range: read.range }],
-        suggestions: () => transactionSuggestions(code, file, update),
-      });
+      yield ranked(
+        file,
+        project,
+        { ...race, isDirty: true },
+        {
+          range: write.range,
+          ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && {
+            severity: 'info' as const,
+          }),
+          ...(update.isClaim && { about: `claim ${read.id}` }),
+          message: update.isClaim
+            ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
+            : kind === 'outside'
+              ? 'Lost update: the row was read before this transaction, so concurrent writes are overwritten. Read it inside, with `:mnesia.read(table, key, :write)`.'
+              : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
+          related: [{ message: 'The row is read here.', range: read.range }],
+          suggestions: () => transactionSuggestions(code, file, update),
+        },
+      );
     }
   },
 } satisfies Rule;

@@ -1,4 +1,4 @@
-import { protectionOf } from '../../analysis/processes/mutual-exclusion';
+import { lockOver } from '../../analysis/stores/guards';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { bootstrapsIn } from './analysis/cluster-bootstrap';
@@ -16,7 +16,7 @@ export default {
   *check(file, { project }) {
     const reported = new Set<number>();
     for (const { asked, forms, waits } of bootstrapsIn(file)) {
-      if (reported.has(asked.id) || protectionOf(file, forms)?.kind === 'lock') continue;
+      if (reported.has(asked.id) || lockOver(file, undefined, { reads: [forms], write: forms })) continue;
       reported.add(asked.id);
       yield {
         range: asked.range,

@@ -1,11 +1,11 @@
 import { findIn, isCall, placeOf } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
+import { guardAt, lockTakenIn } from '../../analysis/stores/guards';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, collect } from '../../elixir/facts';
 import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
-import { holdsRowLock } from './analysis/repo';
 import { afterCommitSuggestions } from './edits/after-commit';
 
 export default {
@@ -19,8 +19,8 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     for (const { body, steps } of collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
-      // Rows can only be streamed in a transaction, and are often streamed to somebody. Whoever takes a lock means to hold it.
-      if (holdsRowLock(body) || callsBelow(body).some((e) => isRepo(e) && e.name === 'stream')) continue;
+      // Rows can only be streamed in a transaction, and are often streamed to somebody.
+      if (callsBelow(body).some((e) => isRepo(e) && e.name === 'stream')) continue;
       // Before the first write there are no locks to keep, and nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
       const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));
@@ -32,8 +32,10 @@ export default {
         const later = statements.slice(statements.indexOf(at) + 1);
         const mayFailAfter = hasMore || later.some((other) => findIn(writes, code, file, other));
         const isRepeated = [...ancestorsOf(file, at)].some(isEnumeration);
+        const lock = lockTakenIn(code, file, body);
         yield {
           range: at.callee,
+          silencedBy: lock && guardAt(file, lock, 'The transaction takes this lock to hold it during the request.'),
           // As the last step it fails with the transaction, but for the commit itself.
           ...(!mayFailAfter && !isRepeated && { severity: 'info' as const }),
           message:

@@ -1,7 +1,5 @@
 import { mayBeCallback } from '../../analysis/processes/entry-points';
-import { protectionOf } from '../../analysis/processes/mutual-exclusion';
-import { ranked } from '../../analysis/ranking';
-import { isOwnKey } from '../../analysis/stores/lost-updates';
+import { ownProcessOf, ranked } from '../../analysis/ranking';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
@@ -35,25 +33,25 @@ export default {
         !harm ||
         mayBeCallback(file, insert) ||
         // A counter of `:atomics` is there for many processes.
-        !(harm === 'counter replaced' || (isWritableByMany(file, table) ?? makesPublicTables(file))) ||
-        isOwnKey(file, key) ||
-        protectionOf(file, insert)
+        !(harm === 'counter replaced' || (isWritableByMany(file, table) ?? makesPublicTables(file)))
       )
         continue;
       const fix = insertFirst(file, found);
-      const race = { write: insert };
+      const race = { write: insert, key, checked: [asked] };
       yield ranked(file, project, race, {
         range: insert.range,
+        silencedBy: ownProcessOf(file, insert),
         message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : ' and check its result'}.`,
         related: [{ message: 'The key is checked here.', range: asked.range }],
         ...(fix ? { fix } : { suggestions: () => firstInsertSuggestions(codeAround(file, project), file, found) }),
       });
     }
     for (const { asked, write, table } of claimsIn(codeAround(file, project), file)) {
-      if (mayBeCallback(file, write) || !isWritableByMany(file, table) || protectionOf(file, write)) continue;
-      const race = { write, stake: asked.name === 'lookup' ? undefined : ({ kind: 'ownership' } as const) };
+      if (mayBeCallback(file, write) || !isWritableByMany(file, table)) continue;
+      const race = { write, checked: [asked], stake: asked.name === 'lookup' ? undefined : ({ kind: 'ownership' } as const) };
       yield ranked(file, project, race, {
         range: write.range,
+        silencedBy: ownProcessOf(file, write),
         about: `claim ${asked.id}`,
         message:
           'Check-then-act race: two processes can both read the old state of this row, and both claim it. Use `:ets.select_replace/2` and check that it returns 1.',

@@ -1,21 +1,17 @@
-import { runnersOf } from '../../analysis/calls/call-graph';
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
 import { agentUpdates } from '../../analysis/stores/agent-updates';
-import { changesValue, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
+import { changesValue, lostUpdates } from '../../analysis/stores/lost-updates';
 import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callBehind } from '../../analysis/values/bindings';
-import { precedes } from '../../analysis/values/data-flow';
-import { namesLock } from '../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { stringValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { isHarmless } from './analysis/harmless-updates';
+import { isHarmless, isNamedHarmless } from './analysis/harmless-updates';
 import { mayLoseUpdate, writesStore } from './analysis/store-words';
 import { libraryStores, overwriting, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
@@ -40,7 +36,7 @@ export default {
       .flatMap((api) => lostUpdates(file, api))
       .filter(({ read, write }) => changesValue(file, write.value, read.call))
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
-    const updates = [...known, ...namedUpdates(code, file), ...agentUpdates(file)].filter((update) => !takesOwnLock(file, update));
+    const updates = [...known, ...namedUpdates(code, file), ...agentUpdates(file)];
     for (const update of updates) {
       if (isHarmless(file, update, updates) || isOwnArray(file, update.write.call)) continue;
       const { read, write } = update;
@@ -57,7 +53,10 @@ export default {
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
-        ...((isOneOff(file, write.call) || isGivenArray(file, write.call) || mayHaveOneWriter(code, file, write.call)) && {
+        ...((isOneOff(file, write.call) ||
+          isNamedHarmless(file, update) ||
+          isGivenArray(file, write.call) ||
+          mayHaveOneWriter(code, file, write.call)) && {
           severity: 'info',
         }),
       });
@@ -87,20 +86,5 @@ function isOwnArray(file: FileFacts, call: Call): boolean {
 const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean =>
   exprsIn(file, clause).some(
     (e) => e.kind === 'call' && (/^(?:Task|:persistent_term|:ets)\b/.test(e.module ?? '') || /^(?:spawn|send|start|async)/.test(e.name)),
-  ),
-);
-
-/** `Lock.acquire(key)` or Redis's `WATCH` or `SET … NX` before the read, or `Mutex.under(…)` around it. */
-function takesOwnLock(file: FileFacts, { read }: LostUpdate): boolean {
-  const clause = functionClauseOf(file, read.call);
-  const locks = clause ? locksIn(clause, file) : [];
-  return runnersOf(file, read.call).some(namesLock) || locks.some((lock) => precedes(file, lock, read.call));
-}
-
-const locksIn = onceFor((clause: FunctionClause, file: FileFacts) =>
-  exprsIn(file, clause).filter((e) =>
-    e.kind === 'call'
-      ? e.module !== ':global' && namesLock(e.local ? e.name : `${e.module}.${e.name}`)
-      : /^(?:WATCH|NX|SETNX)$/i.test(stringValue(e) ?? ''),
   ),
 );

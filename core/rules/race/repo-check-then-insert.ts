@@ -1,7 +1,7 @@
 import { callSitesIn, findIn, stepAt } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
-import { isInOwnProcess } from '../../analysis/processes/entry-points';
-import { ranked } from '../../analysis/ranking';
+import { ownProcessOf, ranked } from '../../analysis/ranking';
+import { guardAt } from '../../analysis/stores/guards';
 import { described } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
@@ -11,7 +11,6 @@ import { type Uniqueness, uniquenessIn } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
 import { statementsIn, transactionOf } from './analysis/commits';
 import { stakeOfInsert } from './analysis/repeated-steps';
-import { holdsRowLock } from './analysis/repo';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
 import { schemasDefinedIn } from './analysis/schemas';
 import { firstRowSuggestions } from './edits/upsert';
@@ -28,17 +27,18 @@ export default {
     for (const found of conditionalInserts(file, project)) {
       const { asked, insert, raises } = found;
       const clause = functionClauseOf(file, insert);
-      if (!clause || holdsRowLock(clause.clause) || isInOwnProcess(file, insert)) continue;
+      if (!clause) continue;
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
       const index = uniquenessOf(project, table, found, key?.name);
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
-      if (isSafe !== false && (isRescued || !raises)) continue;
+      const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, refusal(isSafe)) : undefined;
       const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
       const stake = isSafe === false ? stakeOfInsert(file, project, found) : undefined;
-      const race = { write: insert, stake };
+      const race = { write: insert, checked: [asked], stake };
       yield ranked(file, project, race, {
         range: insert.callee,
+        silencedBy: refused ?? ownProcessOf(file, insert),
         ...(!isLong && { severity: 'info' as const }),
         message: `Check-then-insert race: ${consequenceOf(index)}`,
         // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.
@@ -52,6 +52,9 @@ export default {
     }
   },
 } satisfies Rule;
+
+const refusal = (isUnique: true | undefined): string =>
+  `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and this insert does not crash on that.`;
 
 /** Whether the second request has seconds and not microseconds: another system is asked between the look-up and the insert, or before the commit. */
 function waitsMeanwhile(

@@ -1,14 +1,14 @@
-import { isOneOff } from '../../analysis/processes/entry-points';
-import { ranked, staysInOneServer } from '../../analysis/ranking';
+import { asOneOff, ownProcessOf, ranked, staysInOneServer } from '../../analysis/ranking';
+import { guardAt, optimisticLockOf } from '../../analysis/stores/guards';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
 import { type Call, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { doneTwice, noticedIn, raceOf, type Twice } from './analysis/repeated-steps';
-import { isLocked, usesOptimisticLock } from './analysis/repo';
-import { isClaimed } from './analysis/row-claims';
+import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
-import { updateText } from './analysis/row-updates';
+import { readsOf, updateText } from './analysis/row-updates';
 import { rowLockSuggestions } from './edits/row-lock';
 
 export default {
@@ -20,19 +20,25 @@ export default {
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([updateText], { hops: 2 }) },
 
   *check(file, { project }) {
-    if (usesOptimisticLock(file, project)) return;
     const noticed = new Map<FunctionClause, readonly Twice[]>();
     for (const transition of transitionsIn(file, project)) {
       const { row, update, field, test, read } = transition;
       const clause = functionClauseOf(file, update);
-      if (!clause || isOneOff(file, update) || staysInOneServer(file, project, update) || isLocked(file, update, project)) continue;
+      if (!clause) continue;
       const all = noticed.get(clause) ?? noticedIn(file, clause, project);
       noticed.set(clause, all);
       const twice = doneTwice(file, transition, all, project);
-      const isTaken = !twice && read !== undefined && isAnyRow(file, read) && !isClaimed(file, transition, update);
+      const isTaken = !twice && read !== undefined && isAnyRow(file, read);
       if (!twice && !isTaken) continue;
-      yield ranked(file, project, raceOf(file, project, transition, twice), {
+      const claim = claimBefore(file, transition, twice?.at ?? update);
+      const race = { ...raceOf(file, project, transition, twice), checked: readsOf(file, row) };
+      const finding = ranked(file, project, race, {
         range: update.callee,
+        silencedBy:
+          (claim && guardAt(file, claim, 'Only the request whose conditional update has changed the row gets past this.')) ??
+          (staysInOneServer(file, project, update)
+            ? ownProcessOf(file, update)
+            : optimisticLockOf(codeAround(file, project), file, update, row)),
         about: String(test.range.start),
         ...(twice?.isMild && { severity: 'info' as const }),
         message: twice
@@ -51,6 +57,7 @@ export default {
           ...(twice && twice.at !== update ? [{ message: 'This can run twice.', range: twice.at.callee }] : []),
         ],
       });
+      yield asOneOff(file, update, finding);
     }
   },
 } satisfies Rule;

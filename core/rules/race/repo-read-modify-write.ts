@@ -1,12 +1,11 @@
-import { isInOwnProcess, isOneOff } from '../../analysis/processes/entry-points';
-import { ranked } from '../../analysis/ranking';
+import { isInOwnProcess } from '../../analysis/processes/entry-points';
+import { asOneOff, ranked } from '../../analysis/ranking';
+import { optimisticLockOf } from '../../analysis/stores/guards';
 import { stakeOfField } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { handedSums } from './analysis/handed-sums';
-import { isLocked, usesOptimisticLock } from './analysis/repo';
-import { fieldUpdates, isWorth, spendable } from './analysis/row-updates';
+import { fieldUpdates, isWorth, readsOf, spendable } from './analysis/row-updates';
 import { rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -25,20 +24,18 @@ export default {
   },
 
   *check(file, { project }) {
-    if (usesOptimisticLock(file, project)) return;
     const code = codeAround(file, project);
-    const updates = [...fieldUpdates(file, project), ...handedSums(code, file)];
     // One update writes all of its fields at once: they are one finding.
-    for (const [first, ...others] of groupBy(updates, ({ update }) => update).values()) {
+    for (const [first, ...others] of groupBy(fieldUpdates(file, project), ({ update }) => update).values()) {
       if (!first) continue;
       const { update, row, field, value, read } = first;
-      if (isOneOff(file, update) || isLocked(file, update, project)) continue;
       const increments = rowIncrementSuggestions(file, project, first);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
-      const race = { write: update, field, stake };
-      yield ranked(file, project, race, {
+      const race = { write: update, checked: readsOf(file, row), field, stake };
+      const finding = ranked(file, project, race, {
         range: value?.range ?? update.callee,
+        silencedBy: optimisticLockOf(code, file, update, row),
         // One lock on the read covers every update that is computed from it.
         ...(read && { about: `${field} ${read.id}` }),
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
@@ -49,6 +46,7 @@ export default {
         ],
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });
+      yield asOneOff(file, update, finding);
     }
   },
 } satisfies Rule;

@@ -1,41 +1,25 @@
 import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../../analysis/calls/call-graph';
-import { isRunByMany } from '../../analysis/processes/entry-points';
-import { isLockedByCallers } from '../../analysis/processes/mutual-exclusion';
+import { entriesOf, isRunByMany } from '../../analysis/processes/entry-points';
 import { isRunBy, someWayTo } from '../../analysis/solver/ways';
+import { lockOver } from '../../analysis/stores/guards';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { parameterBehind } from '../../analysis/values/bindings';
-import {
-  argumentsPassedTo,
-  calledFunction,
-  capturesOf,
-  definitionOf,
-  definitionsOf,
-  inputsOf,
-  reachedFrom,
-} from '../../analysis/values/data-flow';
+import { calledFunction, capturesOf, definitionOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { keyOf } from '../../analysis/values/evaluation/value';
-import {
-  ancestorsOf,
-  collect,
-  exprsIn,
-  type FileFacts,
-  findFunction,
-  fullNameOf,
-  functionsIn,
-  isInCapture,
-  moduleOf,
-  parentOf,
-  textOf,
-} from '../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, keywordValue, valueOfPair } from '../../elixir/ir';
+import { type Flow, traceBack } from '../../analysis/values/flow/backward';
+import { keepsItems, returnedBy } from '../../analysis/values/flow/containers';
+import { each, everything } from '../../analysis/values/flow/parts';
+import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn, isInCapture, textOf } from '../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, keywordValue } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import { suggest } from '../../lint/edits/code';
 import { passedThrough } from '../../lint/edits/pipes';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { isRepo } from './analysis/commits';
+import { isUniqueWorker } from './analysis/repeated-steps';
 
 export default {
   id: 'upsert-batches-deadlock',
@@ -53,13 +37,15 @@ export default {
       const { call, rows, target, conflict } = upsert;
       const site = callSiteOf(file, call);
       const parts = partsOf(file, rows);
-      if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts) || someWayTo(code, site, takesLock)) continue;
-      const parallel = someWayTo(code, site, (each) => runsInParallel(code, each) || undefined);
-      if (!parallel && (!isRunByMany(code, file, call) || isLockedByCallers(code, site).holds)) continue;
+      if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts)) continue;
+      const parallel = someWayTo(code, site, (way) => runsInParallel(code, way) || undefined);
+      const isOneJob = entriesOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
+      if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
       // Who removes duplicates from a batch, or adds to a row, expects the same key again.
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
       yield {
         range: call.callee,
+        silencedBy: lockOver(file, project, { reads: [call], write: call }),
         message:
           'Deadlock between upserts: concurrent batches can lock shared rows in different orders, and one is aborted. Sort the rows by the conflict target.',
         ...(!(parallel && repeats && !isScoped(file, parts, target)) && { severity: 'info' }),
@@ -103,28 +89,27 @@ const upsertsIn = (file: FileFacts): readonly Upsert[] =>
     };
   });
 
+/** The rows depend on the keys by which they are sorted or made unique, too. */
+const operands: Flow<never> = {
+  isComputed: true,
+  through: (file, e) =>
+    e.kind === 'call' && keepsItems.test(calledName(e))
+      ? each(
+          e.args.flatMap((arg, at) => (at > 0 ? returnedBy(file, arg) : arg)),
+          [everything],
+        )
+      : undefined,
+};
+
 /** What the rows are computed from, also by the callers in the file; the nearest first. */
-function partsOf(file: FileFacts, rows: Expr): readonly Expr[] {
-  const given = (e: Expr): readonly Expr[] => {
-    const parameter = parameterBehind(file, e);
-    if (!parameter) return [];
-    const loops = capturesOf(file, parameter.clause.def).flatMap((capture) => parentOf(file, capture) ?? []);
-    const lists = loops.flatMap((loop) => (loop.kind === 'call' ? loop.args.filter(({ kind }) => kind !== 'capture') : []));
-    return [...argumentsPassedTo(file, parameter.clause.def, parameter.index), ...lists];
-  };
-  const captured = (e: Expr): readonly Expr[] => {
-    const module = e.kind === 'capture' ? moduleOf(file, e) : undefined;
-    const def = module && e.kind === 'capture' && e.module === module.name ? findFunction(module, e.name, e.arity) : undefined;
-    return def?.clauses.map(({ clause }) => clause.body) ?? [];
-  };
-  return [...reachedFrom([rows], (e) => [...inputsOf(file, e), ...definitionsOf(file, e), ...given(e), ...captured(e)])];
-}
+const partsOf = (file: FileFacts, rows: Expr): readonly Expr[] =>
+  traceBack(file, operands, [[rows, [everything]]]).visits.map(({ e }) => e);
 
 const sorting = /^(?:Enum\.sort(?:_by)?|List\.keysort|:lists\.\w*sort|[\w.]+\.order_by)$/;
 /** Maps and sets of one size list their keys in one order. */
 const keying = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:values|keys|to_list)|MapSet\.\w+)$/;
 
-const isSort = (e: Expr): boolean => (e.kind === 'pair' ? isAtom(e.key, 'order_by') : sorting.test(calledName(e)));
+const isSort = (e: Expr): boolean => keywordValue(e, 'order_by') !== undefined || sorting.test(calledName(e));
 
 /** What the summary of a function leaves out: whether it sorts, and the loops that start tasks. */
 const traitsIn = (file: FileFacts) =>
@@ -139,7 +124,7 @@ const traitsOf = (code: Code, name: string) => gatherNamed(code, name, traitsIn)
 function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly Expr[], target: readonly string[]): boolean {
   const fieldsIn = (e: Expr): readonly string[] =>
     [...descendants(e)].flatMap((part) => (part.kind === 'field' ? part.name : part.kind === 'atom' ? part.value : []));
-  const keys = [...target, ...parts.flatMap((e) => target.flatMap((key) => (valueOfPair(e, key) ? fieldsIn(e) : [])))];
+  const keys = [...target, ...parts.flatMap((e) => target.flatMap((key) => [keywordValue(e, key) ?? []].flat().flatMap(fieldsIn)))];
   const sortsIn = (name: string): boolean => traitsOf(code, name).some(({ sorts }) => sorts);
   const orders = (e: Expr): boolean => {
     if (e.kind !== 'call') return isSort(e);
@@ -168,12 +153,6 @@ const isScoped = (file: FileFacts, parts: readonly Expr[], target: readonly stri
       return parameter !== undefined && capturesOf(file, parameter.clause.def).length === 0;
     }),
   );
-
-const takesLock = ({ function: fn }: CallSite): true | undefined =>
-  fn.steps.some(
-    ({ calls, args }) =>
-      /(?<![a-z])lock/.test(calls) || args.some(({ constant, template }) => /advisory|^LOCK /i.test(constant ?? template ?? '')),
-  ) || undefined;
 
 /** In a stream of tasks, or in tasks that a loop starts. */
 function runsInParallel(code: Code, site: CallSite): boolean {

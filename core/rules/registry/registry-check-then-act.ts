@@ -1,4 +1,5 @@
-import { protectionOf } from '../../analysis/processes/mutual-exclusion';
+import { ownProcessOf } from '../../analysis/ranking';
+import { lockOver, namedLockOver } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { usesVariableBoundIn } from '../../analysis/values/bindings';
 import { definitionsOf, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
@@ -28,7 +29,9 @@ export default {
     for (const call of callsTo(file, [...lookups, onThisNode])) {
       const lookup = lookupOf(file, call) ?? { call, absent: 'empty' as const, registry: undefined };
       const start = blindStart(code, file, lookup);
-      if (!start || isLocked(file, lookupBefore(file, start) ?? call, lookup.registry === undefined)) continue;
+      if (!start) continue;
+      // One process at a time is enough among the callers of one node.
+      const alone = lookup.registry === undefined ? ownProcessOf(file, start) : undefined;
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
       const registration = isRegistration(start) ? start : registrationAfter(file, start);
       const remedy = registration
@@ -36,8 +39,9 @@ export default {
         : 'Treat `{:error, {:already_started, pid}}` as success';
       yield {
         range: call.callee,
+        silencedBy: alone ?? lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}.`,
-        ...(lookup.registry === ':global' && { severity: 'warning' as const }),
+        ...(lookup.registry === ':global' && !namedLockOver(file, start) && { severity: 'warning' as const }),
         related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],
         suggestions: () => startRaceSuggestions(file, { lookup: call, start, registration }),
       };
@@ -54,12 +58,6 @@ const lookupBefore = (file: FileFacts, start: Call): Call | undefined =>
   lookupsIn(functionClauseOf(file, start) ?? file, file)
     .filter(({ range }) => range.end <= start.range.start)
     .at(-1);
-
-/** One process at a time is enough among the callers of one node. */
-function isLocked(file: FileFacts, call: Call, isLocal: boolean): boolean {
-  const protection = protectionOf(file, call);
-  return protection !== undefined && (isLocal || protection.kind !== 'process');
-}
 
 /** A start in the branch for "not found" that cannot be answered with "someone else has it". */
 function blindStart(

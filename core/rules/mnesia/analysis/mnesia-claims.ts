@@ -30,7 +30,7 @@ import {
   isEmptyList,
   tupleItems,
 } from '../../../elixir/ir';
-import { dirtyActivityAround, isGuarded, type RowUpdate, readsAgain, rowReads, sameTerm, transactionAround } from './mnesia';
+import { dirtyActivityAround, type RowUpdate, readsAgain, rowReads, sameTerm, transactionAround } from './mnesia';
 
 /** An operation of Mnesia, and the call that runs it: itself, or one of the function that it stands in. */
 interface Site {
@@ -60,7 +60,7 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
           table && key && (!items[0] || sameTerm(file, items[0], table)) && holders.some((item) => sameTerm(file, item, key));
         return isSameRow && each.call !== write.call && precedes(file, each.call, write.call) && isClaim(code, file, each, write, items);
       });
-      if (!read || [read.call, read.operation, write.call, operation].some((call) => isGuarded(file, call))) return [];
+      if (!read) return [];
       const helped = [read, write].flatMap((site) => (site.call === site.operation ? [] : site.operation));
       const kind = transaction ? 'outside' : 'dirty';
       return [

@@ -1,6 +1,5 @@
 /** Lost updates whose dirty read or dirty write stands in a helper function of the module. */
 
-import { protectionOf } from '../../../analysis/processes/mutual-exclusion';
 import { boundTo, parameterOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesOf, inputsOf, localCallsOf, reachedFrom, resultsOf } from '../../../analysis/values/data-flow';
 import { callsTo, type FileFacts, type FunctionDef, functionClauseOf, groupBy } from '../../../elixir/facts';
@@ -24,7 +23,6 @@ export function helperUpdates(file: FileFacts): readonly RowUpdate[] {
       const row = definitionOf(file, value);
       const table = write.args.length === 2 ? write.args[0] : tupleItems(row)[0];
       if (table && !(read.table && sameTerm(file, table, read.table))) return [];
-      if ([site, write, read.site, read.call].some((call) => protectionOf(file, call))) return [];
       const helped = [...(read.site === read.call ? [] : [read.call]), ...(site === write ? [] : [write])];
       return [{ read: read.site, write: site, kind: 'dirty', table: read.table, sets: undefined, helped }];
     }),

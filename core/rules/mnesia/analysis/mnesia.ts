@@ -1,8 +1,4 @@
-/** Mnesia: tables, where their copies are, and what becomes of them in a partition. */
-
-import { protectionOf } from '../../../analysis/processes/mutual-exclusion';
-import { isWrittenByEveryNode } from '../../../analysis/stores/lost-updates';
-import { type Code, codeAround } from '../../../analysis/summaries/project-code';
+import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -93,10 +89,10 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
     const record = write.args.length === 1 ? write.args[0] : write.args[1];
     const clause = functionClauseOf(file, write);
     const transaction = transactionAround(file, write);
-    if (!record || !clause || isGuarded(file, write)) return [];
+    if (!record || !clause) return [];
     const inputs = dependenciesOf(file, definitionOf(file, record));
     for (const read of readsOf.get(clause) ?? []) {
-      if (!inputs.has(read.call) || isGuarded(file, read.call) || !precedes(file, read.call, write)) continue;
+      if (!inputs.has(read.call) || !precedes(file, read.call, write)) continue;
       if (!changedValue(file, read, write, record)) continue;
       // A dirty write is one even in a transaction.
       const inTransaction = transaction !== undefined && !write.name.startsWith('dirty_');
@@ -170,13 +166,6 @@ function isKeyOf(file: FileFacts, key: Expr, read: Call): boolean {
 
 export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
   return sameValue(file, a, b) || sameValue(file, definitionOf(file, a), definitionOf(file, b));
-}
-
-/** One process, or a lock, or a transaction of something else around the call. */
-export function isGuarded(file: FileFacts, call: Call): boolean {
-  const protection = protectionOf(file, call);
-  if (protection?.kind === 'process') return !isWrittenByEveryNode(codeAround(file, undefined), file, call);
-  return protection !== undefined && !(protection.kind === 'transaction' && /^(?::mnesia|Memento)\./.test(protection.by ?? ''));
 }
 
 /** The call itself, to tell two transactions apart: a summary has only their names. */

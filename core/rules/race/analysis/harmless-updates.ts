@@ -4,20 +4,22 @@ import { runnersOf, summaryAround } from '../../../analysis/calls/call-graph';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isTestSupport } from '../../../analysis/stores/single-writer';
-import { dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom } from '../../../analysis/values/data-flow';
-import { functionWords, hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { callBehind } from '../../../analysis/values/bindings';
+import { dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom, resultsOf } from '../../../analysis/values/data-flow';
+import { hasWord } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 
 export function isHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  const fn = summaryAround(file, update.write.call);
-  if ((fn && isTestSupport(fn)) || isInTransaction(file, update) || isSeqlock(file, update, all)) return true;
+  if (isSeqlock(file, update, all)) return true;
   return (isReadThrough(file, update) || isMemoFill(file, update)) && !isSumOf(file, update.write.value, update.read.call);
 }
 
-/** Both calls stand in the closure of a transaction, or take its handle before the key. Poolboy's only checks a worker out. */
-function isInTransaction(file: FileFacts, { read, write }: LostUpdate): boolean {
+/** Names that lower the severity: of test support, of a transaction around both calls, or of its handle. Poolboy's only checks a worker out. */
+export function isNamedHarmless(file: FileFacts, { read, write }: LostUpdate): boolean {
+  const fn = summaryAround(file, write.call);
+  if (fn && isTestSupport(fn)) return true;
   const opens = (name: string) => !name.startsWith(':poolboy.') && hasWord(lastPart(name), transactionWords);
   const isInside = (call: Call) => runnersOf(file, call).some(opens);
   const takesHandle = ({ args: [first, key] }: Call) =>
@@ -42,16 +44,21 @@ function isReadThrough(file: FileFacts, { read, write }: LostUpdate): boolean {
   return ![...inputs].some((e) => e.kind === 'variable' && inputsOf(file, e).length === 0);
 }
 
-/** A cached map gets the entry that it was just found to lack. If that is lost, it is computed again. */
+/** A cached map gets the entry that it was just found to lack, which is computed and returned. If that is lost, it is computed again. */
 function isMemoFill(file: FileFacts, { read, write }: LostUpdate): boolean {
   const isMap = (e: Expr, names: RegExp): e is Call => e.kind === 'call' && e.module === 'Map' && names.test(e.name);
   const isFilled = (e: Expr): boolean => {
     if (e.kind !== 'case' || !isMap(e.subject, /^(?:get|fetch)$/) || !dependsOn(file, e.subject, read.call)) return false;
     const key = e.subject.args[1];
-    const [miss] = e.clauses.find(({ body }) => contains(body.range, write.call.range))?.patterns ?? [];
-    const puts = [...dependenciesOf(file, write.value)].some((each) => isMap(each, /^put$/) && sameOrAbsent(file, each.args[1], key));
-    return puts && (isAtom(miss, 'nil') || isAtom(miss, 'error'));
+    const clause = e.clauses.find(({ body }) => contains(body.range, write.call.range));
+    const [miss] = clause?.patterns ?? [];
+    const put = [...dependenciesOf(file, write.value)].find(
+      (each): each is Call => isMap(each, /^put$/) && sameOrAbsent(file, each.args[1], key),
+    );
+    const entry = put?.args[2];
+    const isReturned = (result: Expr) => [result, ...tupleItems(result)].some((part) => sameOrAbsent(file, part, entry));
+    const isComputed = callBehind(file, entry) !== undefined && clause !== undefined && resultsOf(clause.body).some(isReturned);
+    return isComputed && (isAtom(miss, 'nil') || isAtom(miss, 'error'));
   };
-  const words = [...functionWords(file, write.call), ...wordsOf(write.call)];
-  return words.some((word) => /^(?:cache|memo)/.test(word)) && [...ancestorsOf(file, write.call)].some(isFilled);
+  return [...ancestorsOf(file, write.call)].some(isFilled);
 }

@@ -8,14 +8,14 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Stake, valuableIn } from '../../../analysis/stores/stakes';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import type { Step } from '../../../analysis/summaries/summary';
-import { precedes } from '../../../analysis/values/data-flow';
+import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
-import { type FileFacts, type FunctionClause, functionClauseOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants } from '../../../elixir/ir';
+import { type FileFacts, type FunctionClause, functionClauseOf } from '../../../elixir/facts';
+import { type Call, descendants, stringValue } from '../../../elixir/ir';
 import { doesAny, knownBehaviours, modulesThat, namesOf, splitName } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import type { ConditionalInsert } from './repo-conditional-inserts';
-import { isClaimed } from './row-claims';
+import { claimBefore } from './row-claims';
 import type { Transition } from './row-transitions';
 import { additionBy, isWorth } from './row-updates';
 
@@ -47,14 +47,13 @@ export function doneTwice(
     return isOnTheWay && (!isSum || additionBy(file, at, row, project) !== undefined);
   });
   const byHarm = [...all.filter(({ isMild }) => !isMild), ...all.filter(({ stake }) => stake), ...all];
-  return byHarm.find(({ at }) => !isClaimed(file, transition, at));
+  return byHarm.find(({ at }) => !claimBefore(file, transition, at)) ?? byHarm[0];
 }
 
 /** What a function does that others notice each time. */
 export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: ProjectFacts | undefined): readonly Twice[] {
   const code = codeAround(file, project);
   const sites = new Map(callSitesIn(file, clause.body).map((site) => [placeOf(site).range.start, site]));
-  const text = textOf(file, clause.range);
   return [...descendants(clause.body)].flatMap((at): readonly Twice[] => {
     const site = at.kind === 'call' ? sites.get(at.callee.start) : undefined;
     if (at.kind !== 'call' || !site) return [];
@@ -65,12 +64,17 @@ export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: 
       sum && isWorth(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
     // A charge cannot be refunded in full twice.
     const isRefused =
-      /idempoten/i.test(text) || (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !/\bamount\b/.test(text));
+      hasKey(file, at, /idempoten/i) ||
+      (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !hasKey(file, at, /^amount$/));
     const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, site);
     if (paid) return [{ what: `\`${at.name}\` runs twice`, isMild: true, at, stake: paid }];
     return does ? [...changed, { what: whatIs(stepAt(does)), isMild: true, at, isRefused }] : changed;
   });
 }
+
+/** Whether the call is given such an option, field or header. */
+const hasKey = (file: FileFacts, call: Call, key: RegExp): boolean =>
+  ingredientsOf(file, call).some((e) => key.test(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')));
 
 const paying = /^(?:credit|debit|refund|payout|charge|deposit|withdraw|award|reward|bonus|coins|credits|wallets?|ledger)$/;
 const idempotence = /on_conflict|exists\?|idempoten/;
@@ -108,7 +112,7 @@ function isNoticed(code: Code, step: Step): boolean {
 const isJob = ({ calls }: Step): boolean => doesAny(splitName(calls), 'inserts job');
 const isMail = ({ calls }: Step): boolean => doesAny(splitName(calls), 'sends mail');
 
-const isUniqueWorker = (code: Code, worker: string): boolean =>
+export const isUniqueWorker = (code: Code, worker: string): boolean =>
   code.moduleNamed(worker)?.uses.some(({ module, options }) => knownBehaviours.get(module)?.per === 'job' && 'unique' in options) ?? false;
 
 function whatIs(step: Step): string {

@@ -27,23 +27,27 @@ interface Search extends Pick<Transition, 'field' | 'value'> {
   readonly hops: number;
 }
 
-/** Whether `e` runs only if `update_all` has moved the row out of its old state. */
-export const isClaimed = (file: FileFacts, { row, field, value }: Transition, e: Expr): boolean =>
-  file.text.includes('update_all') && followsClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e);
+/** The step before `e` that succeeds only if `update_all` has moved the row out of its old state. */
+export const claimBefore = (file: FileFacts, { row, field, value }: Transition, e: Expr): Expr | undefined =>
+  file.text.includes('update_all')
+    ? followsClaim({ file, field, value, isRow: (other) => sameValue(file, other, row), hops: 2 }, e)
+    : undefined;
 
-function followsClaim(search: Search, e: Expr, within?: Expr): boolean {
+function followsClaim(search: Search, e: Expr, within?: Expr): Expr | undefined {
   for (const [above, below] of stepsUpFrom(search.file, e)) {
     if (below === within) break;
-    if (above.kind === 'case' && below.kind === 'clause' && matchesClaim(search, below.patterns[0], above.subject)) return true;
+    if (above.kind === 'case' && below.kind === 'clause' && matchesClaim(search, below.patterns[0], above.subject)) return above.subject;
     const sequence = above.kind === 'block' ? above.body : above.kind === 'with' ? [...above.steps, above.body] : [];
     const earlier = sequence.slice(0, Math.max(0, sequence.indexOf(below)));
     step(earlier.length);
-    if (earlier.some((each) => (each.kind === 'match' || each.kind === 'arrow') && matchesClaim(search, each.pattern, each.value)))
-      return true;
+    const claim = earlier.find(
+      (each) => (each.kind === 'match' || each.kind === 'arrow') && matchesClaim(search, each.pattern, each.value),
+    );
+    if (claim) return claim;
     if (above.kind === 'call' && calledName(above) === 'Ecto.Multi.run' && below.kind === 'fn' && hasClaim(search, above.args[0]))
-      return true;
+      return above.args[0];
   }
-  return false;
+  return undefined;
 }
 
 /** `{1, _}` of the update, or `:ok` of what fails without it. */

@@ -1,14 +1,17 @@
 /** Ecto: what an update sets in which row, also where functions of the project make the changeset or do the update. */
 
 import { does } from '../../../analysis/calls/call-graph';
+import { isRunByMany } from '../../../analysis/processes/entry-points';
 import { rowsRead } from '../../../analysis/stores/local-caches';
 import { type Callee, described, perFunction } from '../../../analysis/summaries/descriptions';
+import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
-import { parameterOf, pathOf } from '../../../analysis/values/bindings';
-import { definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
-import { callsIn, collect, type FileFacts, findModule } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
+import { bindingOf, parameterOf, pathOf } from '../../../analysis/values/bindings';
+import { definitionOf, dependenciesOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
+import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
+import { comesOnlyFrom } from '../../../analysis/values/origins';
+import { callsIn, collect, type FileFacts, findModule, functionClauseOf } from '../../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo, readsOneRow } from './commits';
@@ -65,29 +68,52 @@ export interface FieldUpdate extends Addition {
   readonly read?: Call | undefined;
 }
 
-/** Every field that an update in this file sets to a number computed from what the row held. */
+/** Every field that an update sets to a number which this file computes from what the row held. */
 export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined): readonly FieldUpdate[] {
+  const code = codeAround(file, project);
   return collect(file.exprs, (update): readonly FieldUpdate[] => {
     if (update.kind !== 'call') return [];
-    return updatesBy(file, update, project, 0).flatMap(({ row, changes }) =>
-      changes.flatMap(({ field, value, written = -1 }) => {
+    const isHanded = !changesetOf(update);
+    if (isHanded && !handsSum(file, update)) return [];
+    return updatesBy(file, update, project, 3).flatMap(({ row, changes }) =>
+      changes.flatMap(({ field, value, written = value.id ?? -1 }) => {
         const sum = row && value.addends?.find((old) => old.field === field && (!old.row || refersTo(file, old.row, row)));
-        const read = sum && readOf(file, row, project);
-        return sum && (read || isHandedIn(file, row)) ? { update, row, field, isMoney: sum.isMoney, value: file.byId[written], read } : [];
+        if (!sum || (isHanded && (value.id === undefined || !isRunByMany(code, file, update)))) return [];
+        const read = readOf(code, file, row);
+        return read || isHanded || isHandedIn(file, row)
+          ? { update, row, field, isMoney: sum.isMoney, value: file.byId[written], read }
+          : [];
       }),
     );
   });
 }
 
-/** The call that reads the row, where it is certain. */
-function readOf(file: FileFacts, row: Expr, project: ProjectFacts | undefined): Call | undefined {
-  for (const origin of originsOf(file, row))
-    if (origin.kind === 'call' && (readsOneRow(origin.at) || (isRepo(origin.at) && /^(?:fetch|reload)/.test(origin.at.name))))
-      return origin.at;
-  // `Accounts.get_user!(id)`
-  const made = definitionOf(file, row);
-  return project && made.kind === 'call' && does(project.code, { calls: `${made.module}.${made.name}` }, rowsRead, 1) ? made : undefined;
+/** `Accounts.update(user, %{balance: user.balance - price})`. Only what can be spent is followed, and what goes up by one is a counter. */
+const handsSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
+  (given ? [given, ...pairsOf(resolve(file, given)).map(({ value }) => value)] : []).some((written) => {
+    const e = resolve(file, written);
+    const isCount = e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer' && e.right.value === 1;
+    return !isCount && addendsOf(file, e)?.some(({ field }) => isWorth({ field, isMoney: false }));
+  });
+
+/** The call in the row's function that reads it: of a repository, a step of an `Ecto.Multi`, or `Accounts.get_user!(id)`. */
+function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
+  const own = functionClauseOf(file, row);
+  const reads = (call: Call): boolean => {
+    if (isRepo(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
+    return calledName(call) === 'Ecto.Multi.one' || does(code, { calls: calledName(call) }, rowsRead, 1);
+  };
+  const flow: Flow<Call> = {
+    stopAt: (_, e) => parameterAt(file, e)?.owner === own,
+    from: (_, e, path) =>
+      e.kind === 'call' && path[0] !== 'item' && !path[0]?.startsWith('.') && functionClauseOf(file, e) === own && reads(e) && e,
+  };
+  return traceBack(file, flow, [[row, []]]).sources[0]?.found;
 }
+
+/** What may have read a row in its function. The argument of a step of an `Ecto.Multi` was read by the steps before. */
+export const readsOf = (file: FileFacts, row: Expr): readonly Expr[] =>
+  [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
 
 /** As it was read: whoever made the row would not add to what it holds. */
 const isHandedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');

@@ -1,0 +1,130 @@
+/** What keeps a second process from writing between a read and the write that depends on it. */
+
+import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, moduleOf, onceFor, type Part, stepsUpFrom } from '../../elixir/facts';
+import { type Call, calledName, descendants, type Expr } from '../../elixir/ir';
+import { doesAny, libraryFunctionOf, splitName } from '../../libraries/functions';
+import { isOfMnesia } from '../../libraries/mnesia';
+import type { Place } from '../../text/positions';
+import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../calls/call-graph';
+import { onEveryWayTo } from '../solver/ways';
+import { type Code, codeAround } from '../summaries/project-code';
+import { plain } from '../summaries/summary';
+import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
+import { namesLock } from '../values/name-words';
+import { type LockKind, leadsToLock, lockKindOf, locksOf, runsUnderLock, transactionAround } from './locks';
+
+export interface Guard extends Place {
+  readonly message: string;
+}
+
+export interface Section {
+  /** The calls that may read the old value. None where it is handed in: then only the callers can protect it. */
+  readonly reads: readonly Expr[];
+  readonly write: Call;
+  /** The write is a dirty operation, which a transaction of Mnesia does not cover. */
+  readonly isDirty?: boolean;
+}
+
+export interface Around {
+  readonly code: Code;
+  readonly package?: Place;
+}
+
+export const guardAt = (file: FileFacts, e: Expr, message: string): Guard => ({
+  message,
+  path: file.path,
+  range: e.kind === 'call' ? e.callee : e.range,
+});
+
+/** The lock that is held from the read to the write: around both, from before the read, or by every caller. */
+export function lockOver(file: FileFacts, project: Around | undefined, section: Section): Guard | undefined {
+  const { reads, write, isDirty = false } = section;
+  const [code, clause] = [codeAround(file, project), functionClauseOf(file, write)];
+  const covers = (e: Expr): boolean => reads.some((read) => [...ancestorsOf(file, read)].includes(e));
+  const around = runnersOf(file, write).find(
+    (runner) => covers(runner) && (isolates(code, file, runner, isDirty) || isStoresOwn(code, runner, write)),
+  );
+  if (around) return guardAt(file, around, 'The read and the write run under this lock or transaction.');
+  const before = (clause ? candidatesIn(clause, file) : []).find((e) => {
+    if (!reads.some((read) => e === read || precedes(file, e, read)) || !takes(code, file, e, 'held')) return false;
+    const transaction = transactionAround(file, e);
+    return !transaction || [...ancestorsOf(file, write)].includes(transaction);
+  });
+  if (before) return guardAt(file, before, 'This lock is held from the read to the write.');
+  const own = callSiteOf(file, write);
+  const mayBeCalledUnseen = ({ function: fn }: CallSite): boolean => !fn.isPrivate && (!project || project.package !== undefined);
+  const caller =
+    own &&
+    onEveryWayTo(code, own, (site) => {
+      if (runsElsewhere(stepAt(site))) return false;
+      return site !== own && holdsLock(code, site, isDirty) ? true : mayBeCalledUnseen(site) ? false : undefined;
+    });
+  return caller && { message: 'Every caller holds a lock.', ...placeOf(caller) };
+}
+
+/** The `optimistic_lock` that a changeset goes through after `row`, or the call that leads to one. */
+export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row: Expr): Guard | undefined {
+  const start = update.module === 'Ecto.Multi' ? update.args.slice(2) : [update];
+  const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find((e) => takes(code, file, e, 'optimistic'));
+  return lock && guardAt(file, lock, 'With `optimistic_lock` the second of two updates fails.');
+}
+
+/** A lock that the code takes, to hold it for the rest of its transaction. */
+export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | undefined =>
+  [...descendants(body)].find(
+    (e) => lockKindOf(file, e) === 'held' || (e.kind === 'call' && leadsToLock(code, askedBy(file, e), ['held'], 0)),
+  );
+
+/** A call around or before the write that only its name shows to be a lock or a transaction. It lowers the severity. */
+export function namedLockOver(file: FileFacts, write: Call): Call | undefined {
+  const clause = functionClauseOf(file, write);
+  const isNamed = (call: Call): boolean => call.module !== ':global' && namesLock(call.local ? call.name : calledName(call));
+  const earlier = (clause ? candidatesIn(clause, file) : []).filter((e) => e.kind === 'call').filter((e) => precedes(file, e, write));
+  return [...runnersOf(file, write), ...earlier].find((call) => isNamed(call) && !lockKindOf(file, call));
+}
+
+/** The calls that are given the code in which `e` stands, innermost first. */
+const runnersOf = (file: FileFacts, e: Expr): readonly Call[] =>
+  [...stepsUpFrom(file, e)].flatMap(([above, below]) => (above.kind === 'call' && /^(?:fn|block)$/.test(below.kind) ? above : []));
+
+const candidatesIn = onceFor((clause: Part, file: FileFacts) =>
+  exprsIn(file, clause).filter((e) => (e.kind === 'call' && !plain.has(e.module ?? '')) || e.kind === 'capture' || lockKindOf(file, e)),
+);
+
+const askedBy = (file: FileFacts, e: Extract<Expr, { kind: 'call' | 'capture' }>) => ({
+  calls: e.module === undefined ? e.name : calledName(e),
+  arity: e.kind === 'call' ? e.args.length : e.arity,
+  within: moduleOf(file, e)?.name ?? '',
+});
+
+const takes = (code: Code, file: FileFacts, e: Expr, kind: LockKind): boolean =>
+  lockKindOf(file, e) === kind || ((e.kind === 'call' || e.kind === 'capture') && leadsToLock(code, askedBy(file, e), [kind]));
+
+function isolates(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
+  const kind = lockKindOf(file, runner);
+  return kind ? kind === 'scoped' || (kind === 'mnesia' && !isDirty) : runsUnderLock(code, askedBy(file, runner), isDirty);
+}
+
+/** A store whose code is not in the project runs a function with both operations: that is its transaction. */
+const isStoresOwn = (code: Code, runner: Call, write: Call): boolean =>
+  runner.module !== undefined &&
+  `${write.module}.`.startsWith(`${runner.module}.`) &&
+  !isOfMnesia(calledName(runner)) &&
+  !libraryFunctionOf(runner) &&
+  code.functionsNamed(calledName(runner)).length === 0;
+
+/** Whether a lock is held at a call: one around it, or one that its clause has taken before. */
+function holdsLock(code: Code, site: CallSite, isDirty: boolean): boolean {
+  const { function: fn, at } = site;
+  const { under, clause } = stepAt(site);
+  const isRunner = (name: string): boolean => {
+    if (name === ':global.trans' || doesAny(splitName(name), 'isolates')) return !(isDirty && isOfMnesia(name));
+    const runner = fn.steps.slice(at + 1).find(({ calls }) => calls === name);
+    return runner !== undefined && runsUnderLock(code, runner, isDirty);
+  };
+  return (
+    under.some(isRunner) ||
+    locksOf(code, fn).some((lock) => lock.kind === 'held' && lock.clause === clause && lock.range.start < placeOf(site).range.start) ||
+    fn.steps.slice(0, at).some((step) => step.clause === clause && leadsToLock(code, step, ['held']))
+  );
+}

@@ -1,0 +1,123 @@
+/** The locks that code takes, itself or through functions of the project. A lock is known by its operation, never by a name. */
+
+import { ancestorsOf, collect, enclosing, exprsIn, type FileFacts, parentOf } from '../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue } from '../../elixir/ir';
+import { doesAny, libraryModuleOf, splitName } from '../../libraries/functions';
+import { isOfMnesia } from '../../libraries/mnesia';
+import { calleesOf, runsElsewhere } from '../calls/call-graph';
+import { gatherNamed } from '../summaries/descriptions';
+import { type Code, onceInCode } from '../summaries/project-code';
+import { plain, type Step, type Summary } from '../summaries/summary';
+import { definitionOf } from '../values/data-flow';
+import { guardsNothing } from '../values/lock-arguments';
+import { isResultUsed } from '../values/result-branches';
+import { backingOf } from './backing';
+
+/**
+ * `held`: from here until it is released or the transaction ends. `scoped`: while a function that it is given runs. `mnesia`: the same, but not for
+ * dirty operations. `optimistic`: the write of this changeset fails if the row has changed. `release`: an `after` block, which may give a lock back.
+ */
+export type LockKind = 'held' | 'scoped' | 'mnesia' | 'optimistic' | 'release';
+
+type Asked = Pick<Step, 'calls' | 'arity' | 'within'>;
+
+const lockingSql =
+  /\bpg_(?:try_)?advisory_(?:xact_)?lock|\bFOR (?:NO KEY )?UPDATE\b|\bGET_LOCK\(|\bsp_getapplock\b|^\s*LOCK TABLE|ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE)/;
+
+/** Stands in the text of each function that takes a lock. */
+const lockText = /lock|mutex|trans|isolat|activity|insert_new|FOR (?:NO KEY )?UPDATE|"(?:WATCH|(?:SET)?NX)"|:exclusive/i;
+
+export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
+  if (e.kind === 'try') return e.after && 'release';
+  if (e.kind !== 'call') return isLockCommand(file, e) ? 'held' : undefined;
+  if (guardsNothing(file, e)) return undefined;
+  if (e.name === 'optimistic_lock') return 'optimistic';
+  if (calledName(e) === ':global.trans' || (doesAny(e, 'isolates') && e.module !== ':ets'))
+    return isOfMnesia(calledName(e)) ? 'mnesia' : 'scoped';
+  // A row that is inserted whatever the answer is only a default.
+  if (calledName(e) === ':ets.insert_new') return isResultUsed(file, e) ? 'held' : undefined;
+  return doesAny(e, 'takes lock') || calledName(e) === ':global.set_lock' || locksRows(e) ? 'held' : undefined;
+}
+
+/** `lock(query, …)`, the option `lock:` of a query or a repository, or a repository's function for PostgreSQL's advisory locks. */
+function locksRows(call: Call): boolean {
+  if (libraryModuleOf(call.module) === 'Ecto.Repo' && /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name)) return true;
+  const isQuery = call.module === undefined ? call.local : /^(?:Ecto|Ash)\.Query$/.test(call.module);
+  if (call.name === 'lock') return isQuery && call.args.length > 1;
+  return ((isQuery && call.name === 'from') || doesAny(call, 'reads rows')) && keywordValue(call.args.at(-1), 'lock') !== undefined;
+}
+
+/** SQL that locks, Redis's `WATCH` and `SET … NX`, and a file that only one process can create. */
+function isLockCommand(file: FileFacts, e: Expr): boolean {
+  if (isAtom(e, 'exclusive')) return /^(?:File|:file)$/.test(enclosing(file, e, 'call')?.module ?? '');
+  const made = e.kind === 'attribute' ? definitionOf(file, e) : e;
+  const text = made.kind === 'string' ? made.parts.filter((part) => typeof part === 'string').join(' ') : stringValue(made);
+  if (text === undefined) return false;
+  if (/^(?:WATCH|NX|SETNX)$/i.test(text)) return parentOf(file, e)?.kind === 'list';
+  return lockingSql.test(text) && !/^(?:Logger|IO)\.|\.raise$/.test(calledName(enclosing(file, e, 'call') ?? e));
+}
+
+/** The `Repo.transaction` around an expression, with which its row locks end. */
+export const transactionAround = (file: FileFacts, e: Expr): Expr | undefined =>
+  [...ancestorsOf(file, e)].find(
+    (above) => above.kind === 'call' && above.module !== 'Ecto.Multi' && isTransaction(above) && runsCode(above),
+  );
+
+const isTransaction = (call: Parameters<typeof doesAny>[0]): boolean => doesAny(call, 'transaction');
+
+const runsCode = ({ args }: Call): boolean => args[0]?.kind === 'fn';
+
+const locksIn = (file: FileFacts) =>
+  collect([...file.owners.values()], (own) =>
+    collect(exprsIn(file, own), (e) => {
+      const kind = lockKindOf(file, e);
+      if (!kind) return [];
+      const { module, name, arity, clauses } = own.def;
+      const isEnclosed = transactionAround(file, e) !== undefined;
+      return {
+        name: `${module.name}.${name}`,
+        arity,
+        clause: clauses.indexOf(own),
+        kind,
+        isEnclosed,
+        range: e.kind === 'call' ? e.callee : e.range,
+      };
+    }),
+  );
+
+/** The locks that a function takes itself. */
+export const locksOf = (code: Code, { module, name, arity }: Summary) =>
+  gatherNamed(code, `${module}.${name}`, locksIn).filter((lock) => lock.arity === arity);
+
+const known = onceInCode<string, boolean>();
+
+/** Whether a function of the project takes such a lock, within `hops` further calls. A `held` lock must outlast the call. */
+export function leadsToLock(code: Code, call: Asked, kinds: readonly LockKind[], hops = 2): boolean {
+  const { module } = splitName(call.calls);
+  if (plain.has(module) || (module !== '' && !code.mayReach(call.calls, lockText, hops))) return false;
+  const mustOutlast = !kinds.includes('scoped');
+  const goesOn = (step: Step): boolean =>
+    !runsElsewhere(step) &&
+    !(
+      mustOutlast &&
+      kinds.includes('held') &&
+      step.under.some((name) => isTransaction(splitName(name)) && !name.startsWith('Ecto.Multi.'))
+    );
+  return known(code, `${module === '' ? call.within : ''} ${call.calls}/${call.arity} ${kinds} ${hops}`, () =>
+    calleesOf(code, call).some(
+      (fn) =>
+        locksOf(code, fn).some(({ kind, isEnclosed }) => kinds.includes(kind) && !(kind === 'held' && isEnclosed && mustOutlast)) ||
+        (hops > 0 && fn.steps.some((step) => goesOn(step) && leadsToLock(code, step, kinds, hops - 1))),
+    ),
+  );
+}
+
+/** Whether a function of the project runs the code that it is given under a lock, also one that a server of the project keeps. */
+export function runsUnderLock(code: Code, runner: Asked, isDirty: boolean): boolean {
+  if (leadsToLock(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia'])) return true;
+  return calleesOf(code, runner).some(
+    (fn) =>
+      fn.steps.some(({ calls, args }) => calls === 'GenServer.call' && args[1]?.from.includes(fn.arity - 1)) ||
+      (locksOf(code, fn).some(({ kind }) => kind === 'release') && backingOf(code, runner).has('server')),
+  );
+}
