@@ -55,6 +55,17 @@ test('a long file with a `case` in each function is read', () => {
   assert.equal(root.kids[0]?.kids.at(-1)?.kids.length, functions.length);
 });
 
+test('two backslashes in an uppercase sigil do not escape its delimiter', () => {
+  const delimiters = ['()', '[]', '{}', '<>', '||', '//', '""', "''"];
+  for (const sigil of delimiters.flatMap(([open, close]) => [`~S${open}\\\\${close}`, `~SQL${open}a\\\\\\${close}b${close}`])) {
+    // A sigil that runs on ends at the call's parenthesis, without a syntax error.
+    const text = `[${sigil}, g(1)]`;
+    const { root, broken } = read(text);
+    assert.deepEqual([broken, root.kids[0]?.kids.map(({ start, end }) => text.slice(start, end))], [false, [sigil, 'g(1)']], text);
+  }
+  assert.equal(read(String.raw`~S(\)`).broken, true);
+});
+
 test('the kinds that lowering tells apart are in the grammar', () => {
   const tree = parse('');
   const types = new Set(tree.language.types);

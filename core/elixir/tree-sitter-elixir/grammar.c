@@ -1,5 +1,5 @@
 /*
- * The Elixir grammar of npm's tree-sitter-elixir, with `end` as a reserved word. `npm run grammar` makes grammar.wasm of both.
+ * The Elixir grammar of npm's tree-sitter-elixir, with `end` as a reserved word. `npm run grammar` patches its scanner and makes grammar.wasm.
  *
  * The grammar alone also takes the `end` of each `case` for a variable. The parser follows that reading to the end of the file, so that its memory
  * grew with the square of the length: 1,000 functions with a `case` took more than WebAssembly has.
