@@ -1,13 +1,23 @@
 /** The contradictions in how the nodes of a project meet, which `core/project/formation` finds, as findings with their remedies. */
 import type { FileFacts } from '../../../elixir/facts';
 import { suggestionOf } from '../../../lint/edits/lists';
-import type { ProjectFinding, Suggestion } from '../../../lint/rule';
+import type { ProjectFinding, Rule, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { problemsOf } from '../../../project/formation/formation';
 import type { Problem } from '../../../project/formation/problem';
 import type { ProjectFacts } from '../../../project/project';
 
-/** Those in `file`, or without one those in files that are not Elixir. */
+/** The rule for the contradictions that have its id. With `manifestWords` it also reports in files that are not Elixir. */
+export const formationRule = (rule: Pick<Rule, 'id' | 'summary' | 'triggers'>): Rule => ({
+  ...rule,
+  category: 'availability',
+  severity: 'warning',
+  hasSuggestions: true,
+  check: (file, { project }) => formationFindings(rule.id, project, file),
+  ...(rule.triggers.manifestWords && { checkProject: (project: ProjectFacts) => formationFindings(rule.id, project) }),
+});
+
+/** The findings in `file`, or without one those in files that are not Elixir. */
 export function formationFindings(rule: string, project: ProjectFacts | undefined, file?: FileFacts): readonly ProjectFinding[] {
   if (!project) return [];
   return problemsOf(project, rule, file).map((problem) => ({
