@@ -12,7 +12,7 @@ import { childrenOf, cookiesIn, hasSignsInCode, signsInCode, sizesInCode, topolo
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
-import { isNamedLike, isOfAnotherApp, type Workload } from './platforms/yaml';
+import { isNamedLike, ownWorkloads, type Workload } from './platforms/yaml';
 import { type App, type Dependency, isBefore, type ProjectFacts } from './project';
 import { type TextFile, textFileOf } from './text-files';
 
@@ -46,10 +46,9 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
   });
   const appNames = apps.map((app) => app.name);
   const dependencies = dependenciesOf(mixes, texts);
-  const workloads = once(() =>
-    texts.flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path }))).filter((w) => !isOfAnotherApp(w, appNames)),
-  );
   const releaseNames = dependencies.has('distillery') ? [] : releaseNamesOf(own);
+  const allWorkloads = () => texts.flatMap(({ path, facts }) => facts.workloads.map((w) => ({ ...w, path })));
+  const workloads = once(() => ownWorkloads(allWorkloads(), [...appNames, ...releaseNames]));
   const elixir = elixirOf(mixes, texts);
   const code = codeOf(sources, (name, version) => isBefore({ dependencies }, name, version));
   const roots = rootsOf(mixes).map(({ mix, directory }) => ({

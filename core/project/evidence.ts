@@ -37,7 +37,8 @@ export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boole
       !path.includes('remote.vm.args') &&
       (name === 'RELEASE_DISTRIBUTION'
         ? value === 'none'
-        : /^(?:-s?name|RELEASE_NODE)$/.test(name) && /^[^$@]+@(?:localhost|127\.)/.test(value)),
+        : (release.some((each) => each.name === 'RELEASE_NODE') ? /^RELEASE_NODE$/ : /^-s?name$/).test(name) &&
+          /^[^$@]+@(?:localhost|127\.)/.test(value)),
   );
 
 /** Whether the deployment asks for more than one instance. */

@@ -127,6 +127,16 @@ const inPlug = (head: string): Files => ({
   ...booting(':ok'),
   'lib/shop/probe.ex': `defmodule Shop.Probe do\n${head} do\ncase Node.list() do\n[] -> send_resp(conn, :service_unavailable, "")\n_ -> send_resp(conn, 200, "")\nend\nend\nend\n`,
 });
+const byPlatform = (more: string): Files =>
+  script(
+    'ip=$(grep fly-local-6pn /etc/hosts | cut -f 1)',
+    'if [ "$AWS_EXECUTION_ENV" = "AWS_ECS_FARGATE" ]; then ip=$(curl "$ECS_CONTAINER_METADATA_URI_V4")',
+    more,
+    'fi',
+    'if [ -z $ip ]; then ip=127.0.0.1; fi',
+    'export RELEASE_DISTRIBUTION=name',
+    'export RELEASE_NODE=shop@$ip',
+  );
 const hidden: readonly ContradictionId[] = ['peers-hidden-until-ready'];
 
 /** Each suggestion must leave no contradiction. */
@@ -181,6 +191,29 @@ const cases: readonly Case[] = [
     ['basename-differs'],
   ],
   ['a loopback name', { ...dns, ...named('shop@127.0.0.1'), ...k8s() }, ['host-differs']],
+  ['RELEASE_NODE wins over -name in vm.args', { ...dns, ...long, ...k8s(), 'rel/vm.args.eex': '-name shop@127.0.0.1\n' }, [], []],
+  [
+    'RELEASE_NODE wins over -name in ERL_FLAGS',
+    { ...dns, ...named('shop@$POD_IP', 'export ERL_FLAGS="-name shop@127.0.0.1"'), ...k8s() },
+    [],
+    [],
+  ],
+  [
+    'a good -name does not repair RELEASE_NODE',
+    { ...dns, ...named('shop@127.0.0.1'), ...k8s(), 'rel/vm.args.eex': '-name shop@10.0.0.1\n' },
+    ['host-differs'],
+  ],
+  ['-name in ERL_AFLAGS comes first', { ...dns, ...named('shop@127.0.0.1', 'export ERL_AFLAGS="-name shop@$POD_IP"'), ...k8s() }, [], []],
+  ['-sname wins over the long name of the release', { ...dns, ...long, ...k8s(), 'rel/vm.args.eex': '-sname shop\n' }, ['short-names']],
+  ['the short name of the release wins over -name', { ...dns, ...k8s(), 'rel/vm.args.eex': '-name shop@10.0.0.1\n' }, ['short-names']],
+  [
+    '-name holds without a name of the release',
+    { ...dns, ...script('export RELEASE_DISTRIBUTION=none', 'export ERL_FLAGS="-name shop@$POD_IP"'), ...k8s() },
+    [],
+    [],
+  ],
+  ['a script for Fly.io and ECS falls back to loopback', { ...dns, ...byPlatform(''), ...k8s() }, ['host-differs']],
+  ['a script that also knows Kubernetes', { ...dns, ...byPlatform('elif [ -n "$POD_IP" ]; then ip=$POD_IP'), ...k8s() }, [], []],
   ['long names without RELEASE_NODE', { ...dns, ...script('export RELEASE_DISTRIBUTION=name'), ...k8s() }, ['host-differs']],
   [
     'SRV records, and an address in the name',
@@ -839,4 +872,23 @@ test('a diagnosis of a project says how much it checked', () => {
   assert.equal(healthy?.isNothing, false);
   assert.match(healthy.text, /^Checked 8 of 12 settings, in 3 files \(k8s\/app\.yaml, rel\/env\.sh\.eex, config\/runtime\.exs\)/);
   assert.match(checkedIn({ ...base, ...script('export RELEASE_DISTRIBUTION=none') })?.text ?? '', /each node runs alone/);
+});
+
+test('without a Dockerfile, a fallback to loopback is reported if the manifest shows all variables', () => {
+  const found = (files: Files) => formationIn({ 'mix.exs': mix(), ...dns, ...files }).contradictions.map(({ id }) => id);
+  const fallingBack = (name: string) => named(`shop@\${${name}:-127.0.0.1}`);
+  const branching = script(
+    'export RELEASE_DISTRIBUTION=name',
+    'if [ -n "$IP" ]; then export RELEASE_NODE=shop@$IP',
+    'else export RELEASE_NODE=shop@localhost; fi',
+  );
+  for (const files of [fallingBack('FLY_PRIVATE_IP'), fallingBack('MY_IP'), branching, byPlatform('')]) {
+    assert.deepEqual(found({ ...files, ...k8s() }), ['host-differs']);
+    assertRepaired({ 'mix.exs': mix(), ...dns, ...files, ...k8s() }, 'host-differs');
+    assert.deepEqual(found(files), []);
+  }
+  assert.deepEqual(found({ ...fallingBack('POD_IP'), ...k8s() }), []);
+  assert.deepEqual(found({ ...fallingBack('MY_IP'), ...k8s(envFrom('secretRef')) }), []);
+  assert.deepEqual(found({ ...fallingBack('MY_IP'), ...k8s(), 'start.sh': 'export MY_IP=$(hostname -i)\n' }), []);
+  assert.deepEqual(found({ ...named('shop@$MY_IP'), ...k8s() }), []);
 });

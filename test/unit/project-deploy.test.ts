@@ -6,7 +6,7 @@ import { lowestVersion, otpForElixir } from '../../core/project/mix';
 import { readDockerfile } from '../../core/project/platforms/dockerfile';
 import { readFly } from '../../core/project/platforms/fly';
 import { type ReleaseSetting, readFlags, readShell, readToolVersions } from '../../core/project/platforms/release';
-import { isNamedLike, isOfAnotherApp, readYaml } from '../../core/project/platforms/yaml';
+import { isNamedLike, ownWorkloads, readYaml, type Workload } from '../../core/project/platforms/yaml';
 import { dedent } from '../../core/text/positions';
 
 /** What each range covers must be what was read from it. */
@@ -144,6 +144,7 @@ test('what is broken or none of ours says nothing', () => {
 
 test('other people’s programs are told from the project’s own', () => {
   const workload = (name: string, ...images: string[]) => ({ count: 3, kind: 'StatefulSet', name, images, range: { start: 0, end: 0 } });
+  const isOfAnotherApp = (each: Workload, apps: string[]) => ownWorkloads([{ ...each, path: 'k8s/all.yaml' }], apps).length === 0;
   assert.equal(isOfAnotherApp(workload('db', 'docker.io/bitnami/postgresql:16@sha256:abc'), ['shop']), true);
   assert.equal(isOfAnotherApp(workload('cache', 'redis'), ['shop']), true);
   assert.equal(isOfAnotherApp(workload('cache', 'redis', 'example/sidecar'), ['shop']), false);

@@ -217,6 +217,35 @@ test('the cluster: topologies, children, modules, calls, replicas and the signs 
   );
 });
 
+test('the replicas of another program, and one replica of a sample, say nothing about the project', () => {
+  const deployment = (name: string, count: number, image = name, env = '') =>
+    `kind: Deployment\nmetadata: {name: ${name}}\nspec:\n  replicas: ${count}\n  template:\n    spec:\n      containers:\n        - {image: "acme/${image}:1", env: [${env}]}\n`;
+  const counted = (path: string, ...deployments: readonly string[]) =>
+    project({ 'mix.exs': shop['mix.exs'] ?? '', [path]: deployments.join('---\n') }).replicas.map(({ name }) => name);
+  const node = (name: string) => `{name: RELEASE_NODE, value: "${name}@$(POD_IP)"}`;
+  assert.deepEqual(counted('k8s/all.yaml', deployment('shop-operator', 1), deployment('exporter', 1)), []);
+  assert.deepEqual(counted('k8s/all.yaml', deployment('shop-operator', 1, 'shop-operator', node('shop_operator'))), []);
+  assert.deepEqual(counted('examples/all.yaml', deployment('shop', 1)), []);
+  assert.deepEqual(counted('chart/templates/all.yaml', deployment('shop', 1)), ['shop']);
+  const own = [
+    deployment('shop', 1, 'backend'),
+    deployment('same-image', 1, 'backend'),
+    deployment('same-release', 1, 'a', node('shop')),
+    deployment('phoenix', 1, 'b', '{name: PHX_HOST, value: a}'),
+    deployment('placeholder', 1, '$IMAGE'),
+    deployment('shop-worker', 3),
+  ];
+  assert.deepEqual(counted('k8s/all.yaml', ...own, deployment('frontend', 3)), [
+    'shop',
+    'same-image',
+    'same-release',
+    'phoenix',
+    'placeholder',
+    'shop-worker',
+  ]);
+  assert.deepEqual(counted('k8s/all.yaml', deployment('backend', 3)), ['backend']);
+});
+
 test('the size of the cluster is known when all that names it agrees', () => {
   assert.equal(project(shop).clusterSize?.size, 3);
   const five = { ...shop, 'k8s/shop.yaml': shop['k8s/shop.yaml']!.replace('replicas: 3', 'replicas: 5') };

@@ -90,13 +90,9 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
     };
   }
   const isReachable = distribution.value === 'long' && node.dialers.length === 0 && hostKindOf(name.value?.host ?? []) !== 'loopback';
-  const where = node.container?.place ?? dialers.find((each) => each.site.topology || isOn(each))?.site ?? distribution.place;
-  if (
-    !where ||
-    !(isReachable || dialers.some((each) => each.site.topology || isOn(each))) ||
-    (cookie.value !== undefined && cookie.value !== 'build')
-  )
-    return;
+  const meant = dialers.find((each) => each.site.topology || isOn(each));
+  const where = node.container?.place ?? meant?.site ?? distribution.place;
+  if (!where || !(isReachable || meant) || (cookie.value !== undefined && cookie.value !== 'build')) return;
   // Only `mix release` generates a cookie for each build.
   if (subject.project.dependencies.has('distillery') && !node.script) return;
   const consequence = 'each build generates its own cookie, and during a rollout new nodes reject old ones';

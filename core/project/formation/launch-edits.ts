@@ -84,7 +84,8 @@ interface Additions {
 
 export function editsFor(target: Target, change: Change): Edits {
   const { project, node } = target;
-  const flag = node.start.flag('-sname') ?? node.start.flag('-name');
+  // A `-sname` that the release overrides now would win over long names.
+  const flag = node.nameFlag ?? (change.mode === 'name' ? node.start.flag('-sname') : undefined);
   const edits: (Edit | undefined)[] = [];
   const added: Additions = { flag: change.flag };
   const isRenamed = change.base !== undefined || change.host !== undefined;

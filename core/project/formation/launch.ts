@@ -7,7 +7,8 @@ import { flyVariables } from '../platforms/fly';
 import { readFlags } from '../platforms/release';
 import { commandFlags, runShell, type Shell } from '../platforms/shell';
 import { expandWord, releaseVersion, withoutEex } from '../platforms/shell-words';
-import { type Hole, holesIn, interpolate, literalOf, show, type Text, type Unread, type Variable, withDefaults } from '../platforms/values';
+import type { Hole, Text, Unread, Variable } from '../platforms/values';
+import { holesIn, interpolate, isLoopback, literalOf, show, splitAtSign, withDefaults } from '../platforms/values';
 import { isCalled, resolvePath } from '../platforms/workload';
 import type { ProjectFacts, Release } from '../project';
 import type { TextFile } from '../text-files';
@@ -55,8 +56,9 @@ export interface Flag extends Variable {
 
 const flagVariables = ['ERL_AFLAGS', 'ELIXIR_ERL_OPTIONS', commandFlags, 'ERL_FLAGS', 'ERL_ZFLAGS'];
 
-/** The system, the platform or the release script sets these without a word in the files. */
-const isAmbient = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS|ECS)_\w+)$|_SERVICE_|_PORT/;
+/** The system, the platform or the release script sets these without a word in the files. Only ECS sets the second kind. */
+const ambient = /^(?:HOME|PATH|PWD|USER|LANG|RELEASE_(?:ROOT|PROG)|REL_VSN_DIR|(?:KUBERNETES|AWS)_\w+)$|_SERVICE_|_PORT/;
+const ofEcs = /^ECS_|^AWS_EXECUTION_ENV$/;
 
 /** With `ofSamples`, those of the files that are samples by their path. */
 export function launchesOf(project: ProjectFacts, ofSamples = false): readonly Launch[] {
@@ -76,7 +78,12 @@ export function launchesOf(project: ProjectFacts, ofSamples = false): readonly L
       releases.filter(({ name }) => container && started.includes(name)),
       releases,
     ].find((some) => some.length > 0);
-    return (chosen?.slice(0, 20) ?? [undefined]).map((release) => launchOf(project, { release, container, image }, mentions));
+    return (chosen?.slice(0, 20) ?? [undefined]).map((release) => {
+      const launch = (isImageKnown: boolean) => launchOf(project, { release, container, image }, mentions, isImageKnown);
+      // An image cannot hold the address of a node, so a fallback to loopback applies whatever the missing Dockerfile sets.
+      const assumed = launch(true);
+      return image || isLoopback(literalOf(splitAtSign(assumed.start.lookUp('RELEASE_NODE')).host ?? [])) ? assumed : launch(false);
+    });
   });
 }
 
@@ -115,6 +122,7 @@ function launchOf(
   { deploymentFiles: files, releases, umbrella, dependencies }: ProjectFacts,
   { release, container, image }: Pick<Launch, 'release' | 'container' | 'image'>,
   mentions: (word: string) => readonly Place[],
+  isImageKnown: boolean,
 ): Launch {
   const directoryFor = (each: Release | undefined): string => resolvePath('', each?.templates ?? 'rel');
   // `mix release` reads only the templates; a plain `vm.args` is Distillery's.
@@ -174,7 +182,7 @@ function launchOf(
     };
   }
 
-  const isComplete = container?.isSure === true && container.platform !== 'fly' && !container.unread && image !== undefined;
+  const isComplete = container?.isSure === true && container.platform !== 'fly' && !container.unread && isImageKnown;
   const hostname: string | Hole = container?.isSure ? container.hostname : { label: '<hostname>', isName: true, isSet: true };
   const releaseName: Text = [release?.name ?? { label: '<release>', isSet: true }];
 
@@ -187,10 +195,12 @@ function launchOf(
     const unread = loaded ?? container?.unread ?? stray(variable);
     if (ofFly && !container) return ofFly;
     if (unread) return [{ label, variable, unread }];
-    return [isComplete && !isAmbient.test(variable) ? { label: '', variable, isEmpty: true } : { label, variable, isFree: true }];
+    const isAmbient = ofEcs.test(variable) ? container?.platform === 'ecs' : ambient.test(variable);
+    return [isComplete && !isAmbient ? { label: '', variable, isEmpty: true } : { label, variable, isFree: true }];
   }
 
-  const around = { release: releaseName, hostname, isOnFly: container?.platform === 'fly', outside };
+  const isOnFly = container?.platform === 'fly' || (container?.isSure ? false : undefined);
+  const around = { release: releaseName, hostname, isOnFly, outside };
   const run = (shell: Shell, { path, text }: TextFile): Shell => runShell(text, (range) => ({ path, range }), shell, around);
 
   function commandOf(name: 'start' | 'rpc'): Command {

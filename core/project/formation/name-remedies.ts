@@ -11,7 +11,7 @@ import { hasSeveral, type Remedy, type Subject, wordOf } from './problem';
 /** The mode, and whatever the name lacks to be the one that discovery connects to. */
 export function longNamesFor({ project, node }: Subject, dialer: Dialer | undefined): Change {
   const written = node.start.variable('RELEASE_NODE')?.value;
-  const isOverridden = node.distribution.value === 'none' || (written && node.start.flag('-sname'));
+  const isOverridden = node.distribution.value === 'none' || (written && node.nameFlag?.mode === 'short');
   const name = isOverridden ? undefined : node.name.value;
   const host = name ? (name.isHostImplied ? undefined : name.host) : written && splitAtSign(written).host;
   const kind = host && hostKindOf(host);

@@ -99,7 +99,8 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
     distribution.origin === '`-sname`'
       ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
       : `Node discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=app@<address>\`.`;
-  const others = [...related(distribution.place, 'Short names are set here.'), ...built];
+  const ignoredFlag = related(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
+  const others = [...related(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
   return {
     id: 'short-names',
     message,

@@ -8,10 +8,12 @@ import { code } from '../../text/markdown';
 import type { Place, Range } from '../../text/positions';
 import { settingOf } from '../config';
 import { isInProduction } from '../environment';
+import { commandFlags } from '../platforms/shell';
 import {
   type Hole,
   holesIn,
   isEmpty,
+  isLoopback,
   literalOf,
   opaque,
   orElse,
@@ -23,7 +25,7 @@ import {
 import type { ProjectFacts } from '../project';
 import type { Condition } from './conditions';
 import { type DiscoverySite, isOwnDnsCluster, type Written, writtenOf } from './discovery-sites';
-import type { Command, Launch } from './launch';
+import type { Command, Flag, Launch } from './launch';
 import type { Bounds, CookieSource, HostKind } from './model';
 
 /** A `Fact` before its place has a line. Without a `place` a value is a default. */
@@ -40,6 +42,8 @@ export interface Name {
 
 export interface Node extends Launch {
   readonly name: Setting<Name>;
+  /** The `-name` or `-sname` that decides it, if any. */
+  readonly nameFlag: (Flag & { readonly mode: 'long' | 'short' }) | undefined;
   /** No platform that the files do not show can override the name. */
   readonly isNameCertain: boolean;
   /** `isOffByDefault`: it is unknown, because the platform may override a default of `none`. */
@@ -71,8 +75,9 @@ export interface Dialer {
 
 export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly DiscoverySite[]): Node {
   const { start, container, image, isComplete } = launch;
-  const distribution = distributionOf(project, launch);
-  const name = nameOf(project, launch, distribution);
+  const nameFlag = nameFlagOf(project, launch);
+  const distribution = distributionOf(project, launch, nameFlag);
+  const name = nameOf(project, launch, distribution, nameFlag);
   const isPlatformShown = isComplete || (container?.platform === 'fly' && image !== undefined);
   const isOverridable =
     !name.place ||
@@ -85,6 +90,7 @@ export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly Di
   return {
     ...launch,
     name,
+    nameFlag,
     isNameCertain: isPlatformShown || !isOverridable,
     distribution,
     family: familyOf(start),
@@ -160,14 +166,20 @@ function withoutMixRelease({ dependencies }: ProjectFacts, { image, start, scrip
   return unread?.place.path.includes('vm.args') ? unread : undefined;
 }
 
-function distributionOf(project: ProjectFacts, launch: Launch): Node['distribution'] {
-  for (const [name, value] of [
-    ['-name', 'long'],
-    ['-sname', 'short'],
-  ] as const) {
-    const flag = launch.start.flag(name);
-    if (flag) return { value, origin: `\`${name}\``, place: flag.place };
-  }
+/** The VM takes the first `-sname`, or else the first `-name`. The script of `mix release` passes one of its own before `vm.args` and `ERL_FLAGS`. */
+function nameFlagOf(project: ProjectFacts, launch: Launch): Node['nameFlag'] {
+  const { start, image, script, mixStart } = launch;
+  const [short, long] = [start.flag('-sname'), start.flag('-name')];
+  const flag = short ? { ...short, mode: 'short' as const } : long && { ...long, mode: 'long' as const };
+  const isRelease = image?.facts.release || [script, start.argumentsFile].some((file) => file?.path.endsWith('.eex'));
+  if (!flag || !isRelease || mixStart || flag.holder === commandFlags || withoutMixRelease(project, launch)) return flag;
+  const own = literalOf(read(start, 'RELEASE_DISTRIBUTION')?.value ?? ['sname']);
+  const isFirst = flag.holder === 'ERL_AFLAGS' || flag.holder === 'ELIXIR_ERL_OPTIONS';
+  return own === 'none' || (short ? isFirst || own === 'name' : isFirst && own === 'name') ? flag : undefined;
+}
+
+function distributionOf(project: ProjectFacts, launch: Launch, flag: Node['nameFlag']): Node['distribution'] {
+  if (flag) return { value: flag.mode, origin: flag.mode === 'long' ? '`-name`' : '`-sname`', place: flag.place };
   if (launch.mixStart) {
     const started = callOf(project, 'start');
     if (started) return { reason: 'the code starts distribution itself', place: started };
@@ -191,11 +203,10 @@ function distributionOf(project: ProjectFacts, launch: Launch): Node['distributi
   return setting.value === 'none' ? { ...open, isOffByDefault: true } : open;
 }
 
-function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distribution']): Node['name'] {
+function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distribution'], flag: Flag | undefined): Node['name'] {
   const { start, release } = launch;
   if (distribution.value === 'none') return { ...distribution, value: { base: ['nonode'], host: ['nohost'] }, valueRange: undefined };
   if (distribution.value === undefined && /starts distribution/.test(distribution.reason)) return distribution;
-  const flag = start.flag('-name') ?? start.flag('-sname');
   if (launch.mixStart && distribution.value === undefined) return distribution;
   const variable = read(start, 'RELEASE_NODE') && { ...start.variable('RELEASE_NODE'), value: start.lookUp('RELEASE_NODE') };
   const given = flag ?? variable;
@@ -220,7 +231,7 @@ function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distr
 export function hostKindOf(host: Text): HostKind {
   const literal = literalOf(host);
   if (literal !== undefined) {
-    if (/^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/.test(literal)) return 'loopback';
+    if (isLoopback(literal)) return 'loopback';
     if (literal === '' || literal.includes('$')) return 'unknown';
     return /^\d+\.\d+\.\d+\.\d+$/.test(literal) ? 'ipv4' : literal.includes(':') ? 'ipv6' : literal.includes('.') ? 'fqdn' : 'hostname';
   }

@@ -5,8 +5,8 @@ import { bounded, either, type Hole, holesIn, isEmpty, literalOf, opaque, orElse
 export interface Context {
   readonly release: Text;
   readonly hostname: string | Hole;
-  /** Whether `/etc/hosts` has the `fly-local-6pn` line. */
-  readonly isOnFly: boolean;
+  /** Whether `/etc/hosts` has the `fly-local-6pn` line; undefined where the platform is not known. */
+  readonly isOnFly: boolean | undefined;
   lookUp(name: string): Text;
   assign(name: string, value: Text): void;
 }
@@ -128,6 +128,7 @@ function outputOf(written: string, { hostname, isOnFly }: Context): string | Hol
   if (/^hostname (?:-i|-I|--ip-address)(?: ?\| ?(?:awk|cut|head)\b[^|]*)?$/.test(command))
     return { label: '<IP address>', host: 'address', isSet: true };
   if (isOnFly && command.includes('fly-local-6pn')) return flyAddress;
+  if (isOnFly === false && /fly-local-6pn/.test(command) && !/\|\||;/.test(command)) return '';
   if (/\/dev\/u?random|openssl rand|uuidgen/.test(command)) return { label: '<random>', isRandom: true, isSet: true, changes: true };
   if (/^(?:dnsdomainname|hostname -d)$/.test(command)) return { label: '<domain>' };
   if (/^date ["']?\+%s/.test(command)) return { label: '<time>', isSet: true, changes: true };

@@ -114,6 +114,8 @@ export function splitAtSign(text: Text): { readonly base: Text; readonly host?: 
   return { base: filled([...text.slice(0, index), part.slice(0, at)]), host: filled([part.slice(at + 1), ...text.slice(index + 1)]) };
 }
 
+export const isLoopback = (host = ''): boolean => /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/.test(host);
+
 /** A script can double a value in every line. */
 export const bounded = (text: Text): Text => (text.length > 100 || show(text).length > 2000 ? [opaque] : text);
 

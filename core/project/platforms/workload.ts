@@ -99,7 +99,7 @@ export function imageName(image: string): string {
     .toLowerCase();
 }
 
-const dashed = (name: string): string => name.toLowerCase().replaceAll('_', '-');
+export const dashed = (name: string): string => name.toLowerCase().replaceAll('_', '-');
 
 /** `shop` and `shop-web` are both named like `shop`. */
 export const sameName = (name: string, app: string): boolean => `${dashed(name)}-`.startsWith(`${dashed(app)}-`);
@@ -108,8 +108,10 @@ const namesOf = ({ names, image }: Container): readonly string[] => [...names, .
 
 export const isCalled = (container: Container, name: string): boolean => namesOf(container).some((each) => dashed(each) === dashed(name));
 
-export const runsElixir = ({ variables }: Container): boolean =>
-  [...variables.keys()].some((name) => /^(?:RELEASE_(?:NODE|COOKIE|DISTRIBUTION)|ERL_|PHX_|MIX_ENV|DNS_CLUSTER_QUERY)/.test(name));
+export const isElixirVariable = (name: string): boolean =>
+  /^(?:RELEASE_(?:NODE|COOKIE|DISTRIBUTION)|ERL_|PHX_|MIX_ENV|DNS_CLUSTER_QUERY)/.test(name);
+
+export const runsElixir = ({ variables }: Container): boolean => [...variables.keys()].some(isElixirVariable);
 
 /** The containers of one platform that run the project. `isSure` unless they were chosen for lack of others. */
 export function ownContainers(

@@ -1,11 +1,12 @@
 /** One YAML file on its own → how many instances it runs, and the release settings that are written in it. */
 import type { Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
+import { isForTrial } from '../manifests';
 import { isCompose, replicaCountsOf } from './compose';
 import { at, countOf, type Data, documentsOf, entriesAt, itemsAt, textAt, textLimit } from './documents';
 import { podSpecOf, resourcesIn } from './kubernetes';
 import { isReleaseVariable, type ReleaseSetting, variableSettings } from './release';
-import { imageName, isForeignImage, sameName, variablesIn } from './workload';
+import { dashed, imageName, isElixirVariable, isForeignImage, sameName, variablesIn, type WrittenVariable } from './workload';
 
 export interface Workload {
   readonly count: number;
@@ -14,6 +15,8 @@ export interface Workload {
   readonly name?: string;
   /** Images of its containers; none where it is built here or they are not known. */
   readonly images: readonly string[];
+  /** The release that its variables name, or `true` where they only show that it runs Elixir. */
+  readonly release?: string | boolean;
   /** The number. */
   readonly range: Range;
 }
@@ -61,29 +64,38 @@ function manifest(to: Collector, root: Data): void {
   const name = textAt(root, 'metadata', 'name');
   if (kind === 'HorizontalPodAutoscaler') {
     const target = textAt(root, 'spec', 'scaleTargetRef', 'name') ?? name;
-    for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, at(root, 'spec', key), kind, target, []);
+    for (const key of ['minReplicas', 'maxReplicas']) addWorkload(to, at(root, 'spec', key), { kind, images: [] }, target);
   }
   // Pods get these through `envFrom`, often from another file and under a name that Helm or Kustomize generates.
   if (kind === 'ConfigMap') environment(to, at(root, 'data'));
   const containers = itemsAt(podSpecOf(root), 'containers');
   const images = containers.flatMap((container) => textAt(container, 'image') ?? []);
-  if (kind === 'Deployment' || kind === 'StatefulSet') addWorkload(to, at(root, 'spec', 'replicas'), kind, name, images);
+  const release = releaseIn(containers.flatMap((container) => variablesIn(at(container, 'env'))));
+  if (kind === 'Deployment' || kind === 'StatefulSet') addWorkload(to, at(root, 'spec', 'replicas'), { kind, images, release }, name);
   for (const container of containers) environment(to, at(container, 'env'));
 }
 
 function compose(to: Collector, root: Data): void {
   for (const [name, service] of entriesAt(root, 'services')) {
     const image = at(service, 'build') ? undefined : textAt(service, 'image');
-    for (const count of replicaCountsOf(service)) addWorkload(to, count, 'compose', name, image === undefined ? [] : [image]);
+    const release = releaseIn(variablesIn(at(service, 'environment')));
+    for (const count of replicaCountsOf(service)) addWorkload(to, count, { kind: 'compose', images: image ? [image] : [], release }, name);
     environment(to, at(service, 'environment'));
   }
 }
 
-function addWorkload(to: Collector, data: Data | undefined, kind: string, name: string | undefined, images: readonly string[]): void {
+function releaseIn(variables: readonly WrittenVariable[]): string | boolean {
+  const named = variables.flatMap(
+    ({ name, value }) => (/^RELEASE_(?:NAME|NODE)$/.test(name) && /^\w+(?=@|$)/.exec(textAt(value) ?? '')) || [],
+  );
+  return named[0] ?? variables.some(({ name }) => isElixirVariable(name));
+}
+
+function addWorkload(to: Collector, data: Data | undefined, what: Omit<Workload, 'count' | 'range'>, name: string | undefined): void {
   const count = countOf(data);
   // Compose accepts a quoted number; Kubernetes does not.
-  if (!data || count === undefined || (kind !== 'compose' && typeof data.scalar !== 'number')) return;
-  to.workloads.push({ count, kind, images, range: data.place.range, ...(name !== undefined && { name: shown(name) }) });
+  if (!data || count === undefined || (what.kind !== 'compose' && typeof data.scalar !== 'number')) return;
+  to.workloads.push({ ...what, count, range: data.place.range, ...(name !== undefined && { name: shown(name) }) });
 }
 
 const shown = (name: string): string => name.replace(/\uE000+/g, '…');
@@ -104,13 +116,33 @@ function environment(to: Collector, data: Data | undefined): void {
   }
 }
 
-/** Whether a workload runs somebody else's program: every image is a well-known one, and none is called like this project. */
-export function isOfAnotherApp(workload: Workload, apps: readonly string[]): boolean {
-  return workload.images.length > 0 && workload.images.every((image) => isForeignImage(image, apps));
+/**
+ * The workloads that may run the project, whose applications and releases have these names. One instance turns off the cluster rules, so it counts
+ * only where the files show that it is this program, in production.
+ */
+export function ownWorkloads<Found extends Workload & { readonly path: string }>(
+  all: readonly Found[],
+  names: readonly string[],
+): readonly Found[] {
+  const candidates = all.filter(({ images }) => images.length === 0 || !images.every((image) => isForeignImage(image, names)));
+  const called = candidates.filter((each) => namesOf(each).some((name) => names.some((own) => dashed(name) === dashed(own))));
+  const ownImages = new Set(called.flatMap(({ images }) => images.map(imageName)).filter((image) => !isForeignImage(image, names)));
+  // An image that is a placeholder is filled in by the pipeline that builds it.
+  const isOwn = (each: Found): boolean =>
+    called.includes(each) ||
+    each.release === true ||
+    each.images.length === 0 ||
+    each.images.map(imageName).some((image) => ownImages.has(image) || !/^[\w.-]+$/.test(image));
+  return candidates.filter((each) =>
+    each.count > 1
+      ? isOwn(each) || called.length === 0 || isNamedLike(each, names)
+      : isOwn(each) && !isForTrial(each.path.replace('templates/', '')),
+  );
 }
 
+const namesOf = ({ name, release, images }: Workload): readonly string[] =>
+  [name, release, ...images.map(imageName)].filter((each) => typeof each === 'string');
+
 /** Whether the workload or one of its images is called like an application of this project. */
-export function isNamedLike(workload: Workload, apps: readonly string[]): boolean {
-  const names = [...(workload.name === undefined ? [] : [workload.name]), ...workload.images.map(imageName)];
-  return names.some((name) => apps.some((app) => sameName(name, app)));
-}
+export const isNamedLike = (workload: Workload, apps: readonly string[]): boolean =>
+  namesOf(workload).some((name) => apps.some((app) => sameName(name, app)));
