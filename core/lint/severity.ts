@@ -5,7 +5,8 @@
  *    errors are reported in scripts, which run by hand on one node.
  * 2. A severity that the user has set holds for every finding of the rule.
  * 3. Otherwise a finding has its own severity, or its rule's.
- * 4. An error or warning that needs a second node (`onlyInCluster`) is lowered to `info` where nothing shows one. `"cluster"` in the
+ * 4. An error or warning in code that production does not compile, or that its configuration excludes, is lowered to `info`.
+ * 5. An error or warning that needs a second node (`onlyInCluster`) is lowered to `info` where nothing shows one. `"cluster"` in the
  *    configuration decides that. Without it a cluster is shown by the project's dependencies, code or release files, or by the file's own calls
  *    of `Node`, `:rpc`, `:erpc`, `:global`, `:pg` and `:ra`, unless the deployment runs one instance. Packages and files outside of a project
  *    may run in a cluster. An election is its own sign of a cluster, so its rules are not `onlyInCluster`.
@@ -14,14 +15,16 @@
  */
 
 import { roleOf } from '../analysis/sources/file-role';
+import { codeAround } from '../analysis/summaries/project-code';
 import { isLocalLock } from '../analysis/values/lock-arguments';
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { tagOf } from '../elixir/ir';
 import { distributionModules } from '../libraries/functions';
 import { evidenceOf, isUnreachable, runsAlone } from '../project/evidence';
+import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import { type Configuration, type Level, overrideOf } from './configuration';
-import type { Finding, Rule, Severity } from './rule';
+import type { Finding, Related, Rule, Severity } from './rule';
 
 /** The severity of a rule for a file; `path` is relative to the configuration file's directory, with `/`. */
 export function levelOf(configuration: Configuration, rule: Rule, path: string): Level {
@@ -60,12 +63,24 @@ export function weigh(finding: Finding, rule: Rule, circumstances: Circumstances
   const { level } = circumstances;
   if (circumstances.isConfigured) return { ...finding, severity: level };
   const severity = finding.severity ?? level;
-  const needsCluster = (finding.onlyInCluster ?? rule.onlyInCluster) && (severity === 'error' || severity === 'warning');
-  if (!needsCluster || mayRunInCluster(circumstances)) return { ...finding, severity };
-  const why = `In a cluster this is ${severity === 'error' ? 'an error' : 'a warning'}.`;
-  const message = `${finding.message} ${why}`;
-  const related = [...(finding.related ?? []), { message: why, range: finding.range }];
-  return { ...finding, severity: 'info', loweredFrom: severity, ...(message.length <= longestMessage ? { message } : { related }) };
+  if (severity !== 'error' && severity !== 'warning') return { ...finding, severity };
+  const { project, file } = circumstances;
+  const excluded = exclusionOf(codeAround(file, project), project, { path: file.path, range: finding.range });
+  if (excluded) {
+    const { why: message, path, range } = excluded;
+    return lowered(finding, { message, range, ...(path !== file.path && { path }) });
+  }
+  if (!(finding.onlyInCluster ?? rule.onlyInCluster) || mayRunInCluster(circumstances)) return { ...finding, severity };
+  const message = `In a cluster this is ${severity === 'error' ? 'an error' : 'a warning'}.`;
+  return { ...lowered(finding, { message, range: finding.range }), loweredFrom: severity };
+}
+
+/** The reason is added to the message where it fits, and as a related place where it does not or has a place of its own. */
+function lowered(finding: Finding, reason: Related): Weighed {
+  const message = `${finding.message} ${reason.message}`;
+  const fits = message.length <= longestMessage;
+  const isRelated = !fits || reason.range !== finding.range;
+  return { ...finding, severity: 'info', ...(fits && { message }), ...(isRelated && { related: [...(finding.related ?? []), reason] }) };
 }
 
 function mayRunInCluster({ cluster, project, file }: Circumstances): boolean {

@@ -1,10 +1,9 @@
 /** Mix's environments: which of them an expression can run in, by the branches around it and the name of its file. */
 
 import { roleOf } from '../analysis/sources/file-role';
-import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { optionsOf, textOf } from '../analysis/values/evaluation/value';
 import { type FileFacts, onceFor, parentOf } from '../elixir/facts';
-import type { Case, Clause, Cond, Expr } from '../elixir/ir';
+import type { Expr } from '../elixir/ir';
+import { type BranchTest, passes, testAt } from './branch-tests';
 import type { Environment } from './project';
 
 /** A set of Mix's environments: the sum of the bits of `bitOf`. */
@@ -57,126 +56,19 @@ export function environmentsAt(file: FileFacts, e: Expr): Environments {
   set ??= everyEnvironment;
   for (const child of path.reverse()) {
     const parent = parentOf(file, child);
-    set = parent ? set & within(file, parent, child) : everyEnvironment;
+    set = parent ? set & environmentsPassing(testAt(file, parent, child)) : everyEnvironment;
     known.set(child.id, set);
   }
   return set;
 }
 
-/** The environments in which `parent` gets to `child`. */
-function within(file: FileFacts, parent: Expr, child: Expr): Environments {
-  switch (parent.kind) {
-    case 'if': {
-      if (child === parent.consequent) return conditionOf(file, parent.condition).yes;
-      return child === parent.alternative ? conditionOf(file, parent.condition).no : everyEnvironment;
-    }
-    case 'binary': {
-      if (child !== parent.right) return everyEnvironment;
-      if (parent.operator === '&&' || parent.operator === 'and') return conditionOf(file, parent.left).yes;
-      return parent.operator === '||' || parent.operator === 'or' ? conditionOf(file, parent.left).no : everyEnvironment;
-    }
-    case 'case':
-    case 'cond':
-      return child.kind === 'clause' ? (clauseSets(parent, file).get(child) ?? everyEnvironment) : everyEnvironment;
-    default:
-      return everyEnvironment;
-  }
-}
+/** Whether Mix's environment is one of the names. A name such as `:staging` may stand for production. */
+export const isAmong = (environment: string, listed: readonly string[]): boolean | undefined =>
+  listed.includes(environment) || (listed.some((name) => bitOf(name) & bitOf(environment)) ? undefined : false);
 
-const clauseSets = onceFor((branch: Case | Cond, file: FileFacts): ReadonlyMap<Clause, Environments> => {
-  const sets = new Map<Clause, Environments>();
-  const onEnvironment = branch.kind === 'cond' || isEnvironment(file, branch.subject);
-  let left: Environments = everyEnvironment;
-  for (const clause of onEnvironment ? branch.clauses : []) {
-    const { yes, no } = outcomeOfClause(file, branch, clause);
-    sets.set(clause, left & yes);
-    left &= no;
-  }
-  return sets;
-});
+/** A test in an environment, whatever the settings are. */
+export const passesIn = (environment: string, test: BranchTest): boolean | undefined =>
+  passes(test, ({ subject, among }) => (subject === 'environment' ? isAmong(environment, among) : undefined));
 
-function outcomeOfClause(file: FileFacts, branch: Case | Cond, clause: Clause): Outcome {
-  const pattern = clause.patterns[0];
-  if (!pattern) return either;
-  if (branch.kind === 'cond') return conditionOf(file, pattern);
-  const guard = clause.guard ? conditionOf(file, clause.guard) : { yes: everyEnvironment, no: 0 };
-  const name = nameOf(file, pattern);
-  const matched = pattern.kind === 'variable' ? { yes: everyEnvironment, no: 0 } : name === undefined ? either : outcomeOf([name]);
-  return { yes: matched.yes & guard.yes, no: matched.no | guard.no };
-}
-
-/** Like `bitOf`, without names that are only like an environment: `:staging` leaves production to the other branches. */
-const exactly = (name: string): Environments => ((names as readonly string[]).includes(name) ? bitOf(name) : 0);
-
-interface Outcome {
-  /** The environments in which the condition can be truthy, and in which it can be falsy. */
-  readonly yes: Environments;
-  readonly no: Environments;
-}
-const either: Outcome = { yes: everyEnvironment, no: everyEnvironment };
-
-function conditionOf(file: FileFacts, e: Expr, depth = 0): Outcome {
-  if (depth > 50) return either;
-  const inside = (part: Expr): Outcome => conditionOf(file, part, depth + 1);
-  if (e.kind === 'unary' && (e.operator === '!' || e.operator === 'not')) {
-    const { yes, no } = inside(e.operand);
-    return { yes: no, no: yes };
-  }
-  if (e.kind !== 'binary') return either;
-  switch (e.operator) {
-    case '&&':
-    case 'and': {
-      const [left, right] = [inside(e.left), inside(e.right)];
-      return { yes: left.yes & right.yes, no: left.no | right.no };
-    }
-    case '||':
-    case 'or': {
-      const [left, right] = [inside(e.left), inside(e.right)];
-      return { yes: left.yes | right.yes, no: left.no & right.no };
-    }
-    case '==':
-    case '===':
-      return compared(file, e.left, e.right);
-    case '!=':
-    case '!==': {
-      const { yes, no } = compared(file, e.left, e.right);
-      return { yes: no, no: yes };
-    }
-    case 'in':
-      return member(file, e.left, e.right);
-    case 'not in': {
-      const { yes, no } = member(file, e.left, e.right);
-      return { yes: no, no: yes };
-    }
-    default:
-      return either;
-  }
-}
-
-function compared(file: FileFacts, left: Expr, right: Expr): Outcome {
-  const name = isEnvironment(file, left) ? nameOf(file, right) : isEnvironment(file, right) ? nameOf(file, left) : undefined;
-  return name === undefined ? either : outcomeOf([name]);
-}
-
-function member(file: FileFacts, left: Expr, right: Expr): Outcome {
-  if (!isEnvironment(file, left)) return either;
-  const list = evaluate(file, right);
-  if (list.kind !== 'list' || list.open) return either;
-  const atoms = list.items.map((item) => (item.kind === 'atom' ? item.value : undefined));
-  return atoms.some((name) => name === undefined) ? either : outcomeOf(atoms as string[]);
-}
-
-function outcomeOf(listed: readonly string[]): Outcome {
-  const yes = listed.reduce((set, name) => set | bitOf(name), 0);
-  const certain = listed.reduce((set, name) => set | exactly(name), 0);
-  return { yes, no: everyEnvironment & ~certain };
-}
-
-const nameOf = (file: FileFacts, e: Expr): string | undefined => textOf(evaluate(file, e));
-
-/** Whether the expression is `config_env()`, `Mix.env()`, a variable for `MIX_ENV`, or a name or text made of one of these. */
-function isEnvironment(file: FileFacts, e: Expr): boolean {
-  return optionsOf(evaluate(file, e)).some(
-    (v) => v.kind === 'unknown' && (v.source?.kind === 'environment' || (v.source?.kind === 'variable' && v.source.name === 'MIX_ENV')),
-  );
-}
+const environmentsPassing = (test: BranchTest): Environments =>
+  test ? names.reduce((set, name) => (passesIn(name, test) === false ? set : set | bitOf(name)), 0) : everyEnvironment;

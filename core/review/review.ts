@@ -4,10 +4,10 @@ import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';
 import type { Rule, Severity } from '../lint/rule';
 import { runsSeveral } from '../project/evidence';
+import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import type { Range } from '../text/positions';
 import { type Conclusions, conclusionsOf } from './answers';
-import { splitBrainRules } from './answers/split-brain';
 import { clusterOf } from './cluster';
 import type { ReviewedPart, ReviewFacts, ReviewFinding, UncheckedFile } from './facts';
 import { checksOf, deploymentsOf } from './formation';
@@ -16,7 +16,6 @@ import { componentSignsOf, componentsOf, partOf, reviewKinds } from './parts';
 import { bySeverity } from './points';
 import { type Reading, type Spot, spotsIn } from './reading';
 import { scopeOf } from './scope';
-import { unusedCode } from './unused';
 import { wrappersOf } from './wrapped';
 
 /** A finding of a rule, in the project. */
@@ -138,7 +137,7 @@ function sectionOf(rule: string, present: ReadonlySet<string>): string {
 
 function reviewed(finding: ProjectFinding, reading: Reading): ReviewFinding {
   const { rule, severity, message, loweredFrom } = finding;
-  const unused = splitBrainRules.includes(rule.id) && unusedCode(finding, reading) === 'not in production' && 'not in production';
+  const unused = exclusionOf(reading.project.code, reading.project, finding) && 'not in production';
   return {
     ...reading.spotOf(finding),
     rule: rule.id,

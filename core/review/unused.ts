@@ -7,9 +7,9 @@ import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf, parentOf } fro
 import { type Alias, type Call, type Expr, isAtom, keywordValue } from '../elixir/ir';
 import { splitName } from '../libraries/functions';
 import { childrenIn } from '../project/children';
-import { bitOf, environmentsAt } from '../project/environment';
 import { isApplication } from '../project/evidence';
 import type { Part } from '../project/parts';
+import { exclusionOf } from '../project/production';
 import type { ProjectFacts } from '../project/project';
 import { startsIn } from '../project/sites';
 import { contains, type Place } from '../text/positions';
@@ -26,17 +26,9 @@ export type Unused = keyof typeof unusedTexts;
 
 /** Why the code at a place does not run in production. `library` is a module that its module may `use` without being called by it. */
 export function unusedCode(place: Place, { project, dependency }: Reading, library?: string): Unused | undefined {
-  if (isOutsideProduction(place, project)) return 'not in production';
+  if (exclusionOf(project.code, project, place)) return 'not in production';
   // The callers of a library are in other projects.
   return dependency === undefined && isApplication(project) && isInUnnamedModule(place, project, library) ? 'no caller' : undefined;
-}
-
-export const isOutsideProduction = ({ path, range }: Place, { code }: ProjectFacts): boolean =>
-  code.gatherIn(path, branchesOutsideProduction).some((branch) => contains(branch, range));
-
-function branchesOutsideProduction(file: FileFacts) {
-  const isOutside = (e: Expr | undefined): boolean => e !== undefined && (environmentsAt(file, e) & bitOf('prod')) === 0;
-  return /env/i.test(file.text) ? file.exprs.flatMap((e) => (isOutside(e) && !isOutside(parentOf(file, e)) ? e.range : [])) : [];
 }
 
 /** These start nothing by themselves. With any other `use` or behaviour, a framework may find the module without its name. */

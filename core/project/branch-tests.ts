@@ -1,0 +1,149 @@
+/** What a branch asks of Mix's environment and of the application's settings, as plain data. */
+
+import { bindingOf } from '../analysis/values/bindings';
+import { definitionOf, everyCallSeen, localCallsOf } from '../analysis/values/data-flow';
+import { evaluate } from '../analysis/values/evaluation/evaluate';
+import { lookUp, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
+import { type FileFacts, type FunctionDef, onceFor } from '../elixir/facts';
+import { type Case, type Clause, type Cond, calledName, type Expr } from '../elixir/ir';
+
+export interface Setting {
+  readonly app: string;
+  readonly keys: readonly string[];
+  /** Its value where it is not set; undefined where that is computed. */
+  readonly fallback: string | undefined;
+}
+
+type Subject = 'environment' | Setting;
+
+export interface Comparison {
+  readonly subject: Subject;
+  readonly among: readonly string[];
+}
+
+interface Conjunction {
+  readonly all: readonly BranchTest[];
+  readonly isNegated?: boolean;
+}
+
+/** Undefined: it depends on something else. */
+export type BranchTest = Comparison | Conjunction | undefined;
+
+/** Undefined where the test may go either way. */
+export function passes(test: BranchTest, compare: (comparison: Comparison) => boolean | undefined): boolean | undefined {
+  if (!test || 'subject' in test) return test && compare(test);
+  const results = test.all.map((part) => passes(part, compare));
+  const all = results.includes(false) ? false : results.includes(undefined) ? undefined : true;
+  return test.isNegated && all !== undefined ? !all : all;
+}
+
+const always: BranchTest = { all: [] };
+const not = (test: BranchTest): BranchTest => test && { all: [test], isNegated: true };
+const all = (tests: readonly BranchTest[]): BranchTest => (tests.some(Boolean) ? { all: tests } : undefined);
+
+/** The test that must pass for `parent` to run its part `child`. */
+export function testAt(file: FileFacts, parent: Expr, child: Expr): BranchTest {
+  if (parent.kind === 'case' || parent.kind === 'cond') return child.kind === 'clause' ? testsOfBranch(parent, file).get(child) : undefined;
+  if (parent.kind === 'if' && child !== parent.condition)
+    return child === parent.consequent ? testOf(file, parent.condition) : not(testOf(file, parent.condition));
+  if (parent.kind !== 'binary' || child !== parent.right) return undefined;
+  if (/^(?:&&|and)$/.test(parent.operator)) return testOf(file, parent.left);
+  return /^(?:\|\||or)$/.test(parent.operator) ? not(testOf(file, parent.left)) : undefined;
+}
+
+const testsOfBranch = onceFor((branch: Case | Cond, file: FileFacts) =>
+  branch.kind === 'case'
+    ? testsOfClauses(file, branch.clauses, [subjectOf(file, branch.subject)])
+    : inTurn(branch.clauses, ({ patterns: [condition] }) => condition && testOf(file, condition)),
+);
+
+/** The tests for the clauses of a function, by what its callers pass: `children(Mix.env())`. */
+export function testsOfFunction(file: FileFacts, def: FunctionDef): ReadonlyMap<Clause, BranchTest> {
+  const clauses = def.clauses.map(({ clause }) => clause);
+  const subjects = clauses.length > 1 ? clauses[0]?.patterns.map((_, at) => subjectOf(file, argumentOf(file, def, at))) : [];
+  return testsOfClauses(file, clauses, subjects ?? []);
+}
+
+/** The tests for clauses whose patterns are matched against the subjects. */
+export function testsOfClauses(file: FileFacts, clauses: readonly Clause[], subjects: readonly (Subject | undefined)[]) {
+  return inTurn(subjects.some(Boolean) ? clauses : [], ({ patterns, guard }) => {
+    const bound = new Map(patterns.flatMap((pattern, at) => (pattern.kind === 'variable' ? [[pattern.name, subjects[at]] as const] : [])));
+    const tests = patterns.map((pattern, at) => (pattern.kind === 'variable' ? always : compared(subjects[at], [evaluate(file, pattern)])));
+    return all(guard ? [...tests, testOf(file, guard, bound)] : tests);
+  });
+}
+
+/** Of the clauses before one, only so many are looked at. */
+const maxClauses = 20;
+
+/** A clause runs where its test passes and those before it fail. */
+function inTurn(clauses: readonly Clause[], own: (clause: Clause) => BranchTest): ReadonlyMap<Clause, BranchTest> {
+  const tests = clauses.map(own);
+  return new Map(clauses.map((clause, at) => [clause, all([tests[at], ...tests.slice(0, Math.min(at, maxClauses)).map(not)])]));
+}
+
+/** Whether a condition is truthy. `bound` has the variables of the head that it guards. */
+export function testOf(
+  file: FileFacts,
+  written: Expr,
+  bound?: ReadonlyMap<string, Subject | undefined>,
+  budget = { left: 100 },
+): BranchTest {
+  if (budget.left-- <= 0) return undefined;
+  const inside = (part: Expr): BranchTest => testOf(file, part, bound, budget);
+  const subject = (part: Expr) => (part.kind === 'variable' && bound?.get(part.name)) || subjectOf(file, part);
+  const e = resolved(file, written);
+  if (e.kind === 'atom') return e.value === 'nil' || e.value === 'false' ? undefined : always;
+  if (e.kind === 'unary') return e.operator === '!' || e.operator === 'not' ? not(inside(e.operand)) : undefined;
+  const setting = subject(e);
+  if (setting && setting !== 'environment') return not({ subject: setting, among: ['nil', 'false'] });
+  if (e.kind !== 'binary') return undefined;
+  const { operator, left, right } = e;
+  if (/^(?:&&|and)$/.test(operator)) return all([inside(left), inside(right)]);
+  if (/^(?:\|\||or)$/.test(operator)) return not(all([not(inside(left)), not(inside(right))]));
+  if (!/^(?:[=!]==?|in|not in)$/.test(operator)) return undefined;
+  const list = operator.endsWith('in') ? evaluate(file, right) : undefined;
+  if (list && (list.kind !== 'list' || list.open)) return undefined;
+  const test = list
+    ? compared(subject(left), list.items)
+    : (compared(subject(left), [evaluate(file, right)]) ?? compared(subject(right), [evaluate(file, left)]));
+  return /^(?:!|not)/.test(operator) ? not(test) : test;
+}
+
+function compared(subject: Subject | undefined, values: readonly Value[]): BranchTest {
+  const among = subject ? values.flatMap((value) => textOf(value) ?? []) : [];
+  return subject && among.length === values.length ? { subject, among } : undefined;
+}
+
+/** What the only call of a private function passes for a parameter. */
+function argumentOf(file: FileFacts, def: FunctionDef, index: number): Expr | undefined {
+  const calls = everyCallSeen(file, def) ? localCallsOf(file, def) : [];
+  return calls.length === 1 ? calls[0]?.args[index] : undefined;
+}
+
+function resolved(file: FileFacts, e: Expr): Expr {
+  const made = definitionOf(file, e);
+  const source = bindingOf(file, made)?.source;
+  const given = source?.from === 'parameter' && source.path.length === 0 && argumentOf(file, source.clause.def, source.index);
+  return given ? definitionOf(file, given) : made;
+}
+
+/** `Mix.env()`, `config_env()` or `MIX_ENV`; or a setting, also one key below: `Application.get_env(:shop, Mailer)[:enabled]`. */
+function subjectOf(file: FileFacts, written: Expr | undefined): Subject | undefined {
+  if (!written) return undefined;
+  const e = resolved(file, written);
+  const isLookup = e.kind === 'call' && /^(?:Keyword|Map)\.(?:get|fetch!)$/.test(calledName(e));
+  const [whole = e, key, otherwise] = e.kind === 'access' ? [e.subject, e.key] : isLookup ? e.args : [];
+  const value = evaluate(file, whole);
+  if (optionsOf(evaluate(file, e)).some(isEnvironment)) return 'environment';
+  if (value.kind !== 'unknown' || value.source?.kind !== 'configuration') return undefined;
+  const { app, key: first } = value.source;
+  if (!key) return { app, keys: [first], fallback: value.fallback ? textOf(value.fallback) : 'nil' };
+  const second = textOf(evaluate(file, key));
+  const fallback = lookUp(value.fallback, second ?? '') ?? (otherwise && evaluate(file, otherwise));
+  return second === undefined ? undefined : { app, keys: [first, second], fallback: fallback ? textOf(fallback) : 'nil' };
+}
+
+export const isEnvironment = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  (value.source?.kind === 'environment' || (value.source?.kind === 'variable' && value.source.name === 'MIX_ENV'));

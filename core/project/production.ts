@@ -1,0 +1,166 @@
+/** Code that does not run in production: Mix does not compile it, or only development and tests select it. In doubt, code runs. */
+
+import { type CallSite, callersOfFunction, callSitesInFunction, placeOf, stepAt } from '../analysis/calls/call-graph';
+import { byUse, everyWay, waysTo } from '../analysis/solver/ways';
+import { lastPart } from '../analysis/sources/project-sources';
+import { type Code, onceInCode } from '../analysis/summaries/project-code';
+import type { Summary } from '../analysis/summaries/summary';
+import { textOf } from '../analysis/values/evaluation/value';
+import { collect, exprsAt, type FileFacts, firstFound, fullNameOf, functionsIn } from '../elixir/facts';
+import { calledName, children } from '../elixir/ir';
+import { apart, OutOfSteps } from '../elixir/step-budget';
+import { knownBehaviours } from '../libraries/functions';
+import { contains, type Place } from '../text/positions';
+import { type Comparison, isEnvironment, passes, type Setting, testAt, testsOfFunction } from './branch-tests';
+import { childrenIn } from './children';
+import { leftOutBy } from './compiled-paths';
+import { bitOf, environmentsOfPath, isAmong } from './environment';
+import type { ConfigEntry, ProjectFacts } from './project';
+
+/** The place is the branch, or the entry of `mix.exs`, that leaves the code out. */
+export interface Exclusion extends Place {
+  readonly why: string;
+}
+
+/** Why production does not run the code at a place. Without a project, `code` is that of the one file. */
+export function exclusionOf(code: Code, project: ProjectFacts | undefined, place: Place): Exclusion | undefined {
+  const mix = project && leftOutBy(code, project.apps, place.path);
+  if (mix) return { why: 'Not compiled for production.', path: mix.path, range: mix.range };
+  try {
+    const isForProduction = environmentsOfPath(place.path) & bitOf('prod') || !place.path.includes('config/');
+    const branch = isForProduction ? apart(() => branchOnEveryWay(code, project, place)) : place;
+    return branch && { why: 'Only in development or tests.', path: branch.path, range: branch.range };
+  } catch (error) {
+    if (error instanceof OutOfSteps) return undefined;
+    throw error;
+  }
+}
+
+/** A place, with the function around it. A child has the module that supervises it instead. */
+interface Site extends Place {
+  readonly function?: Summary | undefined;
+  readonly supervisor?: string | undefined;
+}
+
+/** The branch around the place, or one on each way that calls it or starts its process. Code without a caller has no such way. */
+function branchOnEveryWay(code: Code, project: ProjectFacts | undefined, place: Place): Place | undefined {
+  const own = code.gatherIn(place.path, clausesIn).find(({ range }) => contains(range, place.range));
+  const fn = own && code.functionsNamed(own.name).find(({ arity }) => arity === own.arity);
+  const branchAt = (site: Site) => ('supervisor' in site ? branchOfChild : branchAround)(code, project, site);
+  // Other files are read only if one of them may switch this module off.
+  const isSwitched = (module: string): boolean =>
+    code.gather([lastPart(module), readsEnvironment], branchesIn).some((branch) => isOff(code, project, branch)) ||
+    (project !== undefined && hasChildOff(project));
+  const callers = ({ function: callee, supervisor }: Site): readonly Site[] => {
+    if (callee?.isPrivate) return callee.name === '' ? [] : callersOfFunction(code, callee).map(siteOf);
+    if (!project || project.package || !fn || !isSwitched(fn.module)) return [];
+    if (!callee) return supervisor === undefined ? [] : startsOf(project, supervisor);
+    if (knownBehaviours.get(callee.behaviour ?? '')?.isProcess || /^(?:start_link|child_spec|init)$/.test(callee.name))
+      return startsOf(project, callee.module);
+    const isEntry = callee.behaviour !== undefined || code.isNamedAsValue(callee.module, callee.name);
+    return isEntry ? [] : callersOfFunction(code, callee).map(siteOf);
+  };
+  const { found } = everyWay<Site>(
+    { path: place.path, range: place.range, function: fn },
+    { callers, key: (site) => site.function ?? site.supervisor, stopAt: (site) => branchAt(site) && true, limits: { functions: 20 } },
+  );
+  return found && branchAt(found);
+}
+
+const siteOf = (site: CallSite): Site => ({ ...placeOf(site), function: site.function });
+
+const clausesIn = (file: FileFacts) =>
+  functionsIn(file).flatMap((def) => def.clauses.map(({ clause }) => ({ name: fullNameOf(def), arity: def.arity, range: clause.range })));
+
+/** The child lists that have the module, and the calls that start it. */
+function startsOf({ code, children: listed }: ProjectFacts, module: string): readonly Site[] {
+  const places = listed.get(module) ?? [];
+  const isStart = (site: CallSite): boolean => {
+    const { calls, args } = stepAt(site);
+    if (!/\.(?:start|child_spec)\w*$/.test(calls)) return false;
+    const isListed = places.some(({ path, range }) => path === site.function.path && contains(range, placeOf(site).range));
+    return !isListed && (calls.startsWith(`${module}.`) || args.some(({ constant }) => constant === module));
+  };
+  const calls = code.filesNaming(module).flatMap(({ functions }) => functions.flatMap(callSitesInFunction).filter(isStart));
+  return [...places, ...calls.map(siteOf)];
+}
+
+const childrenOff = onceInCode<'any', boolean>();
+
+const hasChildOff = (project: ProjectFacts): boolean =>
+  childrenOff(project.code, 'any', () =>
+    [...project.children.values()].flat().some((child) => branchOfChild(project.code, project, child)),
+  );
+
+/** A branch on every way from a child, through variables and private functions, to its supervisor. */
+function branchOfChild(code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined {
+  const ways = code.gatherIn(path, waysOfChildren).filter(({ start }) => start === range.start);
+  const branches = ways.map(({ uses }) => firstFound(uses, (use) => branchAround(code, project, { path, range: use })));
+  return branches.includes(undefined) ? undefined : branches[0];
+}
+
+const waysOfChildren = (file: FileFacts) =>
+  childrenIn(file).flatMap(({ range }) =>
+    [...waysTo(exprsAt(file, range).slice(-1), { ...byUse(file), limits: { hops: 4 } })].flatMap(({ path, end }) =>
+      end ? { start: range.start, uses: path.map((use) => use.range) } : [],
+    ),
+  );
+
+const branchAround = (code: Code, project: ProjectFacts | undefined, { path, range }: Place): Place | undefined =>
+  code.gatherIn(path, branchesIn).find((branch) => contains(branch.range, range) && isOff(code, project, branch));
+
+const readsEnvironment = /Mix\.env|MIX_ENV|_env\b/;
+
+/** The branches and function clauses that the environment or a setting selects. */
+function branchesIn(file: FileFacts) {
+  if (!readsEnvironment.test(file.text)) return [];
+  const branches = collect(file.exprs, (e) => children(e).map((child) => [child, testAt(file, e, child)] as const));
+  const clauses = functionsIn(file).flatMap((def) => [...testsOfFunction(file, def)]);
+  return [...branches, ...clauses].flatMap(([{ range }, test]) => (test ? { path: file.path, range, test } : []));
+}
+
+/** A setting that is off everywhere is a feature that nobody has turned on yet, so another environment must pass the test. */
+function isOff(code: Code, project: ProjectFacts | undefined, { test }: ReturnType<typeof branchesIn>[number]): boolean {
+  const passesWith = (environment: string): boolean | undefined =>
+    passes(test, ({ subject, among }: Comparison) => {
+      if (subject === 'environment') return isAmong(environment, among);
+      // The users of a package have their own settings.
+      const values = project && !project.package ? valuesOf(project.config, subject, environment) : [undefined];
+      const [first, ...others] = values.map((value) => (value === undefined ? undefined : among.includes(value)));
+      return others.every((each) => each === first) && first !== undefined && !isPutAtRunTime(code, subject) ? first : undefined;
+    });
+  return passesWith('prod') === false && (passesWith('dev') !== false || passesWith('test') !== false);
+}
+
+const isPutAtRunTime = (code: Code, { keys: [key = ''] }: Setting): boolean =>
+  code
+    .filesWith(['put_env', lastPart(key)])
+    .some(({ functions }) =>
+      functions.some(({ steps }) =>
+        steps.some(({ calls, args }) => calls === 'Application.put_env' && (args[1]?.constant ?? key).endsWith(key)),
+      ),
+    );
+
+/** The values that a setting may have in an environment; undefined for one that is computed. */
+function valuesOf(config: readonly ConfigEntry[], { app, keys, fallback }: Setting, environment: string): readonly (string | undefined)[] {
+  let values = [fallback];
+  for (const entry of config) {
+    if (entry.app !== app || (entry.environment ?? environment) !== environment || entry.keys.some((key, at) => key !== keys[at])) continue;
+    const { evaluated } = entry;
+    if (entry.keys.length < keys.length && evaluated.kind === 'list' && !evaluated.open) continue;
+    const value = entry.keys.length < keys.length ? undefined : valueIn(entry, environment);
+    // A branch on the environment has decided already whether the entry applies.
+    const decided = entry.environment !== undefined && environmentsOfPath(entry.path) !== bitOf(environment) ? 1 : 0;
+    values = entry.conditions > decided ? [...values, value] : [value];
+  }
+  return values;
+}
+
+/** Also of `config_env()` and `config_env() == :dev`. */
+function valueIn({ value, evaluated }: ConfigEntry, environment: string): string | undefined {
+  if (value.kind !== 'binary' || !/^[=!]=$/.test(value.operator)) return isEnvironment(evaluated) ? environment : textOf(evaluated);
+  const { left, right, operator } = value;
+  const isRead = left.kind === 'call' && (left.name === 'config_env' || calledName(left) === 'Mix.env');
+  const isEqual = isRead && right.kind === 'atom' ? isAmong(environment, [right.value]) : undefined;
+  return isEqual === undefined ? undefined : String(isEqual === (operator === '=='));
+}

@@ -1,0 +1,146 @@
+/** Findings in code that production does not compile, or that its configuration excludes, are information. */
+
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { callsTo } from '../../core/elixir/facts';
+import { lint } from '../../core/lint/linter';
+import type { Rule } from '../../core/lint/rule';
+import { parsedProject } from '../support/project';
+
+const extract = await createExtractor();
+
+const rule: Rule = {
+  id: 'marked',
+  summary: 'Reports each `Bug.here`.',
+  category: 'correctness',
+  severity: 'warning',
+  triggers: { calls: ['Bug.here'] },
+  check: (file) => callsTo(file, ['Bug.here']).map(({ callee }) => ({ range: callee, message: 'Bug.' })),
+};
+
+type Files = Readonly<Record<string, string>>;
+
+const mix = (options: string, functions = '') =>
+  `defmodule Shop.MixProject do\nuse Mix.Project\ndef project, do: [${options}]\n${functions}\nend`;
+const module = (name: string, body: string) => `defmodule ${name} do\n${body}\nend`;
+const bug = module('Demo', 'def run, do: Bug.here()');
+
+function findingIn(files: Files, isConfigured = false) {
+  const facts = Object.entries({ 'mix.exs': mix('app: :shop'), ...files }).map(([path, text]) => extract(path, text));
+  const context = { rpcWrappers: [], project: parsedProject({ facts }) };
+  const file = facts.find(({ text }) => text.includes('Bug.here')) ?? assert.fail();
+  const { findings } = lint(file, { rules: [rule], context, levelOf: () => 'warning', isConfigured: () => isConfigured });
+  return findings[0] ?? assert.fail();
+}
+
+const said = { compiled: 'info Bug. Not compiled for production.', off: 'info Bug. Only in development or tests.', runs: 'warning Bug.' };
+
+function says(name: string, expected: keyof typeof said, files: Files): void {
+  test(name, () => {
+    const { severity, message } = findingIn(files);
+    assert.equal(`${severity} ${message}`, said[expected]);
+  });
+}
+
+const spellings: readonly (readonly [string, string?])[] = [
+  ['paths(Mix.env())', 'defp paths(:prod), do: ["lib"]\ndefp paths(_), do: ["lib", "demo"]'],
+  ['paths(Mix.env)', 'defp paths(env) when env in [:dev, :test], do: ~w(lib demo)\ndefp paths(_), do: ~w(lib)'],
+  ['paths(Mix.env())', 'defp paths(:dev), do: ["demo" | paths(:prod)]\ndefp paths(_), do: ["lib"]'],
+  ['paths(Mix.env())', 'defp paths(env), do: if(env == :prod, do: ["lib"], else: ["lib", "demo"])'],
+  ['paths()', 'defp paths do\ncase Mix.env() do\n:dev -> ["lib", "./demo/"]\n_ -> ["lib"]\nend\nend'],
+  ['["lib"] ++ if(Mix.env() != :prod, do: ["demo"], else: [])'],
+  ['["lib"]'],
+];
+
+for (const [paths, functions] of spellings) {
+  const files = { 'mix.exs': mix(`app: :shop, elixirc_paths: ${paths}`, functions) };
+  says(`${paths} ${functions} leaves demo out`, 'compiled', { ...files, 'demo/demo.ex': bug });
+  says(`${paths} ${functions} compiles lib`, 'runs', { ...files, 'lib/demo.ex': bug });
+}
+
+says('computed paths may hold anything', 'runs', { 'mix.exs': mix('app: :shop, elixirc_paths: Shared.paths()'), 'demo/demo.ex': bug });
+says('a draft beside mix.exs', 'runs', { 'demo.ex': bug });
+says('the lib of another project', 'runs', { 'tools/lib/demo.ex': bug });
+
+const umbrella = { 'mix.exs': mix('apps_path: "apps"'), 'apps/a/mix.exs': mix('app: :a, elixirc_paths: ["lib", "web"]') };
+says('an umbrella compiles the paths of each application', 'runs', { ...umbrella, 'apps/a/web/demo.ex': bug });
+says('and no others', 'compiled', { ...umbrella, 'apps/a/demo/demo.ex': bug });
+says('an application that the umbrella leaves out', 'compiled', {
+  ...umbrella,
+  'mix.exs': mix('apps_path: "apps", apps: if(Mix.env() == :prod, do: [:b], else: [:a, :b])'),
+  'apps/a/lib/demo.ex': bug,
+});
+
+says('a module of one environment', 'off', { 'lib/demo.ex': `if Mix.env() == :dev do\n${bug}\nend` });
+says('its other branch', 'runs', { 'lib/demo.ex': `if Mix.env() == :dev do\n:ok\nelse\n${bug}\nend` });
+says('a function of one environment', 'off', {
+  'lib/demo.ex': module('Demo', 'unless Mix.env() == :prod do\ndef run, do: Bug.here()\nend'),
+});
+says('staging may be production', 'runs', { 'lib/demo.ex': `if Mix.env() == :staging do\n${bug}\nend` });
+says('a private function that only such a branch calls', 'off', {
+  'lib/demo.ex': module('Demo', '@env Mix.env()\ndef run, do: if(@env == :test, do: go())\ndefp go, do: Bug.here()'),
+});
+says('a function without a caller', 'runs', { 'lib/demo.ex': module('Demo', 'defp go, do: Bug.here()') });
+
+const config = (all: string, dev = '', prod = ''): Files => ({
+  'config/config.exs': `import Config\n${all}\nimport_config "#{config_env()}.exs"`,
+  'config/dev.exs': `import Config\n${dev}`,
+  'config/prod.exs': `import Config\n${prod}`,
+});
+const [on, off] = ['config :shop, demo: true', 'config :shop, demo: false'];
+const when = (condition: string): Files => ({ 'lib/demo.ex': module('Demo', `def run, do: if(${condition}, do: Bug.here())`) });
+const flag = 'Application.get_env(:shop, :demo)';
+
+says('a setting of development', 'off', { ...when(flag), ...config('', on) });
+says('a setting that production turns off', 'off', { ...when(flag), ...config(on, '', off) });
+says('a setting computed from the environment', 'off', { ...when(flag), ...config('config :shop, demo: config_env() == :dev') });
+says('a key of a setting', 'off', { ...when(`${flag}[:on]`), ...config('', 'config :shop, :demo, on: true') });
+says('the environment as a setting', 'off', { ...when(`${flag} in [:dev, :test]`), ...config('config :shop, demo: config_env()') });
+says('a setting that is on by default', 'runs', { ...when('Application.get_env(:shop, :demo, true)'), ...config('', on) });
+says('a setting that is off everywhere', 'runs', { ...when(flag), ...config(off) });
+says('a setting from the system', 'runs', { ...when(flag), ...config('', on, 'config :shop, demo: System.get_env("DEMO")') });
+says('a setting under a condition', 'runs', { ...when(flag), ...config(off, on, `if System.get_env("DEMO"), do: ${on}`) });
+says('a setting that code changes', 'runs', {
+  ...when(flag),
+  ...config('', on),
+  'lib/admin.ex': module('Admin', 'def enable, do: Application.put_env(:shop, :demo, true)'),
+});
+
+const server = { 'lib/demo.ex': module('Demo', 'use GenServer\ndef handle_info(:tick, _), do: Demo.Work.run()') };
+const work = { 'lib/work.ex': module('Demo.Work', 'def run, do: Bug.here()') };
+const started = (children: string, functions = ''): Files => ({
+  ...server,
+  ...work,
+  ...config('', on),
+  'lib/app.ex': module('App', `use Application\ndef start(_, _), do: Supervisor.start_link(${children}, [])\n${functions}`),
+});
+const inDevelopment = started(`if(${flag}, do: [Demo], else: [])`);
+
+says('a child that a setting of development starts', 'off', inDevelopment);
+says('a child in a clause', 'off', started('more(Mix.env())', 'defp more(:prod), do: []\ndefp more(_), do: [{Demo, []}]'));
+says('a child in a function', 'off', started(`if(${flag}, do: demos(), else: [])`, 'defp demos, do: [Demo]'));
+says('a child of such a supervisor', 'off', {
+  ...started(`if(${flag}, do: [Demos], else: [])`),
+  'lib/demos.ex': module('Demos', 'use Supervisor\ndef init(_), do: Supervisor.init([Demo], [])'),
+});
+says('a child of production', 'runs', started(`[Demo] ++ if(${flag}, do: [Other], else: [])`));
+says('a child that is also started on demand', 'runs', {
+  ...inDevelopment,
+  'lib/rooms.ex': module('Rooms', 'def open(id), do: DynamicSupervisor.start_child(Rooms, {Demo, id})'),
+});
+says('code that a request calls too', 'runs', {
+  ...inDevelopment,
+  'lib/page.ex': module('Page', 'def show(conn, _), do: Demo.Work.run()'),
+});
+
+test('the branch is a related place', () => {
+  assert.deepEqual(
+    findingIn(inDevelopment).related?.map(({ path }) => path),
+    ['lib/app.ex'],
+  );
+});
+
+test('a severity that the user set holds', () => {
+  assert.equal(findingIn({ 'demo/demo.ex': bug }, true).severity, 'warning');
+});
