@@ -71,6 +71,8 @@ const cases: readonly (readonly [title: string, code: string, verdict: string])[
     end`,
     'alone',
   ],
+  ['a compare-and-set', pay('{n, version} = Store.get(id)', 'Store.put(id, n + 1, version)'), 'version'],
+  ['an upsert', pay('Repo.get_by(Tag, name: id) || Repo.insert!(%Tag{name: id}, on_conflict: :nothing)'), 'Repo.insert!'],
   ['the callbacks of one process', `use GenServer\ndef handle_cast(id, s) do ${lookup}; ${insert}; {:noreply, s} end`, ':ets.insert'],
 ];
 

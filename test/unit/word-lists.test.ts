@@ -27,7 +27,7 @@ type List =
 /** By the name of the list, or of the function that holds it. */
 const lists: Readonly<Record<string, List>> = {
   namesLock: {
-    stays: 'it keeps a warning off correct code',
+    stays: 'it lowers the severity under a lock whose code is not known',
     cases: [
       {
         rule: 'kv-get-then-put',

@@ -18,6 +18,8 @@ export interface NamedUpdate extends LostUpdate {
   readonly writing: Operation;
   /** The arguments of the write before the value. */
   readonly place: readonly Expr[];
+  /** Another argument that comes from the read, as the expected value or version of a compare-and-set does. */
+  readonly expected: Expr | undefined;
 }
 
 export const isNamed = (update: LostUpdate): update is NamedUpdate => 'writing' in update;
@@ -44,14 +46,20 @@ function updatesBy(file: FileFacts, writing: Operation): readonly NamedUpdate[] 
     const reads = [...(value ? dependenciesOf(file, value) : [])].flatMap((e) => (e.kind === 'call' ? operationsOf(file, e) : []));
     return reads.flatMap((reading) => {
       if (!value || !isSameStore(file, reading, writing) || !isSamePlace(file, reading, place, value)) return [];
-      // Another argument that comes from the read is an expected value or version: a compare-and-set.
-      if (!row && args.some((other) => other !== given && dependsOn(file, other, reading.call))) return [];
+      const expected = row ? undefined : args.find((other) => other !== given && dependsOn(file, other, reading.call));
       if (!changesValue(file, value, reading.call) || !isSameThing(reading, writing, isSumOf(file, value, reading.call))) return [];
       // In `Counter.set(pid, n)` the process is the store, not a key of its own.
       const isServer = place.length === 1 && isVariable(place[0], 'pid');
       const store = writing.target ?? (place.length > 1 || isServer ? place[0] : undefined);
       const key = isServer ? undefined : (place.at(-1) ?? keyOfRecord(reading));
-      return { read: { call: reading.call, store, key }, write: { call: writing.call, store, key, value }, reading, writing, place };
+      return {
+        read: { call: reading.call, store, key },
+        write: { call: writing.call, store, key, value },
+        reading,
+        writing,
+        place,
+        expected,
+      };
     });
   });
 }

@@ -1,6 +1,7 @@
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
 import { agentUpdates } from '../../analysis/stores/agent-updates';
+import { guardAt } from '../../analysis/stores/guards';
 import { changesValue, lostUpdates } from '../../analysis/stores/lost-updates';
 import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
@@ -43,11 +44,13 @@ export default {
       const [got, put] = isNamed(update)
         ? [update.reading, update.writing].map(({ name, call }) => (call.name === `${name}!` ? call.name : name))
         : [read, write].map(({ call }) => redisCommandOf(file, call)?.verb ?? call.name);
+      const expected = isNamed(update) ? update.expected : undefined;
       const remedy = write.call.module === 'Agent' ? '`Agent.get_and_update/3`' : libraryFunctionOf(write.call)?.atomic;
       const defect = `Lost update: \`${got}\` followed by \`${put}\` is not atomic.`;
       const race = { ...write, read: read.call, write: write.call };
       yield ranked(file, project, race, {
         range: write.call.range,
+        silencedBy: expected && guardAt(file, expected, 'The write is a compare-and-set: it is given what was read.'),
         about: `read ${read.call.id}`,
         ...(isOnArray(write.call) && { formerRule: 'atomics-read-modify-write' }),
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,

@@ -25,7 +25,7 @@ export default {
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file, project)) {
-      const { asked, insert, raises } = found;
+      const { asked, insert, raises, isUpsert } = found;
       const clause = functionClauseOf(file, insert);
       if (!clause) continue;
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
@@ -38,7 +38,9 @@ export default {
       const race = { write: insert, checked: [asked], stake };
       yield ranked(file, project, race, {
         range: insert.callee,
-        silencedBy: refused ?? ownProcessOf(file, insert),
+        silencedBy: isUpsert
+          ? guardAt(file, insert, 'With `on_conflict:` the database decides between two inserts.')
+          : (refused ?? ownProcessOf(file, insert)),
         ...(!isLong && { severity: 'info' as const }),
         message: `Check-then-insert race: ${consequenceOf(index)}`,
         // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.

@@ -1,7 +1,8 @@
 import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../../analysis/calls/call-graph';
-import { entriesOf, isRunByMany } from '../../analysis/processes/entry-points';
+import { isRunByMany } from '../../analysis/processes/entry-points';
 import { isRunBy, someWayTo } from '../../analysis/solver/ways';
 import { lockOver } from '../../analysis/stores/guards';
+import { writersOf } from '../../analysis/stores/single-writer';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { parameterBehind } from '../../analysis/values/bindings';
@@ -39,7 +40,7 @@ export default {
       const parts = partsOf(file, rows);
       if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts)) continue;
       const parallel = someWayTo(code, site, (way) => runsInParallel(code, way) || undefined);
-      const isOneJob = entriesOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
+      const isOneJob = writersOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
       if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
       // Who removes duplicates from a batch, or adds to a row, expects the same key again.
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));

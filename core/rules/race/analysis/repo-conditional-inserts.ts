@@ -21,6 +21,8 @@ export interface ConditionalInsert {
   readonly branch: Expr;
   /** A conflict is no error that is returned: of `insert!`, and of a struct, which has no constraints that name the index. */
   readonly raises: boolean;
+  /** It says what to do about a conflict, or may do so in options that are not known. */
+  readonly isUpsert: boolean;
   readonly schema: string;
   /** The columns that are searched by, where they are known. */
   readonly columns: readonly string[] | undefined;
@@ -52,8 +54,7 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
     const branches = search ? notFoundBranches(file, { call: asked, absent: search.absent }) : [];
     for (const [branch, insert] of branches.flatMap((branch) => [...descendants(branch)].map((e) => [branch, e] as const))) {
       const made = insert.kind === 'call' ? accessBy(insert, insertText)?.insert : undefined;
-      if (search && made && insert.kind === 'call' && made.schema === search.schema)
-        return [{ asked, insert, branch, raises: made.raises, ...search }];
+      if (search && made && insert.kind === 'call' && made.schema === search.schema) return [{ asked, insert, branch, ...made, ...search }];
     }
     return [];
   });
@@ -81,10 +82,10 @@ function searchOf(file: FileFacts, call: Call): Search | undefined {
   return { schema, columns, absent, isNarrowed: !queryable || definitionOf(file, queryable).kind !== 'alias' };
 }
 
-/** Not of an insert that says what to do about a conflict. */
 function insertOf(file: FileFacts, { name, args: [row, options] }: Call) {
-  if (!row || !/^insert!?$/.test(name) || keywordPair(options, 'on_conflict') || options?.kind === 'variable') return undefined;
-  return { schema: schemaOf(file, row), raises: name === 'insert!' || definitionOf(file, row).kind === 'map' };
+  if (!row || !/^insert!?$/.test(name)) return undefined;
+  const isUpsert = keywordPair(options, 'on_conflict') !== undefined || options?.kind === 'variable';
+  return { schema: schemaOf(file, row), isUpsert, raises: name === 'insert!' || definitionOf(file, row).kind === 'map' };
 }
 
 const isLiteral = (e: Expr): boolean => e.kind === 'integer' || e.kind === 'attribute' || stringValue(e) !== undefined;
