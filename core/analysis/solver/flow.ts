@@ -112,7 +112,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
         step();
         const [port, path = []] = end.port ?? [];
         const isCut = ways.length > legLimit || (port?.kind === 'result' && callers.length >= callLimit);
-        if (!port || !code || isCut) {
+        if (!port || !code || isCut || flow.crosses?.includes(port.kind) === false) {
           if (!end.isSupplied || isCut) ends.add(end.kind);
           continue;
         }

@@ -17,7 +17,7 @@ import { branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsO
 import { answersOf } from '../result-branches';
 import { argumentParts, resultParts, returnedBy } from './containers';
 import { below, each, everything, isWildcard, type Part, patternAround, placeIn, type Selectors, underKey, values, within } from './parts';
-import { childOptionsIn, keyOf, type Place, placeRead, tagIn, writesTo } from './places';
+import { childOptionsIn, keyOf, type Place, placeRead, storedBy, tagIn, writesTo } from './places';
 
 /**
  * What a rule says of its values. Each function is asked about the part `path` of `e`, for every expression on the way, in this order. A parameter or
@@ -30,7 +30,11 @@ export interface Flow<Found> {
   from?(file: FileFacts, e: Expr, path: Selectors): Found | false | undefined;
   /** A step of the rule's own, in place of the usual one. */
   through?(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined;
-  /** The result of an operator, an interpolation or an unknown function comes from all its operands. */
+  /** Where a way would end: the parts with which it goes on. */
+  beyond?(file: FileFacts, end: End): readonly Part[] | undefined;
+  /** The kinds of ports through which it is followed into other files. All by default; each costs the parsing of those files. */
+  readonly crosses?: readonly Port['kind'][];
+  /** The result of an operator, an interpolation or an unknown function comes from all its operands, as it does for the path `everything`. */
   readonly isComputed?: boolean;
   /** How many nested calls are remembered, so that a parameter leads back only to the call that was entered. 3 by default. */
   readonly frames?: number;
@@ -173,8 +177,10 @@ class Tracer<Found> {
   }
 
   private end(kind: End['kind'], at: Visit, port?: End['port'], isSupplied = false): readonly Part[] {
-    this.ends.push({ kind, at, port, isSupplied });
-    return [];
+    const end = { kind, at, port, isSupplied };
+    const parts = this.flow.beyond?.(this.file, end);
+    if (!parts) this.ends.push(end);
+    return this.add(parts ?? [], at, at.frames);
   }
 
   /** A value that is made here has no inputs, but its parts may have. */
@@ -183,7 +189,11 @@ class Tracer<Found> {
   }
 
   private computed(kind: End['kind'], at: Visit, port?: End['port']): readonly Part[] {
-    const operands = this.flow.isComputed ? children(at.e).flatMap((e) => (e.kind === 'fn' ? returnedBy(this.file, e) : e)) : [];
+    const { file, flow } = this;
+    // A call that stores a value does not return it.
+    const isStored = at.e.kind === 'call' && at.e.name !== 'get_and_update' && storedBy(file, at.e).length > 0;
+    const isComputed = (flow.isComputed || at.path[0] === everything) && !isStored;
+    const operands = isComputed ? children(at.e).flatMap((e) => (e.kind === 'fn' ? returnedBy(file, e) : e)) : [];
     if (kind === 'call' || operands.length === 0) this.end(kind, at, port);
     return each(operands, [everything]);
   }

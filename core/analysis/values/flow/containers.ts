@@ -79,6 +79,12 @@ export function resultParts(file: FileFacts, call: Call, path: Selectors): reado
     case 'Enum.map':
     case 'Stream.map':
       return second ? fromFunction(['item']) : [same];
+    case 'Task.async_stream':
+    case 'Task.Supervisor.async_stream':
+    case 'Task.Supervisor.async_stream_nolink': {
+      const fun = call.args.find(({ kind }) => kind === 'fn' || kind === 'capture');
+      return fun && returnedBy(file, fun).flatMap((e) => within(['item', '1/2:ok'], e, path));
+    }
     case 'MapSet.put':
     case 'List.insert_at':
       return [same, ...within(['item'], call.args.at(-1), path)];

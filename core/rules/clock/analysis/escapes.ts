@@ -5,6 +5,7 @@ import { nounOfWrite } from '../../../analysis/stores/operations';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import {
+  callsIn,
   callsTo,
   collect,
   type FileFacts,
@@ -19,8 +20,8 @@ import { atomOrTagOf, type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
-import { everything, type Part } from './containers';
-import { placesIn, storedBy } from './places';
+import { everything, type Part } from '../../../analysis/values/flow/parts';
+import { storedBy } from '../../../analysis/values/flow/places';
 import { isStandard, type Trace, traceAll } from './time-flow';
 
 /** The readings that these values hold, at any depth. */
@@ -76,7 +77,7 @@ export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file
  * `grant` and `valid?`, and pass them back.
  */
 const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
-  const stores = isProcess(module) || [...placesIn(module, file).keys()].some((place) => !place.startsWith('.'));
+  const stores = isProcess(module) || module.functions.some(({ callback }) => callback) || callsIn(file, module).some((call) => storedBy(file, call).length > 0);
   return stores ? module.functions.filter(({ kind }) => kind === 'def').flatMap(({ clauses }) => clauses) : [];
 });
 

@@ -4,7 +4,7 @@ import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef,
 import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isReading, isWallElapsed } from './clocks';
-import { everything, type Part } from './containers';
+import { everything, type Part } from '../../../analysis/values/flow/parts';
 import { escapes, isShared, readingsReturnedBy } from './escapes';
 import { decidesLease, isCredential } from './lease-words';
 import { decidesLiveness } from './liveness';

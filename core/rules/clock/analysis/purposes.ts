@@ -1,9 +1,10 @@
 /** What a value is for: whether something depends on it, or it is only shown to people. */
 
-import { bindingAt, usesOf } from '../../../analysis/values/bindings';
-import { calledFunction, resultsOf } from '../../../analysis/values/data-flow';
+import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { type Holder, type Onward, traceForward } from '../../../analysis/values/flow/forward';
+import type { Part } from '../../../analysis/values/flow/parts';
 import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
-import { type Call, type Case, type Clause, type Cond, descendants, type Expr, type If, type Variable } from '../../../elixir/ir';
+import { type Case, type Cond, calledName, descendants, type Expr, type If } from '../../../elixir/ir';
 
 /**
  * `shown`: it ends in a log line, a text or a metric, wherever it goes. `waits`: a timer takes it, and comes early or late. `decides`: a comparison
@@ -14,7 +15,12 @@ export type Purpose = 'shown' | 'waits' | 'decides';
 /** What is done with the value of an expression; undefined where it cannot be followed to its end, or is kept. */
 export const purposeOf = (file: FileFacts, e: Expr): Purpose | undefined => knownPurposes(e, file);
 
-const knownPurposes = onceFor((e: Expr, file: FileFacts) => purpose(file, e, new Set()));
+const knownPurposes = onceFor((e: Expr, file: FileFacts): Purpose | undefined => {
+  const { sinks, open, isCut } = traceForward(file, purposes, [[e, []]]);
+  // A value that a comparison chose, and that is kept, was decided by it.
+  const has = (purpose: Purpose) => sinks.some(({ found }) => found === purpose) || (purpose === 'decides' && open.some(isChosen));
+  return (['decides', 'waits'] as const).find(has) ?? (open.length > 0 || isCut ? undefined : 'shown');
+});
 
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=', '==', '!=', '===', '!==', 'in', 'not in']);
 /** Whose result is made of both sides, or is one of them. */
@@ -26,78 +32,35 @@ const passes =
 const shows = /^(?:Logger|IO|:logger|:io|:telemetry)\./;
 const waits = /^(?:Process\.(?:send_after|sleep)|:timer\.\w+|:erlang\.(?:send_after|start_timer))$/;
 
-function purpose(file: FileFacts, e: Expr, seen: Set<number>): Purpose | undefined {
-  if (seen.has(e.id)) return 'shown';
-  seen.add(e.id);
-  const parent = parentOf(file, e);
-  switch (parent?.kind) {
-    case 'string':
-    case 'charlist':
-      return 'shown';
-    case 'unary':
-      return parent.operator === 'not' || parent.operator === '!' ? ofCondition(file, e, seen) : purpose(file, parent, seen);
-    case 'list':
-    case 'tuple':
-    case 'map':
-    case 'pair':
-      return purpose(file, parent, seen);
-    case 'binary':
-      if (parent.operator === '<>') return 'shown';
-      if (comparisons.has(parent.operator)) return ofCondition(file, parent, seen);
-      if (parent.operator === 'and' || parent.operator === 'or') return ofCondition(file, e, seen);
-      return carrying.has(parent.operator) ? purpose(file, parent, seen) : undefined;
-    case 'call':
-      return ofArgument(file, parent, e, seen);
-    case 'match':
-      return parent.value === e && parent.pattern.kind === 'variable' ? ofVariable(file, parent.pattern, seen) : undefined;
-    case 'block':
-      return parent.body.at(-1) === e ? purpose(file, parent, seen) : 'shown';
-    case 'if':
-      return parent.condition === e ? ofCondition(file, e, seen) : purpose(file, parent, seen);
-    case 'case':
-      return 'decides';
-    case 'clause':
-      return ofClause(file, parent, e, seen);
-    case 'receive':
-      return parent.after?.timeout === e ? 'waits' : purpose(file, parent, seen);
-    default:
-      return undefined;
-  }
+const purposes: Onward<Purpose> = {
+  stopAt: (file, by, { e, path }) => (by.kind === 'case' && by.subject === e && path.length === 0) || makesText(file, by),
+  to(file, { kind, by, e, path }) {
+    if (kind === 'test') return ofCondition(file, e);
+    if (kind !== 'operand') return undefined;
+    if (isTextLike(by) || makesText(file, by) || shows.test(calledName(by))) return 'shown';
+    if (by.kind === 'case') return 'decides';
+    if (by.kind === 'receive' || waits.test(calledName(by))) return 'waits';
+    const operator = 'operator' in by ? by.operator : '';
+    if (comparisons.has(operator)) return ofCondition(file, by);
+    if (/^(?:not|!|and|or)$/.test(operator)) return ofCondition(file, e);
+    const isPassed = by.kind === 'call' ? passes.test(calledName(by)) || by.name.startsWith('format') : carrying.has(operator);
+    return isPassed ? [[by, path]] : undefined;
+  },
+};
+
+function isChosen({ e, previous }: Holder): boolean {
+  return previous !== undefined && ((/^(?:if|cond|case)$/.test(e.kind) && !isBranchOf(e, previous.e)) || isChosen(previous));
 }
 
-function ofClause(file: FileFacts, clause: Clause, e: Expr, seen: Set<number>): Purpose | undefined {
-  const holder = parentOf(file, clause);
-  if (clause.body !== e) return ofCondition(file, e, seen);
-  return holder?.kind === 'case' || holder?.kind === 'cond' || holder?.kind === 'receive' ? purpose(file, holder, seen) : undefined;
-}
+const isBranchOf = (branch: Expr, e: Expr): boolean => e.kind === 'clause' || branchesOf(branch).includes(e);
 
-function ofArgument(file: FileFacts, call: Call, e: Expr, seen: Set<number>): Purpose | undefined {
-  const name = `${call.module}.${call.name}`;
-  if (passes.test(name) || call.name.startsWith('format')) return purpose(file, call, seen);
-  if (shows.test(name)) return 'shown';
-  if (waits.test(name)) return 'waits';
-  const index = call.args.indexOf(e);
-  const called = index < 0 ? undefined : calledFunction(file, call);
-  if (!called) return undefined;
-  if (called.clauses.every(({ clause }) => resultsOf(clause.body).every(isTextLike))) return 'shown';
-  const parameters = called.clauses.map(({ clause }) => clause.patterns[index]);
-  return together(parameters.map((p) => (p?.kind === 'variable' ? ofVariable(file, p, seen) : undefined)));
-}
-
-/** What all uses of the variable that a pattern binds are for. */
-function ofVariable(file: FileFacts, pattern: Variable, seen: Set<number>): Purpose | undefined {
-  const binding = bindingAt(file, pattern);
-  return binding && together(usesOf(file, binding).map((use) => purpose(file, use, seen)));
-}
-
-function together(purposes: readonly (Purpose | undefined)[]): Purpose | undefined {
-  if (purposes.includes('decides')) return 'decides';
-  if (purposes.includes('waits')) return 'waits';
-  return purposes.includes(undefined) ? undefined : 'shown';
+function makesText(file: FileFacts, e: Expr): boolean {
+  const def = e.kind === 'call' && calledFunction(file, e);
+  return !!def && resultsOfFunction(def).every(isTextLike);
 }
 
 /** A comparison that chooses between texts, whether something is logged, or between numbers that are shown, shows. */
-function ofCondition(file: FileFacts, comparison: Expr, seen: Set<number>): Purpose {
+function ofCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part[] {
   let condition = comparison;
   let branch = parentOf(file, condition);
   while (branch?.kind === 'binary' || branch?.kind === 'unary') {
@@ -109,7 +72,7 @@ function ofCondition(file: FileFacts, comparison: Expr, seen: Set<number>): Purp
   if (branch?.kind !== 'if' && branch?.kind !== 'cond' && branch?.kind !== 'case') return 'decides';
   const bodies = bodiesOf(branch);
   if (bodies.every((body) => onlyShows(body)) || resultsOf(branch).every(isTextLike)) return 'shown';
-  return (bodies.every(isComputed) ? purpose(file, branch, seen) : undefined) ?? 'decides';
+  return bodies.every(isComputed) ? [[branch, []]] : 'decides';
 }
 
 function bodiesOf(branch: If | Cond | Case): readonly Expr[] {

@@ -7,9 +7,11 @@ import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
-import { everything, type Part, resultParts, unnamed } from './containers';
+import { everything, type Part, unnamed } from '../../../analysis/values/flow/parts';
+import { resultParts } from '../../../analysis/values/flow/containers';
 import { passedOutReadings, returnedReadings } from './escapes';
-import { placeRead, rowsOf, storedBy } from './places';
+import { placeRead, storedBy } from '../../../analysis/values/flow/places';
+import { rowsOf } from './match-specs';
 import { convertsShiftedDate, isDuration, isRecorded, isStandard, publicResultsOf, type Trace, traceAll, traceOf } from './time-flow';
 
 /** Two values that are compared or subtracted. */
@@ -106,12 +108,12 @@ export function recordedTimeOf(file: FileFacts, { expr, trace }: TimeCheck): str
 export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
   const operations = new Set(operationsIn(file).map(({ expr }) => expr));
   const patterns = patternIds(file);
-  const uses = exprsIn(file, module).flatMap((e) => (operations.has(e) || patterns.has(e.id) ? [] : exposedBy(file, module, e)));
+  const uses = exprsIn(file, module).flatMap((e) => (operations.has(e) || patterns.has(e.id) ? [] : exposedBy(file, e)));
   const returned = publicResultsOf(module).flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
   return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
 });
 
-function exposedBy(file: FileFacts, module: ModuleDef, e: Expr): readonly Part[] {
+function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
   const all = (exprs: readonly (Expr | string | undefined)[], depth = unnamed) =>
     exprs.flatMap((part) => (typeof part === 'object' ? [[part, [depth]] as const] : []));
   switch (e.kind) {
@@ -132,7 +134,7 @@ function exposedBy(file: FileFacts, module: ModuleDef, e: Expr): readonly Part[]
       if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time', 'sets field') || (e.local && e.name === 'assign'))
         return [];
       if (e.module === ':ets')
-        return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, module, e, [unnamed]) : updated(e);
+        return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, e, [unnamed]) : updated(e);
       return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
     }
     default:

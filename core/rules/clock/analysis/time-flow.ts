@@ -1,36 +1,20 @@
 /**
- * Traces a time back to the clock readings that recorded it: through process state, fields, maps, tuples, Agents, ETS tables, messages and
- * arguments within one module. Fields are matched by name. A map is a collection of `{key, value}` tuples, as it is to `Enum`.
+ * What the tracer is told about times: readings are the sources, and a duration shifts a time. Fields are matched by name within a module, because its
+ * callers hold its records and pass them back.
  */
 
-import { bindingOf, type Path } from '../../../analysis/values/bindings';
-import {
-  argumentsPassedTo,
-  branchEndsOf,
-  calledFunction,
-  capturesOf,
-  definitionOf,
-  localCallsOf,
-  resultsOfFunction,
-} from '../../../analysis/values/data-flow';
+import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
+import { bindingOf } from '../../../analysis/values/bindings';
+import { definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { type End, type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
+import { returnedBy } from '../../../analysis/values/flow/containers';
+import { accessPathOf, each, everything, isWildcard, type Part, type Selectors, underKey, within } from '../../../analysis/values/flow/parts';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
-import { type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
-import { type Call, type Expr, type Fn, tagOf, type Variable } from '../../../elixir/ir';
-import { step } from '../../../elixir/step-budget';
+import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import {
-  argumentParts,
-  everything,
-  isWildcard,
-  lastFieldIn,
-  type Part,
-  partOfTuple,
-  resultParts,
-  type Selector,
-  values,
-} from './containers';
-import { matchSpecColumn, placeRead, placesIn, selectedBy, storedBy } from './places';
+import { matchSpecColumn, selectedBy } from './match-specs';
 
 export interface Trace {
   /** The wall-clock readings that the value may be; a call of a helper such as `now()` counts as one. */
@@ -55,9 +39,8 @@ export interface Trace {
 
 /** A trace that visits more than this is given up. */
 const partLimit = 1000;
-/** So is one through a place or a parameter with more writers than this. */
+/** So is one through a field with more writers than this. */
 const writerLimit = 28;
-const depthLimit = 6;
 const nestingLimit = 20;
 
 /** Whether the value is always a wall-clock time that its own module has read. */
@@ -82,18 +65,8 @@ export function traceOf(file: FileFacts, e: Expr): Trace {
 
 /** One trace of several values. */
 export function traceAll(file: FileFacts, parts: readonly Part[], limit = Number.POSITIVE_INFINITY): Trace {
-  const tracer = new Tracer(file, limit === partLimit ? writerLimit : limit);
-  const seen = new Set<string>();
-  const pending = [...parts];
-  for (let part = pending.pop(); part; part = pending.pop()) {
-    step();
-    const [e, path] = part;
-    const key = `${e.id} ${path.join()}`;
-    if (seen.has(key)) continue;
-    seen.add(key);
-    if (seen.size > limit || path.length > depthLimit) tracer.trace.isUnknown = true;
-    else for (const input of tracer.inputsOf(part)) pending.push(input);
-  }
+  const tracer = new TimeFlow(limit);
+  traceBack(file, tracer, parts);
   return tracer.trace;
 }
 
@@ -135,7 +108,7 @@ const standardModules = /^(?:Kernel|Enum|Stream|Map|MapSet|List|Keyword|Process|
 /** Whether the call stays within this VM and knows no formats. */
 export const isStandard = (call: Call): boolean => standardModules.test(call.module ?? '');
 
-class Tracer {
+class TimeFlow implements Flow<never> {
   readonly trace: Trace = {
     readings: new Set(),
     monotonic: new Set(),
@@ -147,69 +120,50 @@ class Tracer {
     isExternal: false,
     isUnknown: false,
   };
-  /** Places whose writers are already pending. */
+  readonly frames = 0;
+  readonly limit: number;
+  /** Fields whose writers are already pending. */
   private readonly visited = new Set<string>();
-  private readonly file: FileFacts;
-  private readonly writers: number;
 
-  constructor(file: FileFacts, writers: number) {
-    this.writers = writers;
-    this.file = file;
+  constructor(limit: number) {
+    this.limit = limit;
   }
 
-  /** The parts from which this one is directly taken. */
-  inputsOf(part: Part): readonly Part[] {
-    const [e, path] = part;
-    const [first, ...rest] = path;
-    if (first && !isWildcard(path)) this.trace.isStored = true;
-    const field = lastFieldIn(path);
-    if (field >= 0) return this.ofField(part, field);
-    const inner = isWildcard(path) ? path : rest;
+  through(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined {
+    if (path.length > 0 && !isWildcard(path)) this.trace.isStored = true;
+    if (lastFieldIn(path) >= 0) return this.ofField(file, e, path);
+    if (isUnderTextKey(file, e)) return this.end('isExternal');
     switch (e.kind) {
-      case 'variable':
-        return this.ofVariable(e, path);
-      case 'field':
-        return [[e.subject, [`.${e.name}`, ...path]]];
-      case 'access':
-        if (e.key.kind === 'string') return this.end('isExternal');
-        return [[e.subject, e.key.kind === 'atom' ? [`.${e.key.value}`, ...path] : [...values, ...path]]];
-      case 'tuple':
-        return partOfTuple(e.items, path);
-      case 'pair':
-        return partOfTuple([e.key, e.value], path);
-      case 'list':
-        if (first !== 'item' && !isWildcard(path)) return [];
-        return [...e.items.map((item): Part => [item, inner]), ...(e.tail ? [[e.tail, path] as const] : [])];
-      case 'map': {
-        if (first !== 'item' && !isWildcard(path)) return [];
-        const pairs = e.pairs.filter(({ key }) => first === everything || key.kind !== 'atom');
-        return [...pairs.map((pair): Part => [pair, inner]), ...(e.base ? [[e.base, path] as const] : [])];
-      }
-      case 'string':
-        return first === everything ? e.parts.flatMap((text) => (typeof text === 'string' ? [] : [[text, path] as const])) : [];
-      case 'for': {
-        const start = e.options.filter(({ key }) => key.kind === 'atom' && key.value !== 'uniq').map(({ value }): Part => [value, path]);
-        return [...start, ...(e.clauses.length > 0 ? e.clauses.map(({ body }): Part => [body, path]) : [[e.body, inner] as const])];
-      }
       case 'binary':
-        return this.ofOperator(e, path);
+        if (e.operator === '<>' || (/^[*/]$/.test(e.operator) && isWildcard(path))) return each([e.left, e.right], path);
+        return /^(?:\|\||\+\+|&&|--|[*/])$/.test(e.operator) ? undefined : this.ofShift(file, e, path);
       case 'call':
-        return this.ofCall(e, path);
-      case 'apply':
-        return this.end('isExternal');
+        return this.ofCall(file, e, path);
       case 'atom':
-        return matchSpecColumn(this.file, e, path) ?? [];
-      case 'attribute': {
-        const value = definitionOf(this.file, e);
-        if (value === e || (!first && value.kind !== 'atom')) return this.end('isUnknown');
-        return [[value, path]];
-      }
+        return parameterAt(file, e) ? undefined : ((isWildcard(path) ? undefined : matchSpecColumn(file, e, path)) ?? []);
+      case 'attribute':
+        return path.length === 0 && definitionOf(file, e).kind !== 'atom' ? this.end('isUnknown') : undefined;
       case 'integer':
-        if (!first) this.trace.defaults.add(e);
+        if (path.length === 0) this.trace.defaults.add(e);
         return [];
       default:
-        return branchEndsOf(e)?.map((end): Part => [end, path]) ?? this.end('isUnknown');
+        return undefined;
     }
+  }
+
+  beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: End): readonly Part[] {
+    const def = parameterAt(file, e)?.owner.def;
+    if (kind === 'stored' || (kind === 'message' && port)) this.trace.isStored = true;
+    if (kind === 'parameter' && def) {
+      if (def.kind === 'defp' || isWildcard(path)) return [];
+      // A module that builds a collection of times gets the same collection back from its callers.
+      if (path.length > 0) return each(recordingResults(def.module, file), path);
+      if (!def.clauses.some(({ defaults }) => defaults.has(parameterAt(file, e)?.index ?? -1))) this.trace.publicFunctions.add(def);
+    }
+    if (isSupplied || port?.[0].kind === 'init' || (kind === 'literal' && !/^(?:float|alias|fn|sigil|bitstring)$/.test(e.kind))) return [];
+    const isOwn = e.kind === 'call' && ((isStandard(e) && e.name !== 'apply') || clockOf(e));
+    this.end(kind === 'message' || (kind === 'call' && !isOwn) ? 'isExternal' : 'isUnknown');
+    return [];
   }
 
   private end(reason: 'isUnknown' | 'isExternal'): readonly Part[] {
@@ -217,123 +171,62 @@ class Tracer {
     return [];
   }
 
-  private ofField([e, path]: Part, index: number): readonly Part[] {
-    const place = path[index] ?? '';
-    const holder = path.slice(
-      0,
-      path.findIndex((selector) => selector.startsWith('.')),
-    );
-    if (!this.trace.fields.has(place.slice(1))) this.trace.fields.set(place.slice(1), [e, holder]);
-    return this.ofPlace(e, place, path.slice(index + 1));
-  }
-
-  /** What the module writes to a place. */
-  private ofPlace(near: Expr, place: string, path: readonly Selector[]): readonly Part[] {
-    this.trace.isStored = true;
-    const module = moduleOf(this.file, near);
-    const writes = module && placesIn(module, this.file).get(place);
-    if (!writes) return this.end(place.startsWith('message') ? 'isExternal' : 'isUnknown');
-    if (writes.length > this.writers) return this.end('isUnknown');
-    const key = `${module.name} ${place} ${path.join()}`;
+  /** What the module writes to the last field of the path. */
+  private ofField(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+    const [field = '', ...rest] = path.slice(lastFieldIn(path));
+    const [name, module] = [field.slice(1), moduleOf(file, e)];
+    const holder = path.findIndex((selector) => selector.startsWith('.'));
+    if (!this.trace.fields.has(name)) this.trace.fields.set(name, [e, path.slice(0, holder)]);
+    const key = `${module?.name} ${field} ${rest.join()}`;
     if (this.visited.has(key)) return [];
     this.visited.add(key);
-    return writes.flatMap((write) => write(path));
+    const set = module ? each([...fieldWritesIn(file, module, name), module.struct?.get(name)], rest) : [];
+    const updates = (module && updatesIn(module, file).get(field)) ?? [];
+    const count = set.length + updates.length;
+    if (count === 0 || (count > writerLimit && this.limit === partLimit)) return this.end('isUnknown');
+    return [...set, ...updates.flatMap(([value, way]) => within(way.slice(1), value, rest))];
   }
 
-  private ofOperator(e: Expr & { kind: 'binary' }, path: readonly Selector[]): readonly Part[] {
-    const both: readonly Part[] = [
-      [e.left, path],
-      [e.right, path],
-    ];
-    if (/^(?:\|\||\+\+|<>)$/.test(e.operator)) return both;
-    if (e.operator === '&&') return both.slice(1);
-    if (e.operator === '--') return both.slice(0, 1);
-    if (e.operator === '*' || e.operator === '/') return isWildcard(path) ? both : this.end('isUnknown');
-    return this.ofShift(e, path);
-  }
-
-  private ofShift(e: Expr, path: readonly Selector[]): readonly Part[] {
-    const time = shiftedTime(this.file, e);
+  private ofShift(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
+    const time = shiftedTime(file, e);
     if (!time) return path.length > 0 ? [] : this.end('isUnknown');
     this.trace.shifts.add(e);
     return [[time, path]];
   }
 
-  private ofCall(call: Call, path: readonly Selector[]): readonly Part[] {
-    if (wallReadingIn(this.file, call)) {
+  private ofCall(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
+    if (wallReadingIn(file, call)) {
       if (path.length === 0 || isWildcard(path)) this.trace.readings.add(call);
       return [];
     }
     if (clockOf(call) === 'monotonic' && path.length === 0) this.trace.monotonic.add(call);
-    if (doesAny(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.ofShift(call, path);
+    if (doesAny(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.ofShift(file, call, path);
     // A date with another minute or second is not the time that was read.
-    if (path.length === 0 && call.module === 'Map' && call.name === 'put') return this.end('isUnknown');
-    const def = calledFunction(this.file, call);
-    if (def && def.kind !== 'defdelegate') return def.clauses.map(({ clause }): Part => [clause.body, path]);
-    const read = placeRead(this.file, call, path);
-    if (read) return [...this.ofPlace(call, read.place, read.path), ...(read.fallback ? [[read.fallback, path] as const] : [])];
-    const parts = resultParts(this.file, call, path);
-    if (parts) return parts;
-    this.end((isStandard(call) && call.name !== 'apply') || clockOf(call) ? 'isUnknown' : 'isExternal');
-    if (path[0] !== everything) return [];
-    if (call.module === ':ets') return selectedBy(this.file, call);
-    // A call that stores a value does not return it.
-    return storedBy(this.file, call).length > 0 && call.name !== 'get_and_update' ? [] : call.args.map((arg): Part => [arg, path]);
-  }
-
-  private ofVariable(variable: Variable, wanted: readonly Selector[]): readonly Part[] {
-    const binding = bindingOf(this.file, variable);
-    if (!binding || binding.source.from === 'failure') return this.end('isUnknown');
-    const { source, at, clause } = binding;
-    const pair = parentOf(this.file, at);
-    if (source.from === 'message' || (pair?.kind === 'pair' && pair.key.kind === 'string')) return this.end('isExternal');
-    const path = [...selectorsOf(source.path), ...wanted];
-    if (source.from === 'value') return [[source.expr, path]];
-    const holder = clause && parentOf(this.file, clause);
-    const call = holder && parentOf(this.file, holder);
-    const isUpdate = call?.kind === 'call' && call.name.startsWith('update');
-    if (source.from === 'element') return (isUpdate && argumentParts(call, 0, path)) || [[source.expr, ['item', ...path]]];
-    const field = lastFieldIn(path);
-    if (field >= 0) return this.ofField([at, path], field);
-    if (source.from === 'parameter') return this.ofParameter(source.clause, source.index, path);
-    if (source.from === 'argument') return this.ofArgument(source.fn, source.index, path);
-    const bodies = holder && 'clauses' in holder ? holder.clauses.map(({ body }) => body) : [];
-    return [source.initial, ...bodies].map((e): Part => [e, path]);
-  }
-
-  /** What a library function passes to the function that it is given. */
-  private ofArgument(fn: Fn | Expr, index: number, path: readonly Selector[]): readonly Part[] {
-    const call = parentOf(this.file, fn);
-    if (call?.kind !== 'call') return this.end('isUnknown');
-    const read = placeRead(this.file, call, path, index);
-    return read ? this.ofPlace(call, read.place, read.path) : (argumentParts(call, index, path) ?? this.end('isUnknown'));
-  }
-
-  private ofParameter({ def, clause, defaults }: FunctionClause, index: number, path: readonly Selector[]): readonly Part[] {
-    const { file } = this;
-    if (def.callback !== undefined) {
-      const pattern = clause.patterns[index];
-      if (def.name === 'init') return placesIn(def.module, file).has('init') ? this.ofPlace(clause, 'init', path) : [];
-      if (index === def.arity - 1) return this.ofPlace(clause, 'state', path);
-      return this.ofPlace(clause, `message ${def.name} ${tagOf(pattern)}`, path);
-    }
-    if (localCallsOf(file, def).length > this.writers) return this.end('isUnknown');
-    const fallback = def.clauses[0]?.defaults.get(index) ?? defaults.get(index);
-    const passed = [...(fallback ? [fallback] : []), ...argumentsPassedTo(file, def, index)];
-    const captures = capturesOf(file, def);
-    const parts = [...passed.map((e): Part => [e, path]), ...captures.flatMap((capture) => this.ofArgument(capture, index, path))];
-    if (def.kind === 'defp') return parts;
-    if (path.length === 0 && !fallback) this.trace.publicFunctions.add(def);
-    if (path.length === 0) return passed.some((e) => !isOwnParameter(file, e, def)) || captures.length > 0 ? parts : this.end('isUnknown');
-    // A module that builds a collection of times gets the same collection back from its callers.
-    return isWildcard(path) ? parts : [...parts, ...recordingResults(def.module, file).map((e): Part => [e, path])];
+    if (path.length === 0 && calledName(call) === 'Map.put') return this.end('isUnknown');
+    if (calledName(call) === 'GenServer.call') return this.end('isExternal');
+    return path[0] === everything && /^:ets\.select/.test(calledName(call)) ? [...this.end('isUnknown'), ...selectedBy(file, call)] : undefined;
   }
 }
 
-function isOwnParameter(file: FileFacts, e: Expr, def: FunctionDef): boolean {
-  const source = bindingOf(file, e)?.source;
-  return source?.from === 'parameter' && source.clause.def === def;
+const lastFieldIn = (path: Selectors): number => path.map((selector) => selector[0]).lastIndexOf('.');
+
+/** Text keys come from a parser. */
+function isUnderTextKey(file: FileFacts, e: Expr): boolean {
+  const at = bindingOf(file, e)?.at;
+  const holder = at ? parentOf(file, at) : e;
+  if (holder?.kind === 'call') return /^Map\.(?:get|fetch!?)$/.test(calledName(holder)) && holder === e && holder.args[1]?.kind === 'string';
+  return (holder?.kind === (at ? 'pair' : 'access') && 'key' in holder && holder.key.kind === 'string') === true;
 }
+
+/** What `put_in` and its like write, by the last field on their way; each with the way from that field on. */
+const updatesIn = onceFor((module: ModuleDef, file: FileFacts) => {
+  const writes = callsTo(file, ['Map.update', 'Map.update!', 'Kernel.put_in', 'Kernel.update_in'], module).flatMap((call) => {
+    const way = call.module === 'Map' ? underKey(call.args[1]) : (accessPathOf(call)?.[1] ?? []);
+    const written = call.name === 'put_in' ? call.args.slice(-1) : [...returnedBy(file, call.args.at(-1)), call.args[3] && call.args[2]];
+    return lastFieldIn(way) < 0 ? [] : each(written, way.slice(lastFieldIn(way)));
+  });
+  return groupBy(writes, ([, way]) => way[0]);
+});
 
 /** What the public functions of a module return, without its callbacks. */
 export const publicResultsOf = ({ functions }: ModuleDef): readonly Expr[] =>
@@ -345,11 +238,3 @@ const recordingResults = onceFor((module: ModuleDef, file: FileFacts): readonly 
     .map((result) => definitionOf(file, result))
     .filter((e) => (e.kind === 'tuple' && tagOf(e) === undefined) || (e.kind === 'call' && e.module === 'Map' && e.name === 'put')),
 );
-
-function selectorsOf(path: Path): readonly Selector[] {
-  return path.flatMap((at): readonly Selector[] => {
-    if (at.step === 'key') return [`.${at.key}`];
-    if (at.step === 'tuple') return [`${at.index}/${at.size}`];
-    return at.step === 'list' ? ['item'] : at.step === 'part' ? values : [];
-  });
-}

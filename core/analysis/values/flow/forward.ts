@@ -1,0 +1,194 @@
+/** Follows a value to where it is used, within one file. `solver/flow.ts` goes on in the other files. */
+
+import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type Call, children, type Expr } from '../../../elixir/ir';
+import { step } from '../../../elixir/step-budget';
+import { usesOfPattern } from '../bindings';
+import { calledFunction, capturesOf, localCallsOf } from '../data-flow';
+import { positionOf } from './backward';
+import { argumentParts, resultParts, returnedBy } from './containers';
+import { below, each, overlap, type Part, placeIn, type Selectors, underKey, values } from './parts';
+
+/** `e` holds the value at `path`; a function holds what it returns at `result`. */
+export interface Holder {
+  readonly e: Expr;
+  readonly path: Selectors;
+  /** The calls that were entered, innermost last; undefined for one in another file. */
+  readonly calls: readonly (Call | undefined)[];
+  readonly previous: Holder | undefined;
+}
+
+export interface Use extends Holder {
+  /** `test`: a condition or a guard. `pattern`: it is taken apart or compared there. `returned`: to callers outside of the file. */
+  readonly kind: 'operand' | 'test' | 'pattern' | 'returned';
+  /** The expression that takes it, the pattern, or the clause that returns it. */
+  readonly by: Expr;
+}
+
+/** What a rule says of the uses of its values. */
+export interface Onward<Found> {
+  /** Whether `by` is a use, although the value could be followed through it. */
+  stopAt?(file: FileFacts, by: Expr, at: Holder): boolean;
+  /** What there is to say of a sink, or where the value is next. Undefined leaves the use open. */
+  to(file: FileFacts, use: Use): Found | readonly Part[] | undefined;
+}
+
+export interface Uses<Found> {
+  readonly sinks: readonly { readonly found: Found; readonly at: Use }[];
+  readonly open: readonly Use[];
+  /** The value gets to more places than are followed. */
+  readonly isCut: boolean;
+}
+
+const holderLimit = 200;
+const pathLimit = 6;
+
+/** Every use of the variables of a pattern. */
+export const boundIn = (file: FileFacts, pattern: Expr): readonly Part[] =>
+  pattern.kind === 'variable' ? each(usesOfPattern(file, pattern), []) : children(pattern).flatMap((part) => boundIn(file, part));
+
+/** `start` may also be the pattern of a parameter. */
+export function traceForward<Found>(file: FileFacts, flow: Onward<Found>, start: readonly Part[], calls: Holder['calls'] = []): Uses<Found> {
+  const [holders, seen]: [Holder[], Set<string>] = [[], new Set()];
+  const [sinks, open]: [{ found: Found; at: Use }[], Use[]] = [[], []];
+
+  function add(parts: readonly Part[], previous: Holder | undefined, calls: Holder['calls']): readonly Part[] {
+    for (const [e, path] of parts) {
+      const key = `${e.id} ${path.join()} ${calls.at(-1)?.id}`;
+      if (!seen.has(key)) holders.push({ e, path, calls, previous });
+      seen.add(key);
+    }
+    return [];
+  }
+
+  function use(kind: Use['kind'], by: Expr, at: Holder): readonly Part[] {
+    const used = { ...at, kind, by };
+    const found = flow.to(file, used);
+    if (Array.isArray(found)) return found;
+    if (found === undefined) open.push(used);
+    else sinks.push({ found: found as Found, at: used });
+    return [];
+  }
+
+  function bind(pattern: Expr | undefined, path: Selectors | undefined, at: Holder): readonly Part[] {
+    if (!pattern || !path) return [];
+    if (pattern.kind === 'variable') return each(usesOfPattern(file, pattern), path);
+    if (pattern.kind === 'match') return children(pattern).flatMap((side) => bind(side, path, at));
+    if (path.length === 0) return use('pattern', pattern, at);
+    return children(pattern).flatMap((part) => {
+      const [inner, place] = heldBy(pattern, part);
+      return bind(inner, place && below(place, path), at);
+    });
+  }
+
+  function returned(clause: Expr, at: Holder): readonly Part[] {
+    const { path, calls } = at;
+    const def = functionClauseOf(file, clause)?.def;
+    if (calls.length > 0) return add(each([calls.at(-1)], path), at, calls.slice(0, -1));
+    const own = def ? [...each(localCallsOf(file, def), path), ...each(capturesOf(file, def), ['result', ...path])] : [];
+    return def?.kind === 'defp' && own.length > 0 ? own : [...own, ...use('returned', clause, at)];
+  }
+
+  function passed(call: Call, at: Holder): readonly Part[] {
+    const { e, path, calls } = at;
+    const def = calledFunction(file, call);
+    const position = call.args.indexOf(e);
+    if (def && position >= 0) {
+      const patterns = def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, at) => positionOf(def, at, call.args.length) === position));
+      return add(each(patterns, path), at, calls.includes(call) ? calls : [...calls, call]);
+    }
+    const isTakenApart = position <= 0 && path.length === 0;
+    const results = isTakenApart ? undefined : resultsHolding(file, call, e, path);
+    const fun = call.args.at(-1);
+    const given = (position === 0 && fun !== e ? [0, 1] : []).flatMap((index) => {
+      const [way] = argumentParts(call, index, [])?.filter(([from]) => from === e) ?? [];
+      const rest = way && below(way[1], path);
+      const patterns = fun?.kind === 'fn' ? fun.clauses.map(({ patterns }) => patterns[index]) : [];
+      return rest ? [patterns.flatMap((pattern) => bind(pattern, rest, at))] : [];
+    });
+    const isKnown = given.length > 0 ? fun?.kind === 'fn' : results !== undefined;
+    return [...given.flat(), ...(results ?? []), ...(isKnown ? [] : use('operand', call, at))];
+  }
+
+  function nextOf(at: Holder): readonly Part[] {
+    const { e, path } = at;
+    const by = parentOf(file, e);
+    if (!by) return returned(e, at);
+    if (flow.stopAt?.(file, by, at)) return use('operand', by, at);
+    const same: readonly Part[] = [[by, path]];
+    switch (by.kind) {
+      case 'block':
+        return by.body.at(-1) === e ? same : [];
+      case 'if':
+        return by.condition === e ? use('test', by, at) : same;
+      case 'case':
+        return by.subject === e ? by.clauses.flatMap(({ patterns }) => bind(patterns[0], path, at)) : same;
+      case 'clause':
+        if (by.body === e) return same;
+        return by.guard === e || parentOf(file, by)?.kind === 'cond' ? use('test', by, at) : bind(e, path, at);
+      case 'match':
+        return by.value === e ? [...bind(by.pattern, path, at), ...same] : use('operand', by, at);
+      case 'arrow':
+        if (by.value !== e) return use('test', by, at);
+        return bind(by.pattern, parentOf(file, by)?.kind === 'for' && path.length > 0 ? below(['item'], path) : path, at);
+      case 'with':
+        return by.steps.includes(e) ? [] : same;
+      case 'for':
+        if (by.steps.includes(e)) return e.kind === 'match' ? [] : use('test', by, at);
+        return by.body === e ? [[by, ['item', ...path]]] : e.kind === 'pair' ? [[by, path.slice(1)]] : same;
+      case 'receive':
+        return by.after?.timeout === e ? use('operand', by, at) : same;
+      case 'cond':
+      case 'try':
+        return same;
+      case 'fn':
+        return [[by, ['result', ...path]]];
+      case 'tuple':
+      case 'pair':
+      case 'list':
+      case 'map': {
+        const [inner, place = []] = heldBy(by, e);
+        return [[by, [...place, ...(inner === e ? path : path.slice(1))]]];
+      }
+      case 'field':
+      case 'access': {
+        if (path.length === 0 || by.subject !== e) return use('operand', by, at);
+        const rest = below(by.kind === 'field' ? [`.${by.name}`] : underKey(by.key), path);
+        return rest ? [[by, rest]] : [];
+      }
+      case 'binary':
+        return by.operator === '++' && path.length > 0 ? same : use('operand', by, at);
+      case 'apply':
+        return by.fun === e && path[0] === 'result' ? [[by, path.slice(1)]] : use('operand', by, at);
+      case 'call':
+        return passed(by, at);
+      default:
+        return use('operand', by, at);
+    }
+  }
+
+  add(start, undefined, calls);
+  for (const at of holders) {
+    step();
+    if (holders.length > holderLimit || at.path.length > pathLimit) return { sinks, open, isCut: true };
+    add(nextOf(at), at, at.calls);
+  }
+  return { sinks, open, isCut: false };
+}
+
+/** Where a constructor holds a child; of `name: value` the value, under that name. */
+function heldBy(parent: Expr, child: Expr): readonly [Expr, Selectors | undefined] {
+  return child.kind === 'pair' && underKey(child.key) !== values ? [child.value, underKey(child.key)] : [child, placeIn(parent, child)];
+}
+
+/** Where the result of a library function holds the value: `resultParts`, read the other way round. */
+function resultsHolding(file: FileFacts, call: Call, e: Expr, path: Selectors): readonly Part[] | undefined {
+  if (!resultParts(file, call, path)) return undefined;
+  const [given, wanted] = path[0] === 'result' ? [returnedBy(file, e), path.slice(1)] : [[e], path];
+  const isHeld = ([from, at]: Part) =>
+    given.includes(from) && at.length === wanted.length && at.every((selector, index) => overlap(selector, wanted[index] ?? ''));
+  const places = [[], ['item'], underKey(call.args[1]), ['0/2'], ['1/2:ok'], ['item', '1/2:ok']];
+  const candidates = [0, 1, 2].flatMap((taken) => (taken > wanted.length ? [] : places.map((place) => [...place, ...wanted.slice(taken)])));
+  const held = candidates.find((candidate) => resultParts(file, call, candidate)?.some(isHeld));
+  return held ? [[call, held]] : path[0] === 'result' ? undefined : [];
+}
