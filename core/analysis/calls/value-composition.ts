@@ -5,7 +5,9 @@ import type { Expr } from '../../elixir/ir';
 import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { definitionOf, definitionsOf, inputsOf, localCallsOf, reachedFrom } from '../values/data-flow';
+import { definitionOf, definitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
+import { type Flow, parameterAt, traceBack } from '../values/flow/backward';
+import { each, everything } from '../values/flow/parts';
 import { depth } from './call-graph';
 
 export interface Makeup {
@@ -23,8 +25,14 @@ export interface Makeup {
   readonly isGiven: boolean;
 }
 
-/** A value with more parts than these is cut off, the nearest kept: asking for many values stays linear. */
-const maxParts = 300;
+/** Keys and the arguments of any call count too. Of a large value the nearest parts are kept, so that asking for many stays linear. */
+const ingredients: Flow<never> = {
+  limit: 300,
+  frames: 0,
+  stopAt: (file, e) => parameterAt(file, e)?.owner.def.callback !== undefined,
+  through: (file, e) =>
+    e.kind === 'variable' || parameterAt(file, e) ? undefined : each([...inputsOf(file, e), ...definitionsOf(file, e)], [everything]),
+};
 
 /** The arguments that calls in the file pass for a variable; undefined unless it is a parameter, or a part of one. */
 export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefined {
@@ -36,9 +44,8 @@ export function argumentsFor(file: FileFacts, e: Expr): readonly Expr[] | undefi
 
 /** Through the variables, attributes, functions and parameters of the file. */
 export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
-  let budget = maxParts;
-  const next = (e: Expr) => (budget-- > 0 ? [...inputsOf(file, e), ...definitionsOf(file, e), ...(argumentsFor(file, e) ?? [])] : []);
-  const parts = [...reachedFrom(values, next)];
+  const { visits, ends } = traceBack(file, ingredients, each(values, [everything]));
+  const parts = [...new Set(visits.map(({ e }) => e))].filter((e) => !parameterAt(file, e));
   return {
     calls: parts.flatMap((e) => ((e.kind === 'call' || e.kind === 'capture') && e.module !== undefined ? `${e.module}.${e.name}` : [])),
     modules: parts.flatMap((e) => (e.kind === 'alias' ? e.name : [])),
@@ -47,7 +54,7 @@ export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
     texts: parts.flatMap((e) =>
       e.kind === 'string' ? e.parts.filter((part) => typeof part === 'string') : e.kind === 'sigil' ? e.text : [],
     ),
-    isGiven: parts.some((e) => argumentsFor(file, e)?.length === 0),
+    isGiven: ends.some(({ kind, isSupplied }) => (kind === 'parameter' || kind === 'barrier') && !isSupplied),
   };
 }
 

@@ -77,8 +77,6 @@ const callLimit = 3;
 
 /** The name tells flows apart in the cache, so define each once, at the top level. */
 export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<Found> {
-  const finds = new Map<string, Find<unknown>>();
-
   function legsIn(file: FileFacts, [port, path]: Question): readonly Leg<Found>[] {
     const call = port.kind === 'resumed' ? file.byId[port.call] : undefined;
     const [parts, frames] =
@@ -87,17 +85,6 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
         : partsAt(file, port, path);
     return parts.length > 0 ? [legOf(file, flow, parts, frames)] : [];
   }
-
-  /** The legs in the asking file and in the others that `gather` names. */
-  function ask(file: FileFacts, question: Question, gather: (find: Find<unknown>) => readonly unknown[]): readonly Leg<Found>[] {
-    const key = `flow ${name} ${JSON.stringify(question)}`;
-    let find = finds.get(key);
-    if (!find) finds.set(key, (find = findFor(key, question)));
-    return (gather(find) as readonly Leg<Found>[]).filter((leg) => leg.file !== file.path);
-  }
-
-  // The cache knows a function by its source.
-  const findFor = (key: string, question: Question) => Object.assign((file: FileFacts) => legsIn(file, question), { toString: () => key });
 
   function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = []): Answer<Found> {
     const ways: Way<Found>[] = [{ leg: legOf(file, flow, [[e, path]], []), before: [], exit: undefined, callers: [] }];
@@ -126,11 +113,9 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
         if (asked.has(key)) continue;
         asked.add(key);
         const own = (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question) : [];
-        const others = ask(file, question, (find) => {
-          if (!caller) return gatherFor(code, port, find);
-          return caller.file === file.path ? [] : code.gatherIn(caller.file, find);
-        });
-        const legs = [...own, ...others.filter((other) => other.file !== leg.file)];
+        const find = findNamed(name, question, legsIn);
+        const others = !caller ? gatherFor(code, port, find) : caller.file === file.path ? [] : code.gatherIn(caller.file, find);
+        const legs = [...own, ...(others as Leg<Found>[]).filter((other) => other.file !== leg.file && other.file !== file.path)];
         if (legs.length === 0 && !end.isSupplied) ends.add(end.kind);
         for (const leg of legs) ways.push({ leg, before: [...before, ...end.path], exit: exit ?? exprOf(end), callers: next });
       }
@@ -140,6 +125,23 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
   }
 
   return { into };
+}
+
+const finds = new Map<string, Find<unknown>>();
+/** Questions name offsets, so an editor makes new ones with every keystroke. */
+const findLimit = 10_000;
+
+/** A question to a file, as a function that the cache can record: it knows a function by its source. */
+export function findNamed<Asked>(
+  name: string,
+  question: Asked,
+  answer: (file: FileFacts, question: Asked) => readonly unknown[],
+): Find<unknown> {
+  const key = `flow ${name} ${JSON.stringify(question)}`;
+  const find = finds.get(key) ?? (Object.assign((file: FileFacts) => answer(file, question), { toString: () => key }) as Find<unknown>);
+  if (finds.size > findLimit) finds.clear();
+  finds.set(key, find);
+  return find;
 }
 
 function legOf<Found>(file: FileFacts, flow: Flow<Found>, parts: readonly Part[], frames: readonly Frame[]): Leg<Found> {

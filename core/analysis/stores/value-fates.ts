@@ -1,15 +1,16 @@
 /** What becomes of a value that was read: whether a decision depends on it, or it is only reported. */
 
-import { ancestorsOf, collect, type FileFacts, type FunctionDef, functionClauseOf, isInGuard, parentOf } from '../../elixir/facts';
-import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
-import { step } from '../../elixir/step-budget';
+import { ancestorsOf, collect, type FileFacts, functionClauseOf, isInGuard } from '../../elixir/facts';
+import { type Call, callsBelow, descendants, type Expr, isAtom } from '../../elixir/ir';
 import type { Place, Range } from '../../text/positions';
-import { type CallSite, calleesOf, callersOfFunction, depth, placeOf } from '../calls/call-graph';
-import { perFunction } from '../summaries/descriptions';
+import { type CallSite, placeOf } from '../calls/call-graph';
+import { defineOnward } from '../solver/flow-onward';
 import type { Code } from '../summaries/project-code';
-import { plain, type Summary } from '../summaries/summary';
-import { bindingAt, usesOf } from '../values/bindings';
+import { plain } from '../summaries/summary';
+import { bindingAt } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
+import { boundIn, type Onward, traceForward, type Use } from '../values/flow/forward';
+import type { Part } from '../values/flow/parts';
 import { hasWord } from '../values/name-words';
 
 export interface Fate {
@@ -23,49 +24,13 @@ export interface Fate {
   escapes?: true;
 }
 
-/** The same within one function. */
-interface Flow extends Fate {
-  isReturned?: true;
-  readonly passed: { readonly calls: string; readonly arity: number; readonly index: number; readonly start: number }[];
-}
+const reachOf = defineOnward<Fate>('fates', { to: fateAt });
 
 /** The fate of what a call returns, in its callers and in what it is handed to. The calls in `writes` store it again. */
 export function fateOf(code: Code, read: CallSite, writes: readonly CallSite[]): Fate {
-  const fate: Fate = {};
-  const written = new Set(writes.map((write) => `${write.function.path} ${placeOf(write).range.start}`));
-  const seen = new Set<Flow>();
-  const resultAt = (site: CallSite) =>
-    code.gatherIn(site.function.path, resultFlowsIn).find(({ start }) => start === placeOf(site).range.start)?.flow;
-  const follow = (flow: Flow | undefined, fn: Summary, hops: number, isHandedIn = false): void => {
-    step();
-    if (!flow || hops < 0) fate.escapes = true;
-    if (!flow || hops < 0 || seen.has(flow)) return;
-    seen.add(flow);
-    const { passed, isReturned, ...own } = flow;
-    Object.assign(fate, own, { ...fate });
-    for (const { calls, arity, index, start } of passed) {
-      if (written.has(`${fn.path} ${start}`)) continue;
-      const callees = calleesOf(code, { calls, arity, within: fn.module });
-      if (callees.length === 0) fate.escapes = true;
-      for (const callee of callees) {
-        const flows = code.gatherIn(callee.path, parameterFlowsIn).find((each) => isOf(callee, each));
-        follow(flows?.data[index], callee, hops - 1, true);
-      }
-      follow(code.gatherIn(fn.path, resultFlowsIn).find((each) => each.start === start)?.flow, fn, hops, isHandedIn);
-    }
-    // What a function returns of its argument is followed where it is called.
-    if (!isReturned || isHandedIn) return;
-    if (fn.behaviour !== undefined && fn.name === 'handle_call') fate.escapes = true;
-    for (const caller of callersOfFunction(code, fn)) follow(resultAt(caller), caller.function, hops - 1);
-  };
-  follow(resultAt(read), read.function, depth + 1);
-  return fate;
+  const { sinks, isOpen } = reachOf(code, placeOf(read), writes.map(placeOf));
+  return Object.assign(isOpen ? { escapes: true as const } : {}, ...[...sinks].reverse());
 }
-
-const isOf = (
-  fn: Summary,
-  { module, name, arity }: { readonly module: string | undefined; readonly name: string; readonly arity: number },
-) => fn.module === module && fn.name === name && fn.arity === arity;
 
 /** Where the project decides by a field of that name, of whichever row. */
 export const decisionByField = (code: Code, field: string): Place | undefined =>
@@ -75,35 +40,24 @@ const decidingFieldsIn = (file: FileFacts) =>
   collect(file.exprs, (e) => {
     const name =
       e.kind === 'field' ? e.name : e.kind === 'pair' && e.key.kind === 'atom' && bindingAt(file, e.value) ? e.key.value : undefined;
-    const at = name === undefined ? undefined : flowFrom(file, e.kind === 'pair' ? usesIn(file, e.value) : [e], true).decides;
-    return name !== undefined && at ? [{ name, at }] : [];
+    if (name === undefined) return [];
+    const { sinks } = traceForward(file, ofField, e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]], [undefined]);
+    return sinks.flatMap(({ found: { decides } }) => (decides ? { name, at: decides } : [])).slice(0, 1);
   });
 
-const resultFlowsIn = (file: FileFacts) =>
-  collect(file.exprs, (e) => (e.kind === 'call' && !isPlain(e) ? [{ start: e.callee.start, flow: flowFrom(file, [e]) }] : []));
-
-const parameterFlowsIn = (file: FileFacts) =>
-  perFunction(file, ({ arity, clauses }: FunctionDef) =>
-    Array.from({ length: arity }, (_, index): Flow => {
-      const patterns = clauses.flatMap(({ clause }) => clause.patterns[index] ?? []);
-      const literal = patterns.find(testsValue);
-      const flow = flowFrom(
-        file,
-        patterns.flatMap((pattern) => usesIn(file, pattern)),
-      );
-      return literal ? { ...flow, decides: placeIn(file, literal.range) } : flow;
-    }),
-  );
+/** A field that is tested for `nil` or matched decides nothing about its number. */
+const ofField: Onward<Fate> = {
+  to(file, use) {
+    const { kind, by, e } = use;
+    if (kind === 'test' || kind === 'pattern') return kind === 'test' ? [] : boundIn(file, by);
+    // `limit - row.used` is what is left, wherever that is compared.
+    return by.kind === 'binary' && by.operator === '-' && by.right === e ? { decides: placeIn(file, by.range) } : fateAt(file, use);
+  },
+};
 
 const isPlain = ({ module }: Call): boolean => module !== undefined && (plain.has(module) || /^:(?:math|lists|maps|erlang)$/.test(module));
 
 const placeIn = ({ path }: FileFacts, { start, end }: Range): Place => ({ path, range: { start, end } });
-
-const usesIn = (file: FileFacts, pattern: Expr): readonly Expr[] =>
-  [...descendants(pattern)].flatMap((e) => {
-    const binding = bindingAt(file, e);
-    return binding ? usesOf(file, binding) : [];
-  });
 
 /** `0 ->`, `[{_, 0}] ->`, `true ->`. */
 const testsValue = (pattern: Expr): boolean =>
@@ -114,79 +68,28 @@ const reports = ({ module = '', name }: Call): boolean =>
 
 const shows = ({ name }: Call): boolean => /^(?:json|text|html|render|assign|send_resp|push)$/.test(name);
 
-/** More expressions than these are not followed. */
-const maxReached = 200;
-
-/** A field that is tested for `nil` or matched decides nothing about its number. */
-function flowFrom(file: FileFacts, start: readonly Expr[], isOfField = false): Flow {
-  const flow: Flow = { passed: [] };
-  const reached = new Set(start);
-  const decidedBy = (test: Expr): readonly Expr[] => {
+function fateAt(file: FileFacts, { kind, by, e }: Use): Fate | readonly Part[] | undefined {
+  const decidedBy = (test: Expr): Fate | readonly Part[] => {
     const branch = harmlessBranchOn(file, test);
-    if (!branch) flow.decides ??= placeIn(file, test.range);
-    return branch ? [branch] : [];
+    return branch ? [[branch, []]] : { decides: placeIn(file, test.range) };
   };
-  const matched = (patterns: readonly Expr[]): readonly Expr[] => {
-    const literal = isOfField ? undefined : patterns.find(testsValue);
-    if (literal) flow.decides ??= placeIn(file, literal.range);
-    return patterns.flatMap((pattern) => usesIn(file, pattern));
-  };
-  const after = (e: Expr): readonly Expr[] => {
-    const parent = parentOf(file, e);
-    if (!parent || parent === functionClauseOf(file, e)?.clause) {
-      flow.isReturned = true;
-      return [];
-    }
-    switch (parent.kind) {
-      case 'match':
-        return [...matched([parent.pattern]), parent];
-      case 'arrow':
-        return matched([parent.pattern]);
-      case 'case':
-        return parent.subject === e ? matched(parent.clauses.flatMap(({ patterns }) => patterns)) : [parent];
-      case 'block':
-        return parent.body.at(-1) === e ? [parent] : [];
-      case 'if':
-        return parent.condition !== e ? [parent] : isOfField ? [] : decidedBy(e);
-      case 'clause':
-        return parent.body === e ? [parent] : [];
-      case 'binary':
-        // `limit - row.used` is what is left, wherever that is compared.
-        if (isOfField && parent.operator === '-' && parent.right === e) flow.decides ??= placeIn(file, parent.range);
-        if (!/^(?:[<>]=?|[=!]==?|in)$/.test(parent.operator)) return [parent];
-        return [parent.left, parent.right].some((side) => side.kind === 'atom' && side.value === 'nil') ? [] : decidedBy(parent);
-      case 'call':
-        return afterCall(parent, e);
-      case 'apply':
-        flow.escapes = true;
-        return [];
-      default:
-        return [parent];
-    }
-  };
-  const afterCall = (call: Call, e: Expr): readonly Expr[] => {
-    if (call.name.startsWith('is_')) return [];
-    if (/^(?:compare|lt\?|gt\?|gte\?|lte\?|negative\?|positive\?)$/.test(call.name)) return decidedBy(call);
-    if (reports(call)) flow.reported ??= placeIn(file, call.callee);
-    else if (shows(call)) flow.shown ??= placeIn(file, call.callee);
-    else if (call.name === 'send') flow.escapes = true;
-    // `Enum.map(rows, fn {_, count} -> … end)`
-    else if (isPlain(call))
-      return [
-        call,
-        ...call.args.flatMap((arg) => (arg.kind === 'fn' && arg !== e ? matched(arg.clauses.flatMap(({ patterns }) => patterns)) : [])),
-      ];
-    else {
-      const calls = call.module === undefined ? call.name : `${call.module}.${call.name}`;
-      flow.passed.push({ calls, arity: call.args.length, index: call.args.indexOf(e), start: call.callee.start });
-    }
-    return [];
-  };
-  for (const e of reached) {
-    if (reached.size > maxReached) return { ...flow, escapes: true };
-    for (const next of after(e)) reached.add(next);
-  }
-  return flow;
+  if (kind === 'test') return by.kind === 'if' ? decidedBy(e) : [];
+  if (kind === 'pattern') return testsValue(by) ? { decides: placeIn(file, by.range) } : boundIn(file, by);
+  if (kind === 'returned') return functionClauseOf(file, by)?.def.callback?.endsWith('.handle_call/3') ? { escapes: true } : undefined;
+  if (by.kind === 'binary' && /^(?:[<>]=?|[=!]==?|in)$/.test(by.operator))
+    return isAtom(by.left, 'nil') || isAtom(by.right, 'nil') ? [] : decidedBy(by);
+  if (by.kind !== 'call') return by.kind === 'apply' ? undefined : [[by, []]];
+  if (by.name.startsWith('is_')) return [];
+  if (/^(?:compare|lt\?|gt\?|gte\?|lte\?|negative\?|positive\?)$/.test(by.name)) return decidedBy(by);
+  if (reports(by) || shows(by)) return { [reports(by) ? 'reported' : 'shown']: placeIn(file, by.callee) };
+  if (by.name === 'send' || !isPlain(by)) return undefined;
+  // `Enum.map(rows, fn {_, count} -> … end)`
+  return [
+    [by, []],
+    ...by.args
+      .flatMap((arg) => (arg.kind === 'fn' && arg !== e ? arg.clauses.flatMap(({ patterns }) => patterns) : []))
+      .map((each): Part => [each, []]),
+  ];
 }
 
 /** The `if` that a test is for, where its branches only compute a number or report: `if count > 0, do: total / count, else: 0`. */

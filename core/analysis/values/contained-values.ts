@@ -1,37 +1,30 @@
 /** What a value carries inside: through constructors and variables, down to the expressions that are put into it. */
 
 import type { FileFacts } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { children } from '../../elixir/ir';
-import { functionsThat } from '../../libraries/functions';
-import { branchEndsOf, definitionOf, reachedFrom } from './data-flow';
+import { calledName, type Expr } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
+import { branchEndsOf, definitionOf } from './data-flow';
+import { type Flow, traceBack } from './flow/backward';
+import { everything } from './flow/parts';
 
-const constructors: ReadonlySet<string> = new Set([
-  'Map.put',
-  'Map.new',
-  'Map.merge',
-  'Map.put_new',
-  'Keyword.put',
-  'Keyword.merge',
-  'Kernel.struct',
-  'Kernel.struct!',
-  'Kernel.inspect',
-  'Kernel.to_string',
-  'Integer.to_string',
-  'Enum.concat',
-  ...functionsThat('encodes'),
-  ':erlang.term_to_binary',
-]);
+const constructing =
+  /^(?:(?:Map|Keyword)\.(?:put|put_new|new|merge)|Kernel\.(?:struct!?|inspect|to_string)|Integer\.to_string|Enum\.concat|:erlang\.term_to_binary)$/;
+
+const isOpened = (e: Expr): boolean =>
+  e.kind === 'call'
+    ? constructing.test(calledName(e)) || doesAny(e, 'encodes')
+    : /^(?:tuple|list|pair|map|string)$/.test(e.kind) || !!branchEndsOf(e);
+
+/** The source is the use of a variable, and what is found its definition. */
+const contents: Flow<Expr> = {
+  from(file, e) {
+    const made = e.kind === 'variable' ? definitionOf(file, e) : e;
+    return !isOpened(made) && made;
+  },
+  through: (file, e) => (e.kind === 'variable' ? [[definitionOf(file, e), [everything]]] : undefined),
+};
 
 /** The expressions that end up inside the value of `e`: elements of its tuples, lists and maps, wherever they are put together in the function. */
-export function containedIn(file: FileFacts, e: Expr): readonly Expr[] {
-  const made = (at: Expr): Expr => (at.kind === 'variable' ? definitionOf(file, at) : at);
-  const ends = [...reachedFrom([e], (at) => partsOf(made(at)) ?? [])].filter((at) => !partsOf(made(at)));
-  return [...new Map(ends.map((at) => [made(at), at])).values()];
-}
-
-function partsOf(e: Expr): readonly Expr[] | undefined {
-  if (e.kind === 'pair') return [e.value];
-  if (e.kind === 'call') return constructors.has(`${e.module}.${e.name}`) ? e.args : undefined;
-  return /^(?:tuple|list|map|string)$/.test(e.kind) ? children(e) : branchEndsOf(e);
-}
+export const containedIn = (file: FileFacts, e: Expr): readonly Expr[] => [
+  ...new Map(traceBack(file, contents, [[e, [everything]]]).sources.map(({ found, at }) => [found, at.e])).values(),
+];

@@ -1,8 +1,7 @@
-import { bindingAt, usesOf } from '../../analysis/values/bindings';
-import { localCallsOf, resultsOf } from '../../analysis/values/data-flow';
+import { traceForward } from '../../analysis/values/flow/forward';
 import { clockOf } from '../../analysis/values/known-functions';
 import { originsOf } from '../../analysis/values/origins';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef } from '../../elixir/facts';
 import { type Call, conditionOf, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
@@ -72,19 +71,11 @@ function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
 }
 
 /** Whether all that is done with the value is to call it: a module from the configuration, as much a part of the release as the code is. */
-function choosesModule(file: FileFacts, e: Expr, seen = new Set<number>()): boolean {
-  if (seen.has(e.id)) return true;
-  seen.add(e.id);
-  const parent = parentOf(file, e);
-  if (parent?.kind === 'call') return parent.receiver === e;
-  if (parent?.kind === 'match' && parent.value === e && parent.pattern.kind === 'variable') {
-    const binding = bindingAt(file, parent.pattern);
-    return binding !== undefined && usesOf(file, binding).every((use) => choosesModule(file, use, seen));
-  }
-  const clause = functionClauseOf(file, e);
-  if (!clause || !resultsOf(clause.clause.body).includes(e)) return false;
-  const callers = localCallsOf(file, clause.def);
-  return callers.length > 0 && callers.every((caller) => choosesModule(file, caller, seen));
+function choosesModule(file: FileFacts, e: Expr): boolean {
+  const { sinks, open } = traceForward(file, { to: (_file, use) => (use.by.kind === 'call' && use.by.receiver === use.e) || undefined }, [
+    [e, []],
+  ]);
+  return sinks.length > 0 && open.every(({ kind, by }) => kind === 'returned' && by === functionClauseOf(file, e)?.clause);
 }
 
 function reason(call: Call): string | undefined {

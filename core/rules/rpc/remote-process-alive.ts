@@ -1,4 +1,5 @@
-import { placeOf, runnersOf } from '../../analysis/calls/call-graph';
+import { runnersOf } from '../../analysis/calls/call-graph';
+import type { Source } from '../../analysis/solver/flow';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, sameValue } from '../../analysis/values/data-flow';
 import { mayComeFrom, originsOf } from '../../analysis/values/origins';
@@ -10,8 +11,7 @@ import type { Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startsOf } from '../../project/sites';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
-import { clusterSourceOf, handedIn } from './analysis/found-processes';
-import { isSentProcess } from './analysis/sent-processes';
+import { foundProcesses, isSentProcess } from './analysis/found-processes';
 import { onOwnNodeSuggestions } from './edits/remote-pid';
 
 /** Functions that raise for a process of another node. */
@@ -37,12 +37,12 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const isLocal = (source: Call | undefined) => project && source?.module === hordeRegistry && areRegistriesAlone(project);
+    const isLocal = (source: Source<string> | undefined) => project && source?.found === hordeRegistry && areRegistriesAlone(project);
     for (const call of callsTo(file, [...raising, terminating])) {
       const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
       if (!pid || runnersOf(file, call).includes('rescue') || tellsNodesApart(file, call)) continue;
       if (call.name === 'terminate_child' && !isLocalName(file, call.args[0])) continue;
-      const source = clusterSourceOf(code, file, pid);
+      const [source] = foundProcesses.into(file, pid, code).sources;
       const evidence = source ? found(source) : evidenceFor(file, pid, project);
       if (!evidence || isLocal(source) || (call.name === 'terminate_child' && mayBeOfHorde(file, call, project))) continue;
       yield {
@@ -57,7 +57,9 @@ export default {
       const parent = parentOf(file, capture);
       const list = parent?.kind === 'call' && parent.module === 'Enum' ? parent.args[0] : undefined;
       const source =
-        list && list !== capture && !runnersOf(file, capture).includes('rescue') ? clusterSourceOf(code, file, list) : undefined;
+        list && list !== capture && !runnersOf(file, capture).includes('rescue')
+          ? foundProcesses.into(file, list, code, ['item']).sources[0]
+          : undefined;
       if (source && !isLocal(source) && !tellsNodesApart(file, capture))
         yield {
           range: capture.range,
@@ -93,7 +95,7 @@ function mayBeOfHorde(file: FileFacts, { args: [supervisor] }: Call, project: Pr
 }
 
 /** Few tasks are started from another node, so that `$callers` seldom names one. */
-const weightOf = (source: Call | undefined) => (source?.module === 'Process' ? { severity: 'info' as const } : {});
+const weightOf = (source: Source<string> | undefined) => (source?.found === 'Process' ? { severity: 'info' as const } : {});
 
 function message({ module, name }: Call | Capture, arity: number): string {
   const written = `\`${module}.${name}/${arity}\``;
@@ -105,13 +107,11 @@ function message({ module, name }: Call | Capture, arity: number): string {
   return `Possibly remote pid: ${written} raises for a process on another node. ${instead}`;
 }
 
-const found = (source: Call): Related => ({ message: 'This lookup returns pids from any node.', range: source.callee });
+const found = ({ at }: Source<string>): Related => ({ message: 'This lookup returns pids from any node.', ...at });
 
 function evidenceFor(file: FileFacts, pid: Expr, project: ProjectFacts | undefined): Related | undefined {
   const broadcast = broadcastOf(file, pid, project);
   if (broadcast) return broadcast;
-  const caller = project?.hasSigns === false ? undefined : handedIn(codeAround(file, project), file, pid);
-  if (caller) return { message: 'A pid from any node is passed in here.', ...placeOf(caller) };
   const module = moduleOf(file, pid);
   const registration = module && ownRegistration(file, module);
   if (registration && !keepsData(file, registration.at) && isSentProcess(file, pid)) {

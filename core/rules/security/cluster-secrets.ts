@@ -119,7 +119,7 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
     const argument = call.args[index];
     const source = argument && untrustedSource(file, argument);
     const what = index === 0 ? 'node' : position === 0 ? 'module' : 'function';
-    return source ? [{ argument, source, what } as const] : [];
+    return source && source.found !== 'signed' ? [{ argument, source, what } as const] : [];
   });
   const [first] = named;
   if (!first) return;

@@ -3,7 +3,7 @@ import { callsTo, collect, type FileFacts, onceFor } from '../../elixir/facts';
 import { arrowValuesOf, type Expr, isAtom } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import type { Rule } from '../../lint/rule';
-import { signedSource, type Untrusted, untrustedSource } from './analysis/untrusted';
+import { type Entry, untrustedSource } from './analysis/untrusted';
 import { decodeSafely, withSafeDecoder } from './edits/decoder';
 
 export default {
@@ -19,15 +19,15 @@ export default {
     for (const call of callsTo(file, [':erlang.binary_to_term/1', ':erlang.binary_to_term/2'])) {
       const [bytes, options] = call.args;
       const isSafe = options?.kind === 'list' && options.items.some((item) => isAtom(item, 'safe'));
-      const source = bytes && (untrustedSource(file, bytes) ?? (isSafe ? undefined : signedSource(file, bytes)));
-      if (!source || (source.from === 'socket' && isClient(file))) continue;
+      const source = bytes && untrustedSource(file, bytes, context.project?.code);
+      if (!source || (source.found === 'signed' && isSafe) || (source.found === 'socket' && isClient(file))) continue;
       const fix = decodeSafely(context, call, isSafe);
       yield {
         range: call.callee,
-        message: messageFor(source, isSafe),
+        message: messageFor(source.found, isSafe),
         ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
-        ...((source.from === 'signed' || source.from === 'queue') && { severity: 'info' as const }),
-        related: [{ message: 'The untrusted data enters here.', range: source.at.range }],
+        ...((source.found === 'signed' || source.found === 'queue') && { severity: 'info' as const }),
+        related: [{ message: 'The untrusted data enters here.', ...source.at }],
         ...(fix ? { fix } : { suggestions: () => withSafeDecoder(file, context.project, call) }),
       };
     }
@@ -49,7 +49,7 @@ const isClient = (file: FileFacts): boolean =>
   callsTo(file, [':gen_tcp.connect', ':ssl.connect']).length > 0 &&
   callsTo(file, [':gen_tcp.accept', ':ssl.handshake', ':gen_udp.open']).length === 0;
 
-function messageFor({ from }: Untrusted, isSafe: boolean): string {
+function messageFor(from: Entry, isSafe: boolean): string {
   if (from === 'signed')
     return `Unsafe deserialization of signed data: anyone who obtains the key can run code here. Use \`${decoder}/2\`.`;
   return isSafe

@@ -13,7 +13,7 @@ import {
 import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import { bindingOf } from '../bindings';
-import { branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf } from '../data-flow';
+import { branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf, partOf } from '../data-flow';
 import { answersOf } from '../result-branches';
 import { argumentParts, resultParts, returnedBy } from './containers';
 import { below, each, everything, isWildcard, type Part, patternAround, placeIn, type Selectors, underKey, values, within } from './parts';
@@ -105,12 +105,16 @@ const defaultOf = (def: FunctionDef, index: number): Expr | undefined =>
   def.clauses.find(({ defaults }) => defaults.has(index))?.defaults.get(index);
 
 /** Which of so many arguments a parameter gets; -1 where it has its default. The last defaults are left out first. */
-export function positionOf(def: FunctionDef, index: number, arity: number): number {
+function positionOf(def: FunctionDef, index: number, arity: number): number {
   if (arity === def.arity) return index;
   const all = Array.from({ length: def.arity }, (_, at) => at);
   const omitted = all.filter((at) => defaultOf(def, at)).slice(arity - def.arity);
   return all.filter((at) => !omitted.includes(at)).indexOf(index);
 }
+
+/** The pattern, in each clause, that gets the argument at `position`. */
+export const parametersAt = (def: FunctionDef, position: number, arity: number): readonly Expr[] =>
+  def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, index) => positionOf(def, index, arity) === position));
 
 /** What a file passes into a port, and the frame in which that stands. */
 export function partsAt(file: FileFacts, port: Port, path: Selectors): readonly [readonly Part[], Frame[]] {
@@ -270,7 +274,9 @@ class Tracer<Found> {
     const [pattern, way] = patternAround(this.file, binding.at);
     const path = [...way, ...at.path];
     const holder = clause && parentOf(this.file, clause);
-    if (source.from === 'value') return [[source.expr, path]];
+    // Of a list that is written out, a pattern takes the item at its position.
+    const written = source.from === 'value' && partOf(source.expr, source.path);
+    if (source.from === 'value') return [written ? [written, at.path] : [source.expr, path]];
     if (source.from === 'accumulator') {
       return each([source.initial, ...(holder && 'clauses' in holder ? holder.clauses.map(({ body }) => body) : [])], path);
     }

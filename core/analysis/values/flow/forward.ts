@@ -5,7 +5,7 @@ import { type Call, children, type Expr } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import { usesOfPattern } from '../bindings';
 import { calledFunction, capturesOf, localCallsOf } from '../data-flow';
-import { positionOf } from './backward';
+import { parametersAt } from './backward';
 import { argumentParts, resultParts, returnedBy } from './containers';
 import { below, each, overlap, type Part, placeIn, type Selectors, underKey, values } from './parts';
 
@@ -48,7 +48,12 @@ export const boundIn = (file: FileFacts, pattern: Expr): readonly Part[] =>
   pattern.kind === 'variable' ? each(usesOfPattern(file, pattern), []) : children(pattern).flatMap((part) => boundIn(file, part));
 
 /** `start` may also be the pattern of a parameter. */
-export function traceForward<Found>(file: FileFacts, flow: Onward<Found>, start: readonly Part[], calls: Holder['calls'] = []): Uses<Found> {
+export function traceForward<Found>(
+  file: FileFacts,
+  flow: Onward<Found>,
+  start: readonly Part[],
+  calls: Holder['calls'] = [],
+): Uses<Found> {
   const [holders, seen]: [Holder[], Set<string>] = [[], new Set()];
   const [sinks, open]: [{ found: Found; at: Use }[], Use[]] = [[], []];
 
@@ -94,8 +99,7 @@ export function traceForward<Found>(file: FileFacts, flow: Onward<Found>, start:
     const def = calledFunction(file, call);
     const position = call.args.indexOf(e);
     if (def && position >= 0) {
-      const patterns = def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, at) => positionOf(def, at, call.args.length) === position));
-      return add(each(patterns, path), at, calls.includes(call) ? calls : [...calls, call]);
+      return add(each(parametersAt(def, position, call.args.length), path), at, calls.includes(call) ? calls : [...calls, call]);
     }
     const isTakenApart = position <= 0 && path.length === 0;
     const results = isTakenApart ? undefined : resultsHolding(file, call, e, path);

@@ -4,6 +4,8 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { everything, type Part } from '../../../analysis/values/flow/parts';
+import { storedBy } from '../../../analysis/values/flow/places';
 import {
   callsIn,
   callsTo,
@@ -20,8 +22,6 @@ import { atomOrTagOf, type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
-import { everything, type Part } from '../../../analysis/values/flow/parts';
-import { storedBy } from '../../../analysis/values/flow/places';
 import { isStandard, type Trace, traceAll } from './time-flow';
 
 /** The readings that these values hold, at any depth. */
@@ -77,7 +77,10 @@ export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file
  * `grant` and `valid?`, and pass them back.
  */
 const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
-  const stores = isProcess(module) || module.functions.some(({ callback }) => callback) || callsIn(file, module).some((call) => storedBy(file, call).length > 0);
+  const stores =
+    isProcess(module) ||
+    module.functions.some(({ callback }) => callback) ||
+    callsIn(file, module).some((call) => storedBy(file, call).length > 0);
   return stores ? module.functions.filter(({ kind }) => kind === 'def').flatMap(({ clauses }) => clauses) : [];
 });
 

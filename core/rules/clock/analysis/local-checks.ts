@@ -1,10 +1,10 @@
 /** Checks of a wall-clock time that the module itself recorded and that stays on its node. */
 
+import { everything, type Part } from '../../../analysis/values/flow/parts';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { differencesIn, isReading, isWallElapsed } from './clocks';
-import { everything, type Part } from '../../../analysis/values/flow/parts';
 import { escapes, isShared, readingsReturnedBy } from './escapes';
 import { decidesLease, isCredential } from './lease-words';
 import { decidesLiveness } from './liveness';

@@ -2,15 +2,15 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
+import { resultParts } from '../../../analysis/values/flow/containers';
+import { everything, type Part, unnamed } from '../../../analysis/values/flow/parts';
+import { placeRead, storedBy } from '../../../analysis/values/flow/places';
 import { addToGroup, collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
-import { everything, type Part, unnamed } from '../../../analysis/values/flow/parts';
-import { resultParts } from '../../../analysis/values/flow/containers';
 import { passedOutReadings, returnedReadings } from './escapes';
-import { placeRead, storedBy } from '../../../analysis/values/flow/places';
 import { rowsOf } from './match-specs';
 import { convertsShiftedDate, isDuration, isRecorded, isStandard, publicResultsOf, type Trace, traceAll, traceOf } from './time-flow';
 
@@ -133,8 +133,7 @@ function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
       if (convertsShiftedDate(e)) return [];
       if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time', 'sets field') || (e.local && e.name === 'assign'))
         return [];
-      if (e.module === ':ets')
-        return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, e, [unnamed]) : updated(e);
+      if (e.module === ':ets') return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, e, [unnamed]) : updated(e);
       return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
     }
     default:

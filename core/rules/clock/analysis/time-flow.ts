@@ -8,7 +8,16 @@ import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type End, type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
-import { accessPathOf, each, everything, isWildcard, type Part, type Selectors, underKey, within } from '../../../analysis/values/flow/parts';
+import {
+  accessPathOf,
+  each,
+  everything,
+  isWildcard,
+  type Part,
+  type Selectors,
+  underKey,
+  within,
+} from '../../../analysis/values/flow/parts';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, groupBy, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
@@ -204,7 +213,9 @@ class TimeFlow implements Flow<never> {
     // A date with another minute or second is not the time that was read.
     if (path.length === 0 && calledName(call) === 'Map.put') return this.end('isUnknown');
     if (calledName(call) === 'GenServer.call') return this.end('isExternal');
-    return path[0] === everything && /^:ets\.select/.test(calledName(call)) ? [...this.end('isUnknown'), ...selectedBy(file, call)] : undefined;
+    return path[0] === everything && /^:ets\.select/.test(calledName(call))
+      ? [...this.end('isUnknown'), ...selectedBy(file, call)]
+      : undefined;
   }
 }
 
@@ -214,7 +225,8 @@ const lastFieldIn = (path: Selectors): number => path.map((selector) => selector
 function isUnderTextKey(file: FileFacts, e: Expr): boolean {
   const at = bindingOf(file, e)?.at;
   const holder = at ? parentOf(file, at) : e;
-  if (holder?.kind === 'call') return /^Map\.(?:get|fetch!?)$/.test(calledName(holder)) && holder === e && holder.args[1]?.kind === 'string';
+  if (holder?.kind === 'call')
+    return /^Map\.(?:get|fetch!?)$/.test(calledName(holder)) && holder === e && holder.args[1]?.kind === 'string';
   return (holder?.kind === (at ? 'pair' : 'access') && 'key' in holder && holder.key.kind === 'string') === true;
 }
 

@@ -1,89 +1,38 @@
-/** Processes that are found in the whole cluster, and handed on by functions of the project. */
+/** Processes that may be on any node: those that are found in the whole cluster, and those that a process was told of. */
 
-import { type CallSite, callersOfFunction, stepAt, summaryAround } from '../../../analysis/calls/call-graph';
-import { gatherNamed } from '../../../analysis/summaries/descriptions';
-import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
-import { definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, functionsIn } from '../../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
-import { step } from '../../../elixir/step-budget';
+import { defineFlow } from '../../../analysis/solver/flow';
+import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
+import { each } from '../../../analysis/values/flow/parts';
+import { tagIn } from '../../../analysis/values/flow/places';
+import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { libraryFunctions } from '../../../libraries/functions';
 import { lookupOf, tellsNodesApart } from '../../../project/usage/cluster-names';
 
-/** Functions that hand on what their first argument holds. */
-const handing = /^(?:Enum|Stream|List|Keyword|Map)\.|^Kernel\.(?:hd|elem|then|tap)$/;
+/** What is found is the module that searches. A function that asks where a process is hands on only what its callers can use. */
+export const foundProcesses = defineFlow<string>('processes of any node', {
+  crosses: ['result', 'caller', 'argument'],
+  stopAt: (file, e) => functionClauseOf(file, e) !== undefined && tellsNodesApart(file, e),
+  from: (file, e) => e.kind === 'call' && isSearch(file, e) && e.module,
+  beyond: (_file, { at: { e } }) =>
+    e.kind === 'call' && /^(?:Enum|Stream|List|Keyword|Map)$/.test(e.module ?? '') ? each([e.args[0]], []) : undefined,
+});
 
-/** The calls from whose answers the value is taken. */
-function* takenFrom(file: FileFacts, e: Expr): Iterable<Call> {
-  const parts = new Set([e]);
-  for (const at of parts) {
-    step();
-    let next = resultsOf(at);
-    const source = bindingOf(file, at)?.source;
-    if (source?.from === 'value' || source?.from === 'element') next = [source.expr];
-    else if (at.kind === 'tuple' && tagOf(at) === 'ok') next = at.items.slice(1, 2);
-    else if (at.kind === 'for') next = [at.body];
-    else if (at.kind === 'call' && handing.test(calledName(at))) next = at.args.slice(0, 1);
-    else if (at.kind === 'call') {
-      const bodies = definitionsOf(file, at);
-      if (bodies.length === 0) yield at;
-      else if (!bodies.some((body) => tellsNodesApart(file, body))) next = bodies;
-    }
-    for (const each of next) parts.add(each);
-  }
+function isSearch(file: FileFacts, call: Call): boolean {
+  const { does, remoteWith, remotePids } = libraryFunctions.get(calledName(call)) ?? {};
+  if (remoteWith ? call.args.some((arg) => isAtom(arg, remoteWith)) : does === 'finds processes') return true;
+  // `Process.get(:"$callers")` is who started a task, also on another node.
+  return remotePids || lookupOf(file, call) !== undefined || (calledName(call) === 'Process.get' && isAtom(call.args[0], '$callers'));
 }
 
-/** Of a function that does not ask where a process is. */
-interface Handing {
-  readonly name: string;
-  readonly finds: boolean;
-  /** The functions whose answers it hands on. */
-  readonly from: readonly string[];
-}
+/** A part of what `handle_call`, `handle_cast` or `handle_info` is given; not of what the runtime itself tells. */
+const messages: Flow<true> = {
+  from(file, e, path) {
+    const { owner, index = 0 } = parameterAt(file, e) ?? {};
+    if (!owner || path.length === 0 || /^[A-Z]+$/.test(tagIn(owner.clause.patterns[0]))) return false;
+    return /\.handle_(?:call\/3|cast\/2|info\/2)$/.test(owner.def.callback ?? '') && index < owner.def.arity - 1;
+  },
+};
 
-const handingsIn = (file: FileFacts): readonly Handing[] =>
-  functionsIn(file).flatMap(({ module, name, clauses }) => {
-    if (clauses.some(({ clause }) => tellsNodesApart(file, clause.body))) return [];
-    const calls = clauses.flatMap(({ clause }) => [...takenFrom(file, clause.body)]);
-    return { name: `${module.name}.${name}`, finds: calls.some((call) => isSearch(file, call)), from: calls.map(calledName) };
-  });
-
-const handingsOf = (code: Code, name: string): readonly Handing[] => gatherNamed(code, name, handingsIn);
-
-/** Whether the function answers with processes of any node. */
-function finds(code: Code, first: string): boolean {
-  const names = new Set([first]);
-  for (const name of names) {
-    step();
-    const known = libraryFunctions.get(name);
-    if ((known?.does === 'finds processes' && !known.remoteWith) || known?.remotePids) return true;
-    for (const each of handingsOf(code, name)) {
-      if (each.finds) return true;
-      for (const next of each.from) names.add(next);
-    }
-  }
-  return false;
-}
-
-/** `Process.get(:"$callers")` is who started a task, also on another node. */
-const isSearch = (file: FileFacts, call: Call): boolean =>
-  lookupOf(file, call) !== undefined ||
-  call.args.some((arg) => arg.kind === 'atom' && arg.value === libraryFunctions.get(calledName(call))?.remoteWith) ||
-  (calledName(call) === 'Process.get' && isAtom(call.args[0], '$callers'));
-
-/** The call that answers with processes of any node, from which the value is taken. */
-export const clusterSourceOf = (code: Code, file: FileFacts, e: Expr): Call | undefined =>
-  [...takenFrom(file, e)].find((call) => isSearch(file, call) || finds(code, calledName(call)));
-
-/** A call that gives such a process to the function whose parameter this is. */
-export function handedIn(code: Code, file: FileFacts, e: Expr): CallSite | undefined {
-  const source = parameterBehind(file, e);
-  if (!source) return undefined;
-  const asksNot = ({ module, name }: CallSite['function']): boolean => handingsOf(code, `${module}.${name}`).length > 0;
-  const fn = summaryAround(file, e);
-  return (fn && !fn.callback && asksNot(fn) ? callersOfFunction(code, fn) : []).find((caller) => {
-    const [nearest] = stepAt(caller).args[source.index]?.from ?? [];
-    return typeof nearest === 'string' && finds(code, nearest) && asksNot(caller.function);
-  });
-}
+/** Whether the value is taken from a message that its process received, now or when it was put into the state or a table of ETS. */
+export const isSentProcess = (file: FileFacts, e: Expr): boolean => traceBack(file, messages, [[e, []]]).sources.length > 0;

@@ -87,12 +87,11 @@ function isInLoopOverNodes(file: FileFacts, { args: [node] }: Call, statement: E
 
 /** Drops the failures from the collected results before they are used. */
 export function skippedFailureSuggestions(file: FileFacts, { over }: Misuse): readonly Suggestion[] {
-  if (!over || over.layers.includes('each') || isInCapture(file, over.call)) return [];
-  const pattern = over.layers.reduceRight(
-    (inside, layer) =>
-      layer === 'each' ? inside : `{${Array.from({ length: layer.size }, (_, at) => (at === layer.index ? inside : '_')).join(', ')}}`,
-    '{:badrpc, _}',
-  );
+  if (!over || over.layers.some((layer) => !/^\d/.test(layer)) || isInCapture(file, over.call)) return [];
+  const pattern = over.layers.reduceRight((inside, layer) => {
+    const [index, length = 0] = layer.split(/[/:]/).map(Number);
+    return `{${Array.from({ length }, (_, at) => (at === index ? inside : '_')).join(', ')}}`;
+  }, '{:badrpc, _}');
   return suggest(
     { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' },
     passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`),

@@ -1,0 +1,113 @@
+/**
+ * Where a value goes, in the whole project: into the functions that it is passed to, and to the callers of those that return it. `Onward` in
+ * `values/flow/forward.ts` describes what a rule says; what `to` finds is plain data.
+ */
+
+import { callsTo, type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf } from '../../elixir/facts';
+import { step } from '../../elixir/step-budget';
+import { splitName } from '../../libraries/functions';
+import type { Place } from '../../text/positions';
+import type { Code } from '../summaries/project-code';
+import { parametersAt } from '../values/flow/backward';
+import { type Onward, traceForward, type Use } from '../values/flow/forward';
+import { each, type Selectors } from '../values/flow/parts';
+import { findNamed } from './flow';
+
+export interface Reach<Found> {
+  /** The nearest first. */
+  readonly sinks: readonly Found[];
+  /** The value also gets to code that is not followed. */
+  readonly isOpen: boolean;
+}
+
+/** `call`: the result of the call whose name begins at `start`. `result`: that of all calls of a function. */
+type Question = { readonly path: Selectors; readonly isEntered: boolean } & (
+  | { readonly kind: 'call'; readonly start: number }
+  | { readonly kind: 'result'; readonly name: string }
+  | {
+      readonly kind: 'parameter';
+      readonly name: string;
+      readonly arity: number;
+      readonly index: number;
+      readonly start: number;
+      readonly within: string;
+    }
+);
+
+interface Leg<Found> {
+  readonly file: string;
+  readonly sinks: readonly Found[];
+  /** Undefined for a use that leads nowhere. */
+  readonly next: readonly (Question | undefined)[];
+}
+
+const legLimit = 40;
+
+/** Returns what traces the result of the call at a place, but not into the calls at `leftOut`. Define each once, at the top level. */
+export function defineOnward<Found>(
+  name: string,
+  flow: Onward<Found>,
+): (code: Code, call: Place, leftOut?: readonly Place[]) => Reach<Found> {
+  function legsIn(file: FileFacts, question: Question): readonly Leg<Found>[] {
+    const start = startOf(file, question);
+    if (start.length === 0) return [];
+    const { sinks, open, isCut } = traceForward(file, flow, each(start, question.path), question.isEntered ? [undefined] : []);
+    const next = [...open.map((use) => questionAfter(file, use)), ...(isCut ? [undefined] : [])];
+    return [{ file: file.path, sinks: sinks.map(({ found }) => found), next }];
+  }
+
+  return (code, call, leftOut = []) => {
+    const work: [string, Question | undefined][] = [[call.path, { kind: 'call', start: call.range.start, path: [], isEntered: false }]];
+    const [sinks, asked]: [Found[], Set<string>] = [[], new Set()];
+    let isOpen = false;
+    const findFor = (question: Question) => findNamed(name, question, legsIn);
+    for (const [file, question] of work) {
+      step();
+      const key = JSON.stringify([file, question]);
+      if (
+        asked.has(key) ||
+        (question?.kind === 'parameter' && leftOut.some(({ path, range }) => path === file && range.start === question.start))
+      )
+        continue;
+      if (!question || asked.add(key).size > legLimit) {
+        isOpen = true;
+        continue;
+      }
+      let legs: readonly unknown[];
+      if (question.kind === 'call') legs = code.gatherIn(file, findFor(question));
+      else if (question.kind === 'result') legs = code.gatherCalling(question.name, findFor(question));
+      else {
+        const names = question.name.includes('.') ? [question.name] : code.meaningsOf(question.name, question.within);
+        legs = names.flatMap((name) =>
+          code.gatherAt(splitName(name).module, findFor({ ...question, name, start: 0, within: '', isEntered: true })),
+        );
+        // What the function returns may be made of its argument.
+        work.push([file, { kind: 'call', start: question.start, path: [], isEntered: question.isEntered }]);
+      }
+      isOpen ||= legs.length === 0 && question.kind !== 'result';
+      for (const leg of legs as readonly Leg<Found>[]) {
+        sinks.push(...leg.sinks);
+        for (const next of leg.next) work.push([leg.file, next]);
+      }
+    }
+    return { sinks, isOpen };
+  };
+}
+
+function startOf(file: FileFacts, question: Question) {
+  if (question.kind === 'result') return callsTo(file, [question.name]);
+  if (question.kind === 'call') return file.exprs.filter((e) => e.kind === 'call' && e.callee.start === question.start);
+  const { module, name } = splitName(question.name);
+  const home = findModule(file, module);
+  const def = home && findFunction(home, name, question.arity);
+  return def ? parametersAt(def, question.index, question.arity) : [];
+}
+
+function questionAfter(file: FileFacts, { kind, by, e, path, calls }: Use): Question | undefined {
+  const def = functionClauseOf(file, by)?.def;
+  if (kind === 'returned') return def && { kind: 'result', name: fullNameOf(def), path, isEntered: false };
+  if (by.kind !== 'call' || by.receiver) return undefined;
+  const name = by.module === undefined ? by.name : `${by.module}.${by.name}`;
+  const at = { arity: by.args.length, index: by.args.indexOf(e), start: by.callee.start, within: def?.module.name ?? '' };
+  return { kind: 'parameter', name, ...at, path, isEntered: calls.length > 0 };
+}
