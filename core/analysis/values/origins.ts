@@ -96,7 +96,9 @@ const kinds: Flow<readonly Origin[]> = {
       return /^(?:\|\||or|&&|and)$/.test(e.operator) || parameterAt(file, e)
         ? undefined
         : binaryOrigins(file, e.operator, e.left, e.right, e);
-    return e.kind === 'list' && e.tail && path.length === 0 && !parameterAt(file, e) && listOrigins(file, e);
+    if (e.kind !== 'list' || !e.tail || parameterAt(file, e)) return undefined;
+    // An item of `[node() | Node.list()]` is one of the visible nodes.
+    return (path.length === 0 || mayComeFrom(file, e.tail, 'nodes')) && listOrigins(file, e);
   },
   through(file, e, path) {
     if (e.kind === 'call' && !calledFunction(file, e) && e.name !== 'then' && transparent.has(calledName(e)))

@@ -89,7 +89,9 @@ function isPassedReading(file: FileFacts, e: Expr): boolean {
   if (value.kind === 'binary' && value.operator === '||') return isPassedReading(file, value.left);
   const origins = originsOf(file, e);
   const isWall = (o: Origin): boolean => o.kind === 'clock' && o.clock === 'wall' && !o.shifted;
-  return origins.some(isWall) && origins.every((o) => isWall(o) || o.kind === 'parameter' || o.kind === 'message');
+  // A time in the state of a process has a rule of its own.
+  const isGiven = (o: Origin): boolean => o.kind === 'parameter' && !(o.clause.def.callback && o.index === o.clause.def.arity - 1);
+  return origins.some(isWall) && origins.every((o) => isWall(o) || isGiven(o) || o.kind === 'message');
 }
 
 /** The clock reading that the expression is: written right here, or bound whole to the variable that it is. */
