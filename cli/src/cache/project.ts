@@ -44,7 +44,8 @@ export function createProjectCache(before: Stored): ProjectCache {
   let isEnded = false;
 
   const results = new Map<string, Map<string, Result<Read>>>();
-  const reads = new Map<string, Map<string, FileRead>>();
+  /** By question, path and argument. A joined key would be built and hashed anew for each of the many reads. */
+  const reads = new Map<string, Map<string, Map<string, FileRead>>>();
   const searches = new Map<string, { readonly read: SearchRead; readonly found: readonly SourceFile[] }>();
   /** What this run has derived, by path and name. */
   const derived = new Map<string, Map<string, Uint8Array>>();
@@ -83,10 +84,9 @@ export function createProjectCache(before: Stored): ProjectCache {
   }
 
   function note(path: string, question: string, argument: string): void {
-    const ofFile = tableAt(reads, path);
-    const key = `${question}:${argument}`;
-    let read = ofFile.get(key);
-    if (!read) ofFile.set(key, (read = { question, argument, path }));
+    const ofFile = tableAt(tableAt(reads, question), path);
+    let read = ofFile.get(argument);
+    if (!read) ofFile.set(argument, (read = { question, argument, path }));
     noteRead(read);
   }
 
