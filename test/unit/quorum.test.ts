@@ -5,7 +5,7 @@ import { comparisonOf, halfBased, isMajorityAfter, namedQuorumsIn, quorumCompari
 import { createExtractor } from '../../core/elixir/extract';
 import { textOf } from '../../core/elixir/facts';
 import { claimsIn } from '../../core/rules/quorum/analysis/claims';
-import { isGuarded, pickOf } from '../../core/rules/quorum/analysis/election';
+import { pickOf } from '../../core/rules/quorum/analysis/election';
 import { reasonOf } from '../../core/rules/quorum/analysis/takeovers';
 
 const extract = await createExtractor();
@@ -181,19 +181,6 @@ test('a claim to lead has no reason where the leader is there, or was not asked 
   assert.deepEqual(reasons('def f, do: if(leader_alive?(), do: become_leader())'), ['none']);
   assert.deepEqual(reasons('def handle_call(:lead, _, s), do: {:reply, :ok, %{s | leader: node()}}'), ['none']);
   assert.deepEqual(reasons('def f(s, player), do: if(s.leader == nil, do: %{s | leader: player}, else: s)'), []);
-});
-
-test('a quorum, a lock or a lease guards', () => {
-  const guarded = (body: string) => isGuarded(moduleWith(body).exprs);
-  for (const body of [
-    'def f, do: quorum?()',
-    'def f(s), do: s.votes',
-    'def f, do: :global.set_lock({:a, self()})',
-    'def f, do: Lease.take()',
-  ]) {
-    assert.equal(guarded(body), true, body);
-  }
-  for (const body of ['def f, do: clock()', 'def f, do: blocks(:unblocked)']) assert.equal(guarded(body), false, body);
 });
 
 test('the first of the visible nodes is a pick, the first of the configured ones is not', () => {

@@ -118,7 +118,7 @@ const lists: Readonly<Record<string, List>> = {
     cases: [
       {
         rule: 'quorum-half-is-not-majority',
-        says: 'nothing',
+        says: 'info',
         code: '# Not counting the leader.\ndef committed?(acks, n), do: acks >= div(n, 2)',
       },
     ],
@@ -357,8 +357,8 @@ const lists: Readonly<Record<string, List>> = {
     stays: 'there is no API for it',
     cases: [{ rule: 'election-without-quorum', says: 'warning', code: 'def watch, do: unless(leader_alive?(), do: become_leader())' }],
   },
-  guarding: {
-    stays: 'it keeps a warning off correct code',
+  declarationOf: {
+    stays: 'the code of a dependency is not read',
     cases: [
       {
         after: 'carverauto/serviceradar',

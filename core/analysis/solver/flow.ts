@@ -45,10 +45,12 @@ export interface Answer<Found> {
 export interface ProjectFlow<Found> {
   /** Traces the part `path` of `e`; without `code`, within the file. */
   into(file: FileFacts, e: Expr, code?: Code, path?: Selectors): Answer<Found>;
+  /** The same of an expression in any file, by the id that a `find` returned. */
+  at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<Source<Found>, 'expr' | 'exit'>[];
 }
 
-/** What a file is asked: about a port, or about an argument of one of its calls. */
-type Question = readonly [Port | Resumed, Selectors];
+/** What a file is asked: about a port, an argument of one of its calls, or an expression. */
+type Question = readonly [Port | Resumed | { readonly kind: 'expression'; readonly id: number }, Selectors];
 type Resumed = { readonly kind: 'resumed'; readonly call: number; readonly index: number; readonly frames: readonly Frame[] };
 
 interface Reached {
@@ -78,6 +80,7 @@ const callLimit = 3;
 /** The name tells flows apart in the cache, so define each once, at the top level. */
 export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<Found> {
   function legsIn(file: FileFacts, [port, path]: Question): readonly Leg<Found>[] {
+    if (port.kind === 'expression') return [legOf(file, flow, each([file.byId[port.id]], path), [])];
     const call = port.kind === 'resumed' ? file.byId[port.call] : undefined;
     const [parts, frames] =
       port.kind === 'resumed'
@@ -87,13 +90,26 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
   }
 
   function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = []): Answer<Found> {
-    const ways: Way<Found>[] = [{ leg: legOf(file, flow, [[e, path]], []), before: [], exit: undefined, callers: [] }];
-    const [sources, ends, asked] = [new Map<string, Source<Found>>(), new Set<End['kind']>(), new Set<string>()];
+    const { sources, ...answer } = follow([legOf(file, flow, [[e, path]], [])], code, file);
+    return { ...answer, sources: sources.map((source) => ({ ...source, exit: source.exit ?? e })) };
+  }
+
+  function at(code: Code, file: string, id: number, path: Selectors = []) {
+    return follow(code.gatherIn(file, findNamed<Question>(name, [{ kind: 'expression', id }, path], legsIn)) as Leg<Found>[], code).sources;
+  }
+
+  function follow(first: readonly Leg<Found>[], code: Code | undefined, file?: FileFacts) {
+    const ways = first.map((leg): Way<Found> => ({ leg, before: [], exit: undefined, callers: [] }));
+    const [sources, ends, asked] = [
+      new Map<string, Omit<Source<Found>, 'exit'> & Pick<Way<Found>, 'exit'>>(),
+      new Set<End['kind']>(),
+      new Set<string>(),
+    ];
     for (const { leg, before, exit, callers } of ways) {
-      const exprOf = ({ id }: Reached) => (leg.file === file.path ? file.byId[id] : undefined);
+      const exprOf = ({ id }: Reached) => (leg.file === file?.path ? file.byId[id] : undefined);
       for (const source of leg.sources) {
         const [expr, key, path] = [exprOf(source), `${leg.file} ${source.id}`, [...before, ...source.path]];
-        if (!sources.has(key)) sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr ?? e, path });
+        if (!sources.has(key)) sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr, path });
       }
       for (const end of leg.ends) {
         step();
@@ -112,19 +128,19 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
         const key = JSON.stringify([question, caller?.file, next]);
         if (asked.has(key)) continue;
         asked.add(key);
-        const own = (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question) : [];
+        const own = file && (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question) : [];
         const find = findNamed(name, question, legsIn);
-        const others = !caller ? gatherFor(code, port, find) : caller.file === file.path ? [] : code.gatherIn(caller.file, find);
-        const legs = [...own, ...(others as Leg<Found>[]).filter((other) => other.file !== leg.file && other.file !== file.path)];
+        const others = !caller ? gatherFor(code, port, find) : caller.file === file?.path ? [] : code.gatherIn(caller.file, find);
+        const legs = [...own, ...(others as Leg<Found>[]).filter((other) => other.file !== leg.file && other.file !== file?.path)];
         if (legs.length === 0 && !end.isSupplied) ends.add(end.kind);
         for (const leg of legs) ways.push({ leg, before: [...before, ...end.path], exit: exit ?? exprOf(end), callers: next });
       }
     }
     const isOpen = [...ends].some((kind) => kind !== 'literal' && kind !== 'barrier');
-    return { verdict: sources.size > 0 ? 'yes' : isOpen ? 'unknown' : 'no', sources: [...sources.values()], ends };
+    return { verdict: sources.size > 0 ? 'yes' : isOpen ? 'unknown' : 'no', sources: [...sources.values()], ends } as const;
   }
 
-  return { into };
+  return { into, at };
 }
 
 const finds = new Map<string, Find<unknown>>();

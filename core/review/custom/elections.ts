@@ -6,12 +6,13 @@ import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../elixir/facts';
-import { descendants, type Expr, stringValue } from '../../elixir/ir';
+import { calledName, descendants, type Expr, stringValue } from '../../elixir/ir';
+import { nodeLists } from '../../libraries/functions';
 import { singleHolders } from '../../libraries/kinds';
 import type { PartKind } from '../../libraries/part';
 import { guardsIn } from './guards';
 import { ownerOf, type Sighting } from './sighting';
-import { provenanceOf, visibleListsOf } from './visible-lists';
+import { isMadeOfVisibleNodes } from './visible-lists';
 
 export const visibleElection: PartKind = {
   id: 'visible-election',
@@ -54,9 +55,10 @@ const placement: PartKind = {
 export const electionKinds: readonly PartKind[] = [visibleElection, guardedElection, placement];
 
 export function electionsOf(code: Code): readonly Sighting[] {
-  const { isVisible, paths } = visibleListsOf(code);
-  const picks = paths.flatMap((path) => code.gatherIn(path, picksIn)).filter(({ from }) => isVisible(from));
-  return picks.flatMap(({ name, path, range, within, isHashed, hasNoKey, isCompared, namesRole }) => {
+  if (!code.filesWith([listWords]).length) return [];
+  const picks = code.gather([pickWords, /node|peers|members|leader|master|primary|coordinator|singleton/i], picksIn);
+  return picks.flatMap(({ name, path, range, within, from, isHashed, hasNoKey, isCompared, namesRole }) => {
+    if (!isMadeOfVisibleNodes(code, path, from)) return [];
     const users = [within, ...code.gatherCalling(within, comparedIn).flatMap(({ by, calls }) => (calls.includes(within) ? by : []))];
     const elects = namesRole || hasNoKey || ((isCompared || users.length > 1) && !isHashed);
     const files = new Set([path, ...users.flatMap((user) => code.callsTo(user)).map((call) => call.path)]);
@@ -66,6 +68,8 @@ export function electionsOf(code: Code): readonly Sighting[] {
   });
 }
 
+const listWords = new RegExp([...nodeLists.map((name) => name.replace('.', String.raw`\.`)), 'nodedown', String.raw`\.ping\b`].join('|'));
+const pickWords = /\bhd\b|List\.(?:first|last)|Enum\.(?:m(?:in|ax)|at|fetch|find_index|all|any|sort)|:lists\.|Ring/;
 const picking = /^(?:Kernel\.hd|List\.(?:first|last)|Enum\.(?:m(?:in|ax)(?:_by)?|at|fetch!?|find_index)|:lists\.(?:m(?:in|ax)|nth|last))$/;
 const isHash = (e: Expr): boolean => e.kind === 'call' && /hash|crc32|md5/i.test(e.name);
 const isRingUpdate = (e: Expr): boolean => e.kind === 'call' && /Ring/.test(e.module ?? '') && /^(?:add|set)_nodes?$/.test(e.name);
@@ -131,7 +135,7 @@ function picksIn(file: FileFacts) {
       path: file.path,
       range: e.kind === 'call' ? e.callee : e.range,
       within: `${def.module.name}.${def.name}`,
-      from: provenanceOf(file, collection),
+      from: collection.id,
       isHashed: isRingUpdate(e) || parts.some(isHash),
       hasNoKey: !isRingUpdate(e) && parts.some(isHash) && parts.filter(isHash).every((hash) => hashesNoKey(file, hash)),
       isCompared: compared.has(isPattern ? collection : e) || (e.kind === 'call' && e.name.endsWith('?')),
@@ -163,7 +167,7 @@ function comparisonsIn(file: FileFacts): readonly { readonly other: Expr }[] {
 function comparedIn(file: FileFacts) {
   return comparisonsIn(file).flatMap(({ other }) => {
     const def = functionClauseOf(file, other)?.def;
-    return def ? { by: `${def.module.name}.${def.name}`, calls: provenanceOf(file, other).calls } : [];
+    return def ? { by: `${def.module.name}.${def.name}`, calls: ingredientsOf(file, other).map(calledName) } : [];
   });
 }
 

@@ -1,21 +1,20 @@
 /** Raft clusters whose members follow the nodes that are visible now. */
 
+import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
 import type { Code } from '../../analysis/summaries/project-code';
-import { localCallsOf, reachedFrom } from '../../analysis/values/data-flow';
-import { namesTag } from '../../analysis/values/pattern-matching';
-import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { membership, reformedCluster, trackedMembers } from '../../libraries/ra';
 import { code as quoted } from '../../text/markdown';
 import { ownerOf, type Sighting } from './sighting';
-import { provenanceOf, visibleListsOf } from './visible-lists';
+import { isMadeOfVisibleNodes } from './visible-lists';
 
 export const raftKinds = [reformedCluster, trackedMembers];
 
 export function raftMembersOf(code: Code): readonly Sighting[] {
   const calls = code.gather([membership.words], membershipCallsIn);
   return calls.flatMap(({ callee, from, onNodeEvent, ...at }) => {
-    const isListed = from.some(visibleListsOf(code).isVisible);
+    const isListed = from.some((id) => isMadeOfVisibleNodes(code, at.path, id));
     const forms = membership.forming.includes(callee) ? isListed : membership.forcing.includes(callee) && (isListed || onNodeEvent);
     if (!forms && !(membership.changing.includes(callee) && (isListed || onNodeEvent))) return [];
     const note = `Calls ${quoted(callee)} ${isListed ? 'with a value derived from the visible nodes' : 'from a handler of `:nodeup` or `:nodedown`'}.`;
@@ -29,19 +28,11 @@ function membershipCallsIn(file: FileFacts) {
     name: ownerOf(file, call),
     path: file.path,
     range: call.callee,
-    from: [...call.args, ...loopedOver(file, call)].map((value) => provenanceOf(file, value)),
-    onNodeEvent: [...reachedFrom([call], (each) => callersOf(file, each))].some((each) => handlesNodeEvent(file, each)),
+    from: [...call.args, ...loopedOver(file, call)].map(({ id }) => id),
+    onNodeEvent: runsOnMessage(file, call, 'nodeup', 'nodedown'),
   }));
 }
 
 /** The collections of the `Enum` calls around it. */
 const loopedOver = (file: FileFacts, call: Call): readonly Expr[] =>
   [...ancestorsOf(file, call)].flatMap((e) => (e.kind === 'call' && e.module === 'Enum' ? e.args.slice(0, 1) : []));
-
-function callersOf(file: FileFacts, call: Call): readonly Call[] {
-  const def = functionClauseOf(file, call)?.def;
-  return def ? localCallsOf(file, def) : [];
-}
-
-const handlesNodeEvent = (file: FileFacts, call: Call): boolean =>
-  functionClauseOf(file, call)?.clause.patterns.some((pattern) => namesTag(pattern, 'nodeup') || namesTag(pattern, 'nodedown')) ?? false;

@@ -1,7 +1,8 @@
-import { lockOver } from '../../analysis/stores/guards';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { bootstrapsIn } from './analysis/cluster-bootstrap';
+import { guardOfStep } from './analysis/guards';
 import { seedSuggestions } from './edits/seed-node';
 
 export default {
@@ -14,11 +15,10 @@ export default {
   triggers: { calls: nodeLists },
 
   *check(file, { project }) {
-    const reported = new Set<number>();
     for (const { asked, forms, waits } of bootstrapsIn(file)) {
-      if (reported.has(asked.id) || lockOver(file, undefined, { reads: [forms], write: forms })) continue;
-      reported.add(asked.id);
       yield {
+        about: `${asked.id}`,
+        silencedBy: guardOfStep({ file, code: codeAround(file, project), except: ['quorum check', 'consensus request'] }, forms),
         range: asked.range,
         message:
           'Cluster bootstrap race: two nodes that start together can both see no peers and form separate clusters. Bootstrap from a configured member list.',

@@ -1,17 +1,20 @@
-import { namedValuesIn, namesQuorum } from '../../analysis/nodes/quorum';
+import { namedValuesIn } from '../../analysis/nodes/quorum';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
-import { callingClausesOf, definitionOf, exprsRunBy, localCallsOf } from '../../analysis/values/data-flow';
+import { callingClausesOf, definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { type FileFacts, type FunctionClause, type FunctionDef, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
-import { type Binary, bothOrders, descendants, type Expr } from '../../elixir/ir';
+import { type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
+import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
-import { checksQuorum, firstNodeBranch, isGuarded, type Pick, pickBehind, pickOf } from './analysis/election';
+import { firstNodeBranch, type Pick, pickBehind, pickOf, rankedNodes } from './analysis/election';
+import { guardOfValue } from './analysis/guards';
 import { departures } from './analysis/shrinking-members';
 import { namesOf, type Write, writesIn } from './analysis/state-writes';
+import { takeoversIn } from './analysis/takeovers';
 import { firstNodeSuggestions, namedLeaderSuggestions } from './edits/node-order';
 
 export default {
@@ -36,14 +39,19 @@ export default {
   },
 
   *check(file, { project }) {
+    const scope = { file, code: codeAround(file, project) };
     const reported = new Set<number>();
     for (const e of file.exprs) {
-      const pick = e.kind === 'binary' ? comparedPick(file, e) : firstNodeBranch(file, e);
-      if (!pick || isProtected(file, e)) continue;
+      const pick = (e.kind === 'binary' ? comparedPick(file, e) : firstNodeBranch(file, e)) ?? rankedNodes(file, e);
+      if (!pick) continue;
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
+      // `election-without-quorum` reports the takeover that the ranking is the reason for.
+      if (pick.at === e && takeoversIn(file).some(({ reason }) => ingredientsOf(file, reason).includes(e))) continue;
       yield {
         range,
+        cause: `${pick.at.id}`,
+        silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e),
         message,
         ...(!decidesWhoLeads(file, e) && { severity: 'info' }),
         ...related(pick, range),
@@ -52,10 +60,16 @@ export default {
     }
     for (const { value } of [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)]) {
       const pick = pickBehind(file, value);
-      if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id) || isProtected(file, value)) continue;
+      if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);
       // Only its name says that it leads.
-      yield { range: pick.at.range, message, severity: 'info', suggestions: () => namedLeaderSuggestions(file, value, pick, project) };
+      yield {
+        range: pick.at.range,
+        message,
+        severity: 'info',
+        silencedBy: guardOfValue(scope, value),
+        suggestions: () => namedLeaderSuggestions(file, value, pick, project),
+      };
     }
   },
 } satisfies Rule;
@@ -99,24 +113,6 @@ const namesRole = onceFor(
   ({ def, clause }: FunctionClause) =>
     mentionsRole(clause) || wordsIn(`${def.module.name} ${def.name}`).some((word) => role.test(word) || /^elect/.test(word)),
 );
-
-const checksItself = onceFor(({ clause }: FunctionClause, file: FileFacts) => {
-  const isCheck = (e: Expr) => checksQuorum(file, e) || (e.kind === 'call' && namesQuorum(e.name.replace('?', '')));
-  return isGuarded(descendants(clause)) || exprsRunBy(file, [clause]).some(isCheck);
-});
-
-const hasQuorumGuard = onceFor(({ clauses }: FunctionDef, file: FileFacts) =>
-  clauses.some(({ clause: { guard } }) => guard && [...descendants(guard)].some((e) => checksQuorum(file, e))),
-);
-
-/** A quorum, a lock or a lease is checked in the function, in one that it calls, or in all of its callers. */
-function isProtected(file: FileFacts, e: Expr, hops = 2): boolean {
-  const own = functionClauseOf(file, e);
-  if (!own) return false;
-  if (checksItself(own, file) || hasQuorumGuard(own.def, file)) return true;
-  const callers = hops > 0 ? localCallsOf(file, own.def) : [];
-  return callers.length > 0 && callers.every((call) => isProtected(file, call, hops - 1));
-}
 
 function related(pick: Pick, at: Range) {
   const { range } = pick.collection;

@@ -1,7 +1,13 @@
-import { moduleOf } from '../../elixir/facts';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { exprsRunBy } from '../../analysis/values/data-flow';
+import { type FileFacts, firstFound, moduleOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { hasGuard, visibleCandidatesIn } from './analysis/election';
-import { nameRacesIn } from './analysis/name-races';
+import { claimedField, claimsIn } from './analysis/claims';
+import { visibleCandidatesIn } from './analysis/election';
+import { guardOfClaim, guardOfRole, guardOfTakeover } from './analysis/guarded-elections';
+import { guardOfStep, guardOfValue, type Scope } from './analysis/guards';
+import { nameRacesIn, uncheckedRacesIn } from './analysis/name-races';
 import { takeoversIn } from './analysis/takeovers';
 import { nameRaceSuggestions } from './edits/name-race';
 import { candidatesSuggestions } from './edits/node-order';
@@ -21,20 +27,36 @@ export default {
   },
 
   *check(file, { project }) {
+    const scope: Scope = { file, code: codeAround(file, project) };
     for (const race of nameRacesIn(file)) {
+      const { module, registration, claim = registration } = race;
+      const besides: Scope = { ...scope, except: ['name registration', '`:global` lock'] };
       yield {
-        range: race.registration.range,
+        range: registration.range,
+        cause: electionOf(file, claim),
+        silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module),
         message:
           'Leader elected by a `:global` name: each side of a partition registers its own. Lead only with a majority of the configured nodes, or use consensus.',
         suggestions: () => nameRaceSuggestions(file, race, project),
       };
     }
+    for (const { registration, claim } of uncheckedRacesIn(file)) {
+      yield {
+        range: registration.callee,
+        cause: electionOf(file, claim),
+        silencedBy: guardOfStep({ ...scope, except: ['quorum check'] }, claim),
+        message:
+          'Leader election ignores its result: of two nodes that register at once, the loser leads too. Lead only if the registration succeeds.',
+        related: [{ message: 'This runs whether or not the name was taken.', range: claim.range }],
+      };
+    }
     const takeovers = takeoversIn(file);
     for (const takeover of takeovers) {
-      const { reason, site } = takeover;
-      if (hasGuard(moduleOf(file, site) ?? file, file)) continue;
+      const { reason, site, claim } = takeover;
       yield {
         range: reason.range,
+        cause: electionOf(file, claim),
+        silencedBy: guardOfTakeover(scope, takeover),
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require a majority of the configured nodes, a lease or consensus.',
         related: [{ message: 'This node makes itself the leader.', range: site.range }],
@@ -43,8 +65,10 @@ export default {
     }
     if (takeovers.length > 0) return;
     for (const nodes of visibleCandidatesIn(file)) {
+      const claims = claimsIn(file).filter((claim) => moduleOf(file, claim) === moduleOf(file, nodes));
       yield {
         range: nodes.range,
+        silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)),
         suggestions: () => candidatesSuggestions(file, nodes, project),
         message:
           'Election among the visible nodes: each side of a partition elects its own leader. Require a majority of the configured nodes, or use consensus.',
@@ -52,3 +76,9 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** A module holds one election for each role: `db_leader` and `cache_leader` are two. */
+function electionOf(file: FileFacts, claim: Expr): string {
+  const key = firstFound(exprsRunBy(file, [claim]), (e) => claimedField(file, e))?.key ?? '';
+  return `${moduleOf(file, claim)?.name} ${/^(?!is_|am_|i_am_|current_)(\w+)_(?:leader|master|primary|coordinator)/.exec(key)?.[1] ?? ''}`;
+}

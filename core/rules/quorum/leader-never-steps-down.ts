@@ -1,7 +1,11 @@
-import type { FileFacts, ModuleDef } from '../../elixir/facts';
-import type { Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
-import { gatesWithoutStepDown, steppingDown } from './analysis/step-downs';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { plain } from '../../analysis/summaries/summary';
+import { calledFunction } from '../../analysis/values/data-flow';
+import { type FileFacts, firstFound, type ModuleDef } from '../../elixir/facts';
+import type { Related, Rule } from '../../lint/rule';
+import { guardOfClaim, guardOfRole } from './analysis/guarded-elections';
+import { guardAmong, guards, runs, type Scope } from './analysis/guards';
+import { gatesWithoutStepDown, resignationIn, stops } from './analysis/step-downs';
 import { stepDownSuggestions } from './edits/takeover';
 
 export default {
@@ -16,11 +20,18 @@ export default {
   },
 
   *check(file, { project }) {
+    const scope: Scope = { file, code: codeAround(file, project) };
+    // A lock or a lease ends a leadership in a way of its own.
+    const locks: Scope = { ...scope, except: ['quorum check'] };
     for (const module of file.modules) {
       const gates = gatesWithoutStepDown(file, module);
       const [first] = gates;
-      if (!first || (project && isCheckedElsewhere(project, file, module))) continue;
+      if (!first) continue;
+      const resignation = resignationIn(file, module, gates);
       yield {
+        silencedBy: resignation
+          ? { message: 'The leader can step down here.', range: resignation.range }
+          : (guardOfClaim(locks, first.claim) ?? guardOfRole(locks, module) ?? watcherOf(scope, module)),
         range: first.check.range,
         message:
           'Leader never steps down: the quorum is checked only at takeover, so a cut-off leader goes on beside the new one. Check it while leading, too.',
@@ -31,12 +42,18 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether another file that knows of a quorum names this module, or stops something. */
-function isCheckedElsewhere({ code }: ProjectFacts, file: FileFacts, module: ModuleDef): boolean {
-  const others = ['quorum', 'majority'].flatMap((word) => code.gather([word], actsOnQuorum)).filter(({ path }) => path !== file.path);
-  return others.some(({ path, stops }) => stops || code.filesNaming(module.name).some((naming) => naming.path === path));
+/** A guard in another file that decides whether something is stopped, or whether this module is called. */
+function watcherOf(scope: Scope, module: ModuleDef): Related | undefined {
+  const actions = scope.code.gather([/quor(?:um|ate)|majority|Node\.list/], actionsIn).filter(({ path }) => path !== scope.file.path);
+  const watching = actions.filter(({ isStop, modules }) => isStop || modules.includes(module.name));
+  const quorums: Scope = { ...scope, except: ['lock', '`:global` lock', 'conditional write', 'name registration'] };
+  return firstFound(watching, ({ path, id }) => guardAmong(quorums, guards.at(scope.code, path, id, runs)));
 }
 
-const actsOnQuorum = ({ path, text }: FileFacts) => [
-  { path, stops: steppingDown.test(text) || /System\.(?:stop|halt)|:init\.(?:stop|restart)|Application\.stop/.test(text) },
-];
+const actionsIn = (file: FileFacts) =>
+  file.exprs.flatMap((e) => {
+    if (e.kind !== 'call' || calledFunction(file, e)) return [];
+    const named = e.args.slice(0, 1).flatMap((arg) => (arg.kind === 'alias' ? arg.name : []));
+    const modules = [...named, ...(e.module === undefined || plain.has(e.module) ? [] : [e.module])];
+    return stops(e) || modules.length > 0 ? { path: file.path, isStop: stops(e), modules, id: e.id } : [];
+  });

@@ -1,7 +1,7 @@
 import { decidesForNodes } from '../../analysis/nodes/counted-nodes';
 import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/nodes/quorum';
 import type { HalfBased } from '../../analysis/nodes/quorum-comparison';
-import { shrinkingCallOf, shrinkingSourceOf } from '../../analysis/nodes/visible-nodes';
+import { shrinkingNodes } from '../../analysis/nodes/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
@@ -35,17 +35,24 @@ export default {
   },
 } satisfies Rule;
 
+const causes = {
+  listed: 'This lists only the nodes that are currently visible.',
+  probed: 'This keeps only the nodes that currently respond.',
+  removed: 'This removes a node that is no longer visible.',
+};
+
 function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | undefined): Finding | undefined {
   const total = actualTotal(file, half);
-  const nodes = shrinkingSourceOf(file, total) ?? (project && shrinkingCallOf(project.code, file, total));
-  if (!nodes) return undefined;
+  const [source] = shrinkingNodes.into(file, total, project?.code).sources;
+  if (!source) return undefined;
+  const { path, range: listed } = source.at;
   const range = contains(half.bound.range, half.total.range) ? half.bound.range : total.range;
   return {
     range,
     message:
       'Quorum computed from the reachable nodes: their number shrinks in a partition, so both sides have a majority. Use the configured cluster size.',
-    ...(!contains(range, nodes.range) && {
-      related: [{ message: 'This lists only the nodes that are currently visible.', range: nodes.range }],
+    ...(!(source.expr && contains(range, listed)) && {
+      related: [{ message: causes[source.found], range: listed, ...(path !== file.path && { path }) }],
     }),
   };
 }

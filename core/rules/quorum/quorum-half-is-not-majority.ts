@@ -32,8 +32,13 @@ export default {
       compared.add(comparison.bound.id);
       const { expr, operator, total, bound, through } = comparison;
       if (operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
-      if (countsOthers(file, comparison) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
+      if (originsOf(file, comparison.count).some(isOthers) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
       if (isTime(comparison) || isQuorum(total) || halfIsRefused(file, comparison)) continue;
+      const namesOthers = [...wordsOf(comparison.count, ...through)].some((word) => others.test(word));
+      if (namesOthers || commentSaysOthers(file, expr)) {
+        yield { range: expr.range, message: messageForOthers, severity: 'info', strict: namesOthers };
+        continue;
+      }
       const fix = majorityFix(file, comparison);
       yield {
         range: expr.range,
@@ -61,6 +66,8 @@ export default {
     }
   },
 } satisfies Rule;
+
+const messageForOthers = 'Quorum of half: this is a majority only if the count excludes this node. Otherwise require `div(n, 2) + 1`.';
 
 function messageFor(total: string): string {
   return `Quorum too small: half of ${total} is not a majority, so both sides of a partition can reach it. Require \`div(n, 2) + 1\`.`;
@@ -115,13 +122,8 @@ function choosesCase(file: FileFacts, answer: Expr): boolean {
   return false;
 }
 
+/** Half is enough of a count that leaves out this node. A name only suggests that, so it lowers the finding. */
 const others = /^(?:followers?|others?|remotes?|peers?|neighbou?rs?|rest|backups?|slaves?)$/;
-
-/** Whether the count is, or may be, of the others only, so that the node that counts is one more. */
-function countsOthers(file: FileFacts, comparison: QuorumComparison): boolean {
-  if ([...wordsOf(comparison.count, ...comparison.through)].some((word) => others.test(word))) return true;
-  return originsOf(file, comparison.count).some(isOthers) || commentSaysOthers(file, comparison.expr);
-}
 
 /** A comment on the line or the line above that says the counting node is left out. */
 function commentSaysOthers(file: FileFacts, e: Expr): boolean {

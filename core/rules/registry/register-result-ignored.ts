@@ -13,6 +13,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   strict: true,
+  yieldsTo: ['election-without-quorum'],
   triggers: { calls: registrars },
 
   *check(file) {

@@ -36,6 +36,8 @@ export interface Flow<Found> {
   readonly crosses?: readonly Port['kind'][];
   /** The result of an operator, an interpolation or an unknown function comes from all its operands, as it does for the path `everything`. */
   readonly isComputed?: boolean;
+  /** Steps of the rule's own, in addition to the others. */
+  besides?(file: FileFacts, e: Expr, path: Selectors): readonly Part[];
   /** How many nested calls are remembered, so that a parameter leads back only to the call that was entered. 3 by default. */
   readonly frames?: number;
   /** How many expressions are visited before the answer is unknown. */
@@ -165,7 +167,7 @@ class Tracer<Found> {
       else {
         const found = flow.from?.(file, e, path);
         if (found !== undefined && found !== false) sources.push({ found, at });
-        else this.add(flow.through?.(file, e, path) ?? this.inputsOf(at), at, at.frames);
+        else this.add([...(flow.through?.(file, e, path) ?? this.inputsOf(at)), ...(flow.besides?.(file, e, path) ?? [])], at, at.frames);
       }
     }
     return { sources, ends, visits };

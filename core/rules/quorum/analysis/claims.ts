@@ -122,7 +122,7 @@ export const isSelf = (file: FileFacts, e: Expr): boolean =>
   (e.kind === 'field' && isVariable(e.subject, 'state') && /^(?:id|node|me|self|node_id|my_id)$/.test(e.name));
 
 /** `:leader`; `:active` where the module also has a standby. */
-function isRole(file: FileFacts, e: Expr): boolean {
+export function isRole(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'atom') return false;
   const module = e.value === 'active' ? moduleOf(file, e) : undefined;
   return module ? atomsIn(module, file).has('standby') : role.test(e.value) || e.value === 'leading';

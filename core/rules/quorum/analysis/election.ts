@@ -1,63 +1,19 @@
-/** Elections in a file: whether anything keeps a second node from leading, and leaders that are picked from the visible nodes. */
+/** Leaders that are picked from the visible nodes. */
 
-import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
-import {
-  calledFunction,
-  definitionOf,
-  dependenciesOf,
-  ingredientsOf,
-  localCallsOf,
-  resultsOfFunction,
-} from '../../../analysis/values/data-flow';
+import { calledFunction, definitionOf, dependenciesOf, ingredientsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { type Flow, traceBack } from '../../../analysis/values/flow/backward';
+import { each } from '../../../analysis/values/flow/parts';
 import { hasWord } from '../../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
-import { type Call, calledName, callsBelow, descendants, type Expr, isVariable } from '../../../elixir/ir';
-import { modulesThat, registries } from '../../../libraries/functions';
+import { exprsIn, type FileFacts } from '../../../elixir/facts';
+import { bothOrders, type Call, calledName, callsBelow, descendants, type Expr, isEmptyList, isVariable } from '../../../elixir/ir';
 import { isThisNode } from './claims';
 import { losesMembers } from './shrinking-members';
+import { comparesWithSelf } from './takeovers';
 
-const guarding =
-  /^(?:quorum|majority|vote[sd]?|ballots?|fenc(?:e|ing)|witness|arbiter|leases?|locks?|mutex|raft|repo|redix|etcd|consul|zookeeper|khepri|horde|swarm|highlander|mnesia)$/;
-
-/** Whether a quorum, lock, lease or consensus is in sight in the expressions: their names, or calls of `:global` and `:ra`. */
-export function isGuarded(exprs: Iterable<Expr>): boolean {
-  for (const e of exprs) {
-    if (e.kind === 'call' && [...registries, ...modulesThat('starts voters')].includes(e.module ?? '')) return true;
-    const names = 'name' in e && typeof e.name === 'string' ? [e.name] : e.kind === 'atom' ? [e.value] : [];
-    if (e.kind === 'call' && e.module !== undefined) names.push(e.module);
-    if (names.some((name) => hasWord(name, guarding))) return true;
-  }
-  return false;
-}
-
-/** A quorum check under any name: a count is compared with half of a total, or the visible nodes with a required number. */
-export function checksQuorum(file: FileFacts, e: Expr): boolean {
-  if (quorumExprsIn(file).has(e)) return true;
-  if (e.kind !== 'binary' || !/^[<>]=?$/.test(e.operator)) return false;
-  const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
-  return (
-    (shrinkingSourceOf(file, e.left) !== undefined && isRequired(e.right)) ||
-    (shrinkingSourceOf(file, e.right) !== undefined && isRequired(e.left))
-  );
-}
-
-/** Whether anything in the module guards. */
-export const hasGuard = onceFor((about: ModuleDef | FileFacts, file: FileFacts) => hasGuardAmong(file, exprsIn(file, about)));
-
-export const hasGuardAmong = (file: FileFacts, exprs: readonly Expr[]): boolean =>
-  isGuarded(exprs) || exprs.some((e) => checksQuorum(file, e) && !isInUnusedPredicate(file, e));
-
-function isInUnusedPredicate(file: FileFacts, e: Expr): boolean {
-  const def = functionClauseOf(file, e)?.def;
-  return def?.name.endsWith('?') === true && localCallsOf(file, def).length === 0;
-}
-
-const quorumExprsIn = onceFor((file: FileFacts) => new Set(quorumComparisonsIn(file).map(({ expr }) => expr)));
-
-/** In modules that are named for elections, and that nothing guards: the visible nodes, this one included, among which they elect. */
+/** In modules that are named for elections: the visible nodes, this one included, among which they elect. */
 export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
   return file.modules.flatMap((module) => {
     const name = module.name.slice(module.name.lastIndexOf('.') + 1);
@@ -67,7 +23,7 @@ export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
       (e) => e.kind === 'list' && allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && o.self && !o.counted),
     );
     // Where one of them is picked by its order, that is the election.
-    return nodes && !hasGuard(module, file) && !around.some((e) => pickOf(file, e, 0)) ? [nodes] : [];
+    return nodes && !around.some((e) => pickAt(file, e)) ? [nodes] : [];
   });
 }
 
@@ -91,22 +47,21 @@ const picking: ReadonlySet<string> = new Set([
   ':lists.last',
 ]);
 
-/** The pick that the value is, through names, functions of the module and `node(pid)`. */
-export function pickOf(file: FileFacts, e: Expr, hops = 4): Pick | undefined {
-  if (e.kind === 'variable') {
-    const source = bindingOf(file, e)?.source;
-    const [step] = source?.from === 'value' ? source.path : [];
-    if (source?.from === 'value' && source.path.length === 1 && step?.step === 'list' && step.index === 0) {
-      return areVisible(file, source.expr) ? { at: e, collection: source.expr } : undefined;
-    }
-  }
-  if (e.kind === 'call') {
-    const [first] = e.args;
-    if (first && picks(file, e) && !isPlacement(e)) return areVisible(file, first) ? { at: e, collection: first } : undefined;
-    if (first && e.module === 'Kernel' && e.name === 'node') return pickOf(file, first, hops);
-  }
-  const definition = hops > 0 ? definitionOf(file, e, 1) : e;
-  return definition === e ? undefined : pickOf(file, definition, hops - 1);
+/** The pick that the value is, through names, branches, functions of the module and `node(pid)`. A stored leader is judged where it is stored. */
+export const pickOf = (file: FileFacts, e: Expr): Pick | undefined => traceBack(file, picked, [[e, []]]).sources[0]?.found;
+
+const picked: Flow<Pick> = {
+  stopAt: (_file, e, path) => path.length > 0 || e.kind === 'field',
+  from: pickAt,
+  through: (_file, e) => (e.kind === 'call' && calledName(e) === 'Kernel.node' ? each(e.args, []) : undefined),
+};
+
+function pickAt(file: FileFacts, e: Expr): Pick | undefined {
+  const source = bindingOf(file, e)?.source;
+  const [step, deeper] = source?.from === 'value' ? source.path : [];
+  const head = source?.from === 'value' && !deeper && step?.step === 'list' && step.index === 0 ? source.expr : undefined;
+  const collection = e.kind === 'call' && picks(file, e) && !isPlacement(e) ? e.args[0] : head;
+  return collection && areVisible(file, collection) ? { at: e, collection } : undefined;
 }
 
 /** `Enum.max_by(nodes, &:erlang.phash2({key, &1}))` gives each key a node (rendezvous hashing): that is no election. */
@@ -141,6 +96,18 @@ function areVisible(file: FileFacts, e: Expr): boolean {
 /** Whether the nodes are those that a caller says are connected. */
 export const areGiven = (nodes: Expr): boolean => [...descendants(nodes)].some((e) => isVariable(e, 'connected_nodes'));
 
+/** The visible nodes that are all compared by order with this one: `Enum.all?(Node.list(), &(&1 > node()))`, or none of which is before it. */
+export function rankedNodes(file: FileFacts, e: Expr): Pick | undefined {
+  const empty =
+    e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isEmptyList(other))?.[0] : undefined;
+  const filtered = empty ?? (e.kind === 'call' && calledName(e) === 'Enum.empty?' ? e.args[0] : undefined);
+  const ranking = filtered ? definitionOf(file, filtered) : e;
+  if (ranking.kind !== 'call' || !(filtered ? /^Enum\.(?:filter|reject)$/ : /^Enum\.(?:all|any)\?$/).test(calledName(ranking)))
+    return undefined;
+  const [collection, test] = ranking.args;
+  return collection && test && comparesWithSelf(file, test) && areVisible(file, collection) ? { at: e, collection } : undefined;
+}
+
 /** The visible nodes of which a branch asks whether this node is the first: `case Enum.sort(nodes) do [^me | _] -> …`. */
 export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {
   if (e.kind !== 'case' || !areVisible(file, e.subject)) return undefined;
@@ -153,4 +120,4 @@ export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {
 
 /** The pick from which a value is computed. */
 export const pickBehind = (file: FileFacts, value: Expr): Pick | undefined =>
-  [...dependenciesOf(file, value)].flatMap((e) => pickOf(file, e) ?? [])[0];
+  [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'call' || e.kind === 'variable' ? (pickOf(file, e) ?? []) : []))[0];

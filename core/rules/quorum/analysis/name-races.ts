@@ -1,11 +1,14 @@
 /** Leadership that goes to whoever registers a `:global` name first. */
 
-import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
-import { callsTo, exprsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { claimedField, claimsIn } from './claims';
-import { hasGuardAmong } from './election';
+import { isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { callsTo, type FileFacts, findFunction, functionClauseOf, type ModuleDef, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, isUnderscored, tupleItems } from '../../../elixir/ir';
+import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import { registrationsIn } from '../../../project/usage/cluster-names';
+import { claimedField, claimsIn, isRole, mentionsRole } from './claims';
+import { conditionsOf } from './control-dependence';
 
 export interface NameRace {
   readonly module: ModuleDef;
@@ -14,7 +17,7 @@ export interface NameRace {
   readonly claim: Expr | undefined;
 }
 
-/** Of each module without a guard, the registration that is repeated on a timer or when the holder goes down, if the module calls the holder its leader. */
+/** Of each module, the registration that is repeated on a timer or when the holder goes down, if the module calls the holder its leader. */
 export function nameRacesIn(file: FileFacts): readonly NameRace[] {
   return file.modules.flatMap((module) => {
     const registrations = callsTo(file, [':global.register_name'], module);
@@ -23,12 +26,31 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
     const repeated = new Set(exprsRunBy(file, onMessage));
     const registration = registrations.find((call) => repeated.has(call));
     const clause = registration && functionClauseOf(file, registration);
-    const others = exprsIn(file, module).filter((e) => !(e.kind === 'call' && e.module === ':global' && e.name.endsWith('_name')));
-    if (!registration || !clause || hasGuardAmong(file, others)) return [];
+    if (!registration || !clause) return [];
     const run = new Set(exprsRunBy(file, [clause.clause]));
     const claims = claimsIn(file).filter((e) => run.has(e));
     const claim = claims.find((e) => claimedField(file, e)) ?? claims[0];
     const name = wordsOf(...registration.args.slice(0, 1).flatMap((arg) => ingredientsOf(file, arg)));
     return claim || name.has('leader') || name.has('master') ? { module, registration, claim } : [];
+  });
+}
+
+/** Registrations whose result is dropped, each with the code after it in which the loser acts as the leader too. */
+export function uncheckedRacesIn(file: FileFacts): readonly { readonly registration: Call; readonly claim: Expr }[] {
+  const looksUp = (e: Expr) => e.kind === 'call' && doesAny(e, 'finds processes');
+  return registrationsIn(file).flatMap(({ call }) => {
+    const parent = parentOf(file, call);
+    const isDropped = isStatement(file, call) || (parent?.kind === 'match' && isUnderscored(parent.pattern));
+    const after = isDropped && libraryFunctionOf(call)?.taken ? statementsAfter(file, statementOf(file, call)) : [];
+    const run = exprsRunBy(file, after);
+    // A later lookup tells who won.
+    if (run.some(looksUp)) return [];
+    const results = after.slice(-1).flatMap(resultsOf);
+    const followsLookup = conditionsOf(file, call).some(([condition]) => ingredientsOf(file, condition).some(looksUp));
+    const claim =
+      run.find((e) => claimsIn(file).includes(e)) ??
+      results.find((result) => [result, ...tupleItems(result)].some((e) => isRole(file, e))) ??
+      (followsLookup && call.args.some(mentionsRole) ? results[0] : undefined);
+    return claim ? { registration: call, claim } : [];
   });
 }

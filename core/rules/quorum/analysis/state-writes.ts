@@ -1,7 +1,7 @@
 /** What a module writes where: the parts of a server's state, and the stores of the node. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { parameterBehind } from '../../../analysis/values/bindings';
+import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
@@ -82,6 +82,17 @@ const stateNamesIn = onceFor((module: ModuleDef): ReadonlyMap<number, readonly s
   }
   return new Map([...names].map(([index, all]) => [index, [...new Set(all)]]));
 });
+
+/** `state.role`, or a variable that a callback's head binds to that part of the state. */
+export function readsPlace(file: FileFacts, e: Expr, place: Place): boolean {
+  if (e.kind === 'field') return place.kind === 'field' && e.name === place.key;
+  const source = bindingOf(file, e)?.source;
+  if (source?.from !== 'parameter' || !source.clause.def.name.startsWith('handle_') || source.index !== source.clause.def.arity - 1)
+    return false;
+  return (
+    source.path.map((part) => (part.step === 'key' ? `.${part.key}` : part.step === 'tuple' ? part.index : '?')).join('/') === place.id
+  );
+}
 
 export function storeWriteOf(call: Call): { readonly key: Expr | undefined; readonly value: Expr | undefined } | undefined {
   const { module, name, args } = call;

@@ -2,24 +2,17 @@
 
 import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { someWay } from '../../../analysis/solver/ways';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
-import { hasWord, wordsOf } from '../../../analysis/values/name-words';
-import {
-  exprsIn,
-  type FileFacts,
-  type FunctionClause,
-  findFunction,
-  functionClauseOf,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-  parentOf,
-} from '../../../elixir/facts';
-import { children, conditionOf, descendants, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { hasWord } from '../../../analysis/values/name-words';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
+import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
-import { claimsIn, namesLeader, role, writesRole } from './claims';
-import { checksQuorum, isGuarded } from './election';
+import { claimsIn, isSelf, mentionsRole, namesLeader, role, writesRole } from './claims';
+import { checksQuorum } from './guard-operations';
+import { isLogged } from './guards';
 import { fieldsSetBy, type Write, writesIn } from './state-writes';
 import { bodyAround, causesOf, lossMessageOf, reasonOf } from './takeovers';
 
@@ -30,16 +23,11 @@ export interface Gate {
 }
 
 const quorum = /^(?:quorum|quorate|majority)$/;
-export const steppingDown = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
 
 /** The gates of a module, if they are all that its quorum checks are for. Any other use of a check may be a step-down. */
 export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readonly Gate[] {
   const exprs = exprsIn(file, module);
-  const checks = exprs.filter((e) => isCheck(file, e));
-  if (checks.length === 0) return [];
-  // Votes, leases and locks end a leadership in ways of their own.
-  const others = exprs.filter((e) => !('name' in e && hasWord(e.name, quorum)) && !(e.kind === 'atom' && hasWord(e.value, quorum)));
-  if (isGuarded(others) || isToldToStepDown(module)) return [];
+  const checks = exprs.filter((e) => isCheck(file, e) && !isLogged(file, e));
   const seen = new Set<Expr>();
   const gates: Gate[] = [];
   for (const check of checks) {
@@ -47,7 +35,6 @@ export function gatesWithoutStepDown(file: FileFacts, module: ModuleDef): readon
     if (!uses.every((gate) => gate !== undefined)) return [];
     gates.push(...uses);
   }
-  if (resignsUnasked(file, module, gates)) return [];
   return gates.sort((a, b) => a.check.range.start - b.check.range.start);
 }
 
@@ -63,22 +50,17 @@ const listsNodes = onceFor((code: Expr, file: FileFacts): boolean =>
   exprsRunBy(file, [code]).some((e) => e.kind === 'call' && e.module === 'Node'),
 );
 
-/** A public function or a message with which another process can end the leadership. */
-const isToldToStepDown = ({ functions }: ModuleDef): boolean =>
-  functions.some(({ kind, name, clauses }) => {
-    if (!name.startsWith('handle_')) return kind === 'def' && steppingDown.test(name);
-    const messages = clauses.map(({ clause }) => [...wordsOf(...clause.patterns.slice(0, 1))].join('_'));
-    return messages.some((message) => steppingDown.test(message) || hasWord(message, quorum));
-  });
-
-/** Whether a lost node or a timer can make the leader stop, or clear its role, by a test of its own or by none. */
-function resignsUnasked(file: FileFacts, module: ModuleDef, gates: readonly Gate[]): boolean {
-  const isUnasked = ({
-    clause: {
-      patterns: [message],
-    },
-  }: FunctionClause): boolean => message?.kind === 'atom' || tagOf(message) === 'nodedown';
-  const handlers = findFunction(module, 'handle_info', 2)?.clauses.filter(isUnasked) ?? [];
+/** Where a lost node, a timer or another process of the node can make the leader stop, or clear its role. */
+export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonly Gate[]): Expr | undefined {
+  // What a peer sends does not reach a leader that is cut off.
+  const isFromPeer = (message: Expr | undefined): boolean =>
+    message?.kind === 'tuple' &&
+    (mentionsRole(message.items[0] ?? message) ||
+      /^(?:DOWN|EXIT|nodeup)$/.test(tagOf(message) ?? '') ||
+      exprsIn(file, module).some((e) => tagOf(e) === tagOf(message) && tupleItems(e).some((item) => isSelf(file, item))));
+  const handlers = module.functions
+    .filter(({ kind, name }) => kind === 'def' && !/^(?:init|terminate|handle_continue)$/.test(name))
+    .flatMap(({ clauses }) => clauses.filter(({ clause }) => !isFromPeer(clause.patterns[0])));
   const run = new Set(
     exprsRunBy(
       file,
@@ -100,14 +82,15 @@ function resignsUnasked(file: FileFacts, module: ModuleDef, gates: readonly Gate
     // Followers also forget a leader that is gone, and stand for election.
     return runsOnLeader(file, value) || (!/^(?:nil|candidate)$/.test(value.value) && !isBesideGate(value));
   };
-  return writes.some(clears) || [...run].some((e) => stops(e) && runsOnLeader(file, e));
+  return writes.find(clears)?.value ?? [...run].find((e) => stops(e) && runsOnLeader(file, e));
 }
 
-const stops = (e: Expr): boolean => tagOf(e) === 'stop' || (e.kind === 'call' && /^(?:exit|stop|halt|restart)$/.test(e.name));
+export const stops = (e: Expr): boolean =>
+  tagOf(e) === 'stop' || (e.kind === 'call' && /^(?:exit|stop|halt|restart|terminate_child)$/.test(e.name));
 
 /** Where the value of `e`, which depends on a check, decides. Undefined stands for a use that may end a leadership. */
 function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: Set<Expr>): readonly (Gate | undefined)[] {
-  if (seen.has(e)) return [];
+  if (seen.has(e) || isLogged(file, e)) return [];
   seen.add(e);
   const from = (next: Expr, at = check) => usesOf(file, module, next, at, seen);
   const parent = parentOf(file, e);
@@ -138,7 +121,8 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
 
 const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>
   calledFunction(file, e) !== undefined ||
-  /^(?:Enum|List|Node)$/.test(e.module ?? '') ||
+  /^(?:Enum|List|Node|Logger)$/.test(e.module ?? '') ||
+  doesAny(e, 'reads rows') ||
   (e.module === 'Kernel' && !/^(?:send|exit|raise)$/.test(e.name));
 
 /** The code among which `e` chooses, where it is a condition, a subject or a guard. */
@@ -169,7 +153,7 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
   const writes = writesIn(module, file);
   const places = new Set(writes.filter(({ value }) => promotion.has(value)).map(({ place }) => place.id));
   const isOther = (e: Expr): boolean => run.has(e) && !promotion.has(e) && !claimsIn(file).includes(e);
-  const isUnknown = (e: Expr): boolean => e.kind === 'call' && !isPure(file, e) && !/^(?:Logger|Process|System)$/.test(e.module ?? '');
+  const isUnknown = (e: Expr): boolean => e.kind === 'call' && !isPure(file, e) && !/^(?:Process|System)$/.test(e.module ?? '');
   return (
     writes.some(
       ({ at, place, value }) =>
@@ -182,7 +166,13 @@ function endsLeadership(file: FileFacts, module: ModuleDef, run: ReadonlySet<Exp
 }
 
 /** Whether a leader may get here after it has started: not only in `init/1`, as a follower, or when another leader is gone. */
-export function runsOnLeader(file: FileFacts, e: Expr, hops = 4): boolean {
+export function runsOnLeader(file: FileFacts, e: Expr): boolean {
+  const callers = (site: Expr) => causesOf(file, site);
+  return someWay(e, { callers, stopAt: (site) => isEntryOfLeader(file, site), limits: { hops: 4 } }).answer !== 'no';
+}
+
+/** Undefined where that depends on what calls the function. */
+function isEntryOfLeader(file: FileFacts, e: Expr): boolean | undefined {
   const own = functionClauseOf(file, e);
   if (!own || own.def.name === 'init') return false;
   const { patterns, guard } = own.clause;
@@ -193,9 +183,7 @@ export function runsOnLeader(file: FileFacts, e: Expr, hops = 4): boolean {
   const isForAll = reason === patterns[0] && !guard && state.every(({ kind }) => kind === 'variable') && tagOf(reason) !== 'DOWN';
   const isForLeader = state.some((part) => isAtom(part, 'true') || (part.kind === 'atom' && role.test(part.value) && !isKey(file, part)));
   if (reason && !isForAll && !isForLeader) return false;
-  const causes = causesOf(file, e);
-  const isEntry = own.def.kind === 'def' && own.def.name !== 'handle_continue';
-  return isEntry || hops === 0 || causes.length === 0 || causes.some((cause) => runsOnLeader(file, cause, hops - 1));
+  return (own.def.kind === 'def' && own.def.name !== 'handle_continue') || causesOf(file, e).length === 0 || undefined;
 }
 
 export function isKey(file: FileFacts, e: Expr): boolean {

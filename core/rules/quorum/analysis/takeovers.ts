@@ -1,9 +1,11 @@
 /** Takeovers: claims to lead that are made because the leader is silent, or because no better node is visible. */
 
+import { waysTo } from '../../../analysis/solver/ways';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
 import {
   branchesAround,
+  clausesCalledBy,
   definitionOf,
   definitionsOf,
   exprsRunBy,
@@ -14,7 +16,17 @@ import {
 import { timers } from '../../../analysis/values/known-functions';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { callsTo, exprsIn, type FileFacts, type FunctionClause, firstFound, functionClauseOf, parentOf } from '../../../elixir/facts';
+import {
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  firstFound,
+  functionClauseOf,
+  groupBy,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
 import {
   atomOrTagOf,
   bothOrders,
@@ -26,6 +38,7 @@ import {
   isAtom,
   isEmptyList,
   tagOf,
+  tupleItems,
 } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { claimsIn, isThisNode, mentionsRole, role } from './claims';
@@ -43,27 +56,41 @@ const hopLimit = 3;
 
 /** One takeover for each reason. */
 export function takeoversIn(file: FileFacts): readonly Takeover[] {
-  const found = new Map<Expr, Takeover>();
-  for (const claim of claimsIn(file)) {
-    const seen = new Set<Expr>();
-    const follow = (site: Expr, hops: number): void => {
-      if (seen.has(site)) return;
-      seen.add(site);
-      const reason = reasonOf(file, site);
-      if (reason) found.set(reason, found.get(reason) ?? { claim, site, reason });
-      else if (hops > 0) for (const caller of causesOf(file, site)) follow(caller, hops - 1);
-    };
-    follow(claim, hopLimit);
-  }
-  return [...found.values()];
+  return [...groupBy(waysToClaims(file), ({ reason }) => reason).values()].flatMap((ways) => ways.slice(0, 1));
+}
+
+/** The takeovers with each claim that they lead to. `path` goes from the site down to the claim. */
+export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { readonly path: readonly Expr[] })[] =>
+  claimsIn(file).flatMap((claim) => {
+    const stopAt = (site: Expr) => (staysLeader(file, site) ? false : reasonOf(file, site) ? true : undefined);
+    return [...waysTo([claim], { callers: (site) => causesOf(file, site), stopAt, limits: { hops: hopLimit } })].flatMap(
+      ({ site, path, end }) => {
+        const reason = end === 'found' && reasonOf(file, site);
+        return reason ? { claim, site, reason, path } : [];
+      },
+    );
+  }),
+);
+
+/** A state machine that is in the state `leader` and returns it again takes nothing over. */
+function staysLeader(file: FileFacts, site: Expr): boolean {
+  const [own, next] = [functionClauseOf(file, site), tagOf(site) === 'next_state' ? atomOrTagOf(tupleItems(site)[1]) : undefined];
+  return next !== undefined && own !== undefined && (own.def.name === next || own.clause.patterns.some((pattern) => isAtom(pattern, next)));
 }
 
 /** What runs the function around `e`: its calls, or the messages for it that the module sends to itself. */
 export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
   if (!clause) return [];
-  const [message] = clause.clause.patterns;
-  if (!/^handle_(?:info|cast|continue)$/.test(clause.def.name)) return localCallsOf(file, clause.def);
+  const [message, content] = clause.clause.patterns;
+  if (isAtom(message, 'state_timeout') && content?.kind === 'atom') {
+    return exprsIn(file, clause.def.module).filter(
+      (action) => tagOf(action) === 'state_timeout' && isAtom(tupleItems(action)[2], content.value),
+    );
+  }
+  if (!/^handle_(?:info|cast|continue)$/.test(clause.def.name)) {
+    return localCallsOf(file, clause.def).filter((call) => clausesCalledBy(file, call).includes(clause.clause));
+  }
   return exprsIn(file, clause.def.module).flatMap((atom) => {
     if (atom.kind !== 'atom' || message?.kind !== 'atom' || atom.value !== message.value || patternIds(file).has(atom.id)) return [];
     const parent = parentOf(file, atom);

@@ -1,7 +1,6 @@
 /** The suggestion for leadership that goes to whoever registers a `:global` name first. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { bindingOf } from '../../../analysis/values/bindings';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
 import { bothOrders, calledName, type Expr } from '../../../elixir/ir';
@@ -12,7 +11,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
-import { type Place, writesIn } from '../analysis/state-writes';
+import { readsPlace, writesIn } from '../analysis/state-writes';
 import { clusterSizeAt, quorumCheck, titleWith } from './cluster-size';
 import { promotionAt, startsWork } from './promotion';
 import { holdsName, type Slot, slotsWrittenBy } from './role';
@@ -67,17 +66,6 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
   const title = titleWith('Lead only while a majority is visible', size.request, 'Check the role before each job.');
   return suggest(title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
-}
-
-/** `state.role`, or a variable that a callback's head binds to that part of the state. */
-function readsPlace(file: FileFacts, e: Expr, place: Place): boolean {
-  if (e.kind === 'field') return place.kind === 'field' && e.name === place.key;
-  const source = bindingOf(file, e)?.source;
-  if (source?.from !== 'parameter' || !source.clause.def.name.startsWith('handle_') || source.index !== source.clause.def.arity - 1)
-    return false;
-  return (
-    source.path.map((part) => (part.step === 'key' ? `.${part.key}` : part.step === 'tuple' ? part.index : '?')).join('/') === place.id
-  );
 }
 
 /** `:global.whereis_name(:leader) == self()`, `node(holder) == node()`. */

@@ -57,7 +57,7 @@ export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, proje
   return withQuorum(file, e, project, { title: 'Lead only while a majority is visible', pick: pick.at }, (check) => {
     if (e.kind === 'case') return guardedCase(file, e, check);
     const parent = parentOf(file, e);
-    if (e.kind !== 'binary' || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
+    if (e.kind !== 'binary' || e === pick.at || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
     const isNegated = e.operator.startsWith('!');
     const code = `${isNegated ? `not ${check} or` : `${check} and`} ${codeOf(file, e.range)}`;
     const needsParentheses = parent?.kind === 'binary' && isNegated && !/[(]\s*$/.test(file.text.slice(parent.range.start, e.range.start));

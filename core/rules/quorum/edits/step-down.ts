@@ -10,7 +10,6 @@ import { replace } from '../../../lint/edits/basic';
 import { assigned, clauseOf, codeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Range, TextEdit } from '../../../text/positions';
-import { steppingDown } from '../analysis/step-downs';
 import { bodyAround, type Takeover } from '../analysis/takeovers';
 import { checkEdits, checkMessageOf, handlersOf, leftoverTimerEdits, serverTimeoutOf } from './check-timer';
 import type { Election } from './elected-node';
@@ -147,6 +146,8 @@ function condOf(...arms: readonly (readonly [string, string] | false)[]): string
       ${arms.flatMap((arm) => (arm ? clauseOf(...arm) : [])).join('\n')}
     end`;
 }
+
+const steppingDown = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
 
 /** The end of a callback that calls the module's own function for stepping down, which knows what to stop. */
 function demotionIn(file: FileFacts, module: ModuleDef): string | undefined {

@@ -1,0 +1,59 @@
+/** Control dependence: the values and statements that decide whether an expression runs, within its function. */
+
+import { each, type Part, patternAround } from '../../../analysis/values/flow/parts';
+import { type FileFacts, type FunctionClause, stepsUpFrom } from '../../../elixir/facts';
+import { atomOrTagOf, type Clause, children, type Expr, isAtom } from '../../../elixir/ir';
+
+/** The values that branches, guards and function heads test on the way to `e`. */
+export const conditionsOf = (file: FileFacts, e: Expr): readonly Part[] =>
+  [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
+    const owner = file.owners.get(above.id);
+    return owner ? testsOf(file, owner) : each(conditionsAt(above, below), []);
+  });
+
+const upTo = (clauses: readonly Clause[], own: Expr) => clauses.slice(0, clauses.indexOf(own as Clause) + 1);
+
+function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
+  switch (above.kind) {
+    case 'if':
+      return below === above.condition ? [] : [above.condition];
+    case 'binary':
+      return below === above.right && /^(?:and|or|&&|\|\|)$/.test(above.operator) ? [above.left] : [];
+    case 'case':
+      return below === above.subject ? [] : [above.subject, ...upTo(above.clauses, below).flatMap(({ guard }) => guard ?? [])];
+    case 'cond':
+      return upTo(above.clauses, below).flatMap(({ patterns }) => patterns);
+    case 'with':
+    case 'for':
+      return before(above.steps, below).flatMap((step) => {
+        if (step.kind !== 'arrow') return above.kind === 'for' && step.kind !== 'match' ? step : [];
+        return [...(valuesIn(step.pattern).length > 0 ? [step.value] : []), ...(step.guard ? [step.guard] : [])];
+      });
+    default:
+      return [];
+  }
+}
+
+/** The guards, and the parts of parameters, that select this clause and not an earlier one. Clauses for other messages do not compete. */
+function testsOf(file: FileFacts, { def, clause: own }: FunctionClause): readonly Part[] {
+  const tag = atomOrTagOf(own.patterns[0]);
+  const clauses = def.clauses.map(({ clause }) => clause);
+  return upTo(clauses, own)
+    .filter(({ patterns }) => def.callback === undefined || (atomOrTagOf(patterns[0]) ?? tag) === tag)
+    .flatMap(({ patterns, guard }) => [...each([guard], []), ...patterns.flatMap(valuesIn).map((value) => patternAround(file, value))]);
+}
+
+/** The values that a pattern asks for. The `nil` of `{_count, nil}` only states a shape. */
+export const valuesIn = (pattern: Expr): readonly Expr[] => {
+  if (pattern.kind === 'pair') return valuesIn(pattern.value);
+  if (/^(?:atom|integer|string|unary)$/.test(pattern.kind)) return [pattern];
+  return children(pattern).flatMap((part) => (isAtom(part, 'nil') ? [] : valuesIn(part)));
+};
+
+/** The statements that have to return before `e` runs. */
+export const statementsBefore = (file: FileFacts, e: Expr): readonly Expr[] =>
+  [...stepsUpFrom(file, e)].flatMap(([above, below]) =>
+    before(above.kind === 'block' ? above.body : above.kind === 'with' ? above.steps : [], below),
+  );
+
+const before = (steps: readonly Expr[], own: Expr): readonly Expr[] => (steps.includes(own) ? steps.slice(0, steps.indexOf(own)) : steps);

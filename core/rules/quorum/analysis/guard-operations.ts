@@ -1,0 +1,103 @@
+/** The operations that can keep a second node from leading: quorum comparisons, locks, leases and conditional writes. */
+
+import { externalLockOf } from '../../../analysis/nodes/external-locks';
+import { halfBased, needsOnly, quorumComparisonsIn } from '../../../analysis/nodes/quorum';
+import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import type { Part } from '../../../analysis/values/flow/parts';
+import { clockOf, counting, namesThisNode } from '../../../analysis/values/known-functions';
+import { guardsNothing, isLocalLock } from '../../../analysis/values/lock-arguments';
+import { wordsOf } from '../../../analysis/values/name-words';
+import { comesOnlyFrom } from '../../../analysis/values/origins';
+import { type FileFacts, onceFor, textOf } from '../../../elixir/facts';
+import { bothOrders, type Call, calledName, children, type Expr, isAtom, isEmptyList, keywordValue } from '../../../elixir/ir';
+import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import { conditionsOf } from './control-dependence';
+
+export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consensus request' | 'name registration' | '`:global` lock';
+
+/** The kind of guard whose outcome the value of `e` is. */
+export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
+  if (checksQuorum(file, e) || comparesWithQuorum(file, e) || isMajority(file, e) || isSoleVoter(file, e)) return 'quorum check';
+  // Only names suggest a lease in a row: the write has to be conditional.
+  if ((externalLockOf(file, e) ?? 'rowLease') !== 'rowLease') return 'lock';
+  if (e.kind === 'string' || e.kind === 'sigil') return conditionalSql.test(textOf(file, e.range)) ? 'conditional write' : undefined;
+  if (e.kind !== 'call') return holdsName(file, e) ? 'name registration' : undefined;
+  if (takesLock(file, e)) return lockKind(e);
+  if (writesConditionally(file, e)) return 'conditional write';
+  if (/^:(?:ra|khepri\w*)$/.test(e.module ?? '') && e.name !== 'local_query') return 'consensus request';
+  const { taken, takesOver, does } = libraryFunctionOf(e) ?? {};
+  return taken || takesOver || does === 'starts singleton' ? 'name registration' : undefined;
+}
+
+/** A count is compared with half of a total, or the visible nodes with a required number. Half of a timeout is no quorum. */
+export function checksQuorum(file: FileFacts, e: Expr): boolean {
+  const count = countsIn(file).get(e);
+  if (count) return !ingredientsOf(file, count).some((part) => part.kind === 'call' && (clockOf(part) || doesAny(part, 'subtracts time')));
+  const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
+  return sidesOf(e).some(([nodes, limit]) => isRequired(limit) && shrinkingSourceOf(file, nodes) !== undefined);
+}
+
+const countsIn = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map(({ expr, count }) => [expr, count])));
+
+const sidesOf = (e: Expr) => (e.kind === 'binary' && /^[<>]=?$/.test(e.operator) ? bothOrders(e) : []);
+
+/** `length(votes) >= state.quorum`: where the size is configured, no arithmetic shows what it is. */
+const comparesWithQuorum = (file: FileFacts, e: Expr): boolean =>
+  sidesOf(e).some(([count]) => ingredientsOf(file, count).some((part) => counting.has(calledName(part)))) &&
+  ['quorum', 'majority', 'votes'].some((word) => wordsOf(e).has(word));
+
+/** `div(n, 2) + 1`, which may be compared in another module. */
+function isMajority(file: FileFacts, e: Expr): boolean {
+  const half = e.kind === 'binary' && e.operator === '+' ? halfBased(file, e) : undefined;
+  return half !== undefined && needsOnly(half, 'majority');
+}
+
+/** `state.peers == []`, where a quorum is computed from that field: one vote is a majority of one. */
+function isSoleVoter(file: FileFacts, e: Expr): boolean {
+  const tested =
+    e.kind === 'binary' && e.operator === '==' && isEmptyList(e.right) ? e.left : calledName(e) === 'Enum.empty?' && children(e)[0];
+  const isTested = (part: Expr) => tested && tested.kind === 'field' && part.kind === 'field' && part.name === tested.name;
+  return !!tested && quorumComparisonsIn(file).some(({ total }) => ingredientsOf(file, total).some(isTested));
+}
+
+/** `:global.whereis_name(name) == self()` tells who won the registration. */
+const holdsName = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'binary' &&
+  e.operator === '==' &&
+  bothOrders(e).some(
+    ([own, holder]) =>
+      comesOnlyFrom(file, own, 'self') &&
+      ingredientsOf(file, holder).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.absent),
+  );
+
+export const lockKind = (e: Expr): GuardKind => (calledName(e).startsWith(':global.') ? '`:global` lock' : 'lock');
+
+const conditionalSql = /^\W{0,20}(?:UPDATE\s[\s\S]{1,2000}\sWHERE\s|INSERT\s[\s\S]{1,2000}\sON CONFLICT\b)/i;
+
+/** A transaction counts where it writes on a condition: one that only reads is a query. */
+export function takesLock(file: FileFacts, call: Call): boolean {
+  if (guardsNothing(file, call) || isLocalLock(file, call)) return false;
+  if (/^(?::global\.(?:trans|set_lock)|Redlock\.transaction)$/.test(calledName(call)) || doesAny(call, 'takes lock')) return true;
+  const isInside = ([e]: Part) => e.range.start > call.range.start || e.range.end < call.range.start;
+  return (
+    doesAny(call, 'isolates') &&
+    exprsRunBy(file, call.args).some((e) => e.kind === 'call' && doesAny(e, 'writes store') && conditionsOf(file, e).some(isInside))
+  );
+}
+
+/** Whether the operation returns only once it has the lock. */
+export function waitsForLock(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'call') return /Lock$/.test(externalLockOf(file, e) ?? '') && /pg_advisory|FOR UPDATE/i.test(textOf(file, e.range));
+  const isEndless = calledName(e) === ':global.set_lock' && (e.args.length < 3 || isAtom(e.args[2], 'infinity'));
+  return (isEndless || calledName(e) === 'Mutex.await') && takesLock(file, e);
+}
+
+/** A write that tells whether it won: by the number of rows, by a constraint, or by whose name the row has. */
+function writesConditionally(file: FileFacts, call: Call): boolean {
+  if (/^(?:unique_constraint|exclusion_constraint|optimistic_lock)$/.test(call.name)) return true;
+  if (call.name === 'update_all') return doesAny(call, 'changes rows');
+  const onConflict = doesAny(call, 'inserts rows') ? keywordValue(call.args.at(-1), 'on_conflict') : undefined;
+  const mayLose = onConflict && (onConflict.kind === 'atom' ? onConflict.value === 'nothing' : onConflict.kind !== 'tuple');
+  return mayLose === true && (call.name === 'insert_all' || ingredientsOf(file, call).some(namesThisNode));
+}

@@ -1,0 +1,54 @@
+/** The guards of an election: at the takeover, or wherever the role is read or given up. */
+
+import { waysTo } from '../../../analysis/solver/ways';
+import { calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
+import { callsTo, exprsIn, firstFound, functionClauseOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import type { Related } from '../../../lint/rule';
+import { claimsIn, writesRole } from './claims';
+import { guardOfStep, guardOfValue, guardOfWork, isLogged, type Scope } from './guards';
+import { readsPlace, writesIn } from './state-writes';
+import { causesOf, type Takeover, waysToClaims } from './takeovers';
+
+/** The guard of a takeover, if each claim that it leads to has one. */
+export function guardOfTakeover(scope: Scope, { reason, site }: Takeover): Related | undefined {
+  const { file } = scope;
+  const ways = waysToClaims(file).filter((way) => way.reason === reason);
+  // `become_leader()` only leads to the claims in its body.
+  const isWrapper = (claim: Expr) =>
+    claim.kind === 'call' && calledFunction(file, claim) && ways.some(({ path }) => path.slice(0, -1).includes(claim));
+  const guards = ways.filter(({ claim }) => !isWrapper(claim)).map((way) => guardOfClaim(scope, way.claim, way.site));
+  return guards.every(Boolean) ? guards[0] : guardOfRole(scope, moduleOf(file, site));
+}
+
+/** The guard on every way to a claim that passes `site`, or in the function that the claim calls. */
+export function guardOfClaim(scope: Scope, claim: Expr, site = claim): Related | undefined {
+  const causes = (e: Expr) => causesOf(scope.file, e);
+  const leadsFromSite = (e: Expr) => [...waysTo([e], { callers: causes })].some((way) => way.site === site);
+  const callers = (e: Expr) => (e !== site && leadsFromSite(e) ? causes(e).filter(leadsFromSite) : causes(e));
+  return guardOfStep(scope, claim, callers) ?? (claim.kind === 'call' ? guardOfWork(scope, claim) : undefined);
+}
+
+/** A guard that limits a leader after its election: one that decides a step-down, or that is checked together with the role. */
+export function guardOfRole(scope: Scope, module: ModuleDef | undefined): Related | undefined {
+  const { file } = scope;
+  if (!module) return undefined;
+  const writes = writesIn(module, file);
+  const places = writes.filter((write) => writesRole(file, module, write)).map(({ place }) => place);
+  const isOutsideElection = (e: Expr) => {
+    const clause = functionClauseOf(file, e)?.clause;
+    return clause !== undefined && !exprsRunBy(file, [clause]).some((each) => claimsIn(file).includes(each));
+  };
+  const stepDowns = [
+    ...writes.flatMap(({ place, value }) => (value.kind === 'atom' && places.some(({ id }) => id === place.id) ? value : [])),
+    ...callsTo(file, [':global.unregister_name'], module),
+  ];
+  const reads = [
+    ...exprsIn(file, module).filter((e) => places.some((place) => place.kind !== 'whole' && readsPlace(file, e, place))),
+    ...callsTo(file, [':global.whereis_name'], module),
+  ];
+  return (
+    firstFound(stepDowns.filter(isOutsideElection), (e) => guardOfStep(scope, e)) ??
+    firstFound(reads.filter(isOutsideElection), (e) => (isLogged(file, e) ? undefined : guardOfValue(scope, e)))
+  );
+}

@@ -1,0 +1,183 @@
+/** Guards whose result decides a step, in the step's own function or behind functions of any module. */
+
+import { defineFlow } from '../../../analysis/solver/flow';
+import { everyWay, inFile } from '../../../analysis/solver/ways';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { plain } from '../../../analysis/summaries/summary';
+import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
+import { branchEndsOf, branchesOf, calledFunction, resultsOf } from '../../../analysis/values/data-flow';
+import { parameterAt } from '../../../analysis/values/flow/backward';
+import { each, everything, isWildcard, type Part, type Selectors } from '../../../analysis/values/flow/parts';
+import { hasWord } from '../../../analysis/values/name-words';
+import { isStatement } from '../../../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, firstFound, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
+import type { Related } from '../../../lint/rule';
+import type { Place } from '../../../text/positions';
+import { claimsIn, namesLeader } from './claims';
+import { conditionsOf, statementsBefore, valuesIn } from './control-dependence';
+import { type GuardKind, guardKindOf, lockKind, takesLock, waitsForLock } from './guard-operations';
+
+/** Where to look, and which kinds of guard do not count. */
+export interface Scope {
+  readonly file: FileFacts;
+  readonly code: Code;
+  readonly except?: readonly GuardKind[];
+}
+
+/** Besides the value of an expression, a guard may decide whether it runs, whether it returns, whether it does its work, and whether it succeeds. */
+export const runs: Selectors = ['#runs'];
+const returns: Selectors = ['#returns'];
+const works: Selectors = ['#works'];
+const succeeds: Selectors = ['#succeeds'];
+/** What a function is called. */
+const named: Selectors = ['#named'];
+
+interface Found {
+  readonly kind: GuardKind;
+  /** The function whose name says so. That counts only if the project lacks its code. */
+  readonly name?: string;
+}
+
+export const guards = defineFlow<Found>('guards', {
+  // The whole state, and the role in it, are written under every condition of the module.
+  stopAt(file, e, path) {
+    const { owner, index } = parameterAt(file, e) ?? {};
+    const isState = owner?.def.callback !== undefined && index === owner.def.arity - 1;
+    return isState && (!path[0] || isWildcard(path) || path[0] === '.role' || namesLeader(path[0]));
+  },
+  from(file, e, [aspect = '']) {
+    if (aspect === named[0]) return declarationOf(file, e);
+    if (aspect === returns[0]) return waitsForLock(file, e) && { kind: lockKind(e) };
+    if (aspect === works[0]) return e.kind === 'call' && takesLock(file, e) && { kind: lockKind(e) };
+    const kind = aspect === runs[0] ? undefined : guardKindOf(file, e);
+    // Code that only asserts `:ok` does not expect its write to lose.
+    if (aspect === succeeds[0] && (kind === 'conditional write' || kind === 'name registration')) return undefined;
+    return kind && { kind };
+  },
+  through(file, e, path) {
+    if (path[0] === runs[0]) return gatesOf(file, e);
+    if (path[0] === named[0]) return [];
+    if (path[0] !== returns[0] && path[0] !== works[0]) return undefined;
+    if (/^Kernel\.(?:raise|exit|throw)$/.test(calledName(e))) return path[0] === returns[0] ? conditionsOf(file, e) : [];
+    // The solver enters the functions of the project.
+    if (e.kind === 'call' && (calledFunction(file, e) || (e.module !== undefined && !isOfLibrary(e)))) return undefined;
+    return path[0] === returns[0] ? awaitedBy(e) : workOf(e);
+  },
+  besides(file, e, path) {
+    const [aspect = ''] = path;
+    const isCall = e.kind === 'call';
+    const mayGuard = aspect === returns[0] ? isCall && e.name.endsWith('!') : aspect !== runs[0];
+    const name = mayGuard && declarationOf(file, e) ? each([e], named) : [];
+    if (aspect === works[0]) return [...name, ...(isBody(file, e) ? workOf(e) : [])];
+    if (aspect === returns[0]) return [...name, ...(isCall ? awaitedBy(e) : [])];
+    if (aspect.startsWith('#')) return [...name, ...(aspect === succeeds[0] ? choicesOf(file, e) : [])];
+    const isWhole = path.length === 0 || isWildcard(path);
+    return [...name, ...operandsOf(file, e, isWhole), ...(isWhole ? choicesOf(file, e) : [])];
+  },
+});
+
+/** What decides whether `e` runs once its function is called. */
+function gatesOf(file: FileFacts, e: Expr): readonly Part[] {
+  const runners = [...ancestorsOf(file, e)].flatMap((fn) => (fn.kind === 'fn' ? (parentOf(file, fn) ?? []) : []));
+  return [...conditionsOf(file, e), ...each(statementsBefore(file, e), returns), ...each(runners, works)];
+}
+
+/** A statement returns if its assertion holds, and if its parts return. */
+function awaitedBy(e: Expr): readonly Part[] {
+  if (e.kind !== 'match') return e.kind === 'fn' ? [] : each(children(e), returns);
+  const asserted = valuesIn(e.pattern);
+  return [
+    [e.value, returns],
+    ...(asserted.length > 0 ? each([e.value], asserted.every((value) => isAtom(value, 'ok')) ? succeeds : []) : []),
+  ];
+}
+
+/** The last statement that calls something is the work of a block: `:ok` or the state at its end is not. */
+function workOf(e: Expr): readonly Part[] {
+  const results = resultsOf(statementsOf(e).filter(hasCalls).at(-1) ?? e);
+  return [...each(results, runs), ...each(results, works)];
+}
+
+const isBody = (file: FileFacts, e: Expr): boolean => functionClauseOf(file, e)?.clause.body === e;
+const hasCalls = (e: Expr): boolean => hasPart(e, 'call', 'apply');
+
+/** What a value is computed from. The solver itself knows the parts of collections, and enters the functions of the file. */
+function operandsOf(file: FileFacts, e: Expr, isWhole: boolean): readonly Part[] {
+  const isComputed =
+    e.kind === 'call' ? !calledFunction(file, e) && (isWhole || !plain.has(e.module ?? '')) : /^(?:bi|u)nary$/.test(e.kind);
+  return isComputed
+    ? children(e).flatMap((operand) => each(operand.kind === 'fn' ? operand.clauses.map(({ body }) => body) : [operand], [everything]))
+    : [];
+}
+
+/** What chooses among the values that `e` may have. A flag records the branch in which it was set. */
+function choicesOf(file: FileFacts, e: Expr): readonly Part[] {
+  const parent = parentOf(file, e);
+  const isFlag = isAtom(e, 'true') && !claimsIn(file).includes(parentOf(file, parent ?? e) ?? e);
+  return each(branchEndsOf(e) ?? (isFlag || isBody(file, e) ? [e] : []), runs);
+}
+
+/** What the name of a function outside the file, or of one that is called without parentheses, promises. */
+function declarationOf(file: FileFacts, e: Expr): Found | undefined {
+  const isForeign = e.kind === 'call' ? !calledFunction(file, e) && !isOfLibrary(e) : e.kind === 'variable' && !bindingOf(file, e);
+  if (!isForeign) return undefined;
+  const name = e.kind === 'call' && e.module !== undefined ? calledName(e) : textOf(file, e.kind === 'call' ? e.callee : e.range);
+  if (hasWord(name, /^(?:quorum|quorate|majority)$/)) return { kind: 'quorum check', name };
+  return hasWord(name, /^(?:leases?|locks?|mutex|raft|etcd|consul|zookeeper)$/) ? { kind: 'lock', name } : undefined;
+}
+
+const isOfLibrary = (call: Call): boolean => plain.has(call.module ?? '') || libraryFunctionOf(call) !== undefined;
+
+/** The nearest source of `guards` that counts. */
+export function guardAmong({ code, except = [] }: Scope, sources: readonly { found: Found; at: Place }[]): Related | undefined {
+  const counting = sources.filter(({ found: { kind, name } }) => !except.includes(kind) && !(name && code.functionsNamed(name).length > 0));
+  const { found, at } = counting.find(({ found }) => !found.name) ?? counting[0] ?? {};
+  if (!found || !at) return undefined;
+  const basis = found.name ? ` The code of \`${found.name}\` is not in the project, so its name is trusted.` : '';
+  return { ...at, message: `The result of this ${found.kind} decides the step.${basis}` };
+}
+
+const guardOf = (scope: Scope, e: Expr, path: Selectors): Related | undefined =>
+  guardAmong(scope, guards.into(scope.file, e, scope.code, path).sources);
+
+/** The nearest guard, if every way along `next` meets one. */
+function onEveryWay(start: Expr, next: (e: Expr) => readonly Expr[], guardAt: (e: Expr) => Related | undefined): Related | undefined {
+  const { found } = everyWay(start, { callers: next, stopAt: (e) => (guardAt(e) ? true : undefined), limits: { hops: 12 } });
+  return found && guardAt(found);
+}
+
+/** The guard that decides whether `e` runs, in its function or on every way to it in the file. */
+export const guardOfStep = (scope: Scope, e: Expr, callers = inFile(scope.file).callers): Related | undefined =>
+  onEveryWay(e, callers, (site) => guardOf(scope, site, runs));
+
+/** The guard that a call is, or on which it makes its own work depend. */
+export const guardOfWork = (scope: Scope, e: Expr): Related | undefined => guardOf(scope, e, guardKindOf(scope.file, e) ? [] : works);
+
+/** The guard that the value is computed from, or that it meets wherever it is used: `first?() and quorum?()`. */
+export function guardOfValue(scope: Scope, value: Expr): Related | undefined {
+  const { file } = scope;
+  const guardOfUse = (e: Expr) =>
+    guardOf(scope, e, []) ?? guardOfStep(scope, e) ?? firstFound(branchesDecidedBy(file, e), (branch) => guardOf(scope, branch, works));
+  return onEveryWay(value, (e) => usesOf(file, e), guardOfUse);
+}
+
+function branchesDecidedBy(file: FileFacts, e: Expr): readonly Expr[] {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'clause') return parent.body === e ? [] : [parent.body];
+  const branch = parent?.kind === 'arrow' ? parentOf(file, parent) : parent && conditionOf(parent) === e ? parent : undefined;
+  return branch ? branchesOf(branch) : [];
+}
+
+/** Where a value goes next, until it is stored or decides some work. A log line is no use. */
+function usesOf(file: FileFacts, e: Expr): readonly Expr[] {
+  const parent = parentOf(file, e);
+  const isStored = parent?.kind === 'pair' || (parent?.kind === 'tuple' && parentOf(file, parent)?.kind !== 'case');
+  if (!parent || isStored || isStatement(file, e) || branchesDecidedBy(file, e).some(hasCalls)) return [];
+  if (file.owners.has(parent.id)) return inFile(file).callers(e);
+  return (parent.kind === 'match' ? usesOfPattern(file, parent.pattern) : [parent]).filter((use) => !isLogged(file, use));
+}
+
+export const isLogged = (file: FileFacts, e: Expr): boolean =>
+  [...ancestorsOf(file, e)].some((above) => above.kind === 'call' && above.module === 'Logger');
