@@ -32,7 +32,7 @@ export default {
       const increments = rowIncrementSuggestions(file, project, first);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
-      const race = { write: update, checked: readsOf(file, row), field, stake };
+      const race = { write: update, checked: [...readsOf(file, row), ...(read ? [read] : [])], field, stake };
       const finding = ranked(file, project, race, {
         range: value?.range ?? update.callee,
         silencedBy: optimisticLockOf(code, file, update, row),

@@ -5,7 +5,7 @@ import { usesVariableBoundIn } from '../../analysis/values/bindings';
 import { definitionsOf, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
-import { answersOf, branchesFor, usesOfValue } from '../../analysis/values/result-branches';
+import { answersOf, branchesFor, takesError, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, type Expr, isAtom, isUnderscored } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
@@ -71,7 +71,11 @@ function blindStart(
     const registration = isRegistration(start) ? undefined : registrationAfter(file, start);
     if (registration && branchesFor(file, registration).some(({ pattern }) => !isSuccess(pattern))) return false;
     if (registration && isTested(file, registration)) return false;
-    if (isAsserted(file, start) || (!registration && !isRegistration(start) && refusesLoser(code, file, start))) return true;
+    if (
+      isAsserted(file, start) ||
+      (!registration && !isRegistration(start) && !refusesFound(file, lookup.call, start) && refusesLoser(code, file, start))
+    )
+      return true;
     // With `:global` a second start under the name fails, and only a process that was started without it is left over.
     return (
       lookup.registry !== undefined && isDropped(file, start) && (lookup.registry !== ':global' || starterOf(file, start) !== undefined)
@@ -114,6 +118,10 @@ function refusesLoser(code: Code, file: FileFacts, start: Call): boolean {
   if (passesReason ? code.names('already_started') : code.mayReach(calledName(start), /already_started/, 2)) return false;
   return results.every((e) => atomOrTagOf(e) !== 'ok');
 }
+
+/** A caller that finds the process gets an error too, so the loser is no worse off. */
+const refusesFound = (file: FileFacts, lookup: Call, start: Call): boolean =>
+  branchesFor(file, lookup).some(({ body }) => !callsBelow(body).includes(start) && resultsOf(body).every(takesError));
 
 const isLookup = (call: Call): boolean => [...lookups, onThisNode].some((name) => name.split('/')[0] === calledName(call));
 

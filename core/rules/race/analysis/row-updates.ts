@@ -8,7 +8,8 @@ import { type Code, codeAround } from '../../../analysis/summaries/project-code'
 import { plain } from '../../../analysis/summaries/summary';
 import { bindingOf, parameterOf, pathOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { type Flow, parameterAt, traceBack } from '../../../analysis/values/flow/backward';
+import { type Flow, traceBack } from '../../../analysis/values/flow/backward';
+import { returnedBy } from '../../../analysis/values/flow/containers';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { callsIn, collect, type FileFacts, findModule, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
@@ -79,8 +80,9 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
       changes.flatMap(({ field, value, written = value.id ?? -1 }) => {
         const sum = row && value.addends?.find((old) => old.field === field && (!old.row || refersTo(file, old.row, row)));
         if (!sum || (isHanded && (value.id === undefined || !isRunByMany(code, file, update)))) return [];
-        const read = readOf(code, file, row);
-        return read || isHanded || isHandedIn(file, row)
+        const source = readOf(code, file, row);
+        const read = source && functionClauseOf(file, source) === functionClauseOf(file, update) ? source : undefined;
+        return source || isHanded || isHandedIn(file, row)
           ? { update, row, field, isMoney: sum.isMoney, value: file.byId[written], read }
           : [];
       }),
@@ -96,19 +98,14 @@ const handsSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
     return !isCount && addendsOf(file, e)?.some(({ field }) => isWorth({ field, isMoney: false }));
   });
 
-/** The call in the row's function that reads it: of a repository, a step of an `Ecto.Multi`, or `Accounts.get_user!(id)`. */
+/** The call that reads a row: of a repository, a step of an `Ecto.Multi`, or `Accounts.get_user!(id)`. */
 function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined {
-  const own = functionClauseOf(file, row);
   const reads = (call: Call): boolean => {
     if (isRepo(call)) return readsOneRow(call) || /^(?:fetch|reload)/.test(call.name);
     return calledName(call) === 'Ecto.Multi.one' || does(code, { calls: calledName(call) }, rowsRead, 1);
   };
-  const flow: Flow<Call> = {
-    stopAt: (_, e) => parameterAt(file, e)?.owner === own,
-    from: (_, e, path) =>
-      e.kind === 'call' && path[0] !== 'item' && !path[0]?.startsWith('.') && functionClauseOf(file, e) === own && reads(e) && e,
-  };
-  return traceBack(file, flow, [[row, []]]).sources[0]?.found;
+  const from: Flow<Call>['from'] = (_, e, [part = '']) => e.kind === 'call' && !/^(?:item$|\.)/.test(part) && reads(e) && e;
+  return traceBack(file, { from }, [[row, []]]).sources[0]?.found;
 }
 
 /** What may have read a row in its function. The argument of a step of an `Ecto.Multi` was read by the steps before. */
@@ -210,7 +207,7 @@ const longestChain = 20;
 function operandOf(file: FileFacts, written: Expr, hops = longestChain): Operand {
   const e = resolve(file, written);
   // `Ecto.Multi.update(multi, :order, fn changes -> … end)`
-  const [made] = e.kind === 'fn' && e.clauses[0] && hops === longestChain ? resultsOf(e.clauses[0].body) : [];
+  const [made] = /^(?:fn|capture)$/.test(e.kind) && hops === longestChain ? returnedBy(file, e) : [];
   if (made) return operandOf(file, made, hops - 1);
   // Many of these are kept, and an object that is spread together takes several times the memory.
   const { id, parameter } = referenceTo(file, e);
