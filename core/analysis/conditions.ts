@@ -3,8 +3,8 @@
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
 import { type Answer, type CallSite, does, keyOf, placeOf, stepAt } from './calls/call-graph';
+import { isRunByHand } from './processes/entry-points';
 import { onEveryWayTo } from './solver/ways';
-import { isBeside } from './sources/file-role';
 import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
 import { isAskedByNoRequest } from './stores/request-state';
 import { isKeyedByCallers, isRunByOneServer, type Written } from './stores/single-writer';
@@ -83,7 +83,7 @@ function answerTo(code: Code, condition: Condition): Answer {
 
 /** Whether each way to a call begins in code that is run by hand: a seed, a task of Mix. */
 function isRunByScripts(code: Code, call: CallSite): Answer {
-  const script = onEveryWayTo(code, call, ({ function: fn }) => isBeside(fn.path) || fn.module.startsWith('Mix.Tasks.') || undefined);
+  const script = onEveryWayTo(code, call, ({ function: fn }) => isRunByHand(code, fn) || undefined);
   return script ? { holds: true, because: 'Only a manually run script reaches this code.', at: script } : { holds: false };
 }
 

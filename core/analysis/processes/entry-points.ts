@@ -7,6 +7,7 @@ import { knownBehaviours } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSiteOf, maxFunctions, runsElsewhere, stepAt, summaryAround } from '../calls/call-graph';
 import { byFunction, waysTo } from '../solver/ways';
+import { isBeside } from '../sources/file-role';
 import { type Code, codeAround, onceForSummary } from '../summaries/project-code';
 import type { Summary } from '../summaries/summary';
 
@@ -77,6 +78,10 @@ export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
     [start, ...through.map((call) => call.function)].every((each) => each === fn || each?.isPrivate);
   return entries.length > 0 && entries.every(isOwn);
 }
+
+/** Whether a person runs the function: it is in a script, a seed or a Mix task. */
+export const isRunByHand = (code: Code, { path, module }: Summary): boolean =>
+  isBeside(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task') === true;
 
 /** Whether its names say that a person runs the code, once: a task of Mix, a migration of data. */
 export function isOneOff(file: FileFacts, e: Expr): boolean {

@@ -10,6 +10,7 @@ import type { Code } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
 import { optionsIn } from '../values/evaluation/evaluate';
 import { mayComeFrom } from '../values/origins';
+import { usualName } from '../values/process-state';
 
 export interface Instances {
   /** There is one in the `cluster`, or one on each `node`. With `some nodes` the code does not show which of them have one. */
@@ -63,12 +64,8 @@ function nameTakenBy(file: FileFacts, { module, name, args }: Call): Instances |
 }
 
 function instancesNamed(file: FileFacts, given: Expr): Instances | undefined {
-  const name = definitionOf(file, given);
+  const name = usualName(file, given);
   if (name.kind === 'atom' || name.kind === 'alias') return oneOnEachNode;
-  // The default of an option is the name that the application uses.
-  const otherwise =
-    name.kind === 'binary' && name.operator === '||' ? name.right : name.kind === 'call' && name.module === 'Keyword' && name.args[2];
-  if (otherwise) return instancesNamed(file, otherwise);
   const [tag, second, third] = name.kind === 'tuple' ? name.items : [];
   if (isAtom(tag, 'global') && second) return instancesUnder(file, second, 'cluster');
   if (!isAtom(tag, 'via') || !second || !third) return undefined;

@@ -30,10 +30,13 @@ import { isRouted } from './routed-caches';
 
 const cacheWords = [...wordsFor(modulesThat('clears cache')).filter((word) => word !== 'GenServer'), 'Cache'];
 
+const callsByName = /\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)/;
+const defaultName = /(?:\\\\|\|\||:name,|:server,) (?:__MODULE__|@\w*(?:name|server))/;
+
 /** What stands in each file that changes a cache. */
 export const cacheTriggers = {
   words: [...cacheWords, 'GenServer', 'Agent'],
-  pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|\b(?:GenServer|Agent)\.(?:call|cast|\w*update)[(\s]+(?:[A-Z@]|__)`),
+  pattern: new RegExp(String.raw`\b(?:${cacheWords.join('|')})\b|${callsByName.source}|${defaultName.source}`),
 };
 
 /** A call that does something to a cache. */

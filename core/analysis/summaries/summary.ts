@@ -12,7 +12,7 @@ import { constantOf, evaluate, numberOf } from '../values/evaluation/evaluate';
 import type { Value } from '../values/evaluation/value';
 import { guardsNothing } from '../values/lock-arguments';
 import { mayMatch } from '../values/pattern-matching';
-import { stateNamed } from '../values/process-state';
+import { stateAccessOf, usualName } from '../values/process-state';
 
 export interface FileSummary {
   readonly path: string;
@@ -237,17 +237,17 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
         else walk(file, arg, under, add);
       }
       for (const block of e.blocks ?? []) walk(file, block, inside, add);
-      const state = e.module === 'Map' ? stateNamed(file, e.args[0]) : undefined;
-      if (state !== undefined) {
-        const args = [{ constant: state, from: [] }, ...e.args.slice(1).map((arg) => termOf(file, arg))];
-        add({ calls: `GenServer.State.${e.name}`, arity: args.length, args, under }, e.callee);
-      }
+      addStateAccess(file, e, under, add);
       if (isPlain) return;
-      add({ calls: name, arity: e.args.length, args: e.args.map((arg) => termOf(file, arg)), under, isIneffectiveLock }, e.callee);
+      const args = e.args.map((arg, at) => termOf(file, at === 0 && e.module === 'GenServer' ? usualName(file, arg) : arg));
+      add({ calls: name, arity: e.args.length, args, under, isIneffectiveLock }, e.callee);
       const given = functionGiven(e);
       if (given) add({ ...given, args: given.args.map((arg) => termOf(file, arg)), under: inside }, e.callee);
       return;
     }
+    case 'access':
+      addStateAccess(file, e, under, add);
+      break;
     case 'capture':
       addCapture(e, under, add);
       return;
@@ -266,6 +266,13 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       return;
   }
   for (const child of children(e)) walk(file, child, under, add);
+}
+
+function addStateAccess(file: FileFacts, e: Expr, under: readonly string[], add: Add): void {
+  const access = stateAccessOf(file, e);
+  if (!access) return;
+  const args = [{ constant: access.state, from: [] }, ...access.args.map((arg) => termOf(file, arg))];
+  add({ calls: `GenServer.State.${access.name}`, arity: args.length, args, under }, access.range);
 }
 
 function handlersOf(e: Try): readonly string[] {

@@ -1,20 +1,85 @@
 /** Maps in the state of a GenServer or an Agent: stores of one node, as tables are. */
 import { type FileFacts, parentOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
-import { bindingOf } from './bindings';
-import { definitionOf } from './data-flow';
+import { type Call, calledName, type Expr } from '../../elixir/ir';
+import type { Range } from '../../text/positions';
+import { bindingOf, parameterBehind, type Source } from './bindings';
+import { argumentsPassedTo, definitionOf, everyCallSeen } from './data-flow';
 
-/** Whose state the value is, and which field of it: `Shop.Codes`, `Shop.Codes pending`. */
-export function stateNamed(file: FileFacts, e: Expr | undefined): string | undefined {
-  const whole = e?.kind === 'field' ? e.subject : e;
-  const source = bindingOf(file, whole)?.source;
-  if (source?.from !== 'parameter' && source?.from !== 'argument') return undefined;
-  const fields = [...source.path.map((part) => (part.step === 'key' ? part.key : '_')), ...(e?.kind === 'field' ? [e.name] : [])];
-  if (source.from === 'parameter') {
-    const { callback, arity, module } = source.clause.def;
-    return callback?.startsWith('GenServer.handle_') && source.index === arity - 1 ? [module.name, ...fields].join(' ') : undefined;
-  }
-  const call = parentOf(file, source.fn);
-  const agent = call?.kind === 'call' && call.module === 'Agent' && call.args[0] ? definitionOf(file, call.args[0]) : undefined;
-  return agent?.kind === 'alias' ? [agent.name, ...fields].join(' ') : undefined;
+/** A use of such a map, as the function of `Map` that does the same. */
+export interface StateAccess {
+  readonly name: string;
+  /** The server, and the fields that lead to the map: `Shop.Codes`, `Shop.Codes login pending`. */
+  readonly state: string;
+  /** The arguments after the map. */
+  readonly args: readonly Expr[];
+  readonly range: Range;
 }
+
+const nested: Readonly<Record<string, string>> = { 'Kernel.get_in': 'get', 'Kernel.put_in': 'put', 'Kernel.pop_in': 'pop' };
+
+/** Of `Map.put(state.codes, id, code)`, `state.codes[id]`, `put_in(state.codes[id], code)` and `get_in(state, [:codes, id])`. */
+export function stateAccessOf(file: FileFacts, e: Expr): StateAccess | undefined {
+  const access = (name: string, state: string | undefined, args: readonly Expr[], range: Range) =>
+    state === undefined ? undefined : { name, state, args, range };
+  if (e.kind === 'access' && e.key.kind !== 'atom') {
+    const holder = parentOf(file, e);
+    const isPath = holder?.kind === 'call' && holder.args[0] === e && /^(?:put|pop|update)_in$/.test(holder.name);
+    return isPath ? undefined : access('get', stateNamed(file, e.subject), [e.key], { start: e.subject.range.end, end: e.range.end });
+  }
+  if (e.kind !== 'call') return undefined;
+  const [map, keys, ...rest] = e.args;
+  if (e.module === 'Map') return access(e.name, stateNamed(file, map), e.args.slice(1), e.callee);
+  const name = e.module === 'Kernel' ? nested[calledName(e)] : undefined;
+  if (name === undefined) return undefined;
+  const path = keys?.kind === 'list' && e.args.length === (name === 'put' ? 3 : 2) ? keys.items : undefined;
+  const key = path ? path.at(-1) : map?.kind === 'access' ? map.key : undefined;
+  if (!key || key.kind === 'atom') return undefined;
+  if (path) return access(name, below(stateNamed(file, map), path.slice(0, -1)), [key, ...rest], e.callee);
+  return map?.kind === 'access' ? access(name, stateNamed(file, map.subject), [key, ...e.args.slice(1)], e.callee) : undefined;
+}
+
+/** A key that is computed leads to an entry, which is no store of its own. */
+const below = (state: string | undefined, keys: readonly (Expr | undefined)[]): string | undefined =>
+  keys.reduce((above, key) => (above !== undefined && key?.kind === 'atom' ? `${above} ${key.value}` : undefined), state);
+
+function stateNamed(file: FileFacts, e: Expr | undefined, hops = 6): string | undefined {
+  if (!e || hops === 0) return undefined;
+  const of = (part: Expr | undefined) => stateNamed(file, part, hops - 1);
+  const at = (state: string | undefined, fields: readonly string[]) => state && [state, ...fields].join(' ');
+  if (e.kind === 'field') return at(of(e.subject), [e.name]);
+  if (e.kind === 'access') return below(of(e.subject), [e.key]);
+  if (e.kind === 'call') return /^Map\.(?:get|fetch!)$/.test(calledName(e)) ? below(of(e.args[0]), [e.args[1]]) : undefined;
+  const source = bindingOf(file, e)?.source;
+  if (!source || !('path' in source)) return undefined;
+  const fields = source.path.map((part) => (part.step === 'key' ? part.key : '_'));
+  return at(stateBoundBy(file, source, of), fields);
+}
+
+function stateBoundBy(file: FileFacts, source: Source, of: (e: Expr | undefined) => string | undefined): string | undefined {
+  if (source.from === 'value') return of(source.expr);
+  if (source.from === 'parameter') {
+    const { def } = source.clause;
+    if (def.callback) return def.callback.startsWith('GenServer.handle_') && source.index === def.arity - 1 ? def.module.name : undefined;
+    const given = everyCallSeen(file, def) ? argumentsPassedTo(file, def, source.index) : [];
+    return given.length === 1 ? of(given[0]) : undefined;
+  }
+  const call = source.from === 'argument' ? parentOf(file, source.fn) : undefined;
+  if (call?.kind !== 'call') return undefined;
+  const [first, second] = call.args;
+  if (calledName(call) === 'Map.update!' || calledName(call) === 'Map.update') return below(of(first), [second]);
+  if (calledName(call) === 'Kernel.update_in') return below(of(first), second?.kind === 'list' ? second.items : []);
+  const agent = call.module === 'Agent' && first ? usualName(file, first) : undefined;
+  return agent?.kind === 'alias' ? agent.name : undefined;
+}
+
+/** The name of a process where a caller or a test gives no other: the default of a parameter or of an option. */
+export function usualName(file: FileFacts, given: Expr, hops = 4): Expr {
+  const name = definitionOf(file, given);
+  const parameter = parameterBehind(file, name);
+  const written = parameter?.clause.def.clauses.map(({ defaults }) => defaults.get(parameter.index)).find(Boolean);
+  const otherwise = name.kind === 'binary' && name.operator === '||' ? name.right : name.kind === 'call' ? optionDefault(name) : written;
+  return otherwise && hops > 0 ? usualName(file, otherwise, hops - 1) : name;
+}
+
+const optionDefault = (call: Call): Expr | undefined =>
+  /^(?:Keyword\.|(?:Map\.get|Application\.get_env)$)/.test(calledName(call)) ? call.args[2] : undefined;

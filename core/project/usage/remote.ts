@@ -1,6 +1,5 @@
 /** Calls to other nodes: how long they wait, and who makes them. */
 
-import { runnersOf } from '../../analysis/calls/call-graph';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
@@ -43,10 +42,6 @@ export function isLocal(file: FileFacts, call: Call): boolean {
   const target = argumentOf(call, 'node') ?? call.args[0];
   return target !== undefined && comesOnlyFrom(file, target, 'this-node');
 }
-
-/** Something around the call gives up waiting: a task that is awaited with a timeout, `Task.async_stream`. */
-export const isBounded = (file: FileFacts, call: Call): boolean =>
-  runnersOf(file, call).some((name) => /^(?:Task(?:\.Supervisor)?\.(?:async|start_child)|:timer\.apply_after)/.test(name));
 
 /** Code that a person runs and watches: helpers of IEx, Mix tasks, command lines. */
 export function isInteractive(file: FileFacts, e: Expr): boolean {

@@ -1,8 +1,9 @@
 import { isInTask } from '../../analysis/processes/entry-points';
+import { numberOf } from '../../analysis/values/evaluation/evaluate';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Call, Capture } from '../../elixir/ir';
+import { type Call, type Capture, calledName, keywordValue } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf, libraryModuleOf, modulesThat } from '../../libraries/functions';
-import type { Rule } from '../../lint/rule';
+import type { Related, Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
 
 /** By module, which functions wait for something, and for what. */
@@ -36,6 +37,7 @@ export default {
         yield {
           range: call.kind === 'call' ? call.callee : call.range,
           message: `Blocking call in a tracker callback: waiting for ${what} delays heartbeats, so live nodes can be marked as down. Move the work to a task.`,
+          silencedBy: shortTimeoutOf(file, call),
           ...(!isOwn && { related: [{ message: 'This callback runs in the tracker process for each change.', range: def.nameRange }] }),
         };
       }
@@ -48,3 +50,17 @@ function waitsFor(file: FileFacts, call: Call | Capture): string | undefined {
   const what = row?.what ?? (doesAny(call, 'runs on other nodes') && libraryFunctionOf(call)?.waits ? 'another node' : undefined);
   return what && !isInTask(file, call) ? what : undefined;
 }
+
+/** A tracker sends a heartbeat every 1.5 seconds, so a wait of at most this many milliseconds misses none. */
+const harmlessWait = 500;
+
+function shortTimeoutOf(file: FileFacts, call: Call | Capture): Related | undefined {
+  const at = timeoutPositions.get(calledName(call));
+  const timeout = call.kind === 'call' ? (keywordValue(call.args.at(-1), 'timeout') ?? call.args[at ?? -1]) : undefined;
+  const isShort = timeout && (numberOf(file, timeout) ?? Number.NaN) <= harmlessWait;
+  return isShort ? { message: 'This timeout is shorter than a heartbeat.', range: timeout.range } : undefined;
+}
+
+const timeoutPositions = new Map(
+  Object.entries({ 'GenServer.call': 2, 'Task.await': 1, 'Task.await_many': 1, 'Task.yield': 1, ':rpc.call': 4, ':erpc.call': 4 }),
+);

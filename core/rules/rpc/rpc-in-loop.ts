@@ -1,11 +1,13 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
+import { boundOf } from '../../analysis/processes/waiting';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf } from '../../analysis/values/bindings';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, tupleItems } from '../../elixir/ir';
-import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import type { Rule } from '../../lint/rule';
-import { isBounded, isInteractive } from '../../project/usage/remote';
+import { argumentOf, doesAny, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
+import type { Related, Rule } from '../../lint/rule';
+import { isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
 import { concurrentSuggestions } from './edits/concurrent-calls';
 
@@ -23,23 +25,33 @@ export default {
   hasSuggestions: true,
   triggers: { calls },
 
-  *check(file) {
+  *check(file, { project }) {
     const reported = new Set<Expr>();
     for (const call of callsTo(file, calls)) {
       const node = nodeOf(call);
-      const loop = node && !isBounded(file, call) && !isInteractive(file, call) ? loopOver(file, call, node) : undefined;
+      const loop = node && loopOver(file, call, node);
       if (!loop || reported.has(loop)) continue;
-      reported.add(loop);
+      const silencedBy = taskPerItem(file, call, loop) ?? boundOf(codeAround(file, project), file, call);
+      if (!silencedBy) reported.add(loop);
       const raises = !libraryFunctionOf(call)?.badrpc && !runnersOf(file, call).includes(call.module === 'GenServer' ? 'catch' : 'rescue');
       const instead = call.module === 'GenServer' ? '`GenServer.multi_call/4`' : '`:erpc.multicall/5`';
       yield {
         range: call.callee,
         message: `Sequential remote calls in a loop: a node that hangs delays the rest${raises ? ', and one that is down aborts the loop' : ''}. Use ${instead}.`,
+        silencedBy,
+        ...(isInteractive(file, call) && { severity: 'hint' }),
         suggestions: () => concurrentSuggestions(file, call, loop),
       };
     }
   },
 } satisfies Rule;
+
+function taskPerItem(file: FileFacts, call: Call, loop: Expr): Related | undefined {
+  const task = [...ancestorsOf(file, call)].find(
+    (e) => e.kind === 'call' && contains(loop.range, e.range) && doesAny(e, 'another process'),
+  );
+  return task && { message: 'Each call runs in a process of its own.', range: task.range };
+}
 
 /** The node that is called. */
 function nodeOf(call: Call): Expr | undefined {

@@ -1,4 +1,5 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
+import { boundOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isAlias, isAtom } from '../../elixir/ir';
@@ -6,7 +7,7 @@ import { replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
-import { endless, endlessCalls, isBounded, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
+import { endless, endlessCalls, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
 import { timeoutAbove, timeoutFix, timeoutSuggestions } from './edits/timeout';
 
@@ -22,7 +23,7 @@ export default {
 
   *check(file, context) {
     for (const call of endlessCalls(file)) {
-      if (isLocal(file, call) || isBounded(file, call) || isWrapper(file, call, context) || isInteractive(file, call)) continue;
+      if (isLocal(file, call) || isWrapper(file, call, context)) continue;
       const ownLimit = argumentsOf(call).find(isLimit);
       // A large number is as likely a size, unless the function waits.
       const isTime = ownLimit && (ownLimit.kind !== 'integer' || takesItsTime(call));
@@ -39,7 +40,7 @@ export default {
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
       const timeout = call.args[2];
-      if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(call.args[0]) || isBounded(file, call)) continue;
+      if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(call.args[0])) continue;
       yield {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${heldUp(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
@@ -56,11 +57,16 @@ function heldUp(file: FileFacts, call: Call, { project }: Context): string {
   return waiter.kind === 'request' ? 'the request' : `the process in \`${waiter.callback}\``;
 }
 
-/** Who waits, where that is in another file. */
-function waiting(file: FileFacts, call: Call, { project }: Context): Pick<Finding, 'related'> {
-  const waiter = waiterOf(codeAround(file, project), file, call);
-  if (!waiter || waiter.path === file.path) return {};
-  return { related: [{ message: 'This is blocked until the call returns.', range: waiter.range, path: waiter.path }] };
+/** What bounds the call already, or who waits for it in another file. */
+function waiting(file: FileFacts, call: Call, { project }: Context): Pick<Finding, 'related' | 'severity' | 'silencedBy'> {
+  const code = codeAround(file, project);
+  const waiter = waiterOf(code, file, call);
+  const isElsewhere = waiter !== undefined && waiter.path !== file.path;
+  return {
+    silencedBy: boundOf(code, file, call),
+    ...(!waiter && isInteractive(file, call) && { severity: 'hint' }),
+    ...(isElsewhere && { related: [{ message: 'This is blocked until the call returns.', range: waiter.range, path: waiter.path }] }),
+  };
 }
 
 /** Functions for which five seconds may be too few. */

@@ -1,0 +1,43 @@
+/** Whether a call that hangs holds anybody up: which process runs it, and what bounds that process already. */
+
+import type { FileFacts } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import type { Place } from '../../text/positions';
+import { type CallSite, callSiteOf, placeOf, runsElsewhere, runsIn, stepAt } from '../calls/call-graph';
+import { everyWay, inProject } from '../solver/ways';
+import type { Code } from '../summaries/project-code';
+import type { Step } from '../summaries/summary';
+import { isRunByHand } from './entry-points';
+
+/** Why nobody waits for the call without limit, if that holds on every way to it. */
+export function boundOf(code: Code, file: FileFacts, call: Call): (Place & { readonly message: string }) | undefined {
+  const start = callSiteOf(file, call);
+  if (!start) return undefined;
+  const stopAt = (site: CallSite): boolean | undefined => {
+    const { function: fn } = site;
+    // A function that calls itself may be the loop of a process that stays.
+    const mayStay = fn.behaviour !== undefined || fn.steps.some(({ calls }) => calls === `${fn.module}.${fn.name}`);
+    return reasonAt(code, site) !== undefined || (mayStay || isInOwnTask(code, site) ? false : undefined);
+  };
+  const { found } = everyWay(start, { ...inProject(code), stopAt, limits: { hops: 3 } });
+  const message = found && reasonAt(code, found);
+  return found && message !== undefined ? { message, ...placeOf(found) } : undefined;
+}
+
+function reasonAt(code: Code, site: CallSite): string | undefined {
+  const { function: fn } = site;
+  if (isRunByHand(code, fn)) return 'A person runs this by hand, and can interrupt it.';
+  if (fn.callback === 'GenServer.terminate/2') return 'The shutdown timeout of its supervisor bounds this.';
+  if (!isInOwnTask(code, site)) return undefined;
+  const { under, clause } = stepAt(site);
+  if (!under.some((name) => /^Task\.(?:Supervisor\.)?async/.test(name))) return 'This runs in a process of its own, which nobody awaits.';
+  return fn.steps.some((step) => step.clause === clause && awaitsForever(step)) ? undefined : 'This runs in a task with a timeout.';
+}
+
+/** Also through a function of the project that spawns what it is given. */
+const isInOwnTask = (code: Code, site: CallSite): boolean =>
+  runsElsewhere(stepAt(site)) || stepAt(site).under.some((name) => runsIn(code, name, 'another process'));
+
+const awaitsForever = ({ calls, args }: Step): boolean =>
+  /^Task\.(?:await|yield|(?:Supervisor\.)?async_stream)/.test(calls) &&
+  args.slice(1).some(({ constant, options }) => (options?.timeout ?? constant) === ':infinity');
