@@ -9,7 +9,7 @@ import type { Condition } from './conditions';
 import { type Entry, isInOwnProcess, isOneOff } from './processes/entry-points';
 import { type Around, type Guard, guardAt, lockOver, namedLockOver } from './stores/guards';
 import { isSumOf, isWrittenByEveryNode, namesThisNode } from './stores/lost-updates';
-import { writerOnEveryNode, writersOf } from './stores/single-writer';
+import { mayAskWhoLeads, writerOnEveryNode, writersOf } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
 import { type Code, codeAround } from './summaries/project-code';
 import { parameterOf } from './values/bindings';
@@ -67,7 +67,9 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
   return {
     ...finding,
-    ...(isMild || named || isNamedOwn(race.key) ? { severity: 'info' } : isGrave && { severity: 'warning' }),
+    ...(isMild || named || isNamedOwn(race.key) || (everyNode && mayAskWhoLeads(code, everyNode))
+      ? { severity: 'info' }
+      : isGrave && { severity: 'warning' }),
     ...(everyNode && { onlyInCluster: true }),
     ...(related.length > 0 && { related }),
     ...(unless.length > 0 && { unless }),

@@ -79,9 +79,14 @@ export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
   return entries.length > 0 && entries.every(isOwn);
 }
 
-/** Whether a person runs the function: it is in a script, a seed or a Mix task. */
-export const isRunByHand = (code: Code, { path, module }: Summary): boolean =>
-  isBeside(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task') === true;
+/** Whether a person runs the function: it is in a script, a seed, a Mix task or the main module of an escript. */
+export function isRunByHand(code: Code, { path, module }: Summary): boolean {
+  if (isBeside(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task')) return true;
+  return code.gather(['use Mix.Project', 'main_module'], escriptsIn).includes(module);
+}
+
+const escriptsIn = (file: FileFacts): readonly string[] =>
+  file.exprs.flatMap((e) => (e.kind === 'pair' && isAtom(e.key, 'main_module') && e.value.kind === 'alias' ? e.value.name : []));
 
 /** Whether its names say that a person runs the code, once: a task of Mix, a migration of data. */
 export function isOneOff(file: FileFacts, e: Expr): boolean {

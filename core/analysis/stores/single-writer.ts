@@ -91,12 +91,12 @@ function hasRegistered(site: CallSite): boolean | undefined {
 /** The callback that runs the call on every node, where only one server does and the nodes share what it writes. */
 export function writerOnEveryNode(code: Code, call: CallSite): Entry | undefined {
   const server = isSharedByNodes(code, call) ? serverOf(code, writersOf(code, call)) : undefined;
-  return server && runsOnEveryNode(code, server) ? server.entries[0] : undefined;
+  return server?.instances?.per === 'node' ? server.entries[0] : undefined;
 }
 
-/** A server that asks who leads may work on one node only. */
-const runsOnEveryNode = (code: Code, { module, instances }: Server): boolean =>
-  instances?.per === 'node' && !stepsIn(code, module).some(({ calls }) => namesLease(calls));
+/** A server that calls something named like a lease may work on one node only. The name lowers a finding, and silences none. */
+export const mayAskWhoLeads = (code: Code, { function: fn }: Entry): boolean =>
+  stepsIn(code, fn.module).some(({ calls }) => namesLease(calls));
 
 /** Whether every caller gives its own pid for this parameter of the function, which is the key. */
 export function isKeyedByCallers(code: Code, call: CallSite, key: number): Answer {

@@ -1,8 +1,8 @@
 /** Maps in the state of a GenServer or an Agent: stores of one node, as tables are. */
-import { type FileFacts, parentOf } from '../../elixir/facts';
+import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../elixir/ir';
 import type { Range } from '../../text/positions';
-import { bindingOf, parameterBehind, type Source } from './bindings';
+import { type Binding, bindingOf, parameterBehind } from './bindings';
 import { argumentsPassedTo, definitionOf, everyCallSeen } from './data-flow';
 
 /** A use of such a map, as the function of `Map` that does the same. */
@@ -49,13 +49,13 @@ function stateNamed(file: FileFacts, e: Expr | undefined, hops = 6): string | un
   if (e.kind === 'field') return at(of(e.subject), [e.name]);
   if (e.kind === 'access') return below(of(e.subject), [e.key]);
   if (e.kind === 'call') return /^Map\.(?:get|fetch!)$/.test(calledName(e)) ? below(of(e.args[0]), [e.args[1]]) : undefined;
-  const source = bindingOf(file, e)?.source;
-  if (!source || !('path' in source)) return undefined;
-  const fields = source.path.map((part) => (part.step === 'key' ? part.key : '_'));
-  return at(stateBoundBy(file, source, of), fields);
+  const binding = bindingOf(file, e);
+  if (!binding || !('path' in binding.source)) return undefined;
+  const fields = binding.source.path.map((part) => (part.step === 'key' ? part.key : '_'));
+  return at(stateBoundBy(file, binding, of), fields);
 }
 
-function stateBoundBy(file: FileFacts, source: Source, of: (e: Expr | undefined) => string | undefined): string | undefined {
+function stateBoundBy(file: FileFacts, { source, at }: Binding, of: (e: Expr | undefined) => string | undefined): string | undefined {
   if (source.from === 'value') return of(source.expr);
   if (source.from === 'parameter') {
     const { def } = source.clause;
@@ -63,7 +63,8 @@ function stateBoundBy(file: FileFacts, source: Source, of: (e: Expr | undefined)
     const given = everyCallSeen(file, def) ? argumentsPassedTo(file, def, source.index) : [];
     return given.length === 1 ? of(given[0]) : undefined;
   }
-  const call = source.from === 'argument' ? parentOf(file, source.fn) : undefined;
+  const fn = source.from === 'argument' || source.from === 'element' ? enclosing(file, at, 'fn', 'for') : undefined;
+  const call = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;
   if (call?.kind !== 'call') return undefined;
   const [first, second] = call.args;
   if (calledName(call) === 'Map.update!' || calledName(call) === 'Map.update') return below(of(first), [second]);

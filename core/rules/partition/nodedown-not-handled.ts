@@ -2,6 +2,7 @@ import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages
 import { resultsOf } from '../../analysis/values/data-flow';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isVariable, tupleItems } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
 import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { unhandledEventsOf } from './analysis/event-clauses';
@@ -47,7 +48,10 @@ function keepsNothing(file: FileFacts, { tuple, clause }: EventPattern): boolean
     return /^(?:send|cast)$/.test(call.name) && isVariable(host, node.name);
   };
   return (
-    isUnchanged && [...descendants(clause.body)].every((e) => e.kind !== 'call' || reads.test(`${e.module ?? ''}.${e.name}`) || greets(e))
+    isUnchanged &&
+    [...descendants(clause.body)].every(
+      (e) => e.kind !== 'call' || reads.test(`${e.module ?? ''}.${e.name}`) || doesAny(e, 'reads rows') || greets(e),
+    )
   );
 }
 

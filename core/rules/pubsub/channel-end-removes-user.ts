@@ -2,8 +2,8 @@ import { type Callee, calleeOf, described, perFunction } from '../../analysis/su
 import { bindingOf } from '../../analysis/values/bindings';
 import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { namesProcess } from '../../analysis/values/name-words';
-import { type Origin, originsOf } from '../../analysis/values/origins';
-import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
+import { mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
+import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { doesAny } from '../../libraries/functions';
@@ -28,6 +28,7 @@ export default {
           if (!removal) continue;
           yield {
             range: call.callee,
+            ...(namesGiven(call).some(namesProcess) && { severity: 'info' }),
             message:
               "Reconnect race: when the old channel terminates, it removes the entry of the user's new connection or second tab. Store the pid, and remove only on a match.",
             related: [{ message: 'The entry is removed here, whichever connection added it.', ...removal }],
@@ -39,16 +40,20 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether what is given tells this connection from another one of the same user. */
-function isOfConnection(file: FileFacts, call: Call): boolean {
-  return call.args
-    .flatMap((arg) => [...descendants(arg)])
-    .some((e) => {
-      if (e.kind === 'call' && /^(?:self|make_ref)$/.test(e.name)) return true;
-      const name = e.kind === 'field' || e.kind === 'variable' ? e.name : e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : '';
-      return namesProcess(name) || ofConnection(file).has(name);
-    });
-}
+const partsGiven = (call: Call): readonly Expr[] => call.args.flatMap((arg) => [...descendants(arg)]);
+
+const namesGiven = (call: Call): readonly string[] =>
+  partsGiven(call).flatMap((e) =>
+    e.kind === 'field' || e.kind === 'variable' ? e.name : e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : [],
+  );
+
+/** Fields of `Phoenix.Socket` that differ in each connection. */
+const ofSocket: ReadonlySet<string> = new Set(['channel_pid', 'transport_pid', 'join_ref']);
+
+/** Whether an argument tells this connection from another one of the same user. */
+const isOfConnection = (file: FileFacts, call: Call): boolean =>
+  partsGiven(call).some((e) => mayComeFrom(file, e, 'self')) ||
+  namesGiven(call).some((name) => ofSocket.has(name) || ofConnection(file).has(name));
 
 /** `assign(socket, :window, Ecto.UUID.generate())`: it is another one in each connection. */
 const isMade = ({ kind }: Origin): boolean => kind === 'call' || kind === 'self' || kind === 'reference';
@@ -82,8 +87,11 @@ function removalBy(project: ProjectFacts, file: FileFacts, leads: readonly Lead[
 const leadsIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => {
     const calls = clauses.flatMap((clause) => callsIn(file, clause));
-    return calls.some((call) => isOfConnection(file, call)) ? [] : calls.flatMap((call) => leadsOf(file, call));
+    return calls.some((call) => !isLogged(file, call) && isOfConnection(file, call)) ? [] : calls.flatMap((call) => leadsOf(file, call));
   });
+
+const isLogged = (file: FileFacts, call: Call): boolean =>
+  [call, ...ancestorsOf(file, call)].some((e) => e.kind === 'call' && e.module === 'Logger');
 
 function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
   if (isCounted(file, call)) return [];
