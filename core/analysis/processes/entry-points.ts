@@ -81,7 +81,8 @@ export function isInOwnProcess(file: FileFacts, e: Expr): boolean {
 
 /** Whether a person runs the function: it is in a script, a seed, a Mix task or the main module of an escript. */
 export function isRunByHand(code: Code, { path, module }: Summary): boolean {
-  if (isBeside(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task')) return true;
+  if (isBeside(path) || module.startsWith('Mix.Tasks.') || code.moduleNamed(module)?.uses.some((use) => use.module === 'Mix.Task'))
+    return true;
   return code.gather(['use Mix.Project', 'main_module'], escriptsIn).includes(module);
 }
 
