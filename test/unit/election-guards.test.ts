@@ -135,6 +135,12 @@ test('one election is one finding, and two roles are two', () => {
   assert.equal(folds('mail_leader', 'cache_leader'), 2);
 });
 
+test('a takeover by the lowest node is one finding', () => {
+  for (const first of ['node() == Enum.min([node() | Node.list()])', 'Enum.all?(Node.list(), &(&1 > node()))']) {
+    assert.deepEqual(judge(when('first?()', `defp first?, do: ${first}`), '').reported, ['election-without-quorum']);
+  }
+});
+
 const unrelated = [
   'routes = Shop.Repo.all(Shop.Route)',
   '{:ok, _} = Shop.Repo.insert(%Shop.Event{node: node()})',

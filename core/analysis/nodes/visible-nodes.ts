@@ -1,17 +1,18 @@
 /** Counts and lists of nodes: of those that are visible now, or written down. */
 
-import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
+import { type FileFacts, firstFound, functionClauseOf, onceFor, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, type Call, calledName, children, type Expr } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { defineFlow } from '../solver/flow';
 import { inFile, someWay } from '../solver/ways';
 import { fieldWrites } from '../summaries/field-writes';
+import type { Code } from '../summaries/project-code';
 import { definitionOf, exprsRunBy, ingredientsOf } from '../values/data-flow';
 import { evaluate } from '../values/evaluation/evaluate';
 import { listOf, lookUp, textOf } from '../values/evaluation/value';
 import { type Flow, parameterAt } from '../values/flow/backward';
 import { each, type Part } from '../values/flow/parts';
-import { counting, transparent } from '../values/known-functions';
+import { counting, settings, transparent } from '../values/known-functions';
 import { allOrigins, mayComeFrom, type Origin, originsOf } from '../values/origins';
 import { namesTag } from '../values/pattern-matching';
 
@@ -40,6 +41,7 @@ export const shrinking = {
   from(file, e, path) {
     if (path.length > 0) return undefined;
     if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return 'listed';
+    if (e.kind === 'call' && settings.has(calledName(e))) return 'configured';
     const tests = e.kind === 'for' ? e.steps.filter((step) => step.kind !== 'arrow') : isSelection(e) ? e.args.slice(1) : [];
     if (exprsRunBy(file, tests).some(isLivenessTest)) return 'probed';
     return isRemoval(e) && runsOnMessage(file, e, 'nodedown') && 'removed';
@@ -51,14 +53,25 @@ export const shrinking = {
     const owner = field?.startsWith('.') ? parameterAt(file, e)?.owner.def : undefined;
     return field && owner?.kind === 'def' && !owner.callback ? each(fieldWrites(file, e, field.slice(1)), rest) : [];
   },
-} satisfies Flow<'listed' | 'probed' | 'removed'>;
+} satisfies Flow<Shrinkage | 'configured'>;
 
-export const shrinkingNodes = defineFlow('shrinking nodes', shrinking);
+type Shrinkage = 'listed' | 'probed' | 'removed';
 
-/** The nearest such source within the file. */
+const sizes = defineFlow<Shrinkage | 'configured'>('shrinking nodes', shrinking);
+
+/** The nearest such source. A function of another module that also reads a setting lists the nodes only as a fallback. */
+export function shrinkageOf(file: FileFacts, total: Expr, code?: Code) {
+  const { sources } = sizes.into(file, total, code);
+  const isConfigured = sources.some(({ found }) => found === 'configured');
+  return firstFound(sources, ({ found, at, expr }) =>
+    found === 'configured' || (found === 'listed' && isConfigured && !expr) ? undefined : { found, at, expr },
+  );
+}
+
+/** The same within the file. */
 export const shrinkingSourceOf = (file: FileFacts, total: Expr): Expr | undefined => sourceOf(total, file);
 
-const sourceOf = onceFor((total: Expr, file: FileFacts) => shrinkingNodes.into(file, total).sources[0]?.expr);
+const sourceOf = onceFor((total: Expr, file: FileFacts) => shrinkageOf(file, total)?.expr);
 
 /** What `init/1` looks up and keeps in the state does not shrink afterwards. */
 const isSnapshot = (file: FileFacts, e: Expr): boolean =>

@@ -8,7 +8,8 @@ import { doesAny } from '../../libraries/functions';
 
 const visibleNodes = defineFlow('visible nodes', {
   isComputed: true,
-  from: (file, e, path) => path.every((part) => !part.startsWith('.')) && shrinking.from(file, e, []),
+  from: (file, e, path) =>
+    path.every((part) => !part.startsWith('.')) && /^(?:listed|probed|removed)$/.test(`${shrinking.from(file, e, [])}`),
   // A list that is mapped or looped over is made of the original.
   besides: (file, e, path) => [...shrinking.besides(file, e, path), ...(shrinking.through(file, e, []) ?? [])],
   // What other nodes answer is no list of nodes.

@@ -5,16 +5,17 @@ import { callingClausesOf, definitionOf, ingredientsOf } from '../../analysis/va
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
-import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
+import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
+import { conditionsOf } from './analysis/control-dependence';
 import { firstNodeBranch, type Pick, pickBehind, pickOf, rankedNodes } from './analysis/election';
 import { guardOfValue } from './analysis/guards';
 import { departures } from './analysis/shrinking-members';
 import { namesOf, type Write, writesIn } from './analysis/state-writes';
-import { takeoversIn } from './analysis/takeovers';
+import { waysToClaims } from './analysis/takeovers';
 import { firstNodeSuggestions, namedLeaderSuggestions } from './edits/node-order';
 
 export default {
@@ -46,8 +47,7 @@ export default {
       if (!pick) continue;
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
-      // `election-without-quorum` reports the takeover that the ranking is the reason for.
-      if (pick.at === e && takeoversIn(file).some(({ reason }) => ingredientsOf(file, reason).includes(e))) continue;
+      if (decidesTakeover(file, e)) continue;
       yield {
         range,
         cause: `${pick.at.id}`,
@@ -76,6 +76,12 @@ export default {
 
 const message =
   'Leader picked from the visible nodes: each side of a partition picks its own. Require a majority of the configured nodes, or elect by consensus.';
+
+/** Then `election-without-quorum` reports the election, with the same remedy. */
+const decidesTakeover = (file: FileFacts, e: Expr): boolean =>
+  waysToClaims(file).some(({ path }) =>
+    path.some((site) => conditionsOf(file, site).some(([condition]) => ingredientsOf(file, condition).includes(conditionOf(e) ?? e))),
+  );
 
 /** States, and items of states, that the callbacks call the leader. */
 const leadersWithoutKey = (file: FileFacts): readonly Write[] =>

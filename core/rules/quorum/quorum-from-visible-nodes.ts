@@ -1,7 +1,7 @@
 import { decidesForNodes } from '../../analysis/nodes/counted-nodes';
 import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/nodes/quorum';
 import type { HalfBased } from '../../analysis/nodes/quorum-comparison';
-import { shrinkingNodes } from '../../analysis/nodes/visible-nodes';
+import { shrinkageOf } from '../../analysis/nodes/visible-nodes';
 import type { FileFacts } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
@@ -43,7 +43,7 @@ const causes = {
 
 function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | undefined): Finding | undefined {
   const total = actualTotal(file, half);
-  const [source] = shrinkingNodes.into(file, total, project?.code).sources;
+  const source = shrinkageOf(file, total, project?.code);
   if (!source) return undefined;
   const { path, range: listed } = source.at;
   const range = contains(half.bound.range, half.total.range) ? half.bound.range : total.range;

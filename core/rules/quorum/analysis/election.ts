@@ -1,6 +1,6 @@
 /** Leaders that are picked from the visible nodes. */
 
-import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf, dependenciesOf, ingredientsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../../analysis/values/flow/backward';
@@ -88,8 +88,9 @@ const isMapped = (file: FileFacts, e: Expr): boolean =>
 function areVisible(file: FileFacts, e: Expr): boolean {
   if (losesMembers(file, e)) return true;
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
-  const source = shrinkingSourceOf(file, e);
-  if (source?.kind === 'call' && /^(?:Node|:erlang|:net_adm)$/.test(source.module ?? '') && !isMapped(file, e)) return true;
+  const source = shrinkageOf(file, e);
+  const areNodes = source?.found === 'probed' || /^(?:Node|:erlang)\./.test(calledName(source?.expr ?? e));
+  if (areNodes && !isMapped(file, e)) return true;
   return areGiven(e);
 }
 

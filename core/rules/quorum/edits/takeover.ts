@@ -45,7 +45,7 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
 }
 
-/** One quorum check in a module clears all of its findings, so each of its takeovers needs the check. */
+/** The takeovers of a module are one election, so each of them needs the check. */
 function withOthers(file: FileFacts, takeover: Takeover): Takeovers {
   const all = [takeover, ...takeoversIn(file).filter(({ site }) => moduleOf(file, site) === moduleOf(file, takeover.site))];
   const bodies = all.map(({ site }) => bodyAround(file, site).body);
