@@ -6,7 +6,6 @@ import { libraryFunctionOf } from '../../libraries/functions';
 import type { Code } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
-import { wordsIn } from '../values/name-words';
 import { mayComeFrom } from '../values/origins';
 import { isArgumentOf } from './agent-updates';
 import { backingOf, readsStore } from './backing';
@@ -118,14 +117,14 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && mayComeFrom(file, write.store, 'parameter', 'field');
-  if (backing.has('server') || backing.has('cast')) return !isPassedAround(first, module);
+  if (backing.has('server') || backing.has('cast')) return true;
   // A table that is handed in mostly belongs to the process that hands it in.
-  if (backing.has('table')) return !isHandedIn && !isPassedAround(first, module);
+  if (backing.has('table')) return !isHandedIn;
   if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
   // What Erlang's libraries keep without a row that describes it belongs to a process or is a setting.
   if (module.startsWith(':') || (!first && !isSum && !storeNames.test(module) && nounOfWrite(writing.name) !== '')) return false;
   if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, call)) return true;
-  if (isPassedAround(first, module) || isConsumed(file, call)) return false;
+  if (isConsumed(file, call)) return false;
   return storeNames.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
 }
 
@@ -138,13 +137,6 @@ function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
   if (parent?.kind !== 'match' && parent?.kind !== 'arrow') return false;
   const name = container.kind === 'variable' || container.kind === 'field' ? container.name : undefined;
   return [...descendants(parent.pattern)].some((e) => isVariable(e, name));
-}
-
-/** `conn`, `socket`, or the `vector` of `Vector`. */
-function isPassedAround(first: Expr | undefined, module: string): boolean {
-  if (first?.kind !== 'variable') return false;
-  if (/(?:^|_)(?:conn|socket|changeset|state|acc|ctx|context|opts|map)$/.test(first.name)) return !storeNames.test(module);
-  return first.name === wordsIn(module).at(-1) && !storeNames.test(module) && !/^(?:counter|account|wallet)$/.test(first.name);
 }
 
 /** Its result is dropped, or matched against `:ok`. */
