@@ -12,7 +12,7 @@ import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
 import { conditionsOf } from './analysis/control-dependence';
 import { firstNodeBranch, type Pick, pickBehind, pickOf, rankedNodes } from './analysis/election';
-import { guardOfValue } from './analysis/guards';
+import { guardOfValue, type Scope } from './analysis/guards';
 import { departures } from './analysis/shrinking-members';
 import { namesOf, type Write, writesIn } from './analysis/state-writes';
 import { waysToClaims } from './analysis/takeovers';
@@ -26,6 +26,8 @@ export default {
   hasSuggestions: true,
   triggers: {
     calls: [...nodeLists, 'Node.ping'],
+    // The nodes may come from another module.
+    words: ['leader', 'leader?', 'is_leader', 'is_leader?', 'leader_node', 'master?', 'primary?', 'coordinator?'],
     parts: [
       'connected_nodes',
       'visible_nodes',
@@ -43,7 +45,8 @@ export default {
     const scope = { file, code: codeAround(file, project) };
     const reported = new Set<number>();
     for (const e of file.exprs) {
-      const pick = (e.kind === 'binary' ? comparedPick(file, e) : firstNodeBranch(file, e)) ?? rankedNodes(file, e);
+      const pick =
+        (e.kind === 'binary' ? comparedPick(scope, e) : firstNodeBranch(file, e, scope.code)) ?? rankedNodes(file, e, scope.code);
       if (!pick) continue;
       const range = e.kind === 'binary' ? e.range : pick.at.range;
       reported.add(pick.at.id).add(pick.collection.id);
@@ -59,7 +62,7 @@ export default {
       };
     }
     for (const { value } of [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)]) {
-      const pick = pickBehind(file, value);
+      const pick = pickBehind(file, value, scope.code);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);
       // Only its name says that it leads.
@@ -92,11 +95,11 @@ const leadersWithoutKey = (file: FileFacts): readonly Write[] =>
     );
 
 /** The pick with which this node, or this process, is compared. */
-function comparedPick(file: FileFacts, e: Binary): Pick | undefined {
+function comparedPick({ file, code }: Scope, e: Binary): Pick | undefined {
   if (!/^[!=]==?$/.test(e.operator)) return undefined;
   for (const [one, other] of bothOrders(e)) {
     if (asksForPlace(file, other)) continue;
-    if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other);
+    if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other, code);
   }
   return undefined;
 }

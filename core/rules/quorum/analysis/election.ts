@@ -1,6 +1,7 @@
 /** Leaders that are picked from the visible nodes. */
 
 import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
+import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf, dependenciesOf, ingredientsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../../analysis/values/flow/backward';
@@ -48,20 +49,21 @@ const picking: ReadonlySet<string> = new Set([
 ]);
 
 /** The pick that the value is, through names, branches, functions of the module and `node(pid)`. A stored leader is judged where it is stored. */
-export const pickOf = (file: FileFacts, e: Expr): Pick | undefined => traceBack(file, picked, [[e, []]]).sources[0]?.found;
+export function pickOf(file: FileFacts, value: Expr, code?: Code): Pick | undefined {
+  const picked: Flow<Pick> = {
+    stopAt: (_file, e, path) => path.length > 0 || e.kind === 'field',
+    from: (_file, e) => pickAt(file, e, code),
+    through: (_file, e) => (e.kind === 'call' && calledName(e) === 'Kernel.node' ? each(e.args, []) : undefined),
+  };
+  return traceBack(file, picked, [[value, []]]).sources[0]?.found;
+}
 
-const picked: Flow<Pick> = {
-  stopAt: (_file, e, path) => path.length > 0 || e.kind === 'field',
-  from: pickAt,
-  through: (_file, e) => (e.kind === 'call' && calledName(e) === 'Kernel.node' ? each(e.args, []) : undefined),
-};
-
-function pickAt(file: FileFacts, e: Expr): Pick | undefined {
+function pickAt(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
   const source = bindingOf(file, e)?.source;
   const [step, deeper] = source?.from === 'value' ? source.path : [];
   const head = source?.from === 'value' && !deeper && step?.step === 'list' && step.index === 0 ? source.expr : undefined;
   const collection = e.kind === 'call' && picks(file, e) && !isPlacement(e) ? e.args[0] : head;
-  return collection && areVisible(file, collection) ? { at: e, collection } : undefined;
+  return collection && areVisible(file, collection, code) ? { at: e, collection } : undefined;
 }
 
 /** `Enum.max_by(nodes, &:erlang.phash2({key, &1}))` gives each key a node (rendezvous hashing): that is no election. */
@@ -85,11 +87,11 @@ const isMapped = (file: FileFacts, e: Expr): boolean =>
   ingredientsOf(file, e).some((part) => part.kind === 'for' || (part.kind === 'call' && part.name === 'map'));
 
 /** Certainly the visible nodes, members that are removed when they are lost, or a part of what a parameter calls connected nodes. */
-function areVisible(file: FileFacts, e: Expr): boolean {
+function areVisible(file: FileFacts, e: Expr, code?: Code): boolean {
   if (losesMembers(file, e)) return true;
   if (allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && !o.counted)) return true;
-  const source = shrinkageOf(file, e);
-  const areNodes = source?.found === 'probed' || /^(?:Node|:erlang)\./.test(calledName(source?.expr ?? e));
+  const source = shrinkageOf(file, e, code);
+  const areNodes = source && (source.found === 'probed' || !source.expr || /^(?:Node|:erlang)\./.test(calledName(source.expr)));
   if (areNodes && !isMapped(file, e)) return true;
   return areGiven(e);
 }
@@ -98,20 +100,20 @@ function areVisible(file: FileFacts, e: Expr): boolean {
 export const areGiven = (nodes: Expr): boolean => [...descendants(nodes)].some((e) => isVariable(e, 'connected_nodes'));
 
 /** The visible nodes that are all compared by order with this one: `Enum.all?(Node.list(), &(&1 > node()))`, or none of which is before it. */
-export function rankedNodes(file: FileFacts, e: Expr): Pick | undefined {
-  const empty =
-    e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isEmptyList(other))?.[0] : undefined;
-  const filtered = empty ?? (e.kind === 'call' && calledName(e) === 'Enum.empty?' ? e.args[0] : undefined);
-  const ranking = filtered ? definitionOf(file, filtered) : e;
-  if (ranking.kind !== 'call' || !(filtered ? /^Enum\.(?:filter|reject)$/ : /^Enum\.(?:all|any)\?$/).test(calledName(ranking)))
-    return undefined;
+export function rankedNodes(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
+  const isNone = (other: Expr) => isEmptyList(other) || (other.kind === 'integer' && other.value === 0);
+  const none = e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isNone(other))?.[0] : undefined;
+  const selected = none ?? (e.kind === 'call' && calledName(e) === 'Enum.empty?' ? e.args[0] : undefined);
+  const ranking = selected ? definitionOf(file, selected) : e;
+  const rankings = selected ? /^Enum\.(?:filter|reject|count)$/ : /^Enum\.(?:all|any)\?$/;
+  if (ranking.kind !== 'call' || !rankings.test(calledName(ranking))) return undefined;
   const [collection, test] = ranking.args;
-  return collection && test && comparesWithSelf(file, test) && areVisible(file, collection) ? { at: e, collection } : undefined;
+  return collection && test && comparesWithSelf(file, test) && areVisible(file, collection, code) ? { at: e, collection } : undefined;
 }
 
 /** The visible nodes of which a branch asks whether this node is the first: `case Enum.sort(nodes) do [^me | _] -> …`. */
-export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {
-  if (e.kind !== 'case' || !areVisible(file, e.subject)) return undefined;
+export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
+  if (e.kind !== 'case' || !areVisible(file, e.subject, code)) return undefined;
   const asks = e.clauses.some(({ patterns: [pattern] }) => {
     const first = pattern?.kind === 'list' ? pattern.items[0] : undefined;
     return first?.kind === 'unary' && first.operator === '^' && isThisNode(file, first.operand);
@@ -120,5 +122,5 @@ export function firstNodeBranch(file: FileFacts, e: Expr): Pick | undefined {
 }
 
 /** The pick from which a value is computed. */
-export const pickBehind = (file: FileFacts, value: Expr): Pick | undefined =>
-  [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'call' || e.kind === 'variable' ? (pickOf(file, e) ?? []) : []))[0];
+export const pickBehind = (file: FileFacts, value: Expr, code?: Code): Pick | undefined =>
+  [...dependenciesOf(file, value)].flatMap((e) => (e.kind === 'call' || e.kind === 'variable' ? (pickOf(file, e, code) ?? []) : []))[0];
