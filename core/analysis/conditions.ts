@@ -46,7 +46,7 @@ function keyOfCondition(condition: Condition): string {
   if (unless === 'no listener reads rows') return `${unless} ${condition.message}`;
   if ('call' in condition) {
     const { call, ...rest } = condition;
-    return `${keyOf(call.function)} ${call.at} ${JSON.stringify(rest)}`;
+    return `${keyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
   }
   if (!('change' in condition)) return `${unless} ${condition.cache}`;
   // Where in its function the cache is changed makes no difference.

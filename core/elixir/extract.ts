@@ -18,7 +18,9 @@ export async function createExtractor(treeOf = (text: string, parse: (text: stri
 }
 
 const extract = (tree: PackedTree, path: string, text: string, expanding?: Expanding): FileFacts =>
-  new Facts(path, text, lower(unpack(tree), text, expanding));
+  factsOf(path, text, lower(unpack(tree), text, expanding));
+
+export const factsOf = (path: string, text: string, lowered: Lowered): FileFacts => new Facts(path, text, lowered);
 
 /** A class, because V8 keeps an object literal with getters as a hash table, and every question reads this one. */
 class Facts implements FileFacts {

@@ -296,5 +296,5 @@ export function firstFound<Item, Found>(items: Iterable<Item>, find: (item: Item
 
 /** The text that `range` covers. */
 export function textOf(file: FileFacts, range: Range): string {
-  return file.text.slice(range.start, range.end);
+  return range.text ?? file.text.slice(range.start, range.end);
 }

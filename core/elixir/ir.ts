@@ -136,6 +136,8 @@ export interface Call extends Base {
   readonly parens?: Range | undefined;
   /** Written as `apply(Module, :function, [arguments])`. */
   readonly applied?: boolean | undefined;
+  /** Of a call that an expanded wrapper makes: the module of that wrapper. */
+  readonly writtenIn?: string | undefined;
   /** Blocks of a macro that is not one of the branches below: `do`, `else`, … */
   readonly blocks?: readonly Block[] | undefined;
 }

@@ -7,6 +7,7 @@ import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
+import { checkerOf } from './behind-wrappers';
 import type { Level } from './configuration';
 import { makesLineTooLong } from './edits/basic';
 import { labRule } from './lab-rules';
@@ -68,11 +69,12 @@ export const ruleBudget = 2_500_000;
 export function lint(file: FileFacts, options: LintOptions): LintResult {
   const candidates = new Set(options.candidates ?? options.rules);
   const raising = callsTo(file, ['?.assert_raise', 'ExUnit.Assertions.assert_raise']);
+  const check = checkerOf(file, options.context);
   return judged(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
     const watched = watchProject(context);
     // What a test expects to raise is there to be wrong.
-    const { found, failure } = answersOf(rule, () => rule.check(file, watched.context));
+    const { found, failure } = answersOf(rule, () => check(rule, watched.context));
     const findings = found
       .filter(({ range }) => !raising.some((call) => contains(call.range, range)))
       .map((finding) => withFormattedFix(file, finding));

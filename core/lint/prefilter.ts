@@ -1,6 +1,7 @@
 /** From the triggers of all rules: which rules can speak about a text, before it is parsed. */
 
 import { depth } from '../analysis/calls/call-graph';
+import { wrappedCodeIn } from '../analysis/solver/operations';
 import type { SourceFile } from '../analysis/sources/project-sources';
 import { functionsIn, withoutProse } from '../analysis/sources/text-outline';
 import { onceFor } from '../elixir/facts';
@@ -8,7 +9,10 @@ import type { ProjectFacts } from '../project/project';
 import type { Rule, Unparsed } from './rule';
 
 /** The rules that can speak about a text; none: it need not be parsed. A rule that is left out has nothing to say about it. */
-export type Prefilter = (text: string) => readonly Rule[];
+export type Prefilter = (text: string) => Triggered;
+
+/** `adding` returns the rules that can speak if more code counts as a part of the text. */
+type Triggered = readonly Rule[] & { readonly adding?: (code: string) => readonly Rule[] };
 
 /** What makes one rule relevant: all words of one alternative, or one part. */
 interface Need {
@@ -24,10 +28,8 @@ export function createPrefilter(rules: readonly Rule[]): Prefilter {
   const anyOf = onceFor((parts: readonly string[]) => new RegExp(parts.join('|'), 'i'));
   const needs = rules.map((rule) => needOf(rule, anyOf));
   const findWords = wordFinder(new Set(needs.flatMap((need) => need.alternatives.flat())));
-  return (text) => {
-    const code = withoutProse(text);
-    const found = findWords(code);
-    const has = (word: string): boolean => found.has(word);
+  function triggeredBy(code: string, ...found: readonly ReadonlySet<string>[]): Rule[] {
+    const has = (word: string): boolean => found.some((words) => words.has(word));
     const tested = new Map<RegExp, boolean>();
     const matches = (pattern: RegExp): boolean => {
       if (!tested.has(pattern)) tested.set(pattern, pattern.test(code));
@@ -39,6 +41,11 @@ export function createPrefilter(rules: readonly Rule[]): Prefilter {
           (alternatives.some((all) => all.every(has)) || (parts && matches(parts))) && patterns.every(matches),
       )
       .map((need) => need.rule);
+  }
+  return (text) => {
+    const code = withoutProse(text);
+    const found = findWords(code);
+    return Object.assign(triggeredBy(code, found), { adding: (more: string) => triggeredBy(code + more, found, findWords(more)) });
   };
 }
 
@@ -53,11 +60,13 @@ export function createManifestPrefilter(rules: readonly Rule[]): Prefilter {
   return (text) => prefilter(text).flatMap(({ id }) => speaking.get(id) ?? []);
 }
 
-/** Those of the rules that can still speak about a file, now that its project is known. */
-export function speakingIn(project: ProjectFacts | undefined, source: SourceFile, rules: readonly Rule[]): readonly Rule[] {
-  if (!project) return rules;
+/** The rules that can speak about a file, now that its project is known: the wrappers that it calls count as its own code. */
+export function speakingIn(project: ProjectFacts | undefined, source: SourceFile, triggered: Triggered): readonly Rule[] {
+  if (!project) return triggered;
+  const wrapped = source.role === 'test' ? '' : wrappedCodeIn(source, project.code);
+  const rules = (wrapped && triggered.adding?.(wrapped)) || triggered;
   const file: Unparsed = {
-    text: source.text,
+    text: source.text + wrapped,
     reaches: (words, { from = functionsIn(source), hops = depth } = {}) =>
       from.some((name) => words.every((word) => project.code.mayReachFrom(source, name, word, hops))),
   };

@@ -4,6 +4,8 @@
 export interface Range {
   readonly start: number;
   readonly end: number;
+  /** Of code that runs here but is written elsewhere, such as in a wrapper: what is written there. */
+  readonly text?: string | undefined;
 }
 
 /** Replaces a range of the original text; an empty range inserts. */

@@ -56,8 +56,9 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
     const text = codeOf(path, written);
     const project = found && readAs(found, cluster);
     const isOn = (rule: Rule): boolean => isEnabled(rule, { levelOf, isConfigured });
-    const triggered = subject && rules.some(isOn) ? prefilters[subject](text).filter(isOn) : [];
-    return subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered;
+    if (!subject || !rules.some(isOn)) return [];
+    const triggered = prefilters[subject](text);
+    return (subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered).filter(isOn);
   };
 
   /** Of each state of a project the rules are asked once. */

@@ -216,8 +216,12 @@ export function summaryAround(file: FileFacts, e: Expr): Summary | undefined {
 export function callSiteOf(file: FileFacts, call: Call | Capture): CallSite | undefined {
   const { start } = call.kind === 'call' ? call.callee : call.range;
   const fn = summaryAround(file, call) ?? summaryOf(file).functions.find(({ name }) => name === '');
-  const place = fn && placesOf(fn)[firstFrom(placesOf(fn), start, (place) => place.start)];
-  return fn && place?.start === start ? { function: fn, at: place.at } : undefined;
+  const places = fn ? placesOf(fn) : [];
+  const first = firstFrom(places, start, (place) => place.start);
+  // The calls of an expanded wrapper all stand at its name.
+  const here = places.slice(first, first + 8).filter((place) => place.start === start);
+  const place = here.find(({ at }) => lastPart(fn?.steps[at]?.calls ?? '') === call.name) ?? here[0];
+  return fn && place && { function: fn, at: place.at };
 }
 
 /** The calls that stand in an expression of a function and run in its process, in the order of the text. */

@@ -30,6 +30,12 @@ export function sourceOf(file: FileFacts): SourceFile {
   return origins.get(file) ?? aloneIn(file).of(file.path, file.text);
 }
 
+/** Makes a rewritten copy of a file's IR count as that file. */
+export function sharingSourceWith(file: FileFacts, copy: FileFacts): FileFacts {
+  origins.set(copy, sourceOf(file));
+  return copy;
+}
+
 /** A project of this file only. */
 export function aloneIn(file: FileFacts): Sources {
   return noSources(() => file).with(new Map([[file.path, file.text]]));

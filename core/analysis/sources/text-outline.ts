@@ -5,6 +5,7 @@
 
 import { collect, onceFor } from '../../elixir/facts';
 import { answerOf, type Memo, memoIn, unrecorded } from '../../incremental/reads';
+import { operationText } from '../../libraries/operations';
 import { noteFleeting, type Table } from './edit-runs';
 import { defineQuestion } from './file-queries';
 import { hasMacro } from './macros';
@@ -16,6 +17,7 @@ export type MayReach = (source: SourceFile, name: string, word: RegExp, hops: nu
 /** The clauses of all functions of one name in a file. */
 interface Piece {
   readonly source: SourceFile;
+  readonly name: string;
   readonly texts: string[];
   /** `Users.get`; `get` where no module stands before it. */
   calls?: readonly string[];
@@ -58,7 +60,7 @@ const outlineOf = onceFor((source: SourceFile): Outline => {
   const { text } = source;
   const starts = [...text.matchAll(definition)];
   for (const [at, { 1: name = '', index }] of starts.entries()) {
-    const piece = pieces.get(name) ?? { source, texts: [] };
+    const piece = pieces.get(name) ?? { source, name, texts: [] };
     piece.texts.push(text.slice(index, starts[at + 1]?.index));
     pieces.set(name, piece);
   }
@@ -112,7 +114,18 @@ function holds(piece: Piece, word: RegExp): boolean {
   return sharedWords.get(word) || piece.texts.some((text) => word.test(text) && word.test(withoutProse(text)));
 }
 
-export function outlined(sources: Sources): MayReach {
+export interface Outlines {
+  readonly reaches: MayReach;
+  /** Whether a function of the file is short and has an operation, itself or through other short functions. */
+  mayWrap(source: SourceFile, name: string): boolean;
+  /** The functions of other files that this one may call, and that may wrap an operation. */
+  wrappersCalledIn(source: SourceFile): readonly { readonly source: SourceFile; readonly name: string }[];
+}
+
+/** Characters of a function that may be a wrapper. */
+const shortText = 700;
+
+export function outlined(sources: Sources): Outlines {
   const { typing } = sources;
   /** The answer about a file, or a piece of it. */
   const known = <Key, Answer>(table: Table<Key, Answer>, key: Key, { path }: SourceFile, work: () => Answer): Answer => {
@@ -195,13 +208,29 @@ export function outlined(sources: Sources): MayReach {
     return answer;
   }
 
-  return (source, name, word, hops) => {
+  const wrapping = [0, 1, 2].map((hops) => typing.table<Piece, boolean>(`wraps ${hops}`));
+  const wraps = (piece: Piece, hops = wrapping.length - 1): boolean =>
+    known(wrapping[hops] as Table<Piece, boolean>, piece, piece.source, () => {
+      if (piece.texts.length > 3 || piece.texts.every((text) => withoutProse(text).length > shortText)) return false;
+      return holds(piece, operationText) || (hops > 0 && calleesOf(piece).some((callee) => wraps(callee, hops - 1)));
+    });
+
+  const mayReach: MayReach = (source, name, word, hops) => {
     // The outline knows only names in ASCII.
     if (/[^\w?!]/.test(name)) return true;
     const pieces = piecesOf(source, name);
     if (!source.note) return pieces.some((piece) => reaches(piece, word, hops));
     for (const piece of pieces) readAround(piece, hops);
     return unrecorded(() => pieces.some((piece) => reaches(piece, word, hops)));
+  };
+
+  return {
+    reaches: mayReach,
+    mayWrap: (source, name) => piecesOf(source, name).some((piece) => piece.source === source && wraps(piece)),
+    wrappersCalledIn: (source) =>
+      [...new Set(collect([...outlineOf(source).pieces.values()], calleesOf))].filter(
+        (callee) => callee.source !== source && wraps(callee),
+      ),
   };
 }
 

@@ -23,6 +23,7 @@ import {
 import type { Shape } from '../values/pattern-matching';
 import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
 import { functionsCalled, functionsOfModule, moduleIn, summaryIn } from './summary-reads';
+import { type Wrapper, wrappersIn } from './wrappers';
 
 export { partsOf, type Words };
 
@@ -53,6 +54,12 @@ export interface Code {
   mayReach(name: string, word: RegExp, hops: number): boolean;
   /** The same of a function in a file. */
   readonly mayReachFrom: MayReach;
+  /** For the linter alone, which runs a rule on the other side of a wrapper. Whoever reads it depends on the whole text of that file. */
+  factsAt(path: string): FileFacts | undefined;
+  /** The wrappers `Module.function`: one, or several with different arities. */
+  wrappersNamed(name: string): readonly Wrapper[];
+  /** The wrappers of other files that a file may call, told by its text. */
+  wrappersCalledIn(source: SourceFile): readonly Wrapper[];
   /** The files that may call the function: where it stands, and those that name it with its module, however they do. */
   filesCalling(callee: Pick<Summary, 'module' | 'name' | 'isPrivate'>): readonly FileSummary[];
   /** The files that may name the module, in the order of their paths. */
@@ -92,7 +99,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
   const homesOf = (module: string): readonly SourceFile[] => sources.homesOf(module).filter(runs);
   const holding = (words: Words): readonly SourceFile[] => filesHolding(sources, words);
   const naming = (name: string): readonly SourceFile[] => filesThatMayCall(sources, splitName(name).module, lastPart(name));
-  const reaches = outlined(sources);
+  const { reaches, mayWrap, wrappersCalledIn } = outlined(sources);
   const { typing } = sources;
 
   const modules = typing.table<string, Module | undefined>('module');
@@ -124,6 +131,8 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
 
   const byModule = typing.table<string, readonly Summary[]>('functions by module');
 
+  const wrappers = typing.table<string, readonly Wrapper[]>('wrappers');
+
   return {
     versions:
       versions &&
@@ -142,6 +151,13 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
     functionsNamed,
     mayReach: (name, word, hops) => homesOf(splitName(name).module).some((home) => reaches(home, lastPart(name), word, hops)),
     mayReachFrom: reaches,
+    factsAt: (path) => sources.at(path)?.facts(),
+    wrappersNamed: (full) =>
+      memoIn(wrappers, full, () => {
+        const [homes, name] = [homesOf(splitName(full).module), lastPart(full)];
+        return homes.flatMap((home) => (mayWrap(home, name) ? wrappersIn(home, name) : [])).filter((wrapper) => wrapper.name === full);
+      }),
+    wrappersCalledIn: (caller) => wrappersCalledIn(caller).flatMap(({ source, name }) => (runs(source) ? wrappersIn(source, name) : [])),
     meaningsOf(name, within) {
       if (functionsNamed(`${within}.${name}`).length > 0) return [`${within}.${name}`];
       const imports = find(within)?.module.imports.filter(({ only }) => only?.some((each) => each.startsWith(`${name}/`)) ?? true) ?? [];

@@ -1,11 +1,12 @@
 /** A summary is read in parts, so that an edit to one function, or code that only moves, leaves alone those who read other parts. */
 
-import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
-import { unrecorded } from '../../incremental/reads';
+import { type FileFacts, type FunctionDef, functionsIn, groupBy, onceFor } from '../../elixir/facts';
+import { apart } from '../../elixir/step-budget';
+import { once, unrecorded } from '../../incremental/reads';
 import { defineQuestion, wholeText } from '../sources/file-queries';
-import { type SourceFile, sourceOf } from '../sources/project-sources';
+import { type SourceFile, sharingSourceWith, sourceOf } from '../sources/project-sources';
 import { lastGoodSummary } from './last-good-summary';
-import { type FileSummary, type ModuleSummary, type Summary, summarise } from './summary';
+import { type FileSummary, type ModuleSummary, type Summary, summarise, summariseFunction } from './summary';
 
 const fullName = ({ module, name }: Summary): string => `${module}.${name}`;
 
@@ -96,8 +97,29 @@ export const summaryIn = onceFor((source: SourceFile): FileSummary => {
   return summary;
 });
 
+const rewrites = new WeakMap<FileFacts, () => FileSummary>();
+
+/** Makes a copy of a file's IR count as that file. Only the functions that were changed are summarised again. */
+export function asRewriteOf(written: FileFacts, copy: FileFacts, changed: readonly FunctionDef[]): FileFacts {
+  const starts = new Set(changed.map(({ nameRange }) => nameRange.start));
+  const defs = new Map(functionsIn(copy).flatMap((def) => (starts.has(def.nameRange.start) ? [[def.nameRange.start, def]] : [])));
+  const summarised = (): FileSummary => {
+    const summary = summaryOf(written);
+    const again = (fn: Summary, def = defs.get(fn.places.name.start)) =>
+      def?.module.name === fn.module ? summariseFunction(copy, def) : fn;
+    return { ...summary, functions: summary.functions.map((fn) => again(fn)) };
+  };
+  rewrites.set(
+    copy,
+    once(() => apart(summarised)),
+  );
+  return sharingSourceWith(written, copy);
+}
+
 /** The summary of the file that is looked at, as it is now: also where it does not parse. */
 export function summaryOf(file: FileFacts): FileSummary {
+  const rewrite = rewrites.get(file);
+  if (rewrite) return rewrite();
   const source = sourceOf(file);
   source.note?.(wholeText);
   return withNotedPlaces(

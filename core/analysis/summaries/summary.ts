@@ -121,7 +121,7 @@ export function summarise(file: FileFacts): FileSummary {
         uses: uses.map(({ module, options }) => ({ module, options: optionsOf(file, options) })),
       })),
       functions: [
-        ...file.modules.flatMap((module) => module.functions.filter(isFunction).map((def) => ofFunction(file, module, def))),
+        ...file.modules.flatMap((module) => module.functions.filter(isFunction).map((def) => summariseFunction(file, def))),
         ofScript(file),
       ],
     }));
@@ -133,7 +133,8 @@ export function summarise(file: FileFacts): FileSummary {
 
 const isFunction = ({ kind }: FunctionDef): boolean => kind === 'def' || kind === 'defp' || kind === 'defdelegate';
 
-function ofFunction(file: FileFacts, module: ModuleDef, def: FunctionDef): Summary {
+export function summariseFunction(file: FileFacts, def: FunctionDef): Summary {
+  const { module } = def;
   const steps: Step[] = [];
   const names = new Set<string>();
   const ranges: Range[] = [];

@@ -59,6 +59,7 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
   if (isDeployed(project) && !namesDirectory(project)) {
     yield {
       range: first.callee,
+      about: 'the data directory',
       message:
         'Missing `data_dir`: `:ra` writes its log to the working directory, and a new container or release loses it. Set `data_dir` to a path on a persistent volume.',
       suggestions: () => dataDirSuggestions(project),

@@ -30,6 +30,7 @@ export default {
     if (!first || !project || isScript(file.path) || startsSystem(project) || !isFirst(file, project)) return;
     yield {
       range: first.callee,
+      about: 'the project',
       message: 'No `:ra` system is started in this project, so this server fails to start. Call `:ra_system.start_default/0` first.',
       suggestions: () => startSystemSuggestions(file, first),
     };

@@ -99,7 +99,7 @@ function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
   if (call.module !== 'GenServer') return [calleeOf(call)];
   // The server that is named, or whose client function this is.
   const named = call.args[0] && definitionOf(file, call.args[0]);
-  const module = named?.kind === 'alias' ? named.name : moduleOf(file, call)?.name;
+  const module = named?.kind === 'alias' ? named.name : (call.writtenIn ?? moduleOf(file, call)?.name);
   const tag = tagOf(call.args[1]);
   return tag ? [{ module, name: `handle_${call.name}`, arity: call.name === 'call' ? 3 : 2, tag }] : [];
 }

@@ -29,6 +29,7 @@ export default {
     if (!place || !isFirst) return;
     yield {
       range: place.kind === 'call' ? place.callee : place.range,
+      about: 'the project',
       message:
         'Name conflicts resolved by wall clock: `:syn` keeps the later registration, so clock skew can pick the survivor. Define `resolve_registry_conflict/4`.',
     };

@@ -1,0 +1,74 @@
+/** The literal that an argument stands for: behind an attribute, a variable, a default argument or a field of a server's state. */
+
+import { type FileFacts, type FunctionDef, isProcess, moduleOf, textOf } from '../../elixir/facts';
+import { children, type Expr, isAtom } from '../../elixir/ir';
+import { step } from '../../elixir/step-budget';
+import { fieldWritesIn } from '../summaries/field-writes';
+import { defaultsOf } from '../summaries/wrappers';
+import { bindingOf } from '../values/bindings';
+import { argumentsPassedTo, capturesOf, definitionsOf, everyCallSeen, localCallsOf } from '../values/data-flow';
+
+/** Whether code in another file may pass a function more than the arguments that it needs. */
+export type IsPassedElsewhere = (def: FunctionDef) => boolean;
+
+/** The default value of a parameter that no caller passes. */
+export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number, elsewhere: IsPassedElsewhere): Expr | undefined {
+  const value = defaultsOf(file, def).get(index);
+  // A supervisor passes the argument of `start_link/1`.
+  if (!value || def.callback || /^(?:start_link|child_spec)$/.test(def.name)) return undefined;
+  const arities = [...localCallsOf(file, def).map(({ args }) => args.length), ...capturesOf(file, def).map(({ arity }) => arity)];
+  return arities.some((arity) => arity > def.minArity) || (def.kind !== 'defp' && elsewhere(def)) ? undefined : value;
+}
+
+/** Undefined where the value is only known at run time, or differs between runs of the code. */
+export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElsewhere, hops = 4): Expr | undefined {
+  step();
+  if (isLiteral(e)) return e;
+  const source = bindingOf(file, e)?.source;
+  const isParameter = source?.from === 'parameter' && source.path.length === 0;
+  const isName = e.kind === 'attribute' || (e.kind === 'variable' && source?.from === 'value');
+  const next = isParameter
+    ? unpassedDefault(file, source.clause.def, source.index, elsewhere)
+    : ((isName ? definitionsOf(file, e)[0] : undefined) ?? onlyValueOfField(file, e));
+  return next && hops > 0 ? constantBehind(file, next, elsewhere, hops - 1) : undefined;
+}
+
+function isLiteral(e: Expr, depth = 0): boolean {
+  if (!/^(?:atom|alias|integer|float|string|charlist|list|tuple|pair|map)$/.test(e.kind)) return depth > 0 && e.kind === 'attribute';
+  const parts = children(e);
+  return depth < 6 && parts.length <= 20 && parts.every((part) => isLiteral(part, depth + 1));
+}
+
+/** What a server's module writes to the field that `e` reads from its state, if it always writes the same. */
+function onlyValueOfField(file: FileFacts, e: Expr): Expr | undefined {
+  const [module, field] = [moduleOf(file, e), statePathOf(file, e, 3)?.at(-1)];
+  if (!module || field === undefined) return undefined;
+  const [first, ...others] = fieldWritesIn(file, module, field);
+  // An empty value waits to be filled, perhaps by a function of another module.
+  const isEmpty = !first || isAtom(first, 'nil') || (/^(?:list|map)$/.test(first.kind) && children(first).length === 0);
+  return isEmpty || others.some(({ range }) => textOf(file, range) !== textOf(file, first.range)) ? undefined : first;
+}
+
+/** The keys that lead from the state of a server to the value: none for the state itself, and undefined for anything else. */
+function statePathOf(file: FileFacts, e: Expr, hops: number): readonly string[] | undefined {
+  step();
+  const below = (whole: Expr | undefined, keys: readonly (string | undefined)[], left = hops) => {
+    const path = whole && keys.every((key) => key !== undefined) ? statePathOf(file, whole, left) : undefined;
+    return path && [...path, ...(keys as readonly string[])];
+  };
+  const keyOf = (key: Expr | undefined) => (key?.kind === 'atom' ? key.value : undefined);
+  if (e.kind === 'field') return below(e.subject, [e.name]);
+  if (e.kind === 'access') return below(e.subject, [keyOf(e.key)]);
+  if (e.kind === 'call') return e.module === 'Map' && /^(?:get|fetch!)$/.test(e.name) ? below(e.args[0], [keyOf(e.args[1])]) : undefined;
+  if (e.kind === 'map') return below(e.base, []);
+  const source = bindingOf(file, e)?.source;
+  if (source?.from !== 'value' && source?.from !== 'parameter') return undefined;
+  const keys = source.path.map((part) => (part.step === 'key' ? part.key : undefined));
+  if (source.from === 'value') return hops > 0 ? below(source.expr, keys, hops - 1) : undefined;
+  const { def } = source.clause;
+  const isCallback = def.callback ? isProcess(def.module) : /^(?:init|handle_(?:call|cast|info|continue))$/.test(def.name);
+  if (isCallback) return source.index === def.arity - 1 && !keys.includes(undefined) ? (keys as string[]) : undefined;
+  const passed = hops > 0 && everyCallSeen(file, def) ? argumentsPassedTo(file, def, source.index).slice(0, 8) : [];
+  const paths = passed.map((argument) => below(argument, keys, hops - 1));
+  return paths.every((path) => path?.join() === paths[0]?.join()) ? paths[0] : undefined;
+}

@@ -1,0 +1,128 @@
+/** Small functions around a library operation, as plain data that can stand in for a call in any file. */
+
+import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
+import { withParts } from '../../elixir/rewrite';
+import { unrecorded } from '../../incremental/reads';
+import { isOperation } from '../../libraries/operations';
+import { contains, type Range } from '../../text/positions';
+import { defineQuestion } from '../sources/file-queries';
+import type { SourceFile } from '../sources/source-file';
+import { bindingAt, bindingOf, usesOfPattern } from '../values/bindings';
+import { resultsOf } from '../values/data-flow';
+import { writtenTo } from '../values/evaluation/attributes';
+
+/** Its expressions have no ids, and their ranges hold text instead of offsets: code that only moves stays the same wrapper. */
+export interface Wrapper {
+  /** `Shop.Store.get`. */
+  readonly name: string;
+  readonly minArity: number;
+  readonly parameters: readonly { readonly pattern: Expr; readonly fallback: Expr | undefined }[];
+  readonly body: Expr;
+}
+
+/** A function with more expressions than this has a purpose of its own, and is checked where it stands. */
+const maxSize = 60;
+
+/** The default values of a function's parameters by index, also those of a head without a body. */
+export const defaultsOf = (file: FileFacts, def: FunctionDef): ReadonlyMap<number, Expr> =>
+  (def.minArity < def.arity ? withDefaults(file).get(def)?.[0]?.defaults : undefined) ?? new Map();
+
+const withDefaults = onceFor((file: FileFacts) =>
+  groupBy(
+    [...file.owners.values()].filter(({ defaults }) => defaults.size > 0),
+    ({ def }) => def,
+  ),
+);
+
+/** Undefined unless the function has one small clause, which runs an operation or returns the result of another function. */
+export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | undefined => {
+  const [only, other] = def.clauses;
+  if (!only || other || def.callback || !/^def(?:p|delegate)?$/.test(def.kind) || only.ids.end - only.ids.start > 2 * maxSize)
+    return undefined;
+  const { patterns, body: written } = only.clause;
+  const last = statementsOf(written).at(-1);
+  const runs = (e: Expr): boolean => e.kind === 'call' && (isOperation(e) || (e === last && e.module !== 'Kernel'));
+  if (!file.byId.slice(only.ids.start, only.ids.end).some(runs)) return undefined;
+  const body = detached(file, written);
+  if ([...descendants(body)].length > maxSize || resultsOf(body).some(isCondition)) return undefined;
+  const defaults = defaultsOf(file, def);
+  const parameters = patterns.map((pattern, at) => {
+    const fallback = defaults.get(at);
+    return { pattern: detached(file, namedIn(pattern)), fallback: fallback && detached(file, fallback) };
+  });
+  return { name: fullNameOf(def), minArity: def.minArity, parameters, body };
+});
+
+/** A predicate makes a decision of its own, and its name says which. */
+const isCondition = (e: Expr): boolean =>
+  (e.kind === 'binary' || e.kind === 'unary') && /^(?:[=!<>]==?|[<>!]|and|or|not|in|not in)$/.test(e.operator);
+
+/** `user` of `%User{} = user`, where the rest of the pattern binds nothing. */
+function namedIn(pattern: Expr): Expr {
+  const variables = [...descendants(pattern)].filter(({ kind }) => kind === 'variable');
+  const [only] = variables;
+  return only && variables.length === 1 && pattern.kind === 'match' && (only === pattern.value || only === pattern.pattern)
+    ? only
+    : pattern;
+}
+
+const isLogging = (e: Expr): boolean => e.kind === 'call' && /^(?:Logger\.|:telemetry\.execute|IO\.puts)/.test(calledName(e));
+
+/** A copy without attributes and log lines. A variable that only hands its value to the next statement is replaced by that value. */
+export function detached(file: FileFacts, root: Expr): Expr {
+  const handed = new Map<unknown, Expr>();
+  const quoted = (range: Range): Range => ({ start: 0, end: 0, text: textOf(file, range) });
+  function copy(e: Expr, depth: number): Expr {
+    const value = e.kind === 'attribute' && depth < 3 ? writtenTo(file, e) : undefined;
+    if (value && value.id - firstIdOf(value) < maxSize) return copy(value, depth + 1);
+    const known = handed.get(bindingOf(file, e));
+    if (known) return copy(known, depth);
+    const body = e.kind === 'block' && !e.keyword ? essentialOf(e.body) : undefined;
+    if (body?.length === 1) return copy(body[0] as Expr, depth);
+    const made = withParts(body ? ({ ...e, body } as Expr) : e, (part) => copy(part, depth));
+    const places = e.kind === 'call' ? { callee: quoted(e.callee), parens: undefined } : {};
+    return Object.assign(
+      made,
+      { id: 0, range: quoted(e.range) },
+      places,
+      e.kind === 'binary' && { operatorRange: quoted(e.operatorRange) },
+    );
+  }
+  function essentialOf(all: readonly Expr[]): readonly Expr[] {
+    const statements = all.filter((e, at) => at === all.length - 1 || !isLogging(e));
+    return statements.filter((e, at) => {
+      const next = statements[at + 1];
+      if (e.kind !== 'match' || e.pattern.kind !== 'variable' || !next) return true;
+      const [use, again] = usesOfPattern(file, e.pattern).filter(({ range }) => statements.some((each) => contains(each.range, range)));
+      const isHanded =
+        use && !again && contains(next.range, use.range) && enclosing(file, use, 'fn', 'for') === enclosing(file, e, 'fn', 'for');
+      if (isHanded) handed.set(bindingAt(file, e.pattern), e.value);
+      return !isHanded;
+    });
+  }
+  return copy(root, 0);
+}
+
+const firstIdOf = (e: Expr): number => [...descendants(e)].reduce((least, { id }) => Math.min(least, id), e.id);
+
+export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly Call[] =>
+  [body, ...parameters.flatMap(({ fallback }) => fallback ?? [])].flatMap((e) => [...descendants(e)]).filter((e) => e.kind === 'call'),
+);
+
+/** Whether its body is one call, with nothing but parameters and literals as arguments. */
+export const onlyForwards = (wrapper: Wrapper | undefined): boolean =>
+  wrapper?.body.kind === 'call' && !wrapper.body.args.some((e) => hasPart(e, 'call', 'binary', 'fn', 'field', 'case', 'if'));
+
+const wrappersOfFile = (file: FileFacts): readonly Wrapper[] => functionsIn(file).flatMap((def) => wrapperOf(def, file) ?? []);
+
+const named = (source: SourceFile, name: string): readonly Wrapper[] =>
+  unrecorded(() => source.derived(wrappersOfFile)).filter((wrapper) => wrapper.name.endsWith(`.${name}`));
+
+const question = defineQuestion('wrappers', named);
+
+/** The wrappers of a file that have this name, without their module. */
+export function wrappersIn(source: SourceFile, name: string): readonly Wrapper[] {
+  source.note?.(question, name);
+  return named(source, name);
+}

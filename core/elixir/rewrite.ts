@@ -1,0 +1,118 @@
+/** Copies of the IR in which some expressions are replaced. Offsets stay those of the written text. */
+
+import { factsOf } from './extract';
+import { addToGroup, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, type Part } from './facts';
+import type { Call, Capture, Expr, Receive } from './ir';
+
+type Mutable<T> = { -readonly [K in keyof T]: T[K] };
+
+/** Gives a new expression its id. Its parts must have theirs. */
+export type Emit = <E extends Expr>(e: E) => E;
+
+/** The fields that hold expressions, in the order of evaluation. */
+const partFields: Partial<Record<Expr['kind'], readonly string[]>> = {
+  string: ['parts'],
+  charlist: ['parts'],
+  sigil: ['parts'],
+  'attribute-write': ['value'],
+  tuple: ['items'],
+  bitstring: ['items'],
+  list: ['items', 'tail'],
+  pair: ['key', 'value'],
+  map: ['struct', 'base', 'pairs'],
+  binary: ['left', 'right'],
+  unary: ['operand'],
+  field: ['subject'],
+  access: ['subject', 'key'],
+  call: ['receiver', 'args', 'blocks'],
+  capture: ['receiver'],
+  apply: ['fun', 'args'],
+  match: ['value', 'pattern'],
+  block: ['body'],
+  clause: ['patterns', 'guard', 'body'],
+  fn: ['clauses'],
+  cond: ['clauses'],
+  case: ['subject', 'clauses'],
+  if: ['condition', 'consequent', 'alternative'],
+  arrow: ['value', 'pattern', 'guard'],
+  with: ['steps', 'body', 'otherwise'],
+  receive: ['clauses'],
+  try: ['body', 'rescue', 'catch', 'otherwise', 'after'],
+  for: ['steps', 'options', 'clauses', 'body'],
+  unknown: ['children'],
+};
+
+/** A copy of `e` whose direct parts went through `map`. */
+export function withParts<E extends Expr>(e: E, map: (part: Expr) => Expr): E {
+  const copy: Record<string, unknown> = { ...(e as object) };
+  for (const field of partFields[e.kind] ?? []) {
+    const part = copy[field] as Expr | (Expr | string)[] | undefined;
+    if (part) copy[field] = Array.isArray(part) ? part.map((each) => (typeof each === 'string' ? each : map(each))) : map(part);
+  }
+  if (e.kind === 'receive' && e.after) copy.after = { timeout: map(e.after.timeout), body: map(e.after.body) } satisfies Receive['after'];
+  return copy as E;
+}
+
+/** `replace` is given each expression with its copy, parts first. It returns what stands there instead, emitted, or undefined. */
+export function rewritten(
+  file: FileFacts,
+  replace: (written: Expr, copy: Expr, emit: Emit, copyOf: (e: Expr) => Expr) => Expr | undefined,
+): FileFacts {
+  const exprs: Expr[] = [];
+  const [calls, captures] = [new Map<string, Call[]>(), new Map<string, Capture[]>()];
+  const emit: Emit = (e) => {
+    (e as Mutable<Expr>).id = exprs.push(e) - 1;
+    if (e.kind === 'call') addToGroup(calls, `${e.module ?? '?'}.${e.name}`, e);
+    else if (e.kind === 'capture') addToGroup(captures, `${e.module ?? '?'}.${e.name}`, e);
+    return e;
+  };
+  const copies: Expr[] = [];
+  const copyOf = <E extends Expr>(e: E): E => copies[e.id] as E;
+  const firstIds = new Int32Array(file.byId.length + 1);
+  for (const e of file.byId) {
+    const copy = withParts(e, copyOf);
+    copies.push(replace(e, copy, emit, copyOf) ?? emit(copy));
+    firstIds[e.id + 1] = exprs.length;
+  }
+
+  const idsOf = ({ ids }: Part) => ({ start: firstIds[ids.start] ?? 0, end: firstIds[ids.end] ?? 0 });
+  const mapped = <Key, From, To>(all: ReadonlyMap<Key, From>, map: (value: From) => To) =>
+    new Map([...all].map(([key, value]) => [key, map(value)]));
+  const defs = new Map<FunctionDef, Mutable<FunctionDef>>();
+  const modules = file.modules.map((written): ModuleDef => {
+    const module = {
+      ...written,
+      ids: idsOf(written),
+      uses: written.uses.map((use) => (use.options ? { ...use, options: copyOf(use.options) } : use)),
+      attributes: mapped(written.attributes, (writes) => writes.map(copyOf)),
+      body: written.body.map(copyOf),
+      ...(written.struct && { struct: mapped(written.struct, (value) => value && copyOf(value)) }),
+    };
+    module.functions = written.functions.map((def) => defs.set(def, { ...def, module }).get(def) as FunctionDef);
+    return module;
+  });
+  const clauses = new Map<FunctionClause, FunctionClause>();
+  const owners = new Map<number, FunctionClause>();
+  for (const [id, owner] of file.owners) {
+    const { def, clause, defaults } = owner;
+    if (!clauses.has(owner)) {
+      const moved = { def: defs.get(def) as FunctionDef, ids: idsOf(owner), clause: copyOf(clause), defaults: mapped(defaults, copyOf) };
+      clauses.set(owner, { ...owner, ...moved });
+    }
+    owners.set((copies[id] as Expr).id, clauses.get(owner) as FunctionClause);
+  }
+  for (const def of defs.values()) def.clauses = def.clauses.map((clause) => clauses.get(clause) as FunctionClause);
+  const { path, text, comments, broken, errorAt, tooDeepAt } = file;
+  return factsOf(path, text, {
+    modules,
+    script: copyOf(file.script),
+    comments,
+    calls,
+    captures,
+    exprs,
+    owners,
+    broken,
+    errorAt,
+    tooDeepAt,
+  });
+}

@@ -1,0 +1,124 @@
+/** Runs a rule on the operations of a file, and puts each finding into the function that makes the mistake. */
+
+import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
+import { type Expansion, operationsIn } from '../analysis/solver/operations';
+import { codeAround } from '../analysis/summaries/project-code';
+import { onlyForwards, wrapperOf } from '../analysis/summaries/wrappers';
+import { type FileFacts, fullNameOf, functionClauseOf, functionsIn, onceFor } from '../elixir/facts';
+import type { Call } from '../elixir/ir';
+import { splitName } from '../libraries/functions';
+import { contains, overlaps, type Range } from '../text/positions';
+import type { Context, Finding, Related, Rule, SuggestedEdit } from './rule';
+
+/** A wrapper with more callers than this is judged alone. */
+const maxCallers = 8;
+
+/** The findings of each rule in a file. Its operations are worked out once, for all rules. */
+export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule, context: Context) => Iterable<Finding> {
+  const code = codeAround(written, project);
+  const operationsOf = onceFor((file: FileFacts) => operationsIn(file, project?.code));
+  const fileAt = (path: string | undefined) => (path === written.path ? written : path === undefined ? undefined : code.factsAt(path));
+  const summaryOf = (name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);
+
+  const sourcesOf = (file: FileFacts, range: Range): readonly Range[] => [
+    range,
+    ...operationsOf(file).substitutions.flatMap(({ at, from }) => (overlaps(at, range) ? from : [])),
+  ];
+
+  const pathOf = ({ path, operation }: Expansion): readonly Related[] =>
+    path.flatMap(({ name, parameters: { length: arity } }, at) => {
+      const called = (path[at + 1]?.name ?? operation).replace(/^(?:Kernel)?\./, '');
+      const fn = summaryOf(name, arity);
+      const message = `\`${splitName(name).name}/${arity}\` calls \`${called}\`.`;
+      return fn ? { message, range: fn.places.name, ...(fn.path !== written.path && { path: fn.path }) } : [];
+    });
+
+  return function* (rule, context) {
+    if (rule.last) return yield* rule.check(written, context);
+    const findingsIn = onceFor((file: FileFacts) => [...rule.check(operationsOf(file).file, context)]);
+    /** Where the findings of a file stand, and where the code that runs there is written. */
+    const standingIn = (file: FileFacts) => findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : sourcesOf(file, range)));
+    const isFoundIn = (file: FileFacts, range: Range) => standingIn(file).some((each) => contains(range, each));
+
+    /** Whether the rule has a finding in the wrapper itself, whoever calls it. */
+    function isWrongAlone({ path: [wrapper] }: Expansion): boolean {
+      const fn = wrapper && summaryOf(wrapper.name, wrapper.parameters.length);
+      const home = fileAt(fn?.path);
+      const def = home && functionsIn(home).find((each) => fullNameOf(each) === wrapper?.name && each.arity === fn?.arity);
+      return (
+        home !== undefined &&
+        def?.clauses.some(({ clause }) => findingsIn(home).some((each) => !each.silencedBy && contains(clause.range, each.range))) === true
+      );
+    }
+
+    /** A wrapper that only forwards makes no mistake of its own: this returns its first call, if the finding holds at none of them. */
+    function clearingCall({ range }: Finding): Related | undefined {
+      const def = functionsIn(written).find(({ clauses }) => clauses.some(({ clause }) => contains(clause.range, range)));
+      const fn = def && onlyForwards(wrapperOf(def, written)) ? summaryOf(fullNameOf(def), def.arity) : undefined;
+      const calls = fn ? callersOfFunction(code, fn).map(placeOf) : [];
+      const isCleared = ({ path, range: callee }: (typeof calls)[number]): boolean => {
+        const file = fileAt(path);
+        const expansion = file && operationsOf(file).expansions.find(({ call }) => call.callee.start === callee.start);
+        const caller = file && expansion && functionClauseOf(file, expansion.call);
+        return file !== undefined && caller !== undefined && !isFoundIn(file, caller.clause.range);
+      };
+      const [first] = calls;
+      const message = 'Each caller of this function avoids the problem, as this one does.';
+      return first && calls.length <= maxCallers && calls.every(isCleared) ? { ...first, message } : undefined;
+    }
+
+    for (const finding of placed()) {
+      // A finding about a whole thing stands at one of its places, so the callers would not repeat it.
+      const guard = finding.silencedBy || finding.about !== undefined ? undefined : clearingCall(finding);
+      yield guard ? { ...finding, silencedBy: guard } : finding;
+    }
+
+    /** Where the text alone shows a finding, that one is reported: its edits fit the text. */
+    function* placed(): Iterable<Finding> {
+      const { file, expansions, substitutions, opaque } = operationsOf(written);
+      const found = findingsIn(written);
+      if (file === written) return yield* found;
+      const isAt = (call: Call, range: Range) => overlaps(call.callee, range) || contains(call.range, range);
+      const callsAt = (range: Range) => expansions.filter(({ call }) => isAt(call, range));
+      // Only a constant or a forwarding wrapper can clear a finding: a rule may rely on the name or the shape of any other.
+      const shaped = expansions.flatMap(({ call, path }) =>
+        path.every(onlyForwards) ? [] : (functionClauseOf(written, call)?.clause.range ?? []),
+      );
+      const holding = [...standingIn(written), ...shaped];
+      const plain = (holding.length > 0 ? [...rule.check(written, context)] : []).filter(
+        ({ range, silencedBy }) => !silencedBy && holding.some((each) => overlaps(each, range)),
+      );
+      yield* plain;
+      for (const finding of found) {
+        const { range, related = [] } = finding;
+        const isKnown = sourcesOf(written, range).some((each) => plain.some((other) => overlaps(other.range, each)));
+        // The copy of the file has no calls of its wrappers left, so what these pass shows only where they were.
+        const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
+        const lacksCallers = calls.length > 0 && !calls.some(({ at }) => found.some((other) => overlaps(other.range, at)));
+        if (isKnown || lacksCallers || callsAt(range).some(isWrongAlone)) continue;
+        const touched = [range, ...related.flatMap((place) => (place.path ? [] : place.range))];
+        yield inWrittenText(finding, [...new Set(touched.flatMap(callsAt))].flatMap(pathOf), opaque);
+      }
+    }
+  };
+}
+
+/** A finding that only the operations show. It keeps the edits that touch no code which is written elsewhere. */
+function inWrittenText(finding: Finding, path: readonly Related[], opaque: readonly Range[]): Finding {
+  const { related = [], fix, suggestions, silencedBy, ...rest } = finding;
+  const offsets = <Placed extends { readonly range: Range }>({ range: { start, end }, ...all }: Placed) => ({
+    ...all,
+    range: { start, end },
+  });
+  const fits = (edits: readonly SuggestedEdit[]): boolean =>
+    [finding, ...edits.filter((edit) => !edit.path)].every(({ range }) =>
+      opaque.every(({ start, end }) => range.end < start || end < range.start),
+    );
+  return {
+    ...offsets(rest),
+    related: [...related.map(offsets), ...path],
+    ...(silencedBy && { silencedBy: offsets(silencedBy) }),
+    ...(fix && fits(fix.edits) && { fix: { ...fix, edits: fix.edits.map(offsets) } }),
+    ...(suggestions && fits([]) && { suggestions: () => suggestions().filter(({ edits }) => fits(edits)) }),
+  };
+}
