@@ -120,6 +120,7 @@ export { default as registryCheckThenAct } from './registry/registry-check-then-
 export { default as singletonsExhaustRestarts } from './registry/singletons-exhaust-restarts';
 export { default as swarmMessageUnhandled } from './registry/swarm-message-unhandled';
 export { default as synWallClockConflict } from './registry/syn-wall-clock-conflict';
+export { default as callToClosingProcess } from './rpc/call-to-closing-process';
 export { default as erpcBadrpcClause } from './rpc/erpc-badrpc-clause';
 export { default as hiddenNodeGivenWork } from './rpc/hidden-node-given-work';
 export { default as multicallFailuresIgnored } from './rpc/multicall-failures-ignored';

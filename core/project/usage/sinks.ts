@@ -1,6 +1,6 @@
 /** Where values leave this VM: other nodes, disks, databases, other systems. */
 
-import { namesProcess } from '../../analysis/values/name-words';
+import { mayComeFrom } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { libraryFunctionOf, registries, type Versions } from '../../libraries/functions';
@@ -18,11 +18,11 @@ const storeWrite = /^(?:storage|repo)\.insert$/;
 
 /** Every call of the file through which values leave this VM. */
 export function sinksIn(file: FileFacts, versions?: Versions): readonly Sink[] {
-  const sinks = [...file.calls.values()].flat().flatMap((call) => sinkOf(call, versions) ?? []);
+  const sinks = [...file.calls.values()].flat().flatMap((call) => sinkOf(file, call, versions) ?? []);
   return sinks.filter(({ data }) => data.length > 0).sort((a, b) => a.call.range.start - b.call.range.start);
 }
 
-function sinkOf(call: Call, versions: Versions | undefined): Sink | undefined {
+function sinkOf(file: FileFacts, call: Call, versions: Versions | undefined): Sink | undefined {
   if (call.module === undefined) {
     const receiver = call.receiver;
     const named = receiver && 'name' in receiver && typeof receiver.name === 'string' ? receiver.name : '';
@@ -39,12 +39,12 @@ function sinkOf(call: Call, versions: Versions | undefined): Sink | undefined {
     // `:rpc.multicall` may come without its nodes.
     return { call, what, data: runs === undefined ? data : call.args.filter((arg, at) => at === runs + 2 || arg.kind === 'list') };
   }
-  const isSent = (does === 'sends' || does === 'calls a server') && isRemoteTarget(call.args[0]);
+  const isSent = (does === 'sends' || does === 'calls a server') && isRemoteTarget(file, call.args[0]);
   return isSent ? { call, what: 'is sent to another node', data: call.args.slice(1, 2) } : undefined;
 }
 
 /** `{name, node}`, `{:global, name}` unless the name is made of a process, or `{:via, module, name}` of a registry that spans nodes. */
-export function isRemoteTarget(e: Expr | undefined): boolean {
+export function isRemoteTarget(file: FileFacts, e: Expr | undefined): boolean {
   if (e?.kind !== 'tuple') return false;
   const [first, second] = e.items;
   if (e.items.length === 3) {
@@ -53,5 +53,5 @@ export function isRemoteTarget(e: Expr | undefined): boolean {
   }
   if (e.items.length !== 2 || !first || !second || isAtom(first, 'local')) return false;
   const isGlobal = isAtom(first, 'global');
-  return !isGlobal || ![...descendants(second)].some((part) => part.kind === 'variable' && namesProcess(part.name));
+  return !isGlobal || ![...descendants(second)].some((part) => mayComeFrom(file, part, 'self', 'reference'));
 }

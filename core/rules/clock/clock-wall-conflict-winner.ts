@@ -1,6 +1,5 @@
 import { fieldWritesIn, patternIds } from '../../analysis/summaries/field-writes';
 import { bindingOf, type Path, type Step } from '../../analysis/values/bindings';
-import { wordsOf } from '../../analysis/values/name-words';
 import {
   ancestorsOf,
   exprsIn,
@@ -13,7 +12,8 @@ import {
   parentOf,
 } from '../../elixir/facts';
 import type { Expr, Tuple } from '../../elixir/ir';
-import type { Rule } from '../../lint/rule';
+import type { Related, Rule } from '../../lint/rule';
+import { contains } from '../../text/positions';
 import { type Comparison, comparisonsIn, isReading, readingOf } from './analysis/clocks';
 import { hybridClockSuggestions } from './edits/hybrid-clock';
 
@@ -36,7 +36,7 @@ export default {
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
       const part = comparedPart(file, comparison, scope);
-      const writes = part && !hasVersion(scope) ? wallWrites(file, module, part) : [];
+      const writes = part ? wallWrites(file, module, part) : [];
       const [write] = writes;
       if (!part || !write) continue;
       judged.add(scope);
@@ -46,6 +46,7 @@ export default {
         message:
           'Last write wins by wall clock: with clock skew, an older write can win, and the newer one is lost. Use a hybrid logical clock or a version vector.',
         ...(reading && { related: [{ message: "The timestamp comes from the writing node's clock.", range: reading.range }] }),
+        silencedBy: counterIn(file, module, scope),
         suggestions: () => hybridClockSuggestions(file, comparison, part, writes),
       };
     }
@@ -116,4 +117,11 @@ function writtenTo(file: FileFacts, module: ModuleDef, part: Step): readonly Exp
 /** `max(now, previous + 1)` */
 const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
-const hasVersion = onceFor((scope: Expr) => wordsOf(scope).has('version'));
+/** A comparison of another part of the two copies, such as a version: the time only breaks its ties. */
+function counterIn(file: FileFacts, module: ModuleDef, scope: Expr): Related | undefined {
+  const other = comparisonsIn(file).find((comparison) => {
+    const part = contains(scope.range, comparison.expr.range) && comparedPart(file, comparison, scope);
+    return part && wallWrites(file, module, part).length === 0;
+  });
+  return other && { message: 'The copies are also ordered by this.', range: other.expr.range };
+}

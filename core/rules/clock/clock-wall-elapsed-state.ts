@@ -23,6 +23,7 @@ export default {
           ? 'Liveness measured with the wall clock: a clock step (such as from NTP) fires the timeout early or late. Use `System.monotonic_time/1`.'
           : `Elapsed time measured with the wall clock: a clock step makes it negative or far too long. ${isEscaping ? keepDate : 'Use `System.monotonic_time/1`.'}`,
         ...(isLiveness && { severity: 'warning' }),
+        ...(check.mayBeDate && { strict: true }),
         about: recordedTimeOf(file, check),
         related: recordedAt(check),
         suggestions: () => (isEscaping ? [] : monotonicSuggestions(file, check, project)),

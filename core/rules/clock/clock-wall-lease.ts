@@ -1,11 +1,14 @@
+import { defineFlow } from '../../analysis/solver/flow';
 import { dependenciesOf } from '../../analysis/values/data-flow';
+import { each, everything } from '../../analysis/values/flow/parts';
 import { clockReads } from '../../analysis/values/known-functions';
-import { wordsOf } from '../../analysis/values/name-words';
+import { hasWord } from '../../analysis/values/name-words';
 import { type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Call, calledName, type Expr } from '../../elixir/ir';
 import { ectoFunctions } from '../../libraries/ecto';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import type { Place } from '../../text/positions';
 import { isReading } from './analysis/clocks';
 import { escapes } from './analysis/escapes';
 import { decidesLease } from './analysis/lease-words';
@@ -31,8 +34,7 @@ export default {
     const reported = new Set<Expr>();
     const checks = timeChecksIn(file).filter((check) => {
       const { expr, time } = check;
-      if (isReading(file, time, 'wall') || !decidesLease(file, check) || inDatabase(file) || purposeOf(file, expr) === 'shown')
-        return false;
+      if (isReading(file, time, 'wall') || !decidesLease(file, check) || purposeOf(file, expr) === 'shown') return false;
       if ([...dependenciesOf(file, expr)].some((e) => reported.has(e))) return false;
       reported.add(expr);
       return true;
@@ -41,11 +43,17 @@ export default {
       const { expr } = check;
       const about = recordedTimeOf(file, check);
       const isLocal = !needsWallClock(file, check, project);
-      if (isLocal && !isSetByCallers(file, check, project)) {
+      const query = queryOf(file, check, project);
+      if (query) {
+        yield { range: expr.range, message: sharedMessage, silencedBy: { message: 'The lease is kept in a database.', ...query } };
+      } else if (isLocal && !isSetByCallers(file, check, project)) {
         yield { range: expr.range, about, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
-      } else if (![...wordsOf(...dependenciesOf(file, expr))].some((word) => word === 'skew' || word === 'drift')) {
+      } else {
+        // Only its name tells a margin from the duration of the lease.
+        const margin = [...dependenciesOf(file, expr)].find((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
+        const silencedBy = margin && { message: 'This margin enters the comparison.', range: margin.range };
         const suggestions = () => [...skewSuggestions(file, check), ...(isLocal ? monotonicSuggestions(file, check, project) : [])];
-        yield { range: expr.range, about, severity: 'info', message: isLocal ? givenMessage : sharedMessage, suggestions };
+        yield { range: expr.range, about, severity: 'info', silencedBy, message: isLocal ? givenMessage : sharedMessage, suggestions };
       }
     }
   },
@@ -73,6 +81,18 @@ function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: Pr
 }
 
 /** A lease kept in a database is compared with the clock of the database's clients: another matter, and often the only clock there is. */
-function inDatabase(file: FileFacts): boolean {
-  return [...file.calls.keys()].some((name) => ectoFunctions.test(name));
+function queryOf(file: FileFacts, { time, trace }: TimeCheck, project: ProjectFacts | undefined): Place | undefined {
+  const queries = [...file.calls].flatMap(([name, calls]) => (ectoFunctions.test(name) ? calls : []));
+  if (queries.length === 0) return undefined;
+  const stores = ({ args }: Call) => [...traceAll(file, each(args, [everything])).readings].some((reading) => trace.readings.has(reading));
+  const write = trace.readings.size > 0 ? queries.slice(0, queryLimit).find(stores) : undefined;
+  return write ? { path: file.path, range: write.callee } : fromDatabase.into(file, time, project?.code).sources[0]?.at;
 }
+
+const queryLimit = 50;
+
+const fromDatabase = defineFlow('read from a database', {
+  isComputed: true,
+  crosses: ['result', 'caller'],
+  from: (_file, e) => ectoFunctions.test(calledName(e)),
+});

@@ -20,7 +20,7 @@ export default {
 
   *check(file, { project }) {
     for (const check of localChecksIn(file, project)) {
-      if (check.isEscaping || (check.isDifference && check.trace.shifts.size === 0) || outsideWords(file, check.time)) continue;
+      if (check.isEscaping || (check.isDifference && check.trace.shifts.size === 0)) continue;
       const { isLiveness } = check;
       yield {
         range: check.expr.range,
@@ -28,7 +28,7 @@ export default {
           ? 'Liveness checked against the wall clock: a clock step (such as from NTP) fires the timeout early or late. Use `System.monotonic_time/1`.'
           : 'Local deadline in wall-clock time: a clock step makes it expire early or late. Use `System.monotonic_time/1`.',
         ...(isLiveness && { severity: 'warning' }),
-        ...(purposeOf(file, check.expr) === 'shown' && { strict: true }),
+        ...((check.mayBeDate || outsideWords(file, check.time) || purposeOf(file, check.expr) === 'shown') && { strict: true }),
         about: recordedTimeOf(file, check),
         related: recordedAt(check),
         suggestions: () => monotonicSuggestions(file, check, project),

@@ -1,4 +1,6 @@
 import { resultsOf } from '../../analysis/values/data-flow';
+import { type Flow, traceBack } from '../../analysis/values/flow/backward';
+import { everything } from '../../analysis/values/flow/parts';
 import { originsOf } from '../../analysis/values/origins';
 import { branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
@@ -17,12 +19,14 @@ export default {
 
   *check(file) {
     for (const call of callsTo(file, [':ra.process_command'])) {
-      const commands = literalCommands(file, call).filter((command) => !carriesId(command));
-      const [command] = commands;
+      const all = literalCommands(file, call);
+      const commands = all.filter((command) => !idIn(file, command));
+      const [command] = [...commands.filter((each) => !namesId(each)), ...commands, ...all];
       if (!command) continue;
+      const id = idIn(file, command);
       for (const clause of branchesFor(file, call).filter(({ pattern }) => tagOf(pattern) === 'timeout')) {
         const { pattern } = clause;
-        const retried = sendsAgain(file, clause.body, call) && !commands.every(isIdempotent);
+        const retried = sendsAgain(file, clause.body, call);
         const results = resultsOf(clause.body).filter((result) => isFailure(result) || (retried && sendsAgain(file, result, call)));
         if (!retried && results.length === 0) continue;
         yield {
@@ -30,6 +34,9 @@ export default {
           message: retried
             ? 'Non-idempotent retry after a timeout: the first `:ra` command may still be applied, so it can run twice. Add a unique id and deduplicate in `apply/3`.'
             : 'Timeout treated as failure: the `:ra` command may still be applied. Return `{:error, :timeout}`, and treat the outcome as unknown.',
+          silencedBy: id && { message: 'The command has a unique id.', range: id.range },
+          // Names say nothing certain about what the machine does with a command that comes twice.
+          strict: namesId(command) || (!results.some(isFailure) && commands.every((each) => namesId(each) || isIdempotent(each))),
           suggestions: () => unknownOutcomeSuggestions(file, results),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
@@ -50,14 +57,12 @@ function literalCommands(file: FileFacts, call: Call): readonly Expr[] {
 const idName = /(?:^|_)(?:id|uuid|ref|key|token)$|^request/;
 const idMakers = new RegExp(String.raw`\.(?:make_ref|unique_integer)$|${idFunctions.source}`, 'i');
 
-function carriesId(command: Expr): boolean {
-  for (const e of descendants(command)) {
-    if ((e.kind === 'variable' || e.kind === 'field') && idName.test(e.name)) return true;
-    if (e.kind === 'pair' && e.key.kind === 'atom' && idName.test(e.key.value)) return true;
-    if (e.kind === 'call' && (idMakers.test(`${e.module}.${e.name}`) || idName.test(e.name))) return true;
-  }
-  return false;
-}
+const ids: Flow<true> = { isComputed: true, limit: 200, from: (_file, e) => idMakers.test(calledName(e)) };
+
+const idIn = (file: FileFacts, command: Expr): Expr | undefined => traceBack(file, ids, [[command, [everything]]]).sources[0]?.at.e;
+
+const namesId = (command: Expr): boolean =>
+  [...descendants(command)].some((e) => idName.test(e.kind === 'pair' ? (atomOrTagOf(e.key) ?? '') : 'name' in e ? e.name : ''));
 
 function isIdempotent(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');

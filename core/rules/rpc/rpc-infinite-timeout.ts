@@ -40,7 +40,7 @@ export default {
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
       const timeout = call.args[2];
-      if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(call.args[0])) continue;
+      if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(file, call.args[0])) continue;
       yield {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${heldUp(file, call, context)} forever. Pass a finite timeout and handle the exit.`,

@@ -17,6 +17,8 @@ export interface LocalCheck extends TimeCheck {
   readonly isLiveness: boolean;
   /** Other code gets the time too, and may need it as a date. */
   readonly isEscaping: boolean;
+  /** It is named after a credential, which is valid between dates. */
+  readonly mayBeDate: boolean;
 }
 
 /**
@@ -26,7 +28,7 @@ export interface LocalCheck extends TimeCheck {
 export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined): readonly LocalCheck[] {
   const elapsed = new Set<unknown>(differencesIn(file).flatMap((difference) => (isWallElapsed(file, difference) ? difference.expr : [])));
   const checks = timeChecksIn(file).flatMap((found): readonly LocalCheck[] => {
-    if (!isRecorded(found.trace) || elapsed.has(found.expr) || decidesLease(file, found) || isCredential(file, found.time)) return [];
+    if (!isRecorded(found.trace) || elapsed.has(found.expr) || decidesLease(file, found)) return [];
     const check = escapes(file, found.expr, found.trace, project) ? ofOwnRecord(file, found) : found;
     const { expr, time, trace } = check;
     const module = moduleOf(file, expr);
@@ -34,9 +36,11 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
     if (!trace.isStored && ((trace.shifts.size === 0 && check.isDifference) || hasOneReading(file, check))) return [];
     if (![...trace.fields.keys()].every((name) => livesInThisRun(file, time, name, project))) return [];
     const isEscaping = escapes(file, expr, trace, project);
-    return [{ ...check, isEscaping, isLiveness: !isEscaping && decidesLiveness(file, check) }];
+    const mayBeDate = isCredential(file, time);
+    return [{ ...check, isEscaping, mayBeDate, isLiveness: !isEscaping && !mayBeDate && decidesLiveness(file, check) }];
   });
-  const rank = ({ expr, isLiveness }: LocalCheck): number => (isLiveness ? 0 : purposeOf(file, expr) === 'shown' ? 2 : 1);
+  const rank = ({ expr, isLiveness, mayBeDate }: LocalCheck): number =>
+    isLiveness ? 0 : mayBeDate || purposeOf(file, expr) === 'shown' ? 2 : 1;
   return checks.sort((a, b) => rank(a) - rank(b) || a.expr.range.start - b.expr.range.start);
 }
 

@@ -1,0 +1,109 @@
+import { callSiteOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { defineFlow } from '../../analysis/solver/flow';
+import { inProject, someWay } from '../../analysis/solver/ways';
+import { described, perModule } from '../../analysis/summaries/descriptions';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
+import { type Flow, traceBack } from '../../analysis/values/flow/backward';
+import { each } from '../../analysis/values/flow/parts';
+import { tagIn } from '../../analysis/values/flow/places';
+import { callsIn, callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, descendants, type Expr, tagOf, tupleItems } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
+import type { Rule } from '../../lint/rule';
+
+export default {
+  id: 'call-to-closing-process',
+  summary: 'A process that is started on demand stops by itself, and a caller that has just found it crashes.',
+  category: 'availability',
+  severity: 'info',
+  triggers: { calls: ['GenServer.call'], pattern: /\{:stop\b|already_started/ },
+
+  *check(file, { project }) {
+    const code = codeAround(file, project);
+    for (const call of callsTo(file, ['GenServer.call'])) {
+      const [target, message] = call.args;
+      const own = moduleOf(file, call);
+      const isServer = own?.functions.some(({ name, callback }) => callback && name === 'handle_call');
+      if (!own || !target || !message || (isServer && !described(file, code, own.name, closingsIn))) continue;
+      const start = started.into(file, target, code).sources[0] ?? startBefore(file, call, target);
+      const server = isServer ? own.name : start?.found;
+      const closing = start && described(file, code, server, closingsIn);
+      const site = callSiteOf(file, call);
+      if (!closing?.requests.includes(tagIn(definitionOf(file, message))) || !start || !site || (start.found && start.found !== server))
+        continue;
+      const { found } = someWay(site, {
+        ...inProject(code),
+        stopAt: (at) => stepAt(at).under.includes('catch') || undefined,
+        limits: { hops: 3 },
+      });
+      yield {
+        range: call.callee,
+        message:
+          'Race between lookup and call: this process stops by itself, so a caller that has just found it can crash. Catch `:exit` and start it again.',
+        related: [
+          { message: 'A running process is reused here.', ...start.at },
+          { message: 'The process stops here.', ...closing.at },
+        ],
+        cause: server ?? '',
+        silencedBy: found && { message: 'The exit is caught here.', ...placeOf(found) },
+      };
+    }
+  },
+} satisfies Rule;
+
+const isStart = (e: Expr): e is Call =>
+  e.kind === 'call' &&
+  (doesAny(e, 'starts child') || /^(?:(?:Dynamic)?Supervisor\.start_child|GenServer\.start(?:_link)?)$/.test(calledName(e)));
+
+/** The module that a call starts; empty where it does not say. */
+function childOf(file: FileFacts, call: Call): string {
+  const child = call.args[call.name === 'start_child' ? 1 : 0];
+  const made = child && definitionOf(file, child);
+  const module = made?.kind === 'tuple' ? made.items[0] : made;
+  return module?.kind === 'alias' ? module.name : '';
+}
+
+/** Whether the function of a start also takes a process that is running already: it looks the name up, or matches `:already_started`. */
+function reuses(file: FileFacts, start: Call): boolean {
+  const body = functionClauseOf(file, start)?.clause.body;
+  return [...(body ? descendants(body) : [])].some(
+    (e) => tagOf(e) === 'already_started' || /\.(?:whereis(?:_name)?|lookup)$/.test(calledName(e)),
+  );
+}
+
+const started = defineFlow<string>('processes that are found or started', {
+  crosses: ['result', 'caller', 'argument'],
+  from: (file, e, path) => path.length > 0 && isStart(e) && reuses(file, e) && childOf(file, e),
+});
+
+/** `ensure_started(id)` before a call by name. */
+function startBefore(file: FileFacts, call: Call, target: Expr) {
+  const clause = functionClauseOf(file, call);
+  if (!clause || !/^(?:via|global)$/.test(tagOf(definitionOf(file, target)) ?? '')) return undefined;
+  const earlier = callsIn(file, clause).filter((other) => precedes(file, other, call));
+  const start = exprsRunBy(file, earlier).find((e): e is Call => isStart(e) && reuses(file, e));
+  return start && { found: childOf(file, start), at: { path: file.path, range: start.callee } };
+}
+
+const normalStops: Flow<true> = {
+  from: (_file, e) => tagOf(e) === 'stop' && /^(?:normal|shutdown)$/.test(atomOrTagOf(tupleItems(e)[1]) ?? ''),
+};
+
+/**
+ * Where a server stops although nobody asked it to, and the requests that it handles. It does so on its timeout, on a timer of its own, and where a
+ * clause chooses between stopping and going on, as when the last member leaves.
+ */
+const closingsIn = (file: FileFacts) =>
+  perModule(file, (module) => {
+    const clauses = module.functions.flatMap((def) => (def.callback && /^handle_(?:info|cast|call)$/.test(def.name) ? def.clauses : []));
+    const timers = callsTo(file, ['Process.send_after'], module).map(({ args }) => tagIn(args[1]));
+    const [stop] = clauses.flatMap(({ def, clause }) => {
+      const tag = tagIn(clause.patterns[0]);
+      const { sources, ends } = traceBack(file, normalStops, each([clause.body], []));
+      const isTimed = def.name === 'handle_info' && (tag === 'timeout' || timers.includes(tag));
+      return isTimed || ends.some(({ at }) => /^(?:no)?reply$/.test(tagOf(at.e) ?? '')) ? sources : [];
+    });
+    const requests = clauses.flatMap(({ def, clause }) => (def.name === 'handle_call' ? tagIn(clause.patterns[0]) : []));
+    return stop && { at: { path: file.path, range: stop.at.e.range }, requests };
+  });
