@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { defineFlow } from '../../core/analysis/solver/flow';
+import { defineOnward } from '../../core/analysis/solver/flow-onward';
 import { createExtractor } from '../../core/elixir/extract';
 import type { Call, Expr } from '../../core/elixir/ir';
 import { parsedProject } from '../support/project';
@@ -14,8 +15,11 @@ const copied = defineFlow('copied in a test', marks);
 const computed = defineFlow('computed in a test', { ...marks, isComputed: true });
 
 /** The modules are named `A`, `B`, …, each in a file of its own. */
+const filesOf = (modules: readonly string[]) =>
+  modules.map((body, at) => extract(`lib/${'abcd'[at]}.ex`, `defmodule ${'ABCD'[at]} do\n${body}\nend`));
+
 function answer(modules: readonly string[], flow = copied) {
-  const facts = modules.map((body, at) => extract(`lib/${'abcd'[at]}.ex`, `defmodule ${'ABCD'[at]} do\n${body}\nend`));
+  const facts = filesOf(modules);
   const [file] = facts;
   const sink = file?.exprs.find((e) => isCall(e, 'sink'))?.args[0];
   assert.ok(file && sink);
@@ -77,3 +81,25 @@ test('the path leads from the use to the source', () => {
   assert.deepEqual([...new Set(source?.path.map(({ path }) => path))], ['lib/a.ex', 'lib/b.ex', 'lib/c.ex']);
   assert.equal(source?.expr, undefined);
 });
+
+const reachOf = defineOnward('sunk in a test', { to: (_file, { by }) => isCall(by, 'sink') || undefined });
+
+const onward: readonly (readonly [name: string, verdict: string, ...modules: string[]])[] = [
+  ['a tuple and a pattern', 'yes', 'def f do\n{_, x} = {1, source()}\nsink(x)\nend'],
+  ['another part of a pattern', 'no', 'def f do\n{x, _} = {1, source()}\nsink(x)\nend'],
+  ['mapped and visited', 'yes', 'def f(all), do: all |> Enum.map(fn _ -> %{a: source()} end) |> Enum.each(&sink(&1.a))'],
+  ['another call of a helper', 'no', 'def f do\nsame(source())\nsink(same(1))\nend\ndefp same(x), do: x'],
+  ['an unknown function', 'unknown', 'def f, do: Other.g(source())'],
+  ['a function in another file', 'yes', 'def f, do: B.g(a: source())', 'def g(options), do: sink(options[:a])'],
+  ['a caller in another file', 'yes', 'def f, do: {:ok, source()}', 'def g, do: with({:ok, x} <- A.f(), do: sink(x))'],
+];
+
+for (const [name, verdict, ...modules] of onward) {
+  test(`forwards, ${name}: ${verdict}`, () => {
+    const facts = filesOf(modules);
+    const source = facts[0]?.exprs.find((e) => isCall(e, 'source'));
+    assert.ok(source);
+    const { sinks, isOpen } = reachOf(parsedProject({ facts }).code, { path: 'lib/a.ex', range: source.callee });
+    assert.equal(sinks.length > 0 ? 'yes' : isOpen ? 'unknown' : 'no', verdict);
+  });
+}

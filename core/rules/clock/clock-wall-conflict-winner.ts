@@ -46,7 +46,7 @@ export default {
         message:
           'Last write wins by wall clock: with clock skew, an older write can win, and the newer one is lost. Use a hybrid logical clock or a version vector.',
         ...(reading && { related: [{ message: "The timestamp comes from the writing node's clock.", range: reading.range }] }),
-        silencedBy: counterIn(file, module, scope),
+        silencedBy: counterIn(file, module, scope, comparison.expr),
         suggestions: () => hybridClockSuggestions(file, comparison, part, writes),
       };
     }
@@ -117,10 +117,11 @@ function writtenTo(file: FileFacts, module: ModuleDef, part: Step): readonly Exp
 /** `max(now, previous + 1)` */
 const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
-/** A comparison of another part of the two copies, such as a version: the time only breaks its ties. */
-function counterIn(file: FileFacts, module: ModuleDef, scope: Expr): Related | undefined {
+/** An earlier comparison of another part of the two copies, such as a version: the time only breaks its ties. */
+function counterIn(file: FileFacts, module: ModuleDef, scope: Expr, byTime: Expr): Related | undefined {
   const other = comparisonsIn(file).find((comparison) => {
-    const part = contains(scope.range, comparison.expr.range) && comparedPart(file, comparison, scope);
+    const part =
+      contains({ start: scope.range.start, end: byTime.range.start }, comparison.expr.range) && comparedPart(file, comparison, scope);
     return part && wallWrites(file, module, part).length === 0;
   });
   return other && { message: 'The copies are also ordered by this.', range: other.expr.range };

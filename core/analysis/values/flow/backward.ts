@@ -30,7 +30,7 @@ export interface Flow<Found> {
   from?(file: FileFacts, e: Expr, path: Selectors): Found | false | undefined;
   /** A step of the rule's own, in place of the usual one. */
   through?(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined;
-  /** Where a way would end: the parts with which it goes on. */
+  /** Where a way would end, except at a barrier: the parts with which it goes on. */
   beyond?(file: FileFacts, end: End): readonly Part[] | undefined;
   /** The kinds of ports through which it is followed into other files. All by default; each costs the parsing of those files. */
   readonly crosses?: readonly Port['kind'][];
@@ -184,7 +184,7 @@ class Tracer<Found> {
 
   private end(kind: End['kind'], at: Visit, port?: End['port'], isSupplied = false): readonly Part[] {
     const end = { kind, at, port, isSupplied };
-    const parts = this.flow.beyond?.(this.file, end);
+    const parts = kind === 'barrier' ? undefined : this.flow.beyond?.(this.file, end);
     if (!parts) this.ends.push(end);
     return this.add(parts ?? [], at, at.frames);
   }

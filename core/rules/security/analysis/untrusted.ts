@@ -24,7 +24,7 @@ const outside = defineFlow<Entry>('data from outside', {
     if (clause?.kind === 'clause' && clause.patterns[0] === e) return parentOf(file, clause)?.kind === 'receive' && entryOfMessage(path);
     return e.kind === 'field' && isVariable(e.subject, 'conn') && requestFields.test(e.name) && 'request';
   },
-  stopAt: (file, e) => e.kind === 'field' && e.name === 'cookies' && hasSignedCookies(file),
+  stopAt: (file, e) => (e.kind === 'field' && e.name === 'cookies' && hasSignedCookies(file)) || fixesTermType(e),
   through: (_file, e) =>
     e.kind === 'call' && (transparent.test(calledName(e)) || doesAny(e, 'decodes')) ? each([e.args[0]], []) : undefined,
   beyond: (_file, { kind, at: { e } }) =>
@@ -55,6 +55,10 @@ const transparent =
 
 /** Fields of a connection that hold what the client sent. */
 const requestFields = /^(?:params|body_params|query_params|path_params|cookies|req_cookies|query_string|req_headers|path_info)$/;
+
+/** `<<131, 90, data::binary>>`: the code chooses the type of the term that the data becomes. */
+const fixesTermType = (e: Expr): boolean =>
+  e.kind === 'bitstring' && e.items[0]?.kind === 'integer' && e.items[0].value === 131 && e.items[1]?.kind === 'integer';
 
 /** Whether the file reads cookies that are verified: `fetch_cookies(conn, signed: ["name"])`. */
 const hasSignedCookies = onceFor((file: FileFacts) =>
