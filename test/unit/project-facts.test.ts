@@ -155,7 +155,7 @@ test('mix.exs: the application, its requirements, its dependencies from every br
       ['shop_events', undefined, undefined, undefined],
       ['ra', '~> 2.13', undefined, '2.13.6'],
       ['gen_rpc', undefined, undefined, '3.2.0'],
-      ['telemetry', '>= 1.0.0', undefined, undefined],
+      ['telemetry', '>= 1.0.0', 'dev,prod', undefined],
       ['libcluster', '~> 3.3', undefined, '3.3.3'],
       ['local_cluster', '~> 2.0', 'test', undefined],
     ],
