@@ -3,11 +3,11 @@
 import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
 import { type Expansion, operationsIn } from '../analysis/solver/operations';
 import { codeAround } from '../analysis/summaries/project-code';
-import { onlyForwards, wrapperOf } from '../analysis/summaries/wrappers';
-import { type FileFacts, fullNameOf, functionClauseOf, functionsIn, onceFor } from '../elixir/facts';
+import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
+import { type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, functionsIn, onceFor } from '../elixir/facts';
 import type { Call } from '../elixir/ir';
 import { splitName } from '../libraries/functions';
-import { contains, overlaps, type Range } from '../text/positions';
+import { contains, overlaps, type Place, type Range } from '../text/positions';
 import type { Context, Finding, Related, Rule, SuggestedEdit } from './rule';
 
 /** A wrapper with more callers than this is judged alone. */
@@ -41,10 +41,10 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
     const isFoundIn = (file: FileFacts, range: Range) => standingIn(file).some((each) => contains(range, each));
 
     /** Whether the rule has a finding in the wrapper itself, whoever calls it. */
-    function isWrongAlone({ path: [wrapper] }: Expansion): boolean {
-      const fn = wrapper && summaryOf(wrapper.name, wrapper.parameters.length);
+    function isWrongAlone(wrapper: Wrapper): boolean {
+      const fn = summaryOf(wrapper.name, wrapper.parameters.length);
       const home = fileAt(fn?.path);
-      const def = home && functionsIn(home).find((each) => fullNameOf(each) === wrapper?.name && each.arity === fn?.arity);
+      const def = home && functionsIn(home).find((each) => fullNameOf(each) === wrapper.name && each.arity === fn?.arity);
       return (
         home !== undefined &&
         def?.clauses.some(({ clause }) => findingsIn(home).some((each) => !each.silencedBy && contains(clause.range, each.range))) === true
@@ -52,25 +52,29 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
     }
 
     /** A wrapper that only forwards makes no mistake of its own: this returns its first call, if the finding holds at none of them. */
-    function clearingCall({ range }: Finding): Related | undefined {
-      const def = functionsIn(written).find(({ clauses }) => clauses.some(({ clause }) => contains(clause.range, range)));
-      const fn = def && onlyForwards(wrapperOf(def, written)) ? summaryOf(fullNameOf(def), def.arity) : undefined;
+    function clearingCall(home: FileFacts, def: FunctionDef | undefined, hops = 2): Place | undefined {
+      const fn = def && onlyForwards(wrapperOf(def, home)) ? summaryOf(fullNameOf(def), def.arity) : undefined;
       const calls = fn ? callersOfFunction(code, fn).map(placeOf) : [];
-      const isCleared = ({ path, range: callee }: (typeof calls)[number]): boolean => {
+      const isCleared = ({ path, range: callee }: Place): boolean => {
         const file = fileAt(path);
         const expansion = file && operationsOf(file).expansions.find(({ call }) => call.callee.start === callee.start);
         const caller = file && expansion && functionClauseOf(file, expansion.call);
-        return file !== undefined && caller !== undefined && !isFoundIn(file, caller.clause.range);
+        if (!file || !caller) return false;
+        return !isFoundIn(file, caller.clause.range) || (hops > 0 && clearingCall(file, caller.def, hops - 1) !== undefined);
       };
-      const [first] = calls;
-      const message = 'Each caller of this function avoids the problem, as this one does.';
-      return first && calls.length <= maxCallers && calls.every(isCleared) ? { ...first, message } : undefined;
+      return calls.length <= maxCallers && calls.every(isCleared) ? calls[0] : undefined;
     }
 
     for (const finding of placed()) {
       // A finding about a whole thing stands at one of its places, so the callers would not repeat it.
-      const guard = finding.silencedBy || finding.about !== undefined ? undefined : clearingCall(finding);
-      yield guard ? { ...finding, silencedBy: guard } : finding;
+      const isOpen = !finding.silencedBy && finding.about === undefined;
+      const def = isOpen
+        ? functionsIn(written).find(({ clauses }) => clauses.some(({ clause }) => contains(clause.range, finding.range)))
+        : undefined;
+      const call = clearingCall(written, def);
+      yield call
+        ? { ...finding, silencedBy: { ...call, message: 'Each caller of this function avoids the problem, as this one does.' } }
+        : finding;
     }
 
     /** Where the text alone shows a finding, that one is reported: its edits fit the text. */
@@ -80,28 +84,34 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
       if (file === written) return yield* found;
       const isAt = (call: Call, range: Range) => overlaps(call.callee, range) || contains(call.range, range);
       const callsAt = (range: Range) => expansions.filter(({ call }) => isAt(call, range));
-      // Only a constant or a forwarding wrapper can clear a finding: a rule may rely on the name or the shape of any other.
-      const shaped = expansions.flatMap(({ call, path }) =>
-        path.every(onlyForwards) ? [] : (functionClauseOf(written, call)?.clause.range ?? []),
-      );
-      const holding = [...standingIn(written), ...shaped];
+      // The operations clear a finding only if it relies neither on the name of a wrapper nor on what a wrapper does besides forwarding.
+      const holding = [
+        ...standingIn(written),
+        ...expansions.map(({ call, path }) =>
+          path.every(onlyForwards) ? call.callee : (functionClauseOf(written, call)?.clause ?? call).range,
+        ),
+      ];
       const plain = (holding.length > 0 ? [...rule.check(written, context)] : []).filter(
-        ({ range, silencedBy }) => !silencedBy && holding.some((each) => overlaps(each, range)),
+        (finding) => !finding.silencedBy && placesOf(finding).some((range) => holding.some((each) => overlaps(each, range))),
       );
       yield* plain;
       for (const finding of found) {
-        const { range, related = [] } = finding;
+        const { range } = finding;
         const isKnown = sourcesOf(written, range).some((each) => plain.some((other) => overlaps(other.range, each)));
         // The copy of the file has no calls of its wrappers left, so what these pass shows only where they were.
         const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
         const lacksCallers = calls.length > 0 && !calls.some(({ at }) => found.some((other) => overlaps(other.range, at)));
-        if (isKnown || lacksCallers || callsAt(range).some(isWrongAlone)) continue;
-        const touched = [range, ...related.flatMap((place) => (place.path ? [] : place.range))];
-        yield inWrittenText(finding, [...new Set(touched.flatMap(callsAt))].flatMap(pathOf), opaque);
+        if (isKnown || lacksCallers || callsAt(range).some(({ path }) => path.some(isWrongAlone))) continue;
+        yield inWrittenText(finding, [...new Set(placesOf(finding).flatMap(callsAt))].flatMap(pathOf), opaque);
       }
     }
   };
 }
+
+const placesOf = ({ range, related = [] }: Finding): readonly Range[] => [
+  range,
+  ...related.flatMap((place) => (place.path ? [] : place.range)),
+];
 
 /** A finding that only the operations show. It keeps the edits that touch no code which is written elsewhere. */
 function inWrittenText(finding: Finding, path: readonly Related[], opaque: readonly Range[]): Finding {

@@ -1,7 +1,7 @@
 /** From the triggers of all rules: which rules can speak about a text, before it is parsed. */
 
 import { depth } from '../analysis/calls/call-graph';
-import { wrappedCodeIn } from '../analysis/solver/operations';
+import { wrappedCodeIn } from '../analysis/solver/chains';
 import type { SourceFile } from '../analysis/sources/project-sources';
 import { functionsIn, withoutProse } from '../analysis/sources/text-outline';
 import { onceFor } from '../elixir/facts';

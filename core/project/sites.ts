@@ -1,7 +1,7 @@
 /** Places where code starts or uses a module, with what they give it. */
 
 import { visibleNodesBehind } from '../analysis/nodes/visible-nodes';
-import { sourceOf } from '../analysis/sources/project-sources';
+import { type Derive, sourceOf } from '../analysis/sources/project-sources';
 import { type Find, partsOf, type Words } from '../analysis/summaries/project-code';
 import { branchEndsOf, definitionOf, definitionsOf } from '../analysis/values/data-flow';
 import { optionsIn } from '../analysis/values/evaluation/evaluate';
@@ -196,5 +196,8 @@ export interface Around {
 /** `code.gather`, with the file as it is now in place of what the project has of it. */
 export function gatherAround<Item extends Place>({ project, file }: Around, words: Words, find: Find<Item>): readonly Item[] {
   const others = project?.code.gather(words, find).filter(({ path }) => path !== file?.path) ?? [];
-  return file ? [...sourceOf(file).derived(find), ...others] : others;
+  if (!file) return others;
+  // A copy with the operations behind wrappers has more to find than the written file.
+  const derive: Derive<readonly Item[]> = find;
+  return [...(sourceOf(file).facts() === file ? sourceOf(file).derived(derive) : derive(file)), ...others];
 }

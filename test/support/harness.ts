@@ -235,7 +235,8 @@ function* defectsOfLabels(labels: readonly Label[]): Iterable<string> {
 function* defectsWhereSilent({ rule, example, isElixir, lint }: Subject): Iterable<string> {
   if (example.good !== undefined) {
     for (const text of [example.good, crlf(example.good)]) {
-      const { own, failures } = lint(text);
+      // Without the prefilter, which would stop many of these before their rule runs.
+      const { own, failures } = lint(text, rule.last ? undefined : [rule]);
       // A rule that throws is silent, too.
       for (const { rule: broken, error } of failures) yield `\`${broken.id}\` throws ${error} on the right code.`;
       const reported = own.map((finding) => placeOf(text, finding.range));

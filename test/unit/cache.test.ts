@@ -65,8 +65,10 @@ async function editing(t: TestContext, texts: Record<string, string>) {
 }
 
 test('a file is linted again only if something that it read has changed', async (t) => {
-  const after = await editing(t, { 'lib/prices.ex': clearing, 'lib/updates.ex': inTransaction });
-  const more = `${clearing}defmodule Shop.Taxes do\n  def rate, do: 1\nend\n`;
+  // With two clauses it is no wrapper: a finding at a wrapper depends on all of its file.
+  const clauses = clearing.replace('def changed', 'def changed(nil), do: :ok\n  def changed');
+  const after = await editing(t, { 'lib/prices.ex': clauses, 'lib/updates.ex': inTransaction });
+  const more = `${clauses}defmodule Shop.Taxes do\n  def rate, do: 1\nend\n`;
   assert.deepEqual(await after({}), [false, true]);
   assert.deepEqual(await after({ 'lib/other.ex': 'defmodule Shop.Other do\n  def f, do: 1\nend\n' }), [false, true]);
   await after({ 'lib/prices.ex': more });

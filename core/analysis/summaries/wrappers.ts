@@ -1,7 +1,7 @@
 /** Small functions around a library operation, as plain data that can stand in for a call in any file. */
 
 import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
-import { type Call, calledName, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
+import { type Call, calledName, children, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
 import { withParts } from '../../elixir/rewrite';
 import { unrecorded } from '../../incremental/reads';
 import { isOperation } from '../../libraries/operations';
@@ -106,9 +106,18 @@ export function detached(file: FileFacts, root: Expr): Expr {
 
 const firstIdOf = (e: Expr): number => [...descendants(e)].reduce((least, { id }) => Math.min(least, id), e.id);
 
-export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly Call[] =>
-  [body, ...parameters.flatMap(({ fallback }) => fallback ?? [])].flatMap((e) => [...descendants(e)]).filter((e) => e.kind === 'call'),
-);
+/** Its calls, and whether each stands in a branch. */
+export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly { call: Call; isConditional: boolean }[] => {
+  const below = (e: Expr, isConditional: boolean): { call: Call; isConditional: boolean }[] => [
+    ...(e.kind === 'call' ? [{ call: e, isConditional }] : []),
+    ...children(e).flatMap((part, at) => below(part, isConditional || (at > 0 && isBranching(e)) || e.kind === 'cond')),
+  ];
+  return [body, ...parameters.flatMap(({ fallback }) => fallback ?? [])].flatMap((e) => below(e, false));
+});
+
+/** Only its first part is sure to run. */
+const isBranching = (e: Expr): boolean =>
+  /^(?:if|case|with|try|receive)$/.test(e.kind) || (e.kind === 'binary' && /^(?:&&|\|\||and|or)$/.test(e.operator));
 
 /** Whether its body is one call, with nothing but parameters and literals as arguments. */
 export const onlyForwards = (wrapper: Wrapper | undefined): boolean =>

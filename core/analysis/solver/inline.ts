@@ -1,0 +1,70 @@
+/** Puts the code of a wrapper in the place of a call. */
+
+import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
+import { type Emit, withParts } from '../../elixir/rewrite';
+import { step } from '../../elixir/step-budget';
+import { splitName } from '../../libraries/functions';
+import type { Wrapper } from '../summaries/wrappers';
+import type { ChainOf } from './chains';
+
+interface Scope {
+  /** The written call. */
+  readonly at: Call;
+  readonly emit: Emit;
+  /** The variables of the calling function: those of a wrapper must not hide them. */
+  readonly taken: Set<string>;
+  readonly chainOf: ChainOf;
+}
+
+/** The code of a wrapper for one call. Its ranges are those of the written call. */
+export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): Expr {
+  const { at, emit, taken, chainOf } = scope;
+  const names = new Map<string, string>();
+  const given = new Map<string, Expr>();
+  const placed = new Set<Expr>();
+  const duplicate = (e: Expr): Expr => emit(withParts(e, duplicate));
+  function place(e: Expr): Expr {
+    step();
+    const argument = e.kind === 'variable' ? given.get(e.name) : undefined;
+    if (argument && placed.has(argument)) return duplicate(argument);
+    if (argument && placed.add(argument)) return argument;
+    const copy = withParts(e, place);
+    const range = { ...(children(e).length > 0 || e.kind === 'call' ? at.range : at.callee), text: e.range.text };
+    Object.assign(copy, { range });
+    if (copy.kind === 'variable' && !copy.name.startsWith('_')) {
+      let name = names.get(copy.name) ?? copy.name;
+      while (!names.has(copy.name) && taken.has(name)) name += '_';
+      names.set(copy.name, name);
+      taken.add(name);
+      Object.assign(copy, { name });
+    }
+    if (copy.kind === 'binary') Object.assign(copy, { operatorRange: { ...at.callee, text: copy.operator } });
+    const applied = copy.kind === 'apply' && copy.args.length === 0 ? onlyClauseOf(copy.fun) : undefined;
+    if (copy.kind !== 'call') return applied?.body ?? emit(copy);
+    Object.assign(copy, { callee: { ...at.callee, text: copy.callee.text }, piped: false, writtenIn: splitName(wrapper.name).module });
+    const inner = chainOf(copy)?.path[0];
+    return inner ? inline(inner, copy.args, scope) : emit(copy);
+  }
+  // Elixir gives the optional arguments to the leftmost parameters that have a default.
+  let [next, optional] = [0, args.length - wrapper.minArity];
+  const values = wrapper.parameters.map(({ fallback }) => (fallback && optional-- <= 0 ? place(fallback) : (args[next++] as Expr)));
+  const statements = wrapper.parameters.flatMap(({ pattern }, index) => {
+    const value = values[index] as Expr;
+    if (pattern.kind === 'variable' && canMove(value, pattern.name, wrapper.body) && given.set(pattern.name, value)) return [];
+    return emit<Expr>({ kind: 'match', value, pattern: place(pattern), range: at.range, id: 0 });
+  });
+  const body = place(wrapper.body);
+  return statements.length === 0 ? body : emit({ kind: 'block', body: [...statements, body], range: at.range, id: 0 });
+}
+
+/** Whether an argument means the same in the place of its parameter: it runs nothing, or it runs once and at once. */
+function canMove(argument: Expr, name: string, body: Expr): boolean {
+  const isUse = (e: Expr): boolean => e.kind === 'variable' && e.name === name;
+  const parts = [...descendants(body)];
+  const patterns = parts.flatMap((e) => (e.kind === 'match' || e.kind === 'arrow' ? e.pattern : e.kind === 'clause' ? e.patterns : []));
+  const binds = (e: Expr): boolean => isUse(e) || (e.kind !== 'unary' && children(e).some(binds));
+  if (patterns.some(binds)) return false;
+  if (![...descendants(argument)].some(({ kind }) => kind === 'call' || kind === 'fn' || kind === 'apply')) return true;
+  const isDeferred = parts.some((e) => /^(?:fn|for|clause)$/.test(e.kind) && [...descendants(e)].some(isUse));
+  return parts.filter(isUse).length === 1 && (argument.kind === 'fn' || !isDeferred);
+}

@@ -1,0 +1,199 @@
+/** Refactorings that keep what a program does, and so its bugs. Each kind has several spellings. */
+import { patternIds } from '../../core/analysis/summaries/field-writes';
+import { resultsOf } from '../../core/analysis/values/data-flow';
+import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, isInGuard, textOf } from '../../core/elixir/facts';
+import { type Call, calledName, descendants, type Expr, statementsOf, tagOf, tupleItems } from '../../core/elixir/ir';
+import { libraryFunctionOf } from '../../core/libraries/functions';
+import type { Finding, Rule } from '../../core/lint/rule';
+import { applyEdits, overlaps, type TextEdit } from '../../core/text/positions';
+
+/** The library call that a case turns on. */
+export interface Target {
+  readonly file: FileFacts;
+  readonly call: Call;
+  readonly owner: FunctionClause;
+}
+
+/** Undefined where it does not apply. `added` are new files. */
+export type Rewrite = (target: Target) => { edits: readonly TextEdit[]; added?: Record<string, string> } | undefined;
+
+/** The calls that the findings point at come first, then those that trigger the rule. */
+export function targetsOf(rule: Rule, file: FileFacts, findings: readonly Finding[]): readonly Target[] {
+  const triggers = (rule.triggers.calls ?? []).map((name) => name.replace(/\/\d+$/, ''));
+  const isTrigger = (call: Call) => triggers.includes(calledName(call)) || triggers.includes(`${call.module}.*`);
+  const marked = findings.flatMap(({ range, related = [] }) => [range, ...related.flatMap((each) => (each.path ? [] : each.range))]);
+  const weightOf = ({ call }: Target) => 2 * Number(marked.some((range) => overlaps(range, call.callee))) + Number(isTrigger(call));
+  const targets = file.byId.flatMap((call): Target[] => {
+    const owner = functionClauseOf(file, call);
+    if (call.kind !== 'call' || !owner || !/^defp?$/.test(owner.def.kind) || call.range.start < owner.clause.body.range.start) return [];
+    if (!call.module || call.local || call.blocks || call.applied || !call.parens || /^(?:Logger|Ecto\.Query)/.test(call.module)) return [];
+    if (file.modules.some(({ name }) => name === call.module) || isInGuard(file, call) || patternIds(file).has(call.id)) return [];
+    const isInCapture = [...ancestorsOf(file, call)].some((e) => e.kind === 'fn' && e.capture);
+    return !isInCapture && (isTrigger(call) || libraryFunctionOf(call)) ? [{ file, call, owner }] : [];
+  });
+  return targets.filter((target) => findings.length === 0 || weightOf(target) > 0).sort((a, b) => weightOf(b) - weightOf(a));
+}
+
+const insert = (at: number, newText: string): TextEdit => ({ range: { start: at, end: at }, newText });
+
+/** Many cases are functions without a module around them. */
+const hasModule = ({ file, owner }: Target): boolean => textOf(file, owner.def.module.range).startsWith('defmodule');
+
+const atTop = (target: Target, code: string): TextEdit =>
+  insert(hasModule(target) ? target.file.text.indexOf('\n', target.owner.def.module.nameRange.end) + 1 : 0, `  ${code}\n`);
+
+const atEnd = (target: Target, code: string): TextEdit =>
+  insert(hasModule(target) ? target.owner.def.module.range.end - 'end'.length : target.file.text.length, `\n  ${code}\n`);
+
+const isLiteral = (e: Expr): boolean =>
+  [...descendants(e)].every(({ kind }) => /^(?:atom|alias|integer|float|string|charlist|list|tuple|pair|map)$/.test(kind));
+
+/** With brackets and full module names, so that it means the same anywhere. */
+function standalone(file: FileFacts, e: Expr): string {
+  const aliases = isLiteral(e) ? [...descendants(e)].flatMap((part) => (part.kind === 'alias' && part.name !== '' ? [part] : [])) : [];
+  const edits = aliases.map(({ range, name }) => ({
+    range: { start: range.start - e.range.start, end: range.end - e.range.start },
+    newText: name,
+  }));
+  const text = applyEdits(textOf(file, e.range), edits);
+  return e.kind === 'list' && e.bare ? `[${text}]` : text;
+}
+
+/** The call as a function of its own. With `keepsLiterals` these stay with the call, as when a person extracts it. */
+function extracted({ file, call }: Target, keepsLiterals: boolean) {
+  const args = call.args.map((arg, at) => {
+    const isPiped = call.piped && at === 0;
+    if (keepsLiterals && !isPiped && isLiteral(arg)) return { inside: standalone(file, arg) };
+    return { inside: `arg${at}`, parameter: `arg${at}`, given: isPiped ? undefined : standalone(file, arg) };
+  });
+  const inside = args.map((arg) => arg.inside);
+  return {
+    callAs: (name: string): TextEdit => ({
+      range: { start: call.callee.start, end: call.range.end },
+      newText: `${name}(${args.flatMap(({ given }) => given ?? []).join(', ')})`,
+    }),
+    head: `step(${args.flatMap(({ parameter }) => parameter ?? []).join(', ')})`,
+    body: `${calledName(call)}(${inside.join(', ')})`,
+    piped: inside.length > 0 ? `${inside[0]} |> ${calledName(call)}(${inside.slice(1).join(', ')})` : `${calledName(call)}()`,
+  };
+}
+
+type Extracted = ReturnType<typeof extracted>;
+
+const inPrivate =
+  (keepsLiterals: boolean, define: (made: Extracted) => string): Rewrite =>
+  (target) => {
+    const made = extracted(target, keepsLiterals);
+    return { edits: [made.callAs('step'), atEnd(target, define(made))] };
+  };
+
+const moduleOf = (name: string, code: string) => ({
+  [`lib/extra/${name.toLowerCase()}.ex`]: `defmodule Extra.${name} do\n  ${code}\nend\n`,
+});
+
+const inOtherModule =
+  (keepsLiterals: boolean, name: string, directive?: string): Rewrite =>
+  (target) => {
+    const { callAs, head, body } = extracted(target, keepsLiterals);
+    const front = name.includes('Front') ? moduleOf('Front', `defdelegate ${head}, to: Extra.Steps`) : {};
+    return {
+      edits: [...(directive ? [atTop(target, directive)] : []), callAs(name)],
+      added: { ...moduleOf('Steps', `def ${head}, do: ${body}`), ...front },
+    };
+  };
+
+/** A table, a name, a timeout or options. */
+const literalsOf = ({ call }: Target): readonly Expr[] => call.args.filter((arg, at) => !(call.piped && at === 0) && isLiteral(arg));
+
+const inAttribute =
+  (which: number, define: (value: string) => string): Rewrite =>
+  (target) => {
+    const value = literalsOf(target).at(which);
+    return value && { edits: [atTop(target, define(standalone(target.file, value))), { range: value.range, newText: '@given' }] };
+  };
+
+const asDefault =
+  (which: number): Rewrite =>
+  (target) => {
+    const { file, call, owner } = target;
+    const { def, clause, nameRange } = owner;
+    const value = literalsOf(target).at(which) ?? (call.args.length === 0 ? call : undefined);
+    const isTaken = def.module.functions.some((other) => other !== def && other.name === def.name);
+    const isCallback = def.callback !== undefined || /^(?:handle_|init$|start$|mount$)/.test(def.name) || file.text.includes('@impl');
+    if (!value || def.clauses.length > 1 || owner.defaults.size > 0 || isTaken || isCallback) return undefined;
+    const parameter = `given \\\\ ${standalone(file, value)}`;
+    const [last, hasParentheses] = [clause.patterns.at(-1), file.text[nameRange.end] === '('];
+    const head = last
+      ? insert(last.range.end, `, ${parameter}`)
+      : insert(nameRange.end + Number(hasParentheses), hasParentheses ? parameter : `(${parameter})`);
+    return { edits: [head, { range: value.range, newText: 'given' }] };
+  };
+
+/** `init/1` stores the value, and a callback reads it. */
+const inState =
+  (stored: (value: string) => string, read: (state: string) => string): Rewrite =>
+  (target) => {
+    const { file, owner } = target;
+    const last = /^handle_(?:call|cast|info|continue)$/.test(owner.def.name) ? owner.clause.patterns.at(-1) : undefined;
+    const [value, state] = [literalsOf(target).at(-1), last?.kind === 'match' ? last.value : last];
+    if (!value || state?.kind !== 'variable' || state.name === 'socket') return undefined;
+    const field = stored(standalone(file, value));
+    const init = owner.def.module.functions.find(({ name }) => name === 'init');
+    const initial = init?.clauses
+      .flatMap(({ clause }) => resultsOf(clause.body))
+      .map((e) => (tagOf(e) === 'ok' ? tupleItems(e)[1] : undefined));
+    const stores = initial?.map((e) => {
+      if (e?.kind === 'map' && !e.struct && !e.base)
+        return insert(e.range.start + '%{'.length, `given: ${field}${e.pairs.length > 0 ? ', ' : ''}`);
+      return e?.kind === 'variable' ? { range: e.range, newText: `Map.put(${e.name}, :given, ${field})` } : undefined;
+    }) ?? [atEnd(target, `def init(_), do: {:ok, %{given: ${field}}}`)];
+    if (!stores.every((edit) => edit !== undefined)) return undefined;
+    const name = state.name.startsWith('_') ? 'state' : state.name;
+    return { edits: [...stores, { range: state.range, newText: name }, { range: value.range, newText: read(name) }] };
+  };
+
+const withStatement =
+  (code: string): Rewrite =>
+  ({ owner }) => {
+    const { body } = owner.clause;
+    const first = statementsOf(body.kind === 'try' ? body.body : body)[0];
+    return owner.oneLine || !first ? undefined : { edits: [insert(first.range.start, `${code}\n`)] };
+  };
+
+const withFunction =
+  (code: string): Rewrite =>
+  (target) => ({ edits: [atEnd(target, code)] });
+
+export const rewrites = {
+  'the call in a private function': [
+    inPrivate(true, ({ head, body }) => `defp ${head}, do: ${body}`),
+    inPrivate(false, ({ head, piped }) => `defp ${head} do\n${piped}\nend`),
+    inPrivate(true, ({ head, body }) => `defp ${head} do\nresult = ${body}\nLogger.debug(inspect(result))\nresult\nend`),
+  ],
+  'the call in a function of another module': [
+    inOtherModule(true, 'Extra.Steps.step'),
+    inOtherModule(false, 'Steps.step', 'alias Extra.Steps'),
+    inOtherModule(true, 'Extra.Front.step'),
+    inOtherModule(true, 'step', 'import Extra.Steps'),
+  ],
+  'the value in a module attribute': [
+    inAttribute(-1, (value) => `@given ${value}`),
+    inAttribute(0, (value) => `@base ${value}\n  @given @base`),
+  ],
+  'the value as a default argument': [asDefault(-1), asDefault(0)],
+  'the value in a field of the state': [
+    inState(String, (state) => `${state}.given`),
+    inState(
+      (value) => `%{inner: ${value}}`,
+      (state) => `${state}.given.inner`,
+    ),
+    inState(String, (state) => `Map.fetch!(${state}, :given)`),
+  ],
+  'an unrelated query, log line or variable': [
+    withFunction('def notes, do: Extra.Repo.all(Extra.Note)'),
+    withStatement('Logger.info("no quorum, lock or lease; will retry")'),
+    withStatement('_notes = Extra.Repo.all(Extra.Note)'),
+    withStatement('lock_timeout = 5\nLogger.debug(inspect(lock_timeout))'),
+    withFunction('def label(quorum, lease), do: inspect({quorum, lease})'),
+  ],
+} satisfies Record<string, readonly Rewrite[]>;

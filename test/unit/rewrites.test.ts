@@ -1,0 +1,93 @@
+/**
+ * A finding survives a refactoring, and correct code stays silent: the cases of all rules, rewritten. Each case gets one spelling of each kind,
+ * in turn. `REWRITES=all` tries all spellings, and prints the cases that changed.
+ */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { noSources } from '../../core/analysis/sources/project-sources';
+import { createExtractor } from '../../core/elixir/extract';
+import { lint } from '../../core/lint/linter';
+import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import type { Rule } from '../../core/lint/rule';
+import { buildProject } from '../../core/project/build';
+import { isProjectFile } from '../../core/project/manifests';
+import { rules } from '../../core/rules';
+import { applyEdits } from '../../core/text/positions';
+import { withoutCarets } from '../support/carets';
+import { type Rewrite, rewrites, targetsOf } from '../support/rewrites';
+import { casesOf, isElixir, nameOf } from '../support/rule-cases';
+
+const extract = await createExtractor();
+const isThorough = process.env.REWRITES === 'all';
+
+/** The least share of the findings that must be left. */
+const wanted: Record<keyof typeof rewrites, number> = {
+  'the call in a private function': 0.95,
+  'the call in a function of another module': 0.93,
+  'the value in a module attribute': 0.97,
+  'the value as a default argument': 0.95,
+  'the value in a field of the state': 0.85,
+  'an unrelated query, log line or variable': 0.99,
+};
+
+/** As `netsplit check --strict` runs the rule: in a project, and behind the prefilter. */
+function checkerOf(rule: Rule) {
+  const prefilter = createPrefilter([rule]);
+  return (project: Record<string, string> | undefined, checked: Record<string, string>) => {
+    const texts = Object.entries({ ...project, ...checked });
+    const sources = noSources(extract).with(new Map(texts.filter(([path]) => isElixir({ path }))));
+    const facts = buildProject({ root: '', texts: new Map(texts.filter(([path]) => isProjectFile(path))), sources });
+    const results = Object.entries(checked).map(([path, text]) => {
+      const source = sources.of(path, text);
+      const [file, candidates] = [source.facts(), speakingIn(facts, source, prefilter(text))];
+      const context = { rpcWrappers: [], project: facts };
+      const { findings, failures } = lint(file, { rules: [rule], candidates, context, levelOf: ({ severity }) => severity, strict: true });
+      assert.deepEqual([file.broken, failures], [false, []], text);
+      return { file, findings };
+    });
+    return { file: results[0]?.file, findings: results.flatMap(({ findings }) => findings) };
+  };
+}
+
+const cases = rules.flatMap((rule) => {
+  const check = checkerOf(rule);
+  return (rule.last ? [] : casesOf(rule).filter(isElixir)).flatMap((example) =>
+    [example.bad, example.good].flatMap((text, side) => {
+      const { file, findings = [] } = text === undefined ? {} : check(example.project, { [example.path]: withoutCarets(text) });
+      const targets = file && findings.length > 0 === (side === 0) ? targetsOf(rule, file, findings) : [];
+      return targets.length > 0 ? { example, check, targets, count: findings.length } : [];
+    }),
+  );
+});
+
+for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
+  test(`findings survive ${kind}`, (t) => {
+    const results = cases.flatMap(({ example, check, targets, count }, at) =>
+      spellings.flatMap((rewrite, spelling) => {
+        const target = isThorough || spelling === at % spellings.length ? targets.find(rewrite) : undefined;
+        const made = target && rewrite(target);
+        if (!target || !made) return [];
+        const { length } = check(example.project, { [example.path]: applyEdits(target.file.text, made.edits), ...made.added }).findings;
+        return {
+          name: `${nameOf(example)} (${spelling})`,
+          isWrong: count > 0,
+          hasChanged: count > 0 ? length < count : length > 0,
+          isDoubled: count > 0 && length > count,
+        };
+      }),
+    );
+    const [wrong, right] = [results.filter(({ isWrong }) => isWrong), results.filter(({ isWrong }) => !isWrong)];
+    const changed = (some: typeof results) => some.flatMap(({ name, hasChanged }) => (hasChanged ? name : []));
+    const doubled = wrong.flatMap(({ name, isDoubled }) => (isDoubled ? name : []));
+    const [lost, alarms] = [changed(wrong), changed(right)];
+    t.diagnostic(
+      `${wrong.length - lost.length} of ${wrong.length} findings are left, ${doubled.length} twice; ${alarms.length} of ${right.length} correct cases are reported`,
+    );
+    if (isThorough)
+      for (const [what, names] of Object.entries({ lost, alarms, doubled })) for (const name of names) t.diagnostic(`${what}: ${name}`);
+    assert.ok(wrong.length >= 10 && right.length >= 10, 'The rewrite applies.');
+    assert.ok(lost.length <= (1 - wanted[kind as keyof typeof wanted]) * wrong.length, `Lost:\n${lost.join('\n')}`);
+    assert.ok(alarms.length <= 0.01 * right.length, `New false alarms:\n${alarms.join('\n')}`);
+    assert.ok(doubled.length <= 0.01 * wrong.length, `Reported more often:\n${doubled.join('\n')}`);
+  });
+}
