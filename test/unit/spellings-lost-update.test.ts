@@ -64,7 +64,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
   },
   'a getter and a setter': {
     bad: 'left = Bank.balance(key) - amount\nBank.set_balance(key, left)\nleft',
-    fixed: 'Lock.acquire(key)\nBank.set_balance(key, Bank.balance(key) - amount)\nLock.release(key)',
+    fixed: 'lock = Mutex.await(Locks, key)\nBank.set_balance(key, Bank.balance(key) - amount)\nMutex.release(Locks, lock)',
     offers: 'current = Bank.balance(key)',
   },
   'a record in a pipe': {
@@ -321,11 +321,13 @@ const row = (pattern: string, then: string) => `[${pattern}] = :ets.lookup(:rows
 
 /** The severities of the findings for a body of `run(key, amount)`. */
 const verdicts: Record<string, { body: string; other?: string; are: readonly string[] }> = {
-  'in the transaction of any library': { body: `:erlfdb.transactional(:db, fn _ -> ${bump} end)`, are: [] },
+  'in the transaction of its store': { body: `Store.atomically(fn -> ${bump} end)`, are: [] },
+  'in what is only named like a transaction': { body: `Other.transactional(:db, fn _ -> ${bump} end)`, are: ['info'] },
+  'after what is only named like a lock': { body: `Lock.acquire(key)\n${bump}\nLock.release(key)`, are: ['info'] },
   'with a worker of a pool': { body: `:poolboy.transaction(:pool, fn _ -> ${bump} end)`, are: ['warning'] },
   'with the handle of a transaction': {
     body: 'tx = Store.begin()\nStore.put(tx, key, Store.get(tx, key) + amount)\nStore.commit(tx)',
-    are: [],
+    are: ['info'],
   },
   'a repair in a read-through cache': {
     body: 'raw = Cache.fetch(key, fn -> Db.load(key, amount) end)\nCache.put(key, Block.repair(raw))',
@@ -370,8 +372,12 @@ for (const [name, { body, other, are }] of Object.entries(verdicts)) {
   });
 }
 
-test('a lost update in test support is not reported', () => {
-  assert.deepEqual(findingsIn(moduleWith(bump).replace('Shop', 'Shop.TestSupport.Timer')), []);
+test('a lost update in test support is information', () => {
+  const found = findingsIn(moduleWith(bump).replace('Shop', 'Shop.TestSupport.Timer'));
+  assert.deepEqual(
+    found.map(({ severity }) => severity),
+    ['info'],
+  );
 });
 
 function offered(body: string, other?: string) {

@@ -2,7 +2,7 @@ import { ownProcessOf } from '../../analysis/ranking';
 import { lockOver, namedLockOver } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { usesVariableBoundIn } from '../../analysis/values/bindings';
-import { definitionsOf, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
+import { exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { answersOf, branchesFor, takesError, usesOfValue } from '../../analysis/values/result-branches';
@@ -135,9 +135,9 @@ function isDropped(file: FileFacts, start: Call): boolean {
   return parent?.kind === 'match' && isUnderscored(parent.pattern);
 }
 
-/** Calls in the code that start a process or register one: directly, or through a function of the module that only does so. */
-function startsIn(code: Code, file: FileFacts, branch: Expr): readonly Call[] {
-  return callsBelow(branch).filter((e) => [e, ...definitionsOf(file, e)].some((each) => isStart(code, each)));
+/** Calls in the code that start a process or register one. */
+function startsIn(code: Code, _file: FileFacts, branch: Expr): readonly Call[] {
+  return callsBelow(branch).filter((e) => isStart(code, e));
 }
 
 function isStart(code: Code, call: Expr): boolean {

@@ -44,7 +44,7 @@ function isReadThrough(file: FileFacts, { read, write }: LostUpdate): boolean {
   return ![...inputs].some((e) => e.kind === 'variable' && inputsOf(file, e).length === 0);
 }
 
-/** A cached map gets the entry that it was just found to lack, which is computed and returned. If that is lost, it is computed again. */
+/** A cached map gets the entry that it was just found to lack, which a given function computes or which is returned. If that is lost, it is computed again. */
 function isMemoFill(file: FileFacts, { read, write }: LostUpdate): boolean {
   const isMap = (e: Expr, names: RegExp): e is Call => e.kind === 'call' && e.module === 'Map' && names.test(e.name);
   const isFilled = (e: Expr): boolean => {
@@ -58,7 +58,7 @@ function isMemoFill(file: FileFacts, { read, write }: LostUpdate): boolean {
     const entry = put?.args[2];
     const isReturned = (result: Expr) => [result, ...tupleItems(result)].some((part) => sameOrAbsent(file, part, entry));
     const isComputed = callBehind(file, entry) !== undefined && clause !== undefined && resultsOf(clause.body).some(isReturned);
-    return isComputed && (isAtom(miss, 'nil') || isAtom(miss, 'error'));
+    return (isComputed || entry?.kind === 'apply') && (isAtom(miss, 'nil') || isAtom(miss, 'error'));
   };
   return [...ancestorsOf(file, write.call)].some(isFilled);
 }
