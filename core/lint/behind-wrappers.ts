@@ -6,8 +6,10 @@ import { codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
 import { type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, functionsIn, onceFor } from '../elixir/facts';
 import type { Call } from '../elixir/ir';
+import { apart, OutOfSteps } from '../elixir/step-budget';
 import { splitName } from '../libraries/functions';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
+import { namesTrigger } from './prefilter';
 import type { Context, Finding, Related, Rule, SuggestedEdit } from './rule';
 
 /** A wrapper with more callers than this is judged alone. */
@@ -35,7 +37,7 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
 
   return function* (rule, context) {
     if (rule.last) return yield* rule.check(written, context);
-    const findingsIn = onceFor((file: FileFacts) => [...rule.check(operationsOf(file).file, context)]);
+    const findingsIn = onceFor((file: FileFacts) => [...rule.check(operationsOf(file).file(), context)]);
     /** Where the findings of a file stand, and where the code that runs there is written. */
     const standingIn = (file: FileFacts) => findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : sourcesOf(file, range)));
     const isFoundIn = (file: FileFacts, range: Range) => standingIn(file).some((each) => contains(range, each));
@@ -65,23 +67,22 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
       return calls.length <= maxCallers && calls.every(isCleared) ? calls[0] : undefined;
     }
 
-    for (const finding of placed()) {
+    function cleared(finding: Finding): Finding {
       // A finding about a whole thing stands at one of its places, so the callers would not repeat it.
-      const isOpen = !finding.silencedBy && finding.about === undefined;
-      const def = isOpen
-        ? functionsIn(written).find(({ clauses }) => clauses.some(({ clause }) => contains(clause.range, finding.range)))
-        : undefined;
+      if (finding.silencedBy || finding.about !== undefined) return finding;
+      const def = functionsIn(written).find(({ clauses }) => clauses.some(({ clause }) => contains(clause.range, finding.range)));
       const call = clearingCall(written, def);
-      yield call
+      return call
         ? { ...finding, silencedBy: { ...call, message: 'Each caller of this function avoids the problem, as this one does.' } }
         : finding;
     }
 
     /** Where the text alone shows a finding, that one is reported: its edits fit the text. */
-    function* placed(): Iterable<Finding> {
-      const { file, expansions, substitutions, opaque } = operationsOf(written);
+    function* placed(inText: readonly Finding[]): Iterable<Finding> {
+      const { changedText, expansions, substitutions, opaque } = operationsOf(written);
+      const isConcerned = changedText !== '' && (inText.some(({ silencedBy }) => !silencedBy) || namesTrigger(rule, changedText));
+      if (!isConcerned) return yield* inText;
       const found = findingsIn(written);
-      if (file === written) return yield* found;
       const isAt = (call: Call, range: Range) => overlaps(call.callee, range) || contains(call.range, range);
       const callsAt = (range: Range) => expansions.filter(({ call }) => isAt(call, range));
       // The operations clear a finding only if it relies neither on the name of a wrapper nor on what a wrapper does besides forwarding.
@@ -91,7 +92,7 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
           path.every(onlyForwards) ? call.callee : (functionClauseOf(written, call)?.clause ?? call).range,
         ),
       ];
-      const plain = (holding.length > 0 ? [...rule.check(written, context)] : []).filter(
+      const plain = inText.filter(
         (finding) => !finding.silencedBy && placesOf(finding).some((range) => holding.some((each) => overlaps(each, range))),
       );
       yield* plain;
@@ -105,7 +106,27 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
         yield inWrittenText(finding, [...new Set(placesOf(finding).flatMap(callsAt))].flatMap(pathOf), opaque);
       }
     }
+
+    const inText: Finding[] = [];
+    let findings: readonly Finding[] = inText;
+    try {
+      for (const finding of rule.check(written, context)) inText.push(finding);
+      findings = orElse(inText, () => [...placed(inText)].map(cleared));
+    } finally {
+      // What a rule said before its budget was spent counts.
+      yield* findings;
+    }
   };
+}
+
+/** The text alone decides where the operations are too complex. */
+function orElse(inText: readonly Finding[], work: () => readonly Finding[]): readonly Finding[] {
+  try {
+    return apart(work);
+  } catch (error) {
+    if (error instanceof OutOfSteps) return inText;
+    throw error;
+  }
 }
 
 const placesOf = ({ range, related = [] }: Finding): readonly Range[] => [

@@ -1,6 +1,6 @@
 /** Which calls stand for one operation, and through which wrappers. */
 
-import { type FileFacts, findFunction, findModule, onceFor } from '../../elixir/facts';
+import { type FileFacts, findFunction, findModule, type ModuleDef, onceFor } from '../../elixir/facts';
 import { type Call, calledName, descendants } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { isOperation } from '../../libraries/operations';
@@ -17,24 +17,24 @@ export interface Chain {
 }
 
 /** `within` is the module of the call, which says what an imported name means. */
-export type ChainOf = (call: Call, within?: string) => Chain | undefined;
+export type ChainOf = (call: Call, within?: ModuleDef) => Chain | undefined;
 
 /** Wrappers that call one another are followed this far. */
 const maxDepth = 3;
 
 /** Without a file, only the wrappers that the project has as plain data are known. */
 export function chainsIn(file: FileFacts | undefined, code: Code | undefined): ChainOf & { through(wrapper: Wrapper): Chain | undefined } {
-  function wrapperFor({ module, name, args, local, blocks }: Call, within?: string): Wrapper | undefined {
+  function wrapperFor({ module, name, args, local, blocks }: Call, within?: ModuleDef): Wrapper | undefined {
     if (blocks || plain.has(module ?? '')) return undefined;
     const own = file && findModule(file, module);
     const def = own && findFunction(own, name, args.length);
     if (own) return def && wrapperOf(def, file);
-    const full = module === undefined && local && within !== undefined ? code?.meaningsOf(name, within)[0] : module && `${module}.${name}`;
-    const found = full ? code?.wrappersNamed(full) : undefined;
-    return found?.find(({ minArity, parameters }) => minArity <= args.length && args.length <= parameters.length);
+    const homes = module !== undefined ? [module] : local ? (within?.imports.map((from) => from.module) ?? []) : [];
+    const found = homes.flatMap((home) => code?.wrappersNamed(`${home}.${name}`) ?? []);
+    return found.find(({ minArity, parameters }) => minArity <= args.length && args.length <= parameters.length);
   }
 
-  function from(call: Call, above: readonly Wrapper[], within?: string): Chain | undefined | 'too complex' {
+  function from(call: Call, above: readonly Wrapper[], within?: ModuleDef): Chain | undefined | 'too complex' {
     step();
     if (isOperation(call)) return { path: [], operation: calledName(call) };
     const wrapper = wrapperFor(call, within);
@@ -68,7 +68,7 @@ export function wrappedCodeIn(source: SourceFile, code: Code): string {
   return [...new Set(code.wrappersCalledIn(source).flatMap((wrapper) => through(wrapper)?.path ?? []))].map(textOfWrapper).join('');
 }
 
-const textOfWrapper = onceFor(({ body, parameters }: Wrapper): string => {
+export const textOfWrapper = onceFor(({ body, parameters }: Wrapper): string => {
   const parts = [body, ...parameters.flatMap(({ fallback }) => fallback ?? [])].flatMap((e) => [...descendants(e)]);
   const names = parts.flatMap((e) =>
     e.kind === 'alias' ? e.name : e.kind === 'call' ? `${calledName(e)}()` : e.kind === 'atom' ? `:${e.value}` : [],

@@ -14,10 +14,12 @@ import {
   functionClauseOf,
   functionsIn,
   onceFor,
+  textOf,
 } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { rewritten, withParts } from '../../elixir/rewrite';
 import { apart, OutOfSteps } from '../../elixir/step-budget';
+import { once } from '../../incremental/reads';
 import { splitName } from '../../libraries/functions';
 import { isOperation } from '../../libraries/operations';
 import type { Range } from '../../text/positions';
@@ -26,13 +28,15 @@ import type { Code } from '../summaries/project-code';
 import { asRewriteOf } from '../summaries/summary-reads';
 import { defaultsOf, detached, onlyForwards, type Wrapper, wrapperOf } from '../summaries/wrappers';
 import { everyCallSeen, localCallsOf } from '../values/data-flow';
-import { type Chain, chainsIn } from './chains';
+import { type Chain, chainsIn, textOfWrapper } from './chains';
 import { constantBehind, type IsPassedElsewhere, unpassedDefault } from './constants';
 import { inline } from './inline';
 
 export interface Operations {
-  /** The written file itself where nothing was replaced. */
-  readonly file: FileFacts;
+  /** The copy of the IR, made when it is first asked for. */
+  file(): FileFacts;
+  /** The text of the functions in which something was replaced, and of what replaced it. Empty: the copy is the written file. */
+  readonly changedText: string;
   readonly expansions: readonly Expansion[];
   /** Each replaced call or argument, and the code of this file that stands in for it. */
   readonly substitutions: readonly { readonly at: Range; readonly from: readonly Range[] }[];
@@ -49,10 +53,12 @@ export function operationsIn(file: FileFacts, code: Code | undefined): Operation
   try {
     return apart(() => expand(file, code));
   } catch (error) {
-    if (error instanceof OutOfSteps) return { file, expansions: [], substitutions: [], opaque: [] };
+    if (error instanceof OutOfSteps) return unchanged(file);
     throw error;
   }
 }
+
+const unchanged = (file: FileFacts): Operations => ({ file: () => file, changedText: '', expansions: [], substitutions: [], opaque: [] });
 
 function expand(file: FileFacts, code: Code | undefined): Operations {
   const chainOf = chainsIn(file, code);
@@ -75,7 +81,7 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   for (const calls of file.calls.values()) {
     for (const call of calls) {
       const within = functionClauseOf(file, call);
-      const chain = within || isOperation(call) ? chainOf(call, within?.def.module.name) : undefined;
+      const chain = within || isOperation(call) ? chainOf(call, within?.def.module) : undefined;
       if (!chain) continue;
       for (const argument of call.args) resolve(argument);
       if (!within || chain.path.length === 0) continue;
@@ -86,13 +92,13 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   for (const def of functionsIn(file)) {
     const [only, other] = def.clauses;
     if (!only || other) continue;
-    const runs = (value: Expr) => [...descendants(value)].some((e) => e.kind === 'call' && chainOf(e, def.module.name));
+    const runs = (value: Expr) => [...descendants(value)].some((e) => e.kind === 'call' && chainOf(e, def.module));
     const held = [...defaultsOf(file, def)].filter(([at, value]) => runs(value) && unpassedDefault(file, def, at, elsewhere));
     if (held.length === 0) continue;
     opaque.push(only.clause.range);
     defaults.set(only.clause, held);
   }
-  if (expanded.size + constants.size + defaults.size === 0) return { file, expansions: [], substitutions: [], opaque };
+  if (expanded.size + constants.size + defaults.size === 0) return unchanged(file);
 
   // A private wrapper that only forwards is spent once all its calls are replaced: its own copy would be one more operation, with unknown arguments.
   const spent = new Set(
@@ -106,7 +112,7 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   const namesIn = onceFor(
     ({ clause }: FunctionClause) => new Set([...descendants(clause)].flatMap((e) => (e.kind === 'variable' ? e.name : []))),
   );
-  const view = rewritten(file, (written, copy, emit, copyOf) => {
+  const replace: Parameters<typeof rewritten>[1] = (written, copy, emit, copyOf) => {
     if (spent.has(written)) return emit({ kind: 'unknown', children: children(copy), range: copy.range, id: 0 });
     const wrapper = expanded.get(written)?.path[0];
     const owner = wrapper && functionClauseOf(file, written);
@@ -126,10 +132,13 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
     });
     const body = emit<Expr>({ kind: 'block', body: [...statements, ...statementsOf(copy.body)], range: copy.body.range, id: 0 });
     return emit({ ...copy, body });
-  });
-  const changed = [...spent, ...expanded.keys(), ...constants.keys(), ...defaults.keys()].flatMap(
-    (e) => functionClauseOf(file, e)?.def ?? [],
-  );
+  };
+  const changed = [...spent, ...expanded.keys(), ...constants.keys(), ...defaults.keys()];
+  const clauses = [...new Set(changed.flatMap((e) => functionClauseOf(file, e) ?? []))];
+  const changedText = [
+    ...[...clauses.map(({ clause }) => clause), ...constants.values()].map(({ range }) => textOf(file, range)),
+    ...[...new Set([...expanded.values()].flatMap(({ path }) => path))].map(textOfWrapper),
+  ].join('\n');
   const own = ({ name, parameters }: Wrapper): readonly Range[] => {
     const module = findModule(file, splitName(name).module);
     return (module && findFunction(module, splitName(name).name, parameters.length))?.clauses.map(({ clause }) => clause.range) ?? [];
@@ -138,5 +147,12 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
     ...[...expanded.values()].map(({ call, path }) => ({ at: call.range, from: path.flatMap(own) })),
     ...[...constants].map(([use, value]) => ({ at: use.range, from: [value.range] })),
   ];
-  return { file: asRewriteOf(file, view, changed), expansions: [...expanded.values()], substitutions, opaque };
+  const copy = once(() =>
+    asRewriteOf(
+      file,
+      rewritten(file, replace),
+      clauses.map(({ def }) => def),
+    ),
+  );
+  return { file: copy, changedText, expansions: [...expanded.values()], substitutions, opaque };
 }

@@ -11,6 +11,7 @@ import type { SourceFile } from '../sources/source-file';
 import { bindingAt, bindingOf, usesOfPattern } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
 import { writtenTo } from '../values/evaluation/attributes';
+import { plain } from './summary';
 
 /** Its expressions have no ids, and their ranges hold text instead of offsets: code that only moves stays the same wrapper. */
 export interface Wrapper {
@@ -42,8 +43,9 @@ export const wrapperOf = onceFor((def: FunctionDef, file: FileFacts): Wrapper | 
     return undefined;
   const { patterns, body: written } = only.clause;
   const last = statementsOf(written).at(-1);
-  const runs = (e: Expr): boolean => e.kind === 'call' && (isOperation(e) || (e === last && e.module !== 'Kernel'));
-  if (!file.byId.slice(only.ids.start, only.ids.end).some(runs)) return undefined;
+  const runs = (e: Expr): boolean => e.kind === 'call' && (isOperation(e) || (e === last && !plain.has(e.module ?? 'Kernel')));
+  const calls = file.byId.slice(only.ids.start, only.ids.end).filter(runs);
+  if (calls.length === 0 || calls.length > 4) return undefined;
   const body = detached(file, written);
   if ([...descendants(body)].length > maxSize || resultsOf(body).some(isCondition)) return undefined;
   const defaults = defaultsOf(file, def);
@@ -75,7 +77,7 @@ export function detached(file: FileFacts, root: Expr): Expr {
   const quoted = (range: Range): Range => ({ start: 0, end: 0, text: textOf(file, range) });
   function copy(e: Expr, depth: number): Expr {
     const value = e.kind === 'attribute' && depth < 3 ? writtenTo(file, e) : undefined;
-    if (value && value.id - firstIdOf(value) < maxSize) return copy(value, depth + 1);
+    if (value && value.range.end - value.range.start < 10 * maxSize) return copy(value, depth + 1);
     const known = handed.get(bindingOf(file, e));
     if (known) return copy(known, depth);
     const body = e.kind === 'block' && !e.keyword ? essentialOf(e.body) : undefined;
@@ -103,8 +105,6 @@ export function detached(file: FileFacts, root: Expr): Expr {
   }
   return copy(root, 0);
 }
-
-const firstIdOf = (e: Expr): number => [...descendants(e)].reduce((least, { id }) => Math.min(least, id), e.id);
 
 /** Its calls, and whether each stands in a branch. */
 export const callsOfWrapper = onceFor(({ body, parameters }: Wrapper): readonly { call: Call; isConditional: boolean }[] => {
