@@ -28,24 +28,24 @@ export function createPrefilter(rules: readonly Rule[]): Prefilter {
   const anyOf = onceFor((parts: readonly string[]) => new RegExp(parts.join('|'), 'i'));
   const needs = rules.map((rule) => needOf(rule, anyOf));
   const findWords = wordFinder(new Set(needs.flatMap((need) => need.alternatives.flat())));
-  function triggeredBy(code: string, ...found: readonly ReadonlySet<string>[]): Rule[] {
-    const has = (word: string): boolean => found.some((words) => words.has(word));
-    const tested = new Map<RegExp, boolean>();
-    const matches = (pattern: RegExp): boolean => {
-      if (!tested.has(pattern)) tested.set(pattern, pattern.test(code));
-      return tested.get(pattern) === true;
-    };
-    return needs
+  /** What a text has: each pattern is tested once, and only if it is asked for. */
+  function scanned(code: string) {
+    const [words, tested] = [findWords(code), new Map<RegExp, boolean>()];
+    const matches = (pattern: RegExp): boolean => tested.get(pattern) ?? tested.set(pattern, pattern.test(code)).get(pattern) === true;
+    return { has: (word: string): boolean => words.has(word), matches };
+  }
+  const triggeredBy = ({ has, matches }: ReturnType<typeof scanned>): Rule[] =>
+    needs
       .filter(
         ({ alternatives, parts, patterns }) =>
           (alternatives.some((all) => all.every(has)) || (parts && matches(parts))) && patterns.every(matches),
       )
       .map((need) => need.rule);
-  }
   return (text) => {
-    const code = withoutProse(text);
-    const found = findWords(code);
-    return Object.assign(triggeredBy(code, found), { adding: (more: string) => triggeredBy(code + more, found, findWords(more)) });
+    const own = scanned(withoutProse(text));
+    const adding = (code: string, more = scanned(code)) =>
+      triggeredBy({ has: (word) => own.has(word) || more.has(word), matches: (pattern) => own.matches(pattern) || more.matches(pattern) });
+    return Object.assign(triggeredBy(own), { adding });
   };
 }
 
@@ -105,13 +105,15 @@ function wordsOfCall(mfa: string): readonly string[] {
 function wordFinder(words: ReadonlySet<string>): (text: string) => ReadonlySet<string> {
   // Most words are none of these: their hash tells, before a string is made of them.
   const hashes = new Uint8Array(0x10000);
-  for (const word of words) hashes[[...word.replace(/\W/g, '')].reduce((hash, letter) => hashed(hash, letter.charCodeAt(0)), 0)] = 1;
+  for (const word of words)
+    hashes[[...word.replace(/\W/g, '')].reduce((hash, letter) => (hash * 31 + letter.charCodeAt(0)) & 0xffff, 0)] = 1;
   return (text) => {
     const found = new Set<string>();
     for (let [at, start, hash] = [0, 0, 0]; at <= text.length; at++) {
       const unit = at < text.length ? text.charCodeAt(at) : 0;
-      if (isWordUnit(unit)) {
-        hash = hashed(hash, unit);
+      // Letters, digits and `_` of ASCII: no trigger has others. V8 inlines no calls in a check, and this runs for each character.
+      if ((unit >= 97 && unit <= 122) || (unit >= 65 && unit <= 90) || (unit >= 48 && unit <= 57) || unit === 95) {
+        hash = (hash * 31 + unit) & 0xffff;
         continue;
       }
       if (hashes[hash] === 1) {
@@ -124,11 +126,4 @@ function wordFinder(words: ReadonlySet<string>): (text: string) => ReadonlySet<s
     }
     return found;
   };
-}
-
-const hashed = (hash: number, unit: number): number => (hash * 31 + unit) & 0xffff;
-
-/** Letters, digits and `_` of ASCII: no trigger has others. */
-function isWordUnit(unit: number): boolean {
-  return (unit >= 97 && unit <= 122) || (unit >= 65 && unit <= 90) || (unit >= 48 && unit <= 57) || unit === 95;
 }

@@ -62,9 +62,10 @@ const cases = rules.flatMap((rule) => {
 
 for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
   test(`findings survive ${kind}`, (t) => {
+    const isRare = cases.filter(({ targets }) => targets.some((target) => spellings[0]?.(target))).length < 100;
     const results = cases.flatMap(({ example, check, targets, count }, at) =>
       spellings.flatMap((rewrite, spelling) => {
-        const target = isThorough || spelling === at % spellings.length ? targets.find(rewrite) : undefined;
+        const target = isThorough || isRare || spelling === at % spellings.length ? targets.find(rewrite) : undefined;
         const made = target && rewrite(target);
         if (!target || !made) return [];
         const { length } = check(example.project, { [example.path]: applyEdits(target.file.text, made.edits), ...made.added }).findings;

@@ -1,0 +1,95 @@
+/** Where a finding behind a wrapper stands, what it points to, and which edits it keeps. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { sourceOf } from '../../core/analysis/sources/project-sources';
+import { createExtractor } from '../../core/elixir/extract';
+import { lint } from '../../core/lint/linter';
+import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
+import { rules } from '../../core/rules';
+import type { Range } from '../../core/text/positions';
+import { parsedProject } from '../support/project';
+
+const extract = await createExtractor();
+
+/** Each module is a file. Returns what one rule reports in all of them, and what a guard silences. */
+function check(id: string, modules: Record<string, string>) {
+  const chosen = rules.filter((rule) => rule.id === id);
+  const facts = Object.entries(modules).map(([name, body]) => extract(`lib/${name}.ex`, `defmodule ${name} do\n${body}\nend\n`));
+  const project = parsedProject({ facts });
+  const shown = (path: string, { start, end }: Range) => `${path}: ${facts.find((file) => file.path === path)?.text.slice(start, end)}`;
+  const results = facts.map((file) => {
+    const candidates = speakingIn(project, sourceOf(file), createPrefilter(chosen)(file.text));
+    const context = { rpcWrappers: [], project };
+    const result = lint(file, { rules: chosen, candidates, context, levelOf: ({ severity }) => severity, strict: true });
+    assert.deepEqual(result.failures, []);
+    return { ...result, path: file.path };
+  });
+  const findings = results.flatMap(({ path, findings }) =>
+    findings.map(({ range, related = [], fix, suggestions }) => ({
+      at: shown(path, range),
+      related: related.map((place) => `${shown(place.path ?? path, place.range)} ${place.message}`),
+      edits: Number(fix !== undefined) + (suggestions?.().length ?? 0),
+    })),
+  );
+  const guards = results.flatMap(({ settled }) => settled.flatMap(({ by: { place } }) => (place ? shown(place.path, place.range) : [])));
+  return { findings, places: findings.map(({ at }) => at), guards };
+}
+
+test('a finding stands in the function that makes the mistake, with the wrappers as related places and no edit', () => {
+  const { findings } = check('node-connect-result', {
+    Peers: 'def dial(node), do: Node.connect(node)',
+    Front: 'defdelegate dial(node), to: Peers',
+    Boot: 'def join(node), do: if(Front.dial(node), do: :joined, else: :alone)\ndef sure?(node), do: Front.dial(node) == true',
+  });
+  const related = ['lib/Front.ex: dial `dial/1` calls `Peers.dial`.', 'lib/Peers.ex: dial `dial/1` calls `Node.connect`.'];
+  assert.deepEqual(findings, [{ at: 'lib/Boot.ex: Front.dial(node)', related, edits: 0 }]);
+});
+
+test("a wrapper's own mistake is reported once, in the wrapper, and keeps its edit", () => {
+  const { findings } = check('rpc-infinite-timeout', {
+    Stock: 'def count(node), do: :erpc.call(node, Stock, :local, [])\ndef twice(node), do: count(node) * 2',
+    Page: 'def show(node), do: Stock.count(node)\ndef list(node), do: [Stock.count(node)]',
+  });
+  assert.deepEqual(
+    findings.map(({ at, edits }) => [at, edits > 0]),
+    [['lib/Stock.ex: :erpc.call', true]],
+  );
+});
+
+test('a wrapper that only forwards is silent if every caller avoids the problem, and says which', () => {
+  const Links = 'def drop(node), do: Node.disconnect(node)';
+  const Attach = 'def run(node) do\ntrue = Node.connect(node)\nLinks.drop(node)\nend';
+  const { places, guards } = check('node-disconnect-overlap', { Links, Attach });
+  assert.deepEqual([places, guards], [[], ['lib/Attach.ex: Links.drop']]);
+  const Evict = 'def run(node) do\nLinks.drop(node)\n:ok\nend';
+  assert.deepEqual(check('node-disconnect-overlap', { Links, Attach, Evict }).places, ['lib/Links.ex: Node.disconnect']);
+});
+
+test("a wrapper's variables and those of its caller stay apart", () => {
+  const Table = 'def read(id) do\n[{_, key}] = :ets.lookup(:hits, id)\nkey\nend\ndef write(id, n), do: :ets.insert(:hits, {id, n})';
+  const bump = (written: string) => `def bump(key, other) do\nn = Table.read(key)\nTable.write(${written}, n + 1)\nend`;
+  assert.equal(check('ets-read-modify-write', { Table, Hits: bump('key') }).places.length, 1);
+  assert.deepEqual(check('ets-read-modify-write', { Table, Hits: bump('other') }).places, []);
+});
+
+test('a default counts unless a caller passes something else, in any file', () => {
+  const Ping = 'def ask(node, wait \\\\ :infinity), do: GenServer.call({Server, node}, :ping, wait)';
+  assert.equal(check('rpc-infinite-timeout', { Ping }).places.length, 1);
+  assert.deepEqual(check('rpc-infinite-timeout', { Ping, Page: 'def show(node), do: Ping.ask(node, 500)' }).places, []);
+  const Page = 'def show(node), do: Ping.ask(node, 500)\ndef slow(node), do: Ping.ask(node)';
+  assert.deepEqual(check('rpc-infinite-timeout', { Ping, Page }).places, ['lib/Page.ex: Ping.ask']);
+});
+
+test('a field of the state is a constant only while nothing else is written to it', () => {
+  const server = (more: string) =>
+    `use GenServer\ndef init(_), do: {:ok, %{wait: :infinity}}\n${more}\n` +
+    'def handle_info({:ask, node}, %{wait: wait} = state), do: {:noreply, Map.put(state, :last, GenServer.call({Server, node}, :ping, wait))}';
+  assert.equal(check('rpc-infinite-timeout', { Poller: server('') }).places.length, 1);
+  const changing = 'def handle_cast({:wait, ms}, state), do: {:noreply, %{state | wait: ms}}';
+  assert.deepEqual(check('rpc-infinite-timeout', { Poller: server(changing) }).places, []);
+});
+
+test('wrappers that call one another in a circle end', () => {
+  const circle = { A: 'def go(n), do: B.go(Node.connect(n))', B: 'def go(n), do: A.go(n)', C: 'def run(n), do: if(A.go(n), do: :ok)' };
+  assert.deepEqual(check('node-connect-result', circle).places, []);
+});
