@@ -40,3 +40,6 @@ export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: 
 export const ectoFunctions = /(?:^|\.)Repo\.|^Ecto\./;
 
 export const storesWithOwnRule = ['Ecto.Repo', 'Ecto.Multi'];
+
+/** Whether the call builds a transaction that runs later. */
+export const isMulti = ({ module }: { readonly module?: string | undefined }): boolean => module === 'Ecto.Multi';

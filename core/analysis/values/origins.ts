@@ -6,6 +6,7 @@
 import { type FileFacts, type FunctionClause, onceFor } from '../../elixir/facts';
 import { type Call, calledName, children, type Expr, type List } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
+import { isMulti } from '../../libraries/ecto';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Path, Step } from './bindings';
 import { calledFunction } from './data-flow';
@@ -109,7 +110,7 @@ const kinds: Flow<readonly Origin[]> = {
 };
 
 const isConverted = (call: Call, path: Selectors): boolean =>
-  transparent.has(calledName(call)) || /^Kernel\.(?:max|min)$/.test(calledName(call)) || (call.module === 'Ecto.Multi' && path.length > 0);
+  transparent.has(calledName(call)) || /^Kernel\.(?:max|min)$/.test(calledName(call)) || (isMulti(call) && path.length > 0);
 
 function ofEnd(file: FileFacts, { kind, at }: End): Origin {
   const parameter = parameterAt(file, at.e);

@@ -15,9 +15,9 @@ import { decidesLease } from './analysis/lease-words';
 import { isStoredByProject } from './analysis/persisted-fields';
 import { purposeOf } from './analysis/purposes';
 import { recordedTimeOf, type TimeCheck, timeChecksIn } from './analysis/time-checks';
-import { traceAll } from './analysis/time-flow';
+import { isDuration, traceAll } from './analysis/time-flow';
 import { monotonicSuggestions } from './edits/monotonic';
-import { skewSuggestions } from './edits/skew';
+import { marginIn, skewSuggestions } from './edits/skew';
 
 export default {
   id: 'clock-wall-lease',
@@ -44,16 +44,26 @@ export default {
       const about = recordedTimeOf(file, check);
       const isLocal = !needsWallClock(file, check, project);
       const query = queryOf(file, check, project);
+      const strict = isDuration(file, check.time);
       if (query) {
         yield { range: expr.range, message: sharedMessage, silencedBy: { message: 'The lease is kept in a database.', ...query } };
       } else if (isLocal && !isSetByCallers(file, check, project)) {
-        yield { range: expr.range, about, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
+        yield { range: expr.range, about, strict, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
       } else {
-        // Only its name tells a margin from the duration of the lease.
-        const margin = [...dependenciesOf(file, expr)].find((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
+        // Only names tell a longer margin from the duration of the lease, and a duration from a deadline.
+        const namesMargin = [...dependenciesOf(file, expr)].some((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
+        const margin = marginIn(file, expr);
         const silencedBy = margin && { message: 'This margin enters the comparison.', range: margin.range };
         const suggestions = () => [...skewSuggestions(file, check), ...(isLocal ? monotonicSuggestions(file, check, project) : [])];
-        yield { range: expr.range, about, severity: 'info', silencedBy, message: isLocal ? givenMessage : sharedMessage, suggestions };
+        yield {
+          range: expr.range,
+          about,
+          severity: 'info',
+          strict: strict || namesMargin,
+          silencedBy,
+          message: isLocal ? givenMessage : sharedMessage,
+          suggestions,
+        };
       }
     }
   },

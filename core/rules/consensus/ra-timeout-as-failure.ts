@@ -36,7 +36,10 @@ export default {
             : 'Timeout treated as failure: the `:ra` command may still be applied. Return `{:error, :timeout}`, and treat the outcome as unknown.',
           silencedBy: id && { message: 'The command has a unique id.', range: id.range },
           // Names say nothing certain about what the machine does with a command that comes twice.
-          strict: namesId(command) || (!results.some(isFailure) && commands.every((each) => namesId(each) || isIdempotent(each))),
+          strict:
+            namesId(command) ||
+            (results.filter(isFailure).every(namesUnknownOutcome) &&
+              (!retried || commands.every((each) => namesId(each) || isIdempotent(each)))),
           suggestions: () => unknownOutcomeSuggestions(file, results),
           ...(functionClauseOf(file, command) !== functionClauseOf(file, call) && {
             related: [{ message: 'This command has no id.', range: command.range }],
@@ -68,16 +71,16 @@ function isIdempotent(command: Expr): boolean {
   return /^(?:put|set|delete)(?:_|$)/.test(atomOrTagOf(command) ?? '');
 }
 
-const honest = /timed?_?out|unknown/i;
-
+/** Not an error that passes the tag `:timeout` on. */
 function isFailure(result: Expr): boolean {
   if (result.kind === 'atom') return result.value === 'error' || result.value === 'false';
   const [tag, reason] = tupleItems(result);
-  if (!isAtom(tag, 'error') || !reason) return false;
-  return ![...descendants(reason)].some((e) => {
-    if (e.kind === 'string') return e.parts.some((part) => typeof part === 'string' && honest.test(part));
-    return honest.test(e.kind === 'atom' ? e.value : e.kind === 'alias' || e.kind === 'variable' || e.kind === 'call' ? e.name : '');
-  });
+  return isAtom(tag, 'error') && reason !== undefined && ![...descendants(reason)].some((e) => isAtom(e, 'timeout'));
+}
+
+function namesUnknownOutcome(result: Expr): boolean {
+  const words = (e: Expr) => (e.kind === 'string' ? e.parts : e.kind === 'atom' ? [e.value] : 'name' in e ? [e.name] : []);
+  return [...descendants(result)].flatMap(words).some((word) => typeof word === 'string' && /timed?_?out|unknown/i.test(word));
 }
 
 function sendsAgain(file: FileFacts, body: Expr, call: Call): boolean {

@@ -12,6 +12,7 @@ import {
 } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
+import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
 import { branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf, partOf } from '../data-flow';
 import { answersOf } from '../result-branches';
@@ -300,7 +301,7 @@ class Tracer<Found> {
     const read = placeRead(file, call, path);
     if (read) return [...this.ofPlace(at, read.place, read.path), ...(read.fallback ?? [])];
     const parts = resultParts(file, call, path);
-    if (parts && (parts.length > 0 || !this.flow.isComputed || call.module === 'Ecto.Multi')) return this.made(at, parts);
+    if (parts && (parts.length > 0 || !this.flow.isComputed || isMulti(call))) return this.made(at, parts);
     const { module, name, args } = call;
     return this.computed('call', at, module ? [{ kind: 'result', module, name, arity: args.length }, path] : undefined);
   }

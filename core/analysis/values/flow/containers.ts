@@ -2,6 +2,7 @@
 
 import { type FileFacts, findFunction, findModule } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf } from '../../../elixir/ir';
+import { isMulti } from '../../../libraries/ecto';
 import { doesAny } from '../../../libraries/functions';
 import { definitionOf, resultsOf, resultsOfFunction } from '../data-flow';
 import { accessPathOf, below, each, isWildcard, type Part, type Selectors, underKey, values, within } from './parts';
@@ -29,15 +30,15 @@ const setsField = (call: Call): boolean =>
 export function resultParts(file: FileFacts, call: Call, path: Selectors): readonly Part[] | undefined {
   const name = calledName(call).replace(/^Keyword\.(?=get|fetch|pop|update|merge|new|keys|values)/, 'Map.');
   const [first, second, third] = call.args;
-  if (!first) return /^(?:Map|MapSet|Ecto\.Multi)\.new$/.test(name) ? [] : undefined;
+  if (!first) return call.name === 'new' && (/^Map(?:Set)?\./.test(name) || isMulti(call)) ? [] : undefined;
   const same: Part = [first, path];
   const fromFunction = (place: Selectors) => returnedBy(file, call.args.at(-1)).flatMap((e) => within(place, e, path));
   const stored = (place: Selectors) => [below(place, path)].flatMap((rest) => (rest ? each([first], [...underKey(second), ...rest]) : []));
   if (keepsItems.test(name)) return [same];
   if (picksItem.test(name)) return [[first, ['item', ...path]]];
   if (dropsItems.test(name)) return [];
-  if (call.module === 'Ecto.Multi') return changesOf(file, call, path);
-  if (doesAny(call, 'transaction') && call.module !== ':mnesia') {
+  if (isMulti(call)) return changesOf(file, call, path);
+  if (doesAny(call, 'transaction')) {
     const result = call.name === 'transaction' || definitionOf(file, first).kind !== 'fn' ? ['1/2:ok'] : [];
     return returnedBy(file, first).flatMap((e) => within(result, e, path));
   }
@@ -140,7 +141,7 @@ function changesOf(file: FileFacts, call: Call, path: Selectors): readonly Part[
 export function argumentParts(call: Call, index: number, path: Selectors): readonly Part[] | undefined {
   const [first, second] = call.args;
   if (!first) return undefined;
-  if (call.module === 'Ecto.Multi') return index === (call.name === 'run' ? 1 : 0) ? [[first, path]] : undefined;
+  if (isMulti(call)) return index === (call.name === 'run' ? 1 : 0) ? [[first, path]] : undefined;
   if (/^Kernel\.(?:then|tap)$/.test(calledName(call))) return [[first, path]];
   if (calledName(call) === 'Kernel.update_in') {
     const [root, way] = accessPathOf(call) ?? [];

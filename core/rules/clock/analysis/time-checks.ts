@@ -48,7 +48,10 @@ export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
     if (checks.has(expr) || moduleOf(file, expr)?.schema) continue;
     const [ofLeft, ofRight] = [freshness(file, left), freshness(file, right)];
     const [now, time] = ofLeft >= ofRight ? [left, right] : [right, left];
-    if (Math.max(ofLeft, ofRight) === 0 || isDuration(file, time) || (ofLeft === ofRight && !isDifference)) continue;
+    if (Math.max(ofLeft, ofRight) === 0 || (ofLeft === ofRight && !isDifference)) continue;
+    // What is compared with the clock itself is a time, even if it is named like a duration.
+    const isCompared = !isDifference && Math.max(ofLeft, ofRight) === 2;
+    if (isDuration(file, time, !isCompared)) continue;
     checks.set(expr, { ...operation, now, time, trace: traceOf(file, time) });
   }
   return [...checks.values()];

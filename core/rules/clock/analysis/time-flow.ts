@@ -91,12 +91,12 @@ export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
 
 const durationName = /(?:^|_)(?:ttl|timeout|interval|duration|margin|skew|drift|grace|period|window)(?:_|$)/;
 
-/** Whether a value that is not traced to a clock is a constant, a setting, or named like a duration. */
-export function isDuration(file: FileFacts, e: Expr): boolean {
+/** Whether a value that is not traced to a clock is a constant, a setting, or else `byName` named like a duration. */
+export function isDuration(file: FileFacts, e: Expr, byName = true): boolean {
   if (traceOf(file, e).readings.size > 0) return false;
-  if (e.kind === 'binary' && e.operator === '+') return isDuration(file, e.left) && isDuration(file, e.right);
+  if (e.kind === 'binary' && e.operator === '+') return isDuration(file, e.left, byName) && isDuration(file, e.right, byName);
   if (e.kind === 'call' && e.module === ':timer') return true;
-  return ('name' in e && durationName.test(e.name)) || comesOnlyFrom(file, e, 'constant', 'setting');
+  return (byName && 'name' in e && durationName.test(e.name)) || comesOnlyFrom(file, e, 'constant', 'setting');
 }
 
 /** `date |> DateTime.add(ttl) |> DateTime.to_unix()`: the conversion counts as a part of the shift. */

@@ -1,16 +1,19 @@
 /** A margin for clock skew: the remedy for a lease that several nodes read, and that therefore has to stay in wall-clock time. */
 
+import { dependenciesOf } from '../../../analysis/values/data-flow';
+import { constantOf, numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { functionWords } from '../../../analysis/values/name-words';
 import { statementOf } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { type FileFacts, firstFound, functionClauseOf, textOf } from '../../../elixir/facts';
+import { children, type Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { readingOf } from '../analysis/clocks';
+import { isReading, readingOf } from '../analysis/clocks';
 import type { TimeCheck } from '../analysis/time-checks';
-import { traceOf, wallReadingIn } from '../analysis/time-flow';
+import { shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { parenthesised } from './monotonic-fix';
 import { integerUnitOf } from './monotonic-rewrite';
 
@@ -54,4 +57,17 @@ export function skewSuggestions(file: FileFacts, { expr, now }: TimeCheck): read
     /^(?:else|other|acquire|take|takeover|steal|claim|free|vacant|expired)$/.test(word),
   );
   return isContender ? [contender, holder] : [holder, contender];
+}
+
+/** A known amount of at most a second by which the check moves the current time: no lease is that short. */
+export function marginIn(file: FileFacts, check: Expr): Expr | undefined {
+  return firstFound(dependenciesOf(file, check), (e) => {
+    const time = shiftedTime(file, e);
+    const reading = time && isReading(file, time, 'wall') ? readingOf(file, time) : undefined;
+    if (!reading) return undefined;
+    const [amount, given] = children(e).filter((part) => part !== time);
+    const unit = e.kind === 'call' ? (constantOf(file, given) ?? ':second') : integerUnitOf(file, reading);
+    const size = Math.abs(numberOf(file, amount?.kind === 'unary' ? amount.operand : amount) ?? 0);
+    return size > 0 && size <= Number(margins[unit ?? '']?.[0].replaceAll('_', '')) ? amount : undefined;
+  });
 }
