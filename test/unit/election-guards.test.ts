@@ -29,10 +29,11 @@ const when = (condition: string, rest = '') => onLoss(`if ${condition}, do: ${cl
 const majority = 'length(Node.list()) + 1 > div(@size, 2)';
 const tryLock = '"SELECT pg_try_advisory_lock(1)"';
 
+/** A guard behind a wrapper is named at the call of the wrapper. */
 const guarded: readonly (readonly [name: string, guard: string, body: string, other?: string])[] = [
   ['a comparison', majority, when(majority)],
   ['a predicate of any name', majority, when('fine?()', `defp fine?, do: ${majority}`)],
-  ['a predicate that branches', majority, when('fine() == :ok', `defp fine, do: if(${majority}, do: :ok, else: :error)`)],
+  ['a predicate that branches', 'fine()', when('fine() == :ok', `defp fine, do: if(${majority}, do: :ok, else: :error)`)],
   ['another module', majority, when('Other.fine?()'), `def fine?, do: ${majority}`],
   ['an import', majority, `import Other, only: [fine?: 0]\n${when('fine?()')}`, `def fine?, do: ${majority}`],
   [
@@ -60,7 +61,12 @@ const guarded: readonly (readonly [name: string, guard: string, body: string, ot
     onLoss(`with {:ok, _} <- Shop.Repo.insert(Other.changeset()), do: ${claim}`),
     'def changeset, do: Ecto.Changeset.unique_constraint(new(), :name)',
   ],
-  ['a function that raises', majority, onLoss(`Other.ensure()\n${claim}`), `def ensure, do: unless(${majority}, do: raise("minority"))`],
+  [
+    'a function that raises',
+    'Other.ensure()',
+    onLoss(`Other.ensure()\n${claim}`),
+    `def ensure, do: unless(${majority}, do: raise("minority"))`,
+  ],
   [
     'a function that runs the step',
     tryLock,
@@ -86,7 +92,7 @@ const guarded: readonly (readonly [name: string, guard: string, body: string, ot
   ],
   [
     'an asserted lease',
-    'Shop.Repo.update_all',
+    'Other.take()',
     onLoss(`:ok = Other.take()\n${claim}`),
     'def take, do: with({1, _} <- Shop.Repo.update_all(free(), set: [by: "me"]), do: :ok)',
   ],
