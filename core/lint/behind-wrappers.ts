@@ -36,7 +36,7 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
     });
 
   return function* (rule, context) {
-    if (rule.last) return yield* rule.check(written, context);
+    if (rule.last || rule.readsSummaries) return yield* rule.check(written, context);
     const findingsIn = onceFor((file: FileFacts) => [...rule.check(operationsOf(file).file(), context)]);
     /** Where the findings of a file stand, and where the code that runs there is written. */
     const standingIn = (file: FileFacts) => findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : sourcesOf(file, range)));

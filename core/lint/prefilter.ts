@@ -64,7 +64,7 @@ export function createManifestPrefilter(rules: readonly Rule[]): Prefilter {
 export function speakingIn(project: ProjectFacts | undefined, source: SourceFile, triggered: Triggered): readonly Rule[] {
   if (!project) return triggered;
   const wrapped = source.role === 'test' ? '' : wrappedCodeIn(source, project.code);
-  const rules = (wrapped && triggered.adding?.(wrapped)) || triggered;
+  const rules = ((wrapped && triggered.adding?.(wrapped)) || triggered).filter((rule) => !rule.readsSummaries || triggered.includes(rule));
   const file: Unparsed = {
     text: source.text + wrapped,
     reaches: (words, { from = functionsIn(source), hops = depth } = {}) =>

@@ -32,6 +32,8 @@ export interface Rule {
   /** Some of its findings have suggestions. */
   readonly hasSuggestions?: true;
   readonly triggers: Triggers;
+  /** It follows calls through the summaries of the project, so a copy of the file with its wrappers expanded would show it nothing new. */
+  readonly readsSummaries?: true;
   /** Runs after all other rules, and is told by `context.suppressions` what became of the comments. */
   readonly last?: true;
   check(file: FileFacts, context: Context): Iterable<Finding>;

@@ -21,6 +21,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   hasSuggestions: true,
+  readsSummaries: true,
   triggers: {
     words: [...namesOf([...stores.keys()]), ...cacheTriggers.words],
     pattern: new RegExp([...stores.keys(), cacheTriggers.pattern.source].join('|')),

@@ -10,6 +10,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  readsSummaries: true,
   triggers: { ...cacheTriggers, when: (_, { code }) => code.mentions('Repo') },
 
   *check(file, { project }) {

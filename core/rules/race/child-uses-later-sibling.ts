@@ -18,6 +18,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  readsSummaries: true,
   triggers: { words: ['Supervisor'] },
 
   *check(file, context) {

@@ -27,6 +27,7 @@ export default {
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
+  readsSummaries: true,
   triggers: { words: ['Supervisor'], pattern: /Supervisor\.(?:start_link|init)|supervise\(/ },
 
   *check(file, { project }) {
