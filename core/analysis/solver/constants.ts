@@ -15,7 +15,7 @@ export type IsPassedElsewhere = (def: FunctionDef) => boolean;
 export function unpassedDefault(file: FileFacts, def: FunctionDef, index: number, elsewhere: IsPassedElsewhere): Expr | undefined {
   const value = defaultsOf(file, def).get(index);
   // A supervisor passes the argument of `start_link/1`.
-  if (!value || def.callback || /^(?:start_link|child_spec)$/.test(def.name)) return undefined;
+  if (!value || isEmpty(value) || def.callback || /^(?:start_link|child_spec)$/.test(def.name)) return undefined;
   const arities = [...localCallsOf(file, def).map(({ args }) => args.length), ...capturesOf(file, def).map(({ arity }) => arity)];
   return arities.some((arity) => arity > def.minArity) || (def.kind !== 'defp' && elsewhere(def)) ? undefined : value;
 }
@@ -33,6 +33,9 @@ export function constantBehind(file: FileFacts, e: Expr, elsewhere: IsPassedElse
   return next && hops > 0 ? constantBehind(file, next, elsewhere, hops - 1) : undefined;
 }
 
+/** An empty value waits to be filled, perhaps by code that is not seen. */
+const isEmpty = (e: Expr): boolean => isAtom(e, 'nil') || (/^(?:list|map)$/.test(e.kind) && children(e).length === 0);
+
 function isLiteral(e: Expr, depth = 0): boolean {
   if (!/^(?:atom|alias|integer|float|string|charlist|list|tuple|pair|map)$/.test(e.kind)) return depth > 0 && e.kind === 'attribute';
   const parts = children(e);
@@ -44,9 +47,7 @@ function onlyValueOfField(file: FileFacts, e: Expr): Expr | undefined {
   const [module, field] = [moduleOf(file, e), statePathOf(file, e, 3)?.at(-1)];
   if (!module || field === undefined) return undefined;
   const [first, ...others] = fieldWritesIn(file, module, field);
-  // An empty value waits to be filled, perhaps by a function of another module.
-  const isEmpty = !first || isAtom(first, 'nil') || (/^(?:list|map)$/.test(first.kind) && children(first).length === 0);
-  return isEmpty || others.some(({ range }) => textOf(file, range) !== textOf(file, first.range)) ? undefined : first;
+  return !first || isEmpty(first) || others.some(({ range }) => textOf(file, range) !== textOf(file, first.range)) ? undefined : first;
 }
 
 /** The keys that lead from the state of a server to the value: none for the state itself, and undefined for anything else. */

@@ -208,11 +208,14 @@ export function outlined(sources: Sources): Outlines {
     return answer;
   }
 
-  const wrapping = [0, 1, 2].map((hops) => typing.table<Piece, boolean>(`wraps ${hops}`));
-  const wraps = (piece: Piece, hops = wrapping.length - 1): boolean =>
-    known(wrapping[hops] as Table<Piece, boolean>, piece, piece.source, () => {
-      if (piece.texts.length > 3 || piece.texts.every((text) => withoutProse(text).length > shortText)) return false;
-      return holds(piece, operationText) || (hops > 0 && calleesOf(piece).some((callee) => wraps(callee, hops - 1)));
+  const byHops = [0, 1, 2].map((hops) => typing.table<Piece, boolean>(`wraps ${hops}`));
+  const wraps = (piece: Piece, hops = byHops.length - 1): boolean =>
+    known(byHops[hops] as Table<Piece, boolean>, piece, piece.source, () => {
+      const short = piece.texts.length > 3 ? [] : piece.texts.map(withoutProse).filter(({ length }) => length <= shortText);
+      if (short.length === 0) return false;
+      const isHere =
+        short.some((text) => operationText.test(text)) || (outlineOf(piece.source).renamed.length > 0 && holds(piece, operationText));
+      return isHere || (hops > 0 && calleesOf(piece).some((callee) => wraps(callee, hops - 1)));
     });
 
   const mayReach: MayReach = (source, name, word, hops) => {

@@ -12,6 +12,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   strict: true,
+  readsSummaries: true,
   triggers: { words: ['Oban', 'Repo', 'Worker'] },
 
   *check(file, { project }) {
