@@ -10,10 +10,12 @@ import { apart, OutOfSteps } from '../elixir/step-budget';
 import { splitName } from '../libraries/functions';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
 import { namesTrigger } from './prefilter';
-import type { Context, Finding, Related, Rule, SuggestedEdit } from './rule';
+import type { Context, Finding, Related, Rule, Severity, SuggestedEdit } from './rule';
 
 /** A wrapper with more callers than this is judged alone. */
 const maxCallers = 8;
+
+const lightestFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
 
 /** The findings of each rule in a file. Its operations are worked out once, for all rules. */
 export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule, context: Context) => Iterable<Finding> {
@@ -77,7 +79,7 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
         : finding;
     }
 
-    /** Where the text alone shows a finding, that one is reported: its edits fit the text. */
+    /** Where the text alone shows a finding, that one is reported, since its edits fit the text. The operations may make it graver. */
     function* placed(inText: readonly Finding[]): Iterable<Finding> {
       const { changedText, expansions, substitutions, opaque } = operationsOf(written);
       const isConcerned = changedText !== '' && (inText.some(({ silencedBy }) => !silencedBy) || namesTrigger(rule, changedText));
@@ -95,7 +97,11 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
       const plain = inText.filter(
         (finding) => !finding.silencedBy && placesOf(finding).some((range) => holding.some((each) => overlaps(each, range))),
       );
-      yield* plain;
+      const weightOf = ({ severity = rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
+      for (const finding of plain) {
+        const graver = found.find((each) => !each.silencedBy && overlaps(each.range, finding.range) && weightOf(each) > weightOf(finding));
+        yield graver ? { ...finding, message: graver.message, severity: graver.severity ?? rule.severity, strict: false } : finding;
+      }
       for (const finding of found) {
         const { range } = finding;
         const isKnown = sourcesOf(written, range).some((each) => plain.some((other) => overlaps(other.range, each)));

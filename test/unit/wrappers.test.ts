@@ -25,7 +25,8 @@ function check(id: string, modules: Record<string, string>) {
     return { ...result, path: file.path };
   });
   const findings = results.flatMap(({ path, findings }) =>
-    findings.map(({ range, related = [], fix, suggestions }) => ({
+    findings.map(({ range, related = [], fix, suggestions, severity }) => ({
+      severity,
       at: shown(path, range),
       related: related.map((place) => `${shown(place.path ?? path, place.range)} ${place.message}`),
       edits: Number(fix !== undefined) + (suggestions?.().length ?? 0),
@@ -42,7 +43,7 @@ test('a finding stands in the function that makes the mistake, with the wrappers
     Boot: 'def join(node), do: if(Front.dial(node), do: :joined, else: :alone)\ndef sure?(node), do: Front.dial(node) == true',
   });
   const related = ['lib/Front.ex: dial `dial/1` calls `Peers.dial`.', 'lib/Peers.ex: dial `dial/1` calls `Node.connect`.'];
-  assert.deepEqual(findings, [{ at: 'lib/Boot.ex: Front.dial(node)', related, edits: 0 }]);
+  assert.deepEqual(findings, [{ at: 'lib/Boot.ex: Front.dial(node)', related, edits: 0, severity: 'info' }]);
 });
 
 test("a wrapper's own mistake is reported once, in the wrapper, and keeps its edit", () => {
@@ -92,4 +93,11 @@ test('a field of the state is a constant only while nothing else is written to i
 test('wrappers that call one another in a circle end', () => {
   const circle = { A: 'def go(n), do: B.go(Node.connect(n))', B: 'def go(n), do: A.go(n)', C: 'def run(n), do: if(A.go(n), do: :ok)' };
   assert.deepEqual(check('node-connect-result', circle).places, []);
+});
+
+test('a wrapper does not make a finding lighter', () => {
+  const leader = (me: string) => `def leader?, do: ${me} == Enum.min([node() | Node.list()])`;
+  const [direct] = check('election-by-node-order', { Sweeper: leader('node()') }).findings;
+  const [wrapped] = check('election-by-node-order', { Net: 'def me, do: node()', Sweeper: leader('Net.me()') }).findings;
+  assert.deepEqual([direct?.severity, wrapped?.severity], ['warning', 'warning']);
 });

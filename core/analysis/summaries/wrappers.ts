@@ -69,7 +69,7 @@ function namedIn(pattern: Expr): Expr {
     : pattern;
 }
 
-const isLogging = (e: Expr): boolean => e.kind === 'call' && /^(?:Logger\.|:telemetry\.execute|IO\.puts)/.test(calledName(e));
+export const isLogging = (e: Expr): boolean => e.kind === 'call' && /^(?:Logger\.|:telemetry\.execute|IO\.puts)/.test(calledName(e));
 
 /** A copy without attributes and log lines. A variable that only hands its value to the next statement is replaced by that value. */
 export function detached(file: FileFacts, root: Expr): Expr {

@@ -1,6 +1,7 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { type Call, type Expr, soleStatementOf } from '../../elixir/ir';
+import { isLogging } from '../../analysis/summaries/wrappers';
+import { type Call, type Expr, hasPart, statementsOf } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { rescueToCatchFix, rescueToCatchSuggestions } from './edits/exit';
@@ -25,8 +26,8 @@ export default {
         !e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')
       )
         continue;
-      const call = soleStatementOf(e.body);
-      if (call?.kind !== 'call' || !exits(call)) continue;
+      const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !namesValue(each));
+      if (call?.kind !== 'call' || other || !exits(call)) continue;
       const isProcess = waiterOf(codeAround(file, undefined), file, call)?.kind === 'process';
       const fix = rescueToCatchFix(file, e);
       yield {
@@ -41,6 +42,10 @@ export default {
 
 /** Whether the process is one that was looked up or handed in, and may be gone; a server with a name of its own mostly runs as long as its callers. */
 const isFound = ({ args: [target] }: Call): boolean => target?.kind === 'variable' || target?.kind === 'field';
+
+/** `wait = 5_000`, which cannot raise. */
+const namesValue = (e: Expr): boolean =>
+  e.kind === 'match' && e.pattern.kind === 'variable' && !hasPart(e, 'call', 'field', 'binary', 'apply');
 
 const exiting = new RegExp(
   String.raw`^(?:(?:${servers.join('|')}|:gen_statem)\.call|GenServer\.stop|Agent\.(?:get|update|get_and_update|stop)|Task\.await(?:_many)?)$`,
