@@ -5,9 +5,11 @@ import type { Call } from '../../elixir/ir';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSiteOf, placeOf, runsElsewhere, runsIn, stepAt } from '../calls/call-graph';
 import { everyWay, inProject } from '../solver/ways';
-import type { Code } from '../summaries/project-code';
+import { type Code, onceForSummary } from '../summaries/project-code';
 import type { Step } from '../summaries/summary';
 import { isRunByHand } from './entry-points';
+
+const bounds = onceForSummary<CallSite | undefined>();
 
 /** Why nobody waits for the call without limit, if that holds on every way to it. */
 export function boundOf(code: Code, file: FileFacts, call: Call): (Place & { readonly message: string }) | undefined {
@@ -19,7 +21,9 @@ export function boundOf(code: Code, file: FileFacts, call: Call): (Place & { rea
     const mayStay = fn.behaviour !== undefined || fn.steps.some(({ calls }) => calls === `${fn.module}.${fn.name}`);
     return reasonAt(code, site) !== undefined || (mayStay || isInOwnTask(code, site) ? false : undefined);
   };
-  const { found } = everyWay(start, { ...inProject(code), stopAt, limits: { hops: 3 } });
+  const { clause, under } = stepAt(start);
+  const above = () => everyWay(start, { ...inProject(code), stopAt, limits: { hops: 3 } }).found;
+  const found = stopAt(start) ? start : bounds(code, start.function, `${clause} ${under}`, above);
   const message = found && reasonAt(code, found);
   return found && message !== undefined ? { message, ...placeOf(found) } : undefined;
 }

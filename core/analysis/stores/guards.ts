@@ -1,6 +1,17 @@
 /** What keeps a second process from writing between a read and the write that depends on it. */
 
-import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, moduleOf, onceFor, type Part, stepsUpFrom } from '../../elixir/facts';
+import {
+  ancestorsOf,
+  callsIn,
+  exprsIn,
+  type FileFacts,
+  functionClauseOf,
+  groupBy,
+  moduleOf,
+  onceFor,
+  type Part,
+  stepsUpFrom,
+} from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
@@ -45,11 +56,7 @@ export function lockOver(file: FileFacts, project: Around | undefined, section: 
     (runner) => covers(runner) && (isolates(code, file, runner, isDirty) || isStoresOwn(code, runner, write)),
   );
   if (around) return guardAt(file, around, 'The read and the write run under this lock or transaction.');
-  const before = (clause ? candidatesIn(clause, file) : []).find((e) => {
-    if (!reads.some((read) => e === read || precedes(file, e, read)) || !takes(code, file, e, 'held')) return false;
-    const transaction = transactionAround(file, e);
-    return !transaction || [...ancestorsOf(file, write)].includes(transaction);
-  });
+  const before = clause && lockBefore(code, file, clause, section);
   if (before) return guardAt(file, before, 'This lock is held from the read to the write.');
   const own = callSiteOf(file, write);
   const mayBeCalledUnseen = ({ function: fn }: CallSite): boolean => !fn.isPrivate && (!project || project.package !== undefined);
@@ -60,6 +67,14 @@ export function lockOver(file: FileFacts, project: Around | undefined, section: 
       return site !== own && holdsLock(code, site, isDirty) ? true : mayBeCalledUnseen(site) ? false : undefined;
     });
   return caller && { message: 'Every caller holds a lock.', ...placeOf(caller) };
+}
+
+/** The first lock that a clause takes before a read, outside any transaction that ends before the write. */
+function lockBefore(code: Code, file: FileFacts, clause: Part, { reads, write }: Section): Expr | undefined {
+  const alike = [undefined, ...ancestorsOf(file, write)].flatMap((transaction) => candidatesIn(clause, file).get(transaction) ?? []);
+  const isBeforeRead = (e: Expr): boolean => reads.some((read) => e === read || precedes(file, e, read));
+  const locks = alike.flatMap((all) => (all[0] && takes(code, file, all[0], 'held') && all.find(isBeforeRead)) || []);
+  return locks.sort((a, b) => a.id - b.id)[0];
 }
 
 /** The `optimistic_lock` that a changeset goes through after `row`, or the call that leads to one. */
@@ -78,18 +93,31 @@ export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | und
 /** A call around or before the write that only its name shows to be a lock or a transaction. It lowers the severity. */
 export function namedLockOver(file: FileFacts, write: Call): Call | undefined {
   const clause = functionClauseOf(file, write);
-  const isNamed = (call: Call): boolean => call.module !== ':global' && namesLock(call.local ? call.name : calledName(call));
-  const earlier = (clause ? candidatesIn(clause, file) : []).filter((e) => e.kind === 'call').filter((e) => precedes(file, e, write));
-  return [...runnersOf(file, write), ...earlier].find((call) => isNamed(call) && !lockKindOf(file, call));
+  return (
+    runnersOf(file, write).find((call) => isNamedLock(file, call)) ??
+    (clause && namedLocksIn(clause, file).find((call) => precedes(file, call, write)))
+  );
 }
+
+const isNamedLock = (file: FileFacts, call: Call): boolean =>
+  call.module !== ':global' && namesLock(call.local ? call.name : calledName(call)) && !lockKindOf(file, call);
+
+const namedLocksIn = onceFor((clause: Part, file: FileFacts) =>
+  callsIn(file, clause).filter((call) => !plain.has(call.module ?? '') && isNamedLock(file, call)),
+);
 
 /** The calls that are given the code in which `e` stands, innermost first. */
 const runnersOf = (file: FileFacts, e: Expr): readonly Call[] =>
   [...stepsUpFrom(file, e)].flatMap(([above, below]) => (above.kind === 'call' && /^(?:fn|block)$/.test(below.kind) ? above : []));
 
-const candidatesIn = onceFor((clause: Part, file: FileFacts) =>
-  exprsIn(file, clause).filter((e) => (e.kind === 'call' && !plain.has(e.module ?? '')) || e.kind === 'capture' || lockKindOf(file, e)),
-);
+/** What may take a lock in a clause, by the transaction around it. The calls of one function are one list, so that it is asked about once. */
+const candidatesIn = onceFor((clause: Part, file: FileFacts) => {
+  const calleeOf = (e: Expr) =>
+    e.kind === 'capture' || (e.kind === 'call' && !plain.has(e.module ?? '')) ? JSON.stringify(askedBy(file, e)) : undefined;
+  const keyOf = (e: Expr) => (lockKindOf(file, e) === 'held' ? 'held' : calleeOf(e));
+  const byTransaction = groupBy(exprsIn(file, clause).filter(keyOf), (e) => transactionAround(file, e));
+  return new Map([...byTransaction].map(([transaction, all]) => [transaction, [...groupBy(all, keyOf).values()]]));
+});
 
 const askedBy = (file: FileFacts, e: Extract<Expr, { kind: 'call' | 'capture' }>) => ({
   calls: e.module === undefined ? e.name : calledName(e),

@@ -5,7 +5,7 @@ import type { Doing } from '../../libraries/library';
 import { type Answer, type CallSite, callersOf, does, libraryOf, stepAt } from '../calls/call-graph';
 import { lifetimeOf, takesRequest } from '../processes/entry-points';
 import { clauseOf } from '../solver/ways';
-import type { Code } from '../summaries/project-code';
+import { type Code, onceForSummary } from '../summaries/project-code';
 import { contentsOf, isRenewedElsewhere, sitesAbove, sourcesOf } from './local-caches';
 
 const elsewhere: ReadonlySet<Doing> = new Set(['reads rows', 'reads store', 'runs on other nodes', 'asks another system']);
@@ -45,9 +45,11 @@ export function isAskedByNoRequest(code: Code, name: string, fill: CallSite): An
 }
 
 /** Whether what is put there was drawn at random, as a code or a token is: no other node can know it. */
-export const isDrawn = (code: Code, fill: CallSite): boolean =>
-  stepAt(fill).args.some((term) =>
-    sourcesOf(code, fill, term).some(
-      ({ calls }) => (libraryOf(code, { calls }) || code.mayReach(calls, randomWords, 1)) && does(code, { calls }, random, 2),
-    ),
-  );
+export function isDrawn(code: Code, fill: CallSite): boolean {
+  const { clause, args } = stepAt(fill);
+  const draws = ({ calls }: { calls: string }) =>
+    (libraryOf(code, { calls }) || code.mayReach(calls, randomWords, 1)) && does(code, { calls }, random, 2);
+  return args.some((term) => drawnTerms(code, fill.function, `${clause} ${term.from}`, () => sourcesOf(code, fill, term).some(draws)));
+}
+
+const drawnTerms = onceForSummary<boolean>();

@@ -90,10 +90,10 @@ export function stakeOfValue(code: Code, file: FileFacts, read: Call, write: Cal
   if (refill && !valuable) return { kind: 'copy', at: placeOf(refill) };
   if (!refill && !mayBeStatistic) return kept;
 
-  const own = fateOf(code, reading, writes);
   const readers = accesses.filter((other) => !isWrite(other) && !takesNoValue.test(lastPart(stepAt(other).calls)));
   // What so many read is not followed.
   if (readers.length > maxFunctions) return kept;
+  const own = fateOf(code, reading, writes);
   const fates = readers.map((other): readonly [CallSite, Fate] => [other, fateOf(code, other, writes)]);
   if (own.decides || fates.some(([, { decides }]) => decides)) return kept;
   if (refill) return { kind: 'copy', at: placeOf(refill) };

@@ -3,7 +3,7 @@ import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../elixir/ir';
 import type { Range } from '../../text/positions';
 import { type Binding, bindingOf, parameterBehind } from './bindings';
-import { argumentsPassedTo, definitionOf, everyCallSeen } from './data-flow';
+import { definitionOf, onlyCallOf } from './data-flow';
 
 /** A use of such a map, as the function of `Map` that does the same. */
 export interface StateAccess {
@@ -60,8 +60,7 @@ function stateBoundBy(file: FileFacts, { source, at }: Binding, of: (e: Expr | u
   if (source.from === 'parameter') {
     const { def } = source.clause;
     if (def.callback) return def.callback.startsWith('GenServer.handle_') && source.index === def.arity - 1 ? def.module.name : undefined;
-    const given = everyCallSeen(file, def) ? argumentsPassedTo(file, def, source.index) : [];
-    return given.length === 1 ? of(given[0]) : undefined;
+    return of(onlyCallOf(file, def)?.args[source.index]);
   }
   const fn = source.from === 'argument' || source.from === 'element' ? enclosing(file, at, 'fn', 'for') : undefined;
   const call = fn?.kind === 'fn' ? parentOf(file, fn) : undefined;

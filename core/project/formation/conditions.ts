@@ -18,9 +18,13 @@ export interface Condition {
   readonly variable?: { readonly name: string; readonly fallback?: string; readonly isCompared: boolean };
 }
 
+/** A value with more uses than this counts as unconditional. */
+const maxUses = 20;
+
 /** The innermost branch around the expression, or around every use of the variable or private function that holds it. */
 export function conditionOf(file: FileFacts, e: Expr): Condition | undefined {
-  const ways = [...waysTo([e], { ...byUse(file), stopAt: (use) => conditionAround(file, use) && true, limits: { hops: 3 } })];
+  const callers = (site: Expr) => [byUse(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
+  const ways = [...waysTo([e], { callers, stopAt: (use) => conditionAround(file, use) && true, limits: { hops: 3 } })];
   const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site)] : []));
   // Uses in different branches may cover every case.
   return others.every((each) => each?.text === first?.text) ? first : undefined;

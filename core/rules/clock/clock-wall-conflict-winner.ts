@@ -119,7 +119,7 @@ const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
 /** An earlier comparison of another part of the two copies, such as a version: the time only breaks its ties. */
 function counterIn(file: FileFacts, module: ModuleDef, scope: Expr, byTime: Expr): Related | undefined {
-  const other = comparisonsIn(file).find((comparison) => {
+  const other = comparisonsIn(file, scope).find((comparison) => {
     const part =
       contains({ start: scope.range.start, end: byTime.range.start }, comparison.expr.range) && comparedPart(file, comparison, scope);
     return part && wallWrites(file, module, part).length === 0;

@@ -28,9 +28,9 @@ export default {
 
   *check(file, { project }) {
     const scope: Scope = { file, code: codeAround(file, project) };
+    const besides: Scope = { ...scope, except: ['name registration', '`:global` lock'] };
     for (const race of nameRacesIn(file)) {
       const { module, registration, claim = registration } = race;
-      const besides: Scope = { ...scope, except: ['name registration', '`:global` lock'] };
       yield {
         range: registration.range,
         cause: electionOf(file, claim),

@@ -2,12 +2,12 @@ import { ownProcessOf } from '../../analysis/ranking';
 import { lockOver, namedLockOver } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { usesVariableBoundIn } from '../../analysis/values/bindings';
-import { exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
+import { clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { answersOf, branchesFor, takesError, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, callsBelow, type Expr, isAtom, isUnderscored } from '../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, isUnderscored } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups, registrationsIn, starterOf } from '../../project/usage/cluster-names';
@@ -110,14 +110,17 @@ function refusesLoser(code: Code, file: FileFacts, start: Call): boolean {
     return use.patterns.every(isSuccess) ? holder.otherwise : [];
   });
   const taker = clauses.find(({ patterns }) => mayMatch(patterns[0], alreadyStarted));
-  if (!taker || exprsRunBy(file, [taker, start]).some((e) => isAtom(e, 'already_started') || (e.kind === 'call' && isLookup(e))))
-    return false;
+  const findsWinner = (e: Expr) => asksForWinner(e) || clausesCalledBy(file, e).some((clause) => leadsToWinner(clause, file));
+  if (!taker || [...descendants(taker), ...descendants(start)].some(findsWinner)) return false;
   const results = resultsOf(taker.body);
   // A reason that is passed on may be handled by a caller.
   const passesReason = results.some((e) => usesVariableBoundIn(file, e, taker.range));
   if (passesReason ? code.names('already_started') : code.mayReach(calledName(start), /already_started/, 2)) return false;
   return results.every((e) => atomOrTagOf(e) !== 'ok');
 }
+
+const asksForWinner = (e: Expr): boolean => isAtom(e, 'already_started') || (e.kind === 'call' && isLookup(e));
+const leadsToWinner = onceFor((clause: Expr, file: FileFacts) => exprsRunBy(file, [clause]).some(asksForWinner));
 
 /** A caller that finds the process gets an error too, so the loser is no worse off. */
 const refusesFound = (file: FileFacts, lookup: Call, start: Call): boolean =>

@@ -7,7 +7,17 @@ import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-f
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { each } from '../../analysis/values/flow/parts';
 import { tagIn } from '../../analysis/values/flow/places';
-import { callsIn, callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import {
+  callsIn,
+  callsTo,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  groupBy,
+  moduleOf,
+  onceFor,
+  textOf,
+} from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, tagOf, tupleItems } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -81,10 +91,17 @@ const started = defineFlow<string>('processes that are found or started', {
 function startBefore(file: FileFacts, call: Call, target: Expr) {
   const clause = functionClauseOf(file, call);
   if (!clause || !/^(?:via|global)$/.test(tagOf(definitionOf(file, target)) ?? '')) return undefined;
-  const earlier = callsIn(file, clause).filter((other) => precedes(file, other, call));
-  const start = exprsRunBy(file, earlier).find((e): e is Call => isStart(e) && reuses(file, e));
+  const start = startsIn(clause, file).find(({ calls }) => calls.some((other) => precedes(file, other, call)))?.start;
   return start && { found: childOf(file, start), at: { path: file.path, range: start.callee } };
 }
+
+/** The starts that a clause leads to, each with the equal calls that do. */
+const startsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+  [...groupBy(callsIn(file, clause), ({ range }) => textOf(file, range)).values()].flatMap((calls) => {
+    const start = exprsRunBy(file, calls.slice(0, 1)).find((e): e is Call => isStart(e) && reuses(file, e));
+    return start ? { calls, start } : [];
+  }),
+);
 
 const normalStops: Flow<true> = {
   from: (_file, e) => tagOf(e) === 'stop' && /^(?:normal|shutdown)$/.test(atomOrTagOf(tupleItems(e)[1]) ?? ''),

@@ -6,7 +6,7 @@ import { type Clock, clockOf } from '../../../analysis/values/known-functions';
 import { allOrigins, type Origin, originsOf } from '../../../analysis/values/origins';
 import { isStatement } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, onceFor, parentOf, stepsUpFrom } from '../../../elixir/facts';
-import { type Binary, type Call, calledName, type Expr } from '../../../elixir/ir';
+import { type Binary, type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny, modulesThat } from '../../../libraries/functions';
 
 /** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
@@ -44,9 +44,9 @@ function addends(e: Expr): readonly Expr[] {
   return e.kind === 'binary' && e.operator === '+' ? [...addends(e.left), ...addends(e.right)] : [e];
 }
 
-export function comparisonsIn(file: FileFacts): readonly Comparison[] {
+export function comparisonsIn(file: FileFacts, within?: Expr): readonly Comparison[] {
   const found: Comparison[] = [];
-  for (const expr of file.exprs) {
+  for (const expr of within ? descendants(within) : file.exprs) {
     if (expr.kind === 'binary' && comparisons.has(expr.operator)) found.push({ expr, left: expr.left, right: expr.right });
     else if (expr.kind === 'call' && comparisonCalls.test(`${expr.module}.${expr.name}`)) {
       const [left, right] = expr.args;

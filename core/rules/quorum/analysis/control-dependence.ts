@@ -50,10 +50,13 @@ export const valuesIn = (pattern: Expr): readonly Expr[] => {
   return children(pattern).flatMap((part) => (isAtom(part, 'nil') ? [] : valuesIn(part)));
 };
 
-/** The statements that have to return before `e` runs. */
+/** The statements that have to return before `e` runs. Of a long block, those at its start and those just before `e`. */
 export const statementsBefore = (file: FileFacts, e: Expr): readonly Expr[] =>
-  [...stepsUpFrom(file, e)].flatMap(([above, below]) =>
-    before(above.kind === 'block' ? above.body : above.kind === 'with' ? above.steps : [], below),
-  );
+  [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
+    const all = before(above.kind === 'block' ? above.body : above.kind === 'with' ? above.steps : [], below);
+    return all.length > 2 * statementLimit ? [...all.slice(0, statementLimit), ...all.slice(-statementLimit)] : all;
+  });
+
+const statementLimit = 12;
 
 const before = (steps: readonly Expr[], own: Expr): readonly Expr[] => (steps.includes(own) ? steps.slice(0, steps.indexOf(own)) : steps);

@@ -2,7 +2,17 @@
 
 import { waysTo } from '../../../analysis/solver/ways';
 import { calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
-import { callsTo, exprsIn, firstFound, functionClauseOf, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import {
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  type FunctionClause,
+  firstFound,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+} from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
 import { claimsIn, writesRole } from './claims';
@@ -30,17 +40,26 @@ export function guardOfClaim(scope: Scope, claim: Expr, site = claim): Related |
 }
 
 /** A guard that limits a leader after its election: one that decides a step-down, or that is checked together with the role. */
-export function guardOfRole(scope: Scope, module: ModuleDef | undefined): Related | undefined {
+export const guardOfRole = (scope: Scope, module: ModuleDef | undefined): Related | undefined => module && roleGuardsIn(scope)(module);
+
+const roleGuardsIn = onceFor((scope: Scope) => onceFor((module: ModuleDef) => findGuardOfRole(scope, module)));
+
+const leadsToClaim = onceFor(({ clause }: FunctionClause, file: FileFacts): boolean => {
+  const run = new Set(exprsRunBy(file, [clause]));
+  return claimsIn(file).some((claim) => run.has(claim));
+});
+
+function findGuardOfRole(scope: Scope, module: ModuleDef): Related | undefined {
   const { file } = scope;
-  if (!module) return undefined;
   const writes = writesIn(module, file);
-  const places = writes.filter((write) => writesRole(file, module, write)).map(({ place }) => place);
+  const roles = new Map(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => [place.id, place]));
+  const places = [...roles.values()];
   const isOutsideElection = (e: Expr) => {
-    const clause = functionClauseOf(file, e)?.clause;
-    return clause !== undefined && !exprsRunBy(file, [clause]).some((each) => claimsIn(file).includes(each));
+    const clause = functionClauseOf(file, e);
+    return clause !== undefined && !leadsToClaim(clause, file);
   };
   const stepDowns = [
-    ...writes.flatMap(({ place, value }) => (value.kind === 'atom' && places.some(({ id }) => id === place.id) ? value : [])),
+    ...writes.flatMap(({ place, value }) => (value.kind === 'atom' && roles.has(place.id) ? value : [])),
     ...callsTo(file, [':global.unregister_name'], module),
   ];
   const reads = [

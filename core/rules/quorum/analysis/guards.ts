@@ -5,12 +5,21 @@ import { everyWay, inFile } from '../../../analysis/solver/ways';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
 import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
-import { branchEndsOf, branchesOf, calledFunction, resultsOf } from '../../../analysis/values/data-flow';
+import { branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import { each, everything, isWildcard, type Part, type Selectors } from '../../../analysis/values/flow/parts';
 import { hasWord } from '../../../analysis/values/name-words';
 import { isStatement } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, firstFound, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import {
+  ancestorsOf,
+  type FileFacts,
+  type FunctionDef,
+  firstFound,
+  functionClauseOf,
+  onceFor,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
 import { type Call, calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { Related } from '../../../lint/rule';
@@ -60,9 +69,11 @@ export const guards = defineFlow<Found>('guards', {
     if (path[0] === runs[0]) return gatesOf(file, e);
     if (path[0] === named[0]) return [];
     if (path[0] !== returns[0] && path[0] !== works[0]) return undefined;
-    if (/^Kernel\.(?:raise|exit|throw)$/.test(calledName(e))) return path[0] === returns[0] ? conditionsOf(file, e) : [];
+    if (fails(e)) return path[0] === returns[0] ? conditionsOf(file, e) : [];
+    const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
+    if (def && path[0] === returns[0] && !mayHoldUp(def, file)) return [];
     // The solver enters the functions of the project.
-    if (e.kind === 'call' && (calledFunction(file, e) || (e.module !== undefined && !isOfLibrary(e)))) return undefined;
+    if (def || (e.kind === 'call' && e.module !== undefined && !isOfLibrary(e))) return undefined;
     return path[0] === returns[0] ? awaitedBy(e) : workOf(e);
   },
   besides(file, e, path) {
@@ -83,6 +94,21 @@ function gatesOf(file: FileFacts, e: Expr): readonly Part[] {
   const runners = [...ancestorsOf(file, e)].flatMap((fn) => (fn.kind === 'fn' ? (parentOf(file, fn) ?? []) : []));
   return [...conditionsOf(file, e), ...each(statementsBefore(file, e), returns), ...each(runners, works)];
 }
+
+const fails = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
+
+/** Whether a function has anything that can keep it from returning. Most have not, and are not entered for each of their calls. */
+const mayHoldUp = onceFor(({ clauses }: FunctionDef, file: FileFacts): boolean =>
+  exprsRunBy(
+    file,
+    clauses.map(({ clause }) => clause.body),
+  ).some(
+    (e) =>
+      fails(e) ||
+      waitsForLock(file, e) ||
+      (e.kind === 'match' ? valuesIn(e.pattern).length > 0 : e.kind === 'call' && !calledFunction(file, e) && !isOfLibrary(e)),
+  ),
+);
 
 /** A statement returns if its assertion holds, and if its parts return. */
 function awaitedBy(e: Expr): readonly Part[] {

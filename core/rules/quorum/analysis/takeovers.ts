@@ -81,7 +81,10 @@ function staysLeader(file: FileFacts, site: Expr): boolean {
 /** What runs the function around `e`: its calls, or the messages for it that the module sends to itself. */
 export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
-  if (!clause) return [];
+  return clause ? causesOfClause(clause, file) : [];
+}
+
+const causesOfClause = onceFor((clause: FunctionClause, file: FileFacts): readonly Expr[] => {
   const [message, content] = clause.clause.patterns;
   if (isAtom(message, 'state_timeout') && content?.kind === 'atom') {
     return exprsIn(file, clause.def.module).filter(
@@ -97,7 +100,7 @@ export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
     const isSent = parent?.kind === 'call' ? /^(?:send|send_after|cast)$/.test(parent.name) : tagOf(parent) === 'continue';
     return parent && isSent ? parent : [];
   });
-}
+});
 
 /** Why the code runs, where the reason is that the leader seems to be gone, or that no better node is visible. */
 export function reasonOf(file: FileFacts, site: Expr): Expr | undefined {

@@ -4,7 +4,7 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { pathOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { callsTo, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { bothOrders, type Call, descendants, type Expr, tupleItems } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 import { rowWrittenBy } from './ets-columns';
@@ -18,17 +18,21 @@ export interface Claim {
 
 const reading = ['select', 'match', 'match_object', 'tab2list', 'lookup'].map((name) => `:ets.${name}`);
 
+/** How many of the reads before a write may be the one that it relies on. */
+const maxReads = 6;
+
 export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
   return callsTo(file, [':ets.insert/2', ':ets.update_element/3']).flatMap((write) => {
     const [clause, [table, given]] = [functionClauseOf(file, write), write.args];
     if (!clause || !table || !given) return [];
     const key = write.name === 'insert' ? tupleItems(definitionOf(file, given))[0] : given;
-    const asked = callsTo(file, reading, clause).find((read) => {
+    const reads = callsTo(file, reading, { ids: { start: clause.ids.start, end: write.id } }).slice(-maxReads);
+    const asked = reads.find((read) => {
       const [from, by] = read.args;
       if (!key || !from || !sameValue(file, from, table) || !precedes(file, read, write)) return false;
       if (!(read.name === 'lookup' && by ? sameValue(file, by, key) : dependsOn(file, key, read))) return false;
       const columns = rowWrittenBy(code, file, write)?.columns;
-      return statesAskedFor(file, read, write, exprsIn(file, clause)).some(([at, state]) => {
+      return statesAskedFor(file, read, write).some(([at, state]) => {
         const [old, value] = [constantOf(file, state), columns?.get(at)];
         // By its key a row is claimed only if it gets an owner, or if the caller learns who won.
         if (read.name === 'lookup' && constantOf(file, value) !== undefined && !tellsWinner(clause.clause.body)) return false;
@@ -42,7 +46,7 @@ export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
 type Test = readonly [column: number, value: Expr];
 
 /** What columns are compared with on the way to the write: in a match specification, a pattern or a condition. */
-function statesAskedFor(file: FileFacts, read: Call, write: Call, exprs: readonly Expr[]): readonly Test[] {
+function statesAskedFor(file: FileFacts, read: Call, write: Call): readonly Test[] {
   const [, given] = read.name === 'lookup' ? [] : read.args;
   const spec = given && definitionOf(file, given);
   const [head, guards] = spec?.kind === 'list' ? tupleItems(spec.items[0]) : [spec];
@@ -50,7 +54,8 @@ function statesAskedFor(file: FileFacts, read: Call, write: Call, exprs: readonl
   const ofSpec = tupleItems(head).map(
     (item, at): Test => [at, equalities.find(([, left]) => left && sameValue(file, left, item))?.[2] ?? item],
   );
-  const ofCode = exprs.flatMap((e): readonly Test[] => {
+  const between = [...exprsIn(file, { ids: { start: read.id, end: write.id } }), ...ancestorsOf(file, write)];
+  const ofCode = between.flatMap((e): readonly Test[] => {
     if (e.range.start > write.range.start) return [];
     if (e.kind === 'binary' && /^===?$/.test(e.operator))
       return bothOrders(e).flatMap(([column, value]): Test[] => {

@@ -3,7 +3,7 @@
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
 import { calledName, descendants, type Expr, pairsOf } from '../../../elixir/ir';
 
 /** A token bucket or an average: what was read is scaled, as in `(now - last) * rate`. */
@@ -33,16 +33,16 @@ function isChecked(file: FileFacts, { read, write }: LostUpdate): boolean {
 
 /** Whether one writer can drop what another has added: an item, an entry under the caller's key, or a field that only the other one sets. */
 export function losesEntries(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  const own = keysSet(file, update);
+  const own = keysSet(update, file);
   if (own.includes(undefined)) return ![...dependenciesOf(file, update.write.value)].some((e) => calledName(e) === 'Enum.take');
-  const others = all.filter(({ read, write }) => read.call !== update.read.call && sameOrAbsent(file, write.store, update.write.store));
-  return (
-    own.length > 0 && others.map((other) => keysSet(file, other)).some((keys) => keys.length > 0 && !keys.some((key) => own.includes(key)))
-  );
+  const setsOthers = (keys: typeof own): boolean => keys.length > 0 && !keys.some((key) => own.includes(key));
+  const isRival = (other: LostUpdate): boolean =>
+    other.read.call !== update.read.call && setsOthers(keysSet(other, file)) && sameOrAbsent(file, other.write.store, update.write.store);
+  return own.length > 0 && all.some(isRival);
 }
 
 /** The keys that an update sets in the collection that it has read; undefined for a computed key and for a new item. */
-function keysSet(file: FileFacts, { read, write }: LostUpdate): readonly (string | undefined)[] {
+const keysSet = onceFor(({ read, write }: LostUpdate, file: FileFacts): readonly (string | undefined)[] => {
   const isOld = (e: Expr | undefined): boolean => e !== undefined && dependsOn(file, e, read.call);
   const keysOf = (e: Expr) => (pairsOf(e).length > 0 ? pairsOf(e).map(({ key }) => constantOf(file, key)) : [undefined]);
   return [...dependenciesOf(file, write.value)].flatMap((e) => {
@@ -53,4 +53,4 @@ function keysSet(file: FileFacts, { read, write }: LostUpdate): readonly (string
     if (!given || !isOld(old)) return [];
     return calledName(e).endsWith('.merge') ? keysOf(definitionOf(file, given)) : [constantOf(file, given)];
   });
-}
+});
