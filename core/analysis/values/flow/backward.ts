@@ -367,7 +367,7 @@ class Tracer<Found> {
       if (position >= 0) ports.push({ kind: 'argument', module, name: def.name, arity, index: position });
     }
     for (const port of ports) passed.push(...partsAt(file, port, path)[0]);
-    if (passed.length > 2 * this.writers) return this.end('unknown', at);
+    if (passed.length > this.writers + 1) return this.end('unknown', at);
     const isSupplied = passed.some(([e]) => functionClauseOf(file, e)?.def !== def || e === defaultOf(def, index));
     for (const port of ports) this.end('parameter', at, [port, path], isSupplied);
     return passed;

@@ -154,7 +154,8 @@ function declarationOf(file: FileFacts, e: Expr): Found | undefined {
   return hasWord(name, /^(?:leases?|locks?|mutex|raft|etcd|consul|zookeeper)$/) ? { kind: 'lock', name } : undefined;
 }
 
-const isOfLibrary = (call: Call): boolean => plain.has(call.module ?? '') || libraryFunctionOf(call) !== undefined;
+const isOfLibrary = (call: Call): boolean =>
+  plain.has(call.module ?? '') || /^(?:Application|System|Node|Process)$/.test(call.module ?? '') || libraryFunctionOf(call) !== undefined;
 
 /** The nearest source of `guards` that counts. */
 export function guardAmong({ code, except = [] }: Scope, sources: readonly { found: Found; at: Place }[]): Related | undefined {

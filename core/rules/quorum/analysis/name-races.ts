@@ -3,7 +3,16 @@
 import { exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts, findFunction, functionClauseOf, type ModuleDef, parentOf } from '../../../elixir/facts';
+import {
+  callsTo,
+  type FileFacts,
+  findFunction,
+  firstFound,
+  functionClauseOf,
+  type ModuleDef,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
 import { type Call, type Expr, isUnderscored, tupleItems } from '../../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
 import { registrationsIn } from '../../../project/usage/cluster-names';
@@ -35,6 +44,8 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
   });
 }
 
+const runBy = onceFor((statement: Expr, file: FileFacts) => exprsRunBy(file, [statement]));
+
 /** Registrations whose result is dropped, each with the code after it in which the loser acts as the leader too. */
 export function uncheckedRacesIn(file: FileFacts): readonly { readonly registration: Call; readonly claim: Expr }[] {
   const looksUp = (e: Expr) => e.kind === 'call' && doesAny(e, 'finds processes');
@@ -42,13 +53,12 @@ export function uncheckedRacesIn(file: FileFacts): readonly { readonly registrat
     const parent = parentOf(file, call);
     const isDropped = isStatement(file, call) || (parent?.kind === 'match' && isUnderscored(parent.pattern));
     const after = isDropped && libraryFunctionOf(call)?.taken ? statementsAfter(file, statementOf(file, call)) : [];
-    const run = exprsRunBy(file, after);
     // A later lookup tells who won.
-    if (run.some(looksUp)) return [];
+    if (after.some((statement) => runBy(statement, file).some(looksUp))) return [];
     const results = after.slice(-1).flatMap(resultsOf);
     const followsLookup = conditionsOf(file, call).some(([condition]) => ingredientsOf(file, condition).some(looksUp));
     const claim =
-      run.find((e) => claimsIn(file).includes(e)) ??
+      firstFound(after, (statement) => runBy(statement, file).find((e) => claimsIn(file).includes(e))) ??
       results.find((result) => [result, ...tupleItems(result)].some((e) => isRole(file, e))) ??
       (followsLookup && call.args.some(mentionsRole) ? results[0] : undefined);
     return claim ? { registration: call, claim } : [];
