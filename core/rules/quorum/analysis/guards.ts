@@ -171,8 +171,10 @@ const guardOf = (scope: Scope, e: Expr, path: Selectors): Related | undefined =>
 
 /** The nearest guard, if every way along `next` meets one. */
 function onEveryWay(start: Expr, next: (e: Expr) => readonly Expr[], guardAt: (e: Expr) => Related | undefined): Related | undefined {
-  const { found } = everyWay(start, { callers: next, stopAt: (e) => (guardAt(e) ? true : undefined), limits: { hops: 12 } });
-  return found && guardAt(found);
+  const met = new Map<Expr, Related | undefined>();
+  const stopAt = (e: Expr) => met.set(e, guardAt(e)).get(e) && true;
+  const { found } = everyWay(start, { callers: next, stopAt, limits: { hops: 12 } });
+  return found && met.get(found);
 }
 
 /** The guard that decides whether `e` runs, in its function or on every way to it in the file. */

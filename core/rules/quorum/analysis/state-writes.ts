@@ -56,14 +56,18 @@ function stateReturnedBy(file: FileFacts, e: Expr): Expr | undefined {
 
 /** What the value may be, through branches, variables, and the functions of the file. */
 function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
-  return resultsOf(e).flatMap((result) => {
+  const known = valuesByHops(e);
+  const valuesOfResult = (result: Expr): readonly Expr[] => {
     if (hops === 0 || result.kind === 'atom' || (result.kind === 'variable' && comesOnlyFrom(file, result, 'this-node', 'self')))
-      return result;
+      return [result];
     const parameter = parameterBehind(file, result);
     const next = parameter ? argumentsPassedTo(file, parameter.clause.def, parameter.index) : definitionsOf(file, result);
-    return next.length > 0 ? next.flatMap((each) => valuesOf(file, each, hops - 1)) : result;
-  });
+    return next.length > 0 ? next.flatMap((each) => valuesOf(file, each, hops - 1)) : [result];
+  };
+  return (known[hops] ??= [...new Set(resultsOf(e).flatMap(valuesOfResult))]);
 }
+
+const valuesByHops = onceFor((_: Expr): (readonly Expr[])[] => []);
 
 /** What the callbacks call the state, or an item of it: `leader` of `handle_info(_, {leader, term})`. */
 export const namesOf = (module: ModuleDef, place: Place): readonly string[] =>
