@@ -1,9 +1,9 @@
 /** What a branch asks of Mix's environment and of the application's settings, as plain data. */
 
-import { bindingOf } from '../analysis/values/bindings';
-import { definitionOf, everyCallSeen, localCallsOf } from '../analysis/values/data-flow';
+import { parameterBehind } from '../analysis/values/bindings';
+import { clausesOf, definitionOf, onlyCallOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { lookUp, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
+import { lookUp, optionsOf, textOf, type Value, variableReadBy } from '../analysis/values/evaluation/value';
 import { type FileFacts, type FunctionDef, onceFor } from '../elixir/facts';
 import { type Case, type Clause, type Cond, calledName, type Expr } from '../elixir/ir';
 
@@ -59,8 +59,8 @@ const testsOfBranch = onceFor((branch: Case | Cond, file: FileFacts) =>
 
 /** The tests for the clauses of a function, by what its callers pass: `children(Mix.env())`. */
 export function testsOfFunction(file: FileFacts, def: FunctionDef): ReadonlyMap<Clause, BranchTest> {
-  const clauses = def.clauses.map(({ clause }) => clause);
-  const subjects = clauses.length > 1 ? clauses[0]?.patterns.map((_, at) => subjectOf(file, argumentOf(file, def, at))) : [];
+  const clauses = clausesOf(def);
+  const subjects = clauses.length > 1 ? clauses[0]?.patterns.map((_, at) => subjectOf(file, onlyCallOf(file, def)?.args[at])) : [];
   return testsOfClauses(file, clauses, subjects ?? []);
 }
 
@@ -115,16 +115,10 @@ function compared(subject: Subject | undefined, values: readonly Value[]): Branc
   return subject && among.length === values.length ? { subject, among } : undefined;
 }
 
-/** What the only call of a private function passes for a parameter. */
-function argumentOf(file: FileFacts, def: FunctionDef, index: number): Expr | undefined {
-  const calls = everyCallSeen(file, def) ? localCallsOf(file, def) : [];
-  return calls.length === 1 ? calls[0]?.args[index] : undefined;
-}
-
 function resolved(file: FileFacts, e: Expr): Expr {
   const made = definitionOf(file, e);
-  const source = bindingOf(file, made)?.source;
-  const given = source?.from === 'parameter' && source.path.length === 0 && argumentOf(file, source.clause.def, source.index);
+  const parameter = parameterBehind(file, made);
+  const given = parameter && onlyCallOf(file, parameter.clause.def)?.args[parameter.index];
   return given ? definitionOf(file, given) : made;
 }
 
@@ -145,5 +139,4 @@ function subjectOf(file: FileFacts, written: Expr | undefined): Subject | undefi
 }
 
 export const isEnvironment = (value: Value): boolean =>
-  value.kind === 'unknown' &&
-  (value.source?.kind === 'environment' || (value.source?.kind === 'variable' && value.source.name === 'MIX_ENV'));
+  (value.kind === 'unknown' && value.source?.kind === 'environment') || variableReadBy(value) === 'MIX_ENV';

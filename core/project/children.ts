@@ -1,7 +1,7 @@
 /** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
 
 import { branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
-import { type FileFacts, moduleOf, onceFor } from '../elixir/facts';
+import { type FileFacts, functionsIn, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, type Expr, keywordValue, type MapExpr, pairsOf, statementsOf, type Tuple, tupleItems } from '../elixir/ir';
 import { singletons, takesOver } from '../libraries/functions';
 import type { Range } from '../text/positions';
@@ -55,14 +55,10 @@ function starts(file: FileFacts): Work[] {
   for (const e of file.exprs) {
     if (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name)) work.push([e.value, 'list']);
   }
-  for (const module of file.modules) {
-    for (const def of module.functions) {
-      for (const { clause } of def.clauses) {
-        if (isName(def.name)) work.push([clause.body, 'list']);
-        // A module's own specification says how it is started, not that anyone does.
-        else if (def.name === 'child_spec' && !names(clause.body, module.name)) work.push([clause.body, 'child']);
-      }
-    }
+  for (const { def, clause } of functionsIn(file).flatMap(({ clauses }) => clauses)) {
+    if (isName(def.name)) work.push([clause.body, 'list']);
+    // A module's own specification says how it is started, not that anyone does.
+    else if (def.name === 'child_spec' && !names(clause.body, def.module.name)) work.push([clause.body, 'child']);
   }
   return work;
 }
@@ -74,10 +70,7 @@ function names(spec: Expr, module: string): boolean {
 }
 
 /** `Module` of `%{start: {Module, :start_link, []}}`. */
-function startedBy(spec: MapExpr): Expr | undefined {
-  const start = keywordValue(spec, 'start');
-  return tupleItems(start)[0];
-}
+const startedBy = (spec: MapExpr): Expr | undefined => tupleItems(keywordValue(spec, 'start'))[0];
 
 /** What an expression comes to, by its branches and names: the same in both readings. */
 function passed({ file, work }: Collector, e: Expr, as: Work[1]): boolean {
@@ -142,11 +135,8 @@ function child(to: Collector, e: Expr): void {
       return;
     case 'call': {
       const [first] = e.args;
-      if (isListCall(e)) {
-        to.work.push([e, 'list']);
-        return;
-      }
-      if (e.module === 'Supervisor' && e.name === 'child_spec') {
+      if (isListCall(e)) to.work.push([e, 'list']);
+      else if (e.module === 'Supervisor' && e.name === 'child_spec') {
         if (first) to.work.push([first, 'child']);
       } else if (e.name === 'child_spec' && e.module !== undefined) to.add(e.module, e.range);
       else if ((e.module === undefined || e.module === 'Supervisor.Spec') && (e.name === 'worker' || e.name === 'supervisor')) {

@@ -1,7 +1,7 @@
 /** Which files Mix compiles for production: `elixirc_paths`, and the `apps` of an umbrella. */
 
 import type { Code } from '../analysis/summaries/project-code';
-import { calledFunction } from '../analysis/values/data-flow';
+import { calledFunction, clausesOf } from '../analysis/values/data-flow';
 import { evaluate, evaluatorWhere } from '../analysis/values/evaluation/evaluate';
 import { lookUp, textOf, type Value } from '../analysis/values/evaluation/value';
 import { type FileFacts, functionsIn } from '../elixir/facts';
@@ -11,10 +11,11 @@ import type { Place } from '../text/positions';
 import { type BranchTest, isEnvironment, testAt, testOf, testsOfClauses } from './branch-tests';
 import { passesIn } from './environment';
 import type { App } from './project';
+import { appAt } from './project';
 
 /** The place in a `mix.exs` that leaves the file out of production. */
 export function leftOutBy(code: Code, apps: readonly App[], path: string): Place | undefined {
-  const app = apps.find(({ root }) => root !== '' && path.startsWith(`${root}/`)) ?? apps.find(({ root }) => root === '');
+  const app = appAt(apps, path);
   if (!app || !path.endsWith('.ex')) return undefined;
   const [umbrella] = app.root === '' ? [] : code.gatherIn('mix.exs', compiledIn);
   if (umbrella?.apps && !umbrella.apps.includes(app.name)) return umbrella;
@@ -68,7 +69,7 @@ function evaluatorIn(file: FileFacts, environment: string): (e: Expr) => Value {
     const [given] = def && e.kind === 'call' ? e.args.map((arg) => evaluate(file, arg)) : [];
     const selecting = given && (isEnvironment(given) ? environment : textOf(given));
     if (!def || selecting === undefined) return undefined;
-    const clauses = def.clauses.map(({ clause }) => clause);
+    const clauses = clausesOf(def);
     const tests = testsOfClauses(file, clauses, ['environment']);
     return bodyOf(clauses, (clause) => tests.get(clause), selecting);
   });

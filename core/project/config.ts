@@ -31,10 +31,9 @@ const importLimit = 200;
 /** The settings of one configuration file, in its order; the environment is that of its branches and of its name. */
 export function configIn(file: FileFacts): readonly ConfigEntry[] {
   const named = environmentsOfPath(file.path);
-  const entries: ConfigEntry[] = [];
-  for (const step of stepsOf(file))
-    if (step.kind === 'setting') entries.push(placed(step.entry, step.environments & named || step.environments));
-  return entries;
+  return stepsOf(file).flatMap((step) =>
+    step.kind === 'setting' ? placed(step.entry, step.environments & named || step.environments) : [],
+  );
 }
 
 /** A directory that Mix reads configuration for, relative to the project's root and without `/` at its end. */
@@ -172,17 +171,12 @@ const stepsOf = onceFor((file: FileFacts): readonly Step[] => {
   return made;
 });
 
-const importing = ['import_config', 'require_file', 'eval_file'] as const;
-
 function configCalls(file: FileFacts): readonly Call[] {
-  const found: Call[] = [];
-  const named = (key: string): void => {
-    for (const call of file.calls.get(key) ?? []) {
-      if (!call.receiver && (call.local || call.module !== undefined) && !moduleOf(file, call)?.name) found.push(call);
-    }
-  };
-  for (const module of ['?', 'Config', 'Mix.Config']) for (const name of ['config', 'import_config']) named(`${module}.${name}`);
-  if (/(?:^|\/)config\//.test(file.path)) for (const name of importing.slice(1)) named(`Code.${name}`);
+  const names = ['?', 'Config', 'Mix.Config'].flatMap((module) => [`${module}.config`, `${module}.import_config`]);
+  if (/(?:^|\/)config\//.test(file.path)) names.push('Code.require_file', 'Code.eval_file');
+  const found = names
+    .flatMap((name) => file.calls.get(name) ?? [])
+    .filter((call) => !call.receiver && (call.local || call.module !== undefined) && !moduleOf(file, call)?.name);
   return found.sort((a, b) => a.range.start - b.range.start);
 }
 

@@ -7,9 +7,9 @@ import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { textOf } from '../analysis/values/evaluation/value';
 import { isExempt, isLocalLock } from '../analysis/values/lock-arguments';
 import { callsTo, type FileFacts, groupBy } from '../elixir/facts';
-import { isAtom } from '../elixir/ir';
+import { keywordPair } from '../elixir/ir';
 import { functionsThat, namesOf, splitName } from '../libraries/functions';
-import { contains, type Place, type Range } from '../text/positions';
+import { contains, type Place } from '../text/positions';
 import { childrenIn } from './children';
 import { isInProduction } from './environment';
 import type { MixFacts } from './mix';
@@ -75,12 +75,10 @@ const signWords = new RegExp([...new Set([...distributed].flatMap(waysToWrite))]
 
 function signsIn(file: FileFacts): ProjectFacts['signs'] {
   if (isBeside(file.path)) return [];
-  const signs: ProjectFacts['signs'][number][] = [];
-  for (const [name, calls] of file.calls) {
+  return [...file.calls].flatMap(([name, calls]) => {
     const first = distributed.has(name) && calls.find((call) => !isLocalLock(file, call) && !isExempt(call));
-    if (first) signs.push({ what: name, path: file.path, range: first.callee });
-  }
-  return signs;
+    return first ? { what: name, path: file.path, range: first.callee } : [];
+  });
 }
 
 const voterStarts = functionsThat('starts voters');
@@ -88,28 +86,22 @@ const sizeWords = new RegExp([String.raw`\bhosts:`, ...namesOf(voterStarts)].joi
 
 function sizesIn(file: FileFacts): readonly Size[] {
   if (isBeside(file.path)) return [];
-  const sizes: Size[] = [];
-  const add = (named: { readonly nodes: readonly string[]; readonly range: Range } | undefined): void => {
+  const hosts = topologiesIn(file)
+    .filter(isInProduction)
+    .map((topology) => hostsOf(file, topology));
+  return [...hosts, ...callsTo(file, voterStarts).map((call) => membersOf(file, call))].flatMap((named) => {
     // Several nodes of one machine are how a cluster is tried out, not how it runs.
     const local = named?.nodes.every((node) => /@(?:localhost|127\.|::1|nohost)/.test(node));
-    if (named && named.nodes.length > 1 && !local) sizes.push({ size: named.nodes.length, path: file.path, range: named.range });
-  };
-  for (const topology of topologiesIn(file)) {
-    if (isInProduction(topology)) add(hostsOf(file, topology));
-  }
-  for (const call of callsTo(file, voterStarts)) add(membersOf(file, call));
-  return sizes;
+    return named && named.nodes.length > 1 && !local ? { size: named.nodes.length, path: file.path, range: named.range } : [];
+  });
 }
 
 /** Literal cookies of Distillery's `rel/config.exs`. */
-export function cookiesIn(file: FileFacts): MixFacts['cookies'] {
-  const cookies: { value: string; range: Range }[] = [];
-  for (const call of file.calls.get('?.set') ?? []) {
-    for (const argument of call.args) {
-      const pair = argument.kind === 'list' ? argument.items.find((i) => i.kind === 'pair' && isAtom(i.key, 'cookie')) : undefined;
-      const value = pair?.kind === 'pair' ? textOf(evaluate(file, pair.value)) : undefined;
-      if (pair && value !== undefined) cookies.push({ value, range: pair.range });
-    }
-  }
-  return cookies;
-}
+export const cookiesIn = (file: FileFacts): MixFacts['cookies'] =>
+  (file.calls.get('?.set') ?? [])
+    .flatMap(({ args }) => args)
+    .flatMap((argument) => {
+      const pair = argument.kind === 'list' ? keywordPair(argument, 'cookie') : undefined;
+      const value = pair && textOf(evaluate(file, pair.value));
+      return pair && value !== undefined ? { value, range: pair.range } : [];
+    });

@@ -41,6 +41,10 @@ export function environmentsOfPath(path: string): Environments {
   return roleOf(path) === 'test' ? 2 : everyEnvironment;
 }
 
+/** By the branches around it and the path of its file; beside other environments or alone. */
+export const runsInProduction = (file: FileFacts, e: Expr): boolean =>
+  (environmentsAt(file, e) & environmentsOfPath(file.path) & bitOf('prod')) !== 0;
+
 const masksIn = onceFor((_: FileFacts) => new Map<number, Environments>());
 
 /** The environments in which an expression of the file can run, by the branches around it. */

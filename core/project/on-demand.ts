@@ -65,12 +65,11 @@ const functionAround = (file: FileFacts, e: Expr): string => `${moduleOf(file, e
 function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
   if (spec.kind === 'alias') return { module: spec.name };
   if (spec.kind === 'tuple') {
-    const [module, argument] = spec.items;
-    return module?.kind === 'alias' && argument && spec.items.length === 2 ? { module: module.name, argument: argument.range } : undefined;
+    const [module, argument] = tupleItems(spec, 2);
+    return module?.kind === 'alias' && argument ? { module: module.name, argument: argument.range } : undefined;
   }
   if (spec.kind === 'map') {
-    const start = keywordValue(spec, 'start');
-    const [module, , given] = tupleItems(start);
+    const [module, , given] = tupleItems(keywordValue(spec, 'start'));
     const argument = given?.kind === 'list' ? given.items[0] : undefined;
     return module?.kind === 'alias'
       ? { module: module.name, ...(argument && { argument: argument.range }), ...restartIn(spec) }

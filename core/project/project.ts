@@ -142,3 +142,7 @@ export function isBefore(project: Pick<ProjectFacts, 'dependencies'> | undefined
 export function isUnreleased(project: ProjectFacts | undefined, name: string): boolean {
   return project?.dependencies.get(name)?.unreleased === true;
 }
+
+/** The application of the project that a file belongs to. */
+export const appAt = (apps: readonly App[], path: string): App | undefined =>
+  apps.find(({ root }) => root !== '' && path.startsWith(`${root}/`)) ?? apps.find(({ root }) => root === '');

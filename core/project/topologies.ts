@@ -1,10 +1,11 @@
 /** libcluster's topologies in one file, wherever they stand: configuration, a variable, an attribute, a child of a supervisor. */
 
 import { roleOf } from '../analysis/sources/file-role';
+import { clausesOf } from '../analysis/values/data-flow';
 import { evaluate } from '../analysis/values/evaluation/evaluate';
-import { entriesOf, type ListValue, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
-import { ancestorsOf, collect, type FileFacts, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
-import { type Call, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
+import { entriesOf, type ListValue, optionsOf, textOf, type Value, variableReadBy } from '../analysis/values/evaluation/value';
+import { ancestorsOf, collect, enclosing, type FileFacts, functionsIn, onceFor, parentOf, textOf as textAt } from '../elixir/facts';
+import { type Call, conditionOf, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
 import type { Range } from '../text/positions';
@@ -25,13 +26,13 @@ export interface TopologyExpr {
   readonly pairs: readonly Pair[];
   /** There may be more options than `pairs`. */
   readonly open: boolean;
-  readonly strategy?: Pair;
+  readonly strategy: Pair | undefined;
   /** Full name of the strategy's module, where it is known. */
   readonly strategyName?: string;
-  readonly config?: Pair;
-  readonly connect?: Pair;
-  readonly disconnect?: Pair;
-  readonly listNodes?: Pair;
+  readonly config: Pair | undefined;
+  readonly connect: Pair | undefined;
+  readonly disconnect: Pair | undefined;
+  readonly listNodes: Pair | undefined;
   readonly environment?: Environment;
 }
 
@@ -81,16 +82,9 @@ export function isUnreadAt(file: string, isOfLibcluster: boolean, project: Proje
 
 /** Whether a variable of the environment decides about the topology: whoever sets that one sets the names as well. */
 export function isSwitchedOn(file: FileFacts, { options }: Pick<TopologyExpr, 'options'>): boolean {
-  return [...ancestorsOf(file, options)].some((e) => {
-    const condition = e.kind === 'if' ? e.condition : e.kind === 'case' ? e.subject : undefined;
-    return condition !== undefined && [...descendants(condition)].some((part) => isVariable(file, part));
-  });
+  const parts = [...ancestorsOf(file, options)].flatMap((e) => conditionOf(e) ?? []).flatMap((condition) => [...descendants(condition)]);
+  return parts.some((e) => (e.kind === 'variable' || e.kind === 'call') && variableReadBy(evaluate(file, e)) !== undefined);
 }
-
-const isVariable = (file: FileFacts, e: Expr): boolean => {
-  const value = e.kind === 'variable' || e.kind === 'call' ? evaluate(file, e) : undefined;
-  return value?.kind === 'unknown' && value.source?.kind === 'variable';
-};
 
 interface Collector {
   readonly file: FileFacts;
@@ -120,9 +114,7 @@ function supervised(to: Collector): void {
     for (const call of to.file.calls.get(`${libcluster.supervisor}.${name}`) ?? []) add(call.args[0]);
   }
   if (!to.file.text.includes(libcluster.supervisor) && !to.file.text.includes(`alias ${libcluster.namespace}`)) return;
-  for (const e of to.file.exprs) {
-    if (e.kind === 'tuple' && e.items.length === 2 && isAlias(e.items[0], libcluster.supervisor)) add(e.items[1]);
-  }
+  for (const [module, argument] of to.file.exprs.map((e) => tupleItems(e, 2))) if (isAlias(module, libcluster.supervisor)) add(argument);
 }
 
 /** A variable, attribute or function that is called topologies. */
@@ -134,11 +126,9 @@ function named(to: Collector): void {
       addAll(to, evaluate(to.file, e.value), everyEnvironment, true);
     else if (e.kind === 'attribute-write' && isName(e.name)) addAll(to, evaluate(to.file, e.value), everyEnvironment, true);
   }
-  for (const module of to.file.modules) {
-    for (const def of module.functions) {
-      if (!isName(def.name) || (def.kind !== 'def' && def.kind !== 'defp')) continue;
-      for (const { clause } of def.clauses) addAll(to, evaluate(to.file, clause.body), everyEnvironment, true);
-    }
+  for (const def of functionsIn(to.file)) {
+    if (!isName(def.name) || (def.kind !== 'def' && def.kind !== 'defp')) continue;
+    for (const { body } of clausesOf(def)) addAll(to, evaluate(to.file, body), everyEnvironment, true);
   }
 }
 
@@ -235,19 +225,18 @@ function add(to: Collector, name: Name, options: ListValue, reached: Environment
   const module = strategy && evaluate(to.file, strategy.value);
   const inside = environmentsAt(to.file, options.expr) & reached & to.named;
   const environment = environmentOf(inside || to.named);
-  const listNodes = pairOf('list_nodes');
-  const [config, connect, disconnect] = [pairOf('config'), pairOf('connect'), pairOf('disconnect')];
+
   to.topologies.set(id, {
     ...name,
     options: options.expr,
     pairs,
     open: options.open || pairs.length < options.items.length,
-    ...(strategy && { strategy }),
+    strategy,
     ...(module?.kind === 'module' && { strategyName: module.name }),
-    ...(config && { config }),
-    ...(connect && { connect }),
-    ...(disconnect && { disconnect }),
-    ...(listNodes && { listNodes }),
+    config: pairOf('config'),
+    connect: pairOf('connect'),
+    disconnect: pairOf('disconnect'),
+    listNodes: pairOf('list_nodes'),
     ...(environment && { environment }),
   });
 }
@@ -255,11 +244,9 @@ function add(to: Collector, name: Name, options: ListValue, reached: Environment
 /** The number of nodes that literal configuration names: the hosts of `Cluster.Strategy.Epmd`; undefined where they are not all known. */
 export function hostsOf(file: FileFacts, topology: TopologyExpr): { readonly nodes: readonly string[]; readonly range: Range } | undefined {
   if (!libcluster.byHosts.test(topology.strategyName ?? '') || !topology.config) return undefined;
-  const config = evaluate(file, topology.config.value);
-  const entry = entriesOf(config)?.find((e) => e.name === 'hosts');
-  if (entry?.value.kind !== 'list' || entry.value.open) return undefined;
-  const nodes = entry.value.items.map((item) => nodeOf(file, item));
-  return nodes.includes(undefined) ? undefined : { nodes: nodes as string[], range: entry.value.expr.range };
+  const hosts = entriesOf(evaluate(file, topology.config.value))?.find(({ name }) => name === 'hosts')?.value;
+  const nodes = hosts?.kind === 'list' && !hosts.open ? hosts.items.map((item) => nodeOf(file, item)) : [undefined];
+  return hosts && nodes.every((node) => node !== undefined) ? { nodes, range: hosts.expr.range } : undefined;
 }
 
 /** The members of a `:ra` cluster that a call names one by one: `[{:kv, :"a@host"}, …]`. */
@@ -285,7 +272,6 @@ function nodeOf(file: FileFacts, value: Value): string | undefined {
 /** For each child spec of libcluster's supervisor in a file, whether it is listed without a condition, so that every deployment starts it. */
 export const discoveryStartsIn = (file: FileFacts): readonly boolean[] =>
   collect(file.exprs, (e) => {
-    const [module] = tupleItems(e);
-    if (module?.kind !== 'alias' || module.name !== libcluster.supervisor) return [];
-    return parentOf(file, e)?.kind === 'list' && ![...ancestorsOf(file, e)].some(({ kind }) => /^(?:if|case|cond)$/.test(kind));
+    if (!isAlias(tupleItems(e)[0], libcluster.supervisor)) return [];
+    return parentOf(file, e)?.kind === 'list' && !enclosing(file, e, 'if', 'case', 'cond');
   });

@@ -81,6 +81,8 @@ export function branchesOf(e: Expr): readonly Expr[] {
   return e.kind === 'case' || e.kind === 'cond' ? e.clauses.map(({ body }) => body) : [];
 }
 
+export const clausesOf = (def: FunctionDef | undefined): readonly Clause[] => def?.clauses.map(({ clause }) => clause) ?? [];
+
 /** What its clauses return. */
 export const resultsOfFunction = (def: FunctionDef | undefined): readonly Expr[] =>
   def?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
@@ -116,8 +118,9 @@ export function clausesCalledBy(file: FileFacts, e: Expr): readonly Clause[] {
   const def = e.kind === 'call' ? calledFunction(file, e) : undefined;
   if (e.kind !== 'call' || !def) return [];
   const differs = (pattern: Expr, given?: Expr) => pattern.kind === 'atom' && given?.kind === 'atom' && pattern.value !== given.value;
-  const clauses = def.clauses.map(({ clause }) => clause);
-  return clauses.filter(({ patterns }) => patterns.length !== e.args.length || !patterns.some((each, at) => differs(each, e.args[at])));
+  return clausesOf(def).filter(
+    ({ patterns }) => patterns.length !== e.args.length || !patterns.some((each, at) => differs(each, e.args[at])),
+  );
 }
 
 /** Whether every call of the function is seen: it is private, and no one holds a reference to it. */
@@ -292,8 +295,7 @@ export function inputsOf(file: FileFacts, e: Expr): readonly Expr[] {
   }
 }
 
-function sourcesOf(binding: Binding): readonly Expr[] {
-  const { source } = binding;
+function sourcesOf({ source }: Binding): readonly Expr[] {
   if (source.from === 'value' || source.from === 'element') {
     // Of a literal constructor only the part that is bound counts.
     const part = source.from === 'value' ? partOf(source.expr, source.path) : undefined;

@@ -5,28 +5,17 @@ import { descendants, type Expr } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 
 /** The words of every name in an expression, in lower case: `Enum.count(state.granted_votes)` → count, state, granted, votes. */
-export function wordsOf(...exprs: readonly Expr[]): ReadonlySet<string> {
-  const words = new Set<string>();
-  for (const root of exprs) {
-    for (const e of descendants(root)) {
-      step();
-      if (e.kind === 'variable' || e.kind === 'field' || e.kind === 'attribute' || e.kind === 'alias' || e.kind === 'capture') {
-        addWords(words, e.name);
-      } else if (e.kind === 'call') {
-        addWords(words, e.name);
-        if (e.module !== undefined && !/^(?:Kernel|Enum|Map|MapSet|List|Keyword)$/.test(e.module)) addWords(words, e.module);
-      } else if (e.kind === 'atom') addWords(words, e.value);
-    }
-  }
-  return words;
+export const wordsOf = (...exprs: readonly Expr[]): ReadonlySet<string> =>
+  new Set(exprs.flatMap((root) => [...descendants(root)].flatMap(namesIn)).flatMap(wordsIn));
+
+function namesIn(e: Expr): readonly string[] {
+  step();
+  if (e.kind === 'call') return /^(?:Kernel|Enum|Map|MapSet|List|Keyword)$/.test(e.module ?? '') ? [e.name] : [e.name, e.module ?? ''];
+  return e.kind === 'atom' ? [e.value] : 'name' in e && /^(?:variable|field|attribute|alias|capture)$/.test(e.kind) ? [e.name] : [];
 }
 
 /** The words of the function in which an expression stands. */
 export const functionWords = (file: FileFacts, e: Expr): ReadonlySet<string> => new Set(wordsIn(functionClauseOf(file, e)?.def.name ?? ''));
-
-function addWords(words: Set<string>, name: string): void {
-  for (const word of wordsIn(name)) words.add(word);
-}
 
 /** The words of a name, in lower case: `grantedVotes`, `granted_votes?` → granted, votes. */
 export function wordsIn(name: string): readonly string[] {

@@ -27,7 +27,7 @@ function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonl
       return [...holder.steps.slice(holder.steps.indexOf(parent) + 1), holder.body];
     }
     case 'if':
-      return parent.condition === answer && isFalsy ? presentOnly([parent.alternative]) : [];
+      return parent.condition === answer && isFalsy ? [parent.alternative ?? []].flat() : [];
     case 'binary': {
       if (parent.operator === '||' && parent.left === answer && isFalsy) return [parent.right];
       const other = parent.left === answer ? parent.right : parent.left;
@@ -46,11 +46,8 @@ function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonl
 function branchesOfTest(file: FileFacts, test: Expr, operator: string): readonly Expr[] {
   const holder = parentOf(file, test);
   if (holder?.kind !== 'if' || holder.condition !== test) return [];
-  if (operator === '==' || operator === '===') return presentOnly([holder.consequent]);
-  return operator === '!=' || operator === '!==' ? presentOnly([holder.alternative]) : [];
+  return /^[=!]==?$/.test(operator) ? [(operator.startsWith('=') ? holder.consequent : holder.alternative) ?? []].flat() : [];
 }
-
-const presentOnly = (parts: readonly (Expr | undefined)[]): readonly Expr[] => parts.filter((part) => part !== undefined);
 
 function isAbsent(pattern: Expr, absent: Lookup['absent']): boolean {
   // Old versions of a registry may answer `:undefined`.

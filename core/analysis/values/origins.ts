@@ -178,14 +178,12 @@ function binaryOrigins(file: FileFacts, operator: string, left: Expr, right: Exp
   }
 }
 
-const isClock = (o: Origin): boolean => o.kind === 'clock';
+const isClock = (o: Origin) => o.kind === 'clock';
 const isOne = (e: Expr): boolean => e.kind === 'integer' && e.value === 1;
 
 function clockDifference(a: readonly Origin[], b: readonly Origin[], e: Expr): readonly Origin[] {
-  const left = a.find(isClock);
-  const right = b.find(isClock);
-  if (left?.kind === 'clock' && right?.kind === 'clock')
-    return left.clock === right.clock ? [{ kind: 'duration', clock: left.clock, at: e }] : unknown;
+  const [left, right] = [a.find(isClock), b.find(isClock)];
+  if (left && right) return left.clock === right.clock ? [{ kind: 'duration', clock: left.clock, at: e }] : unknown;
   return left && allOrigins(b, (o) => o.kind === 'constant' || o.kind === 'setting') ? marked(a, 'clock', { shifted: true }) : unknown;
 }
 

@@ -63,11 +63,10 @@ export function clauseMatches(
   if (!pattern) return undefined;
   const shape = shapeOf(pattern);
   if (!overlap(shape, value) || (guard && fails(guard, new Map(variablesOf(pattern, value))))) return false;
-  return (!guard && (matchesAll(pattern) || (shape !== undefined && shape === value))) || undefined;
+  return (
+    (!guard && (wholePatterns(pattern).every(({ kind }) => kind === 'variable') || (shape !== undefined && shape === value))) || undefined
+  );
 }
-
-const matchesAll = (pattern: Expr): boolean =>
-  pattern.kind === 'match' ? matchesAll(pattern.pattern) && matchesAll(pattern.value) : pattern.kind === 'variable';
 
 function variablesOf(pattern: Expr, value: Shape): readonly (readonly [string, Shape])[] {
   if (pattern.kind === 'match') return [...variablesOf(pattern.pattern, value), ...variablesOf(pattern.value, value)];
@@ -99,7 +98,11 @@ export const clauseMatching = (def: FunctionDef | undefined, message: Shape): Fu
   def?.clauses.find(({ clause }) => clauseMatches(clause, message) !== false);
 
 /** Whether a pattern names the tag: `{:badrpc, reason}`. */
-export function namesTag(pattern: Expr, tag: string): boolean {
-  if (pattern.kind === 'match') return namesTag(pattern.pattern, tag) || namesTag(pattern.value, tag);
-  return tagOf(pattern) === tag;
-}
+export const namesTag = (pattern: Expr, tag: string): boolean => wholePatterns(pattern).some((side) => tagOf(side) === tag);
+
+/** The patterns that match the whole value: both sides of `%{} = state`. */
+const wholePatterns = (pattern: Expr): readonly Expr[] =>
+  pattern.kind === 'match' ? [pattern.pattern, pattern.value].flatMap(wholePatterns) : [pattern];
+
+/** The variables to which a pattern binds the whole value. */
+export const variablesNaming = (pattern: Expr | undefined) => (pattern ? wholePatterns(pattern) : []).filter((e) => e.kind === 'variable');

@@ -1,12 +1,12 @@
 import type { FileFacts } from '../../elixir/facts';
 import { formationOf } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
+import { appAt } from '../../project/project';
 import { tabStop } from '../suggestion';
 
 /** The OTP application of a file as an atom; a tab stop where it is not known. */
 export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): string {
-  const apps = project?.apps.filter(({ root }) => root === '' || file.path.startsWith(`${root}/`)) ?? [];
-  const app = apps.find(({ root }) => root !== '') ?? apps[0];
+  const app = appAt(project?.apps ?? [], file.path);
   return app ? `:${app.name}` : tabStop(':my_app');
 }
 

@@ -4,9 +4,9 @@ import { byUse, waysTo } from '../../analysis/solver/ways';
 import { isBeside } from '../../analysis/sources/file-role';
 import { definitionsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { textOf as literalOf, type Value } from '../../analysis/values/evaluation/value';
+import { textOf as literalOf, type UnknownValue, variableReadBy } from '../../analysis/values/evaluation/value';
 import { collect, type FileFacts, functionClauseOf, stepsUpFrom, textOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isVariable, tupleItems } from '../../elixir/ir';
+import { type Call, descendants, type Expr, isAlias, isVariable, tupleItems } from '../../elixir/ir';
 import { supervisor } from '../../libraries/libcluster';
 import { code } from '../../text/markdown';
 import { bitOf, environmentsAt } from '../environment';
@@ -108,18 +108,17 @@ function truthFor(variable: string, e: Expr): boolean | undefined {
 
 function variableIn(file: FileFacts, subject: Expr): { readonly name: string; readonly fallback?: string } | undefined {
   const parts = [subject, ...definitionsOf(file, subject)].flatMap((e) => [e, ...descendants(e)]);
-  const values = parts.map((e): Value => evaluate(file, e)).filter((each) => each.kind === 'unknown' && each.source?.kind === 'variable');
-  const value = values.find((each) => each.kind === 'unknown' && each.fallback) ?? values[0];
-  if (value?.kind !== 'unknown' || value.source?.kind !== 'variable') return undefined;
-  const fallback = literalOf(value.fallback);
-  return { name: value.source.name, ...(fallback !== undefined && { fallback }) };
+  const values = parts.map((e) => evaluate(file, e)).filter((each): each is UnknownValue => variableReadBy(each) !== undefined);
+  const value = values.find(({ fallback }) => fallback) ?? values[0];
+  const [name, fallback] = [variableReadBy(value), literalOf(value?.fallback)];
+  return name === undefined ? undefined : { name, ...(fallback !== undefined && { fallback }) };
 }
 
 /** For each child spec of libcluster's supervisor, the condition under which it starts a configured topology. */
 export const startConditionsIn = (file: FileFacts): readonly { readonly condition?: Condition }[] =>
   collect(file.exprs, (e) => {
     const [module, argument] = tupleItems(e);
-    if (module?.kind !== 'alias' || module.name !== supervisor || isBeside(file.path)) return [];
+    if (!isAlias(module, supervisor) || isBeside(file.path)) return [];
     if (!(environmentsAt(file, e) & bitOf('prod'))) return [];
     const first = argument?.kind === 'list' ? argument.items[0] : undefined;
     const isFiltered = (first ? [first, ...definitionsOf(file, first)] : []).some(

@@ -3,13 +3,14 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { ingredientsOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn as writtenOptionsIn } from '../../analysis/values/evaluation/evaluate';
-import { entriesOf, isNil, optionsOf, textOf, type Value } from '../../analysis/values/evaluation/value';
+import { entriesOf, isNil, optionsOf, textOf, type Value, variableReadBy } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, parentOf, textOf as sourceOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { conditionOf as subjectOf } from '../../elixir/ir';
 import { dnsCluster, flame } from '../../libraries/discovery';
 import { application } from '../../libraries/libcluster';
 import type { Place, Range } from '../../text/positions';
-import { environmentNames, environmentsAt, environmentsOfPath } from '../environment';
+import { runsInProduction } from '../environment';
 import type { ConfigEntry } from '../project';
 import { startsIn } from '../sites';
 import { hostsOf, isOfLibcluster, isSwitchedOn, topologiesIn } from '../topologies';
@@ -77,9 +78,6 @@ function optionsIn(file: FileFacts, list: Expr | undefined): Pick<DiscoverySite,
   };
 }
 
-const runsInProduction = (file: FileFacts, e: Expr): boolean =>
-  environmentNames(environmentsAt(file, e) & environmentsOfPath(file.path)).includes('prod');
-
 export const discoverySitesIn = (file: FileFacts): readonly DiscoverySite[] => [
   ...topologySites(file),
   ...dnsClusterSites(file),
@@ -88,14 +86,11 @@ export const discoverySitesIn = (file: FileFacts): readonly DiscoverySite[] => [
 
 function isConditional(file: FileFacts, e: Expr): boolean {
   const isOnEnvironment = (condition: Expr): boolean => /config_env|Mix\.env|\benv\b/.test(sourceOf(file, condition.range));
-  const inBranch = [...ancestorsOf(file, e)].some(
-    (each) =>
-      each.kind === 'cond' ||
-      (each.kind === 'fn' && each.clauses.length > 1) ||
-      (each.kind === 'if' && !isOnEnvironment(each.condition)) ||
-      (each.kind === 'case' && !isOnEnvironment(each.subject)),
-  );
-  return inBranch || (functionClauseOf(file, e)?.def.clauses.length ?? 0) > 1;
+  const isBranch = (each: Expr): boolean => {
+    const subject = subjectOf(each);
+    return subject ? !isOnEnvironment(subject) : each.kind === 'cond' || (each.kind === 'fn' && each.clauses.length > 1);
+  };
+  return [...ancestorsOf(file, e)].some(isBranch) || (functionClauseOf(file, e)?.def.clauses.length ?? 0) > 1;
 }
 
 function conditionAt(file: FileFacts, e: Expr): Pick<DiscoverySite, 'condition'> {
@@ -120,9 +115,9 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
 }
 
 function variableBehind(file: FileFacts, hosts: Expr | undefined): Pick<DiscoverySite, 'hostsVariable'> {
-  const reads = (hosts ? ingredientsOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
-  const value = reads[0] && reads.length === 1 ? evaluate(file, reads[0]) : undefined;
-  return value?.kind === 'unknown' && value.source?.kind === 'variable' ? { hostsVariable: value.source.name } : {};
+  const [read, other] = (hosts ? ingredientsOf(file, hosts) : []).filter((e) => e.kind === 'call' && e.module === 'System');
+  const hostsVariable = read && !other ? variableReadBy(evaluate(file, read)) : undefined;
+  return hostsVariable === undefined ? {} : { hostsVariable };
 }
 
 function topologySites(file: FileFacts): readonly DiscoverySite[] {

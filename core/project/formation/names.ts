@@ -1,6 +1,6 @@
 /** Whether the name of a node is valid, and is the one that discovery connects to. */
 
-import { textOf } from '../../analysis/values/evaluation/value';
+import { textOf, variableReadBy } from '../../analysis/values/evaluation/value';
 import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
 import { isForTrial } from '../manifests';
@@ -398,10 +398,8 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
   const entry = settingOf(project.config, 'mnesia', ['dir']);
   const flag = node.start.flag('-mnesia dir');
   const value = entry?.evaluated;
-  const variable =
-    value?.kind === 'unknown' && value.source?.kind === 'variable'
-      ? literalOf(withDefaults(node.start.lookUp(value.source.name)))
-      : undefined;
+  const read = variableReadBy(value);
+  const variable = read && literalOf(withDefaults(node.start.lookUp(read)));
   const directory = flag
     ? literalOf(flag.value)?.replace(/["']/g, '')
     : variable || textOf(value?.kind === 'unknown' ? value.fallback : value);

@@ -1,9 +1,9 @@
 /** What a `start_link` answers when another process has the name already. */
 
-import { bindingOf } from '../../analysis/values/bindings';
+import { usesVariableBoundIn } from '../../analysis/values/bindings';
 import { clausesCalledBy, definitionOf, resultsOf } from '../../analysis/values/data-flow';
 import { mayMatch } from '../../analysis/values/pattern-matching';
-import { type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
+import { ancestorsOf, type FileFacts, type FunctionClause, firstFound, parentOf } from '../../elixir/facts';
 import { type Call, type Clause, type Expr, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 
 /** `error`: `{:error, {:already_started, pid}}` as it comes; `foreign`: `{:ok, pid}` with the pid of the other process. */
@@ -20,28 +20,22 @@ export function answerWhenTaken(file: FileFacts, clause: FunctionClause, start: 
   const parent = parentOf(file, start);
   // `{:ok, pid} = start` raises, and `with {:ok, pid} <- start` hands the error on.
   if (parent?.kind === 'match' && parent.pattern.kind === 'tuple')
-    return isSuccess(parent.pattern) ? { kind: 'error', at: start } : undefined;
+    return tagOf(parent.pattern) === 'ok' ? { kind: 'error', at: start } : undefined;
   if (parent?.kind === 'arrow') {
     const by = parentOf(file, parent);
-    if (by?.kind !== 'with' || !isSuccess(parent.pattern)) return undefined;
+    if (by?.kind !== 'with' || tagOf(parent.pattern) !== 'ok') return undefined;
     return by.otherwise.length === 0 ? { kind: 'error', at: start } : answerOf(file, by.otherwise);
   }
-  for (const result of results) {
-    const clauses = branchesOn(file, result, start);
-    if (clauses) return answerOf(file, clauses);
-  }
-  return undefined;
+  const clauses = firstFound(results, (result) => branchesOn(file, result, start));
+  return clauses && answerOf(file, clauses);
 }
 
 /** The clauses that take the answer of `start`, of a `case` around the result or of a function that it is handed to. */
 function branchesOn(file: FileFacts, result: Expr, start: Call): readonly Clause[] | undefined {
-  if (result.kind === 'call' && result.args[0] && definitionOf(file, result.args[0]) === start) {
-    return clausesCalledBy(file, result);
-  }
-  for (let at = parentOf(file, result); at; at = parentOf(file, at)) {
-    if (at.kind === 'case' && definitionOf(file, at.subject) === start) return at.clauses;
-  }
-  return undefined;
+  if (result.kind === 'call' && result.args[0] && definitionOf(file, result.args[0]) === start) return clausesCalledBy(file, result);
+  return firstFound(ancestorsOf(file, result), (at) =>
+    at.kind === 'case' && definitionOf(file, at.subject) === start ? at.clauses : undefined,
+  );
 }
 
 function answerOf(file: FileFacts, clauses: readonly Clause[]): TakenAnswer | undefined {
@@ -56,12 +50,5 @@ function answerOf(file: FileFacts, clauses: readonly Clause[]): TakenAnswer | un
   return answers.every((answer) => answer?.kind === answers[0]?.kind) ? answers[0] : undefined;
 }
 
-const isBoundIn = (file: FileFacts, e: Expr & { readonly kind: 'variable' }, clause: Clause): boolean =>
-  clause.patterns.some((pattern) => {
-    const at = bindingOf(file, e)?.at;
-    return at !== undefined && pattern.range.start <= at.range.start && at.range.end <= pattern.range.end;
-  });
-
-function isSuccess(pattern: Expr): boolean {
-  return tagOf(pattern) === 'ok';
-}
+const isBoundIn = (file: FileFacts, e: Expr, { patterns }: Clause): boolean =>
+  patterns.some(({ range }) => usesVariableBoundIn(file, e, range));

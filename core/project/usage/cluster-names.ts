@@ -4,14 +4,13 @@ import { type Callee, calleeOf, described, perFunction, perModule } from '../../
 import type { Code } from '../../analysis/summaries/project-code';
 import { callBehind } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
-import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { definitionOf, resultsOfFunction } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { namesProcess } from '../../analysis/values/name-words';
-import { originsOf } from '../../analysis/values/origins';
+import { mayComeFrom, originsOf } from '../../analysis/values/origins';
 import {
   callsIn,
   callsTo,
-  exprsIn,
   type FileFacts,
   type FunctionClause,
   functionClauseOf,
@@ -71,8 +70,8 @@ function defaultOf(e: Expr): Expr | undefined {
 }
 
 const madeNamesIn = (file: FileFacts) =>
-  perFunction(file, ({ clauses }): MadeName | undefined => {
-    const [result, ...more] = clauses.flatMap(({ clause }) => resultsOf(clause.body));
+  perFunction(file, (def): MadeName | undefined => {
+    const [result, ...more] = resultsOfFunction(def);
     const made = result && more.length === 0 && clusterNameOf(file, result);
     if (!made) return undefined;
     const { registry, term, at } = made;
@@ -81,11 +80,10 @@ const madeNamesIn = (file: FileFacts) =>
 
 /** Whether the name holds something that no other node has. */
 export function isOfThisNode(file: FileFacts, { term, made }: ClusterName): boolean {
-  const isOwn = (part: Expr) => originsOf(file, part).some(({ kind }) => /^(?:this-node|self|reference)$/.test(kind));
-  return made?.isOfThisNode ?? containedIn(file, term).some(isOwn);
+  return made?.isOfThisNode ?? containedIn(file, term).some((part) => mayComeFrom(file, part, 'this-node', 'self', 'reference'));
 }
 
-function writtenName(at: Expr & { readonly kind: 'tuple' }): ClusterName | undefined {
+export function writtenName(at: Expr & { readonly kind: 'tuple' }): ClusterName | undefined {
   const [tag, second, third] = at.items;
   if (tag?.kind !== 'atom' || !second) return undefined;
   if (tag.value === 'global' && at.items.length === 2) return { registry: ':global', term: second, at };
@@ -144,13 +142,11 @@ export interface NamedStart {
 /** The named starts of the file's modules, in the order of the text. */
 export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly NamedStart[] {
   const found: NamedStart[] = [];
-  for (const [, calls] of file.calls) {
-    for (const call of calls) {
-      const clause = /^start/.test(call.name) ? functionClauseOf(file, call) : undefined;
-      const name = clause?.def.name === 'start_link' ? nameOfStart(file, call, project) : undefined;
-      const taken = clause && name && answerWhenTaken(file, clause, call);
-      if (clause && name) found.push({ clause, call, name, ...(taken && { taken }) });
-    }
+  for (const call of [...file.calls.values()].flat()) {
+    const clause = /^start/.test(call.name) ? functionClauseOf(file, call) : undefined;
+    const name = clause?.def.name === 'start_link' ? nameOfStart(file, call, project) : undefined;
+    const taken = clause && name && answerWhenTaken(file, clause, call);
+    if (clause && name) found.push({ clause, call, name, ...(taken && { taken }) });
   }
   return found.sort((a, b) => a.call.range.start - b.call.range.start);
 }
@@ -224,16 +220,12 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
   for (const { call, registry, process } of registrationsIn(file, module, project)) {
     if (moduleOf(file, call) === module && (!process || isSelf(file, process))) return { registry, at: call };
   }
-  for (const call of exprsIn(file, module)) {
-    if (call.kind !== 'call' || moduleOf(file, call) !== module || !startsOwnModule(call, module)) continue;
+  for (const call of callsIn(file, module)) {
+    if (moduleOf(file, call) !== module || !call.args.slice(0, 2).some((arg) => isAlias(arg, module.name))) continue;
     const name = nameOfStart(file, call, project);
     if (name) return { registry: name.registry, at: name.at };
   }
   return undefined;
-}
-
-function startsOwnModule(call: Call, module: ModuleDef): boolean {
-  return call.args.slice(0, 2).some((arg) => isAlias(arg, module.name));
 }
 
 function isSelf(file: FileFacts, e: Expr): boolean {

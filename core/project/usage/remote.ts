@@ -19,7 +19,7 @@ export function endlessCalls(file: FileFacts): readonly Call[] {
     if (!known.optionalNodes) return true;
     // `multicall(module, function, arguments, timeout)` has four arguments too.
     const [, second, third, fourth] = call.args;
-    return fourth ? fourth.kind === 'list' || third?.kind === 'atom' : isAtomLike(second);
+    return fourth ? fourth.kind === 'list' || third?.kind === 'atom' : /^(?:atom|alias|variable|attribute|field)$/.test(second?.kind ?? '');
   });
 }
 
@@ -29,12 +29,6 @@ export function optionsWithoutTimeout(file: FileFacts, call: Call): Expr | undef
   const options = last && definitionOf(file, last);
   if (options?.kind !== 'map' || options.base) return undefined;
   return options.pairs.every(({ key }) => key.kind === 'atom' && key.value !== 'timeout') ? options : undefined;
-}
-
-function isAtomLike(e: Expr | undefined): boolean {
-  return (
-    e !== undefined && (e.kind === 'atom' || e.kind === 'alias' || e.kind === 'variable' || e.kind === 'attribute' || e.kind === 'field')
-  );
 }
 
 /** Whether the node that is called is certainly this node itself: not only in one branch, or for some callers. */

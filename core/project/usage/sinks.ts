@@ -3,7 +3,8 @@
 import { mayComeFrom } from '../../analysis/values/origins';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, descendants, type Expr, isAtom } from '../../elixir/ir';
-import { libraryFunctionOf, registries, type Versions } from '../../libraries/functions';
+import { libraryFunctionOf, type Versions } from '../../libraries/functions';
+import { writtenName } from './cluster-names';
 
 export interface Sink {
   readonly call: Call;
@@ -47,11 +48,7 @@ function sinkOf(file: FileFacts, call: Call, versions: Versions | undefined): Si
 export function isRemoteTarget(file: FileFacts, e: Expr | undefined): boolean {
   if (e?.kind !== 'tuple') return false;
   const [first, second] = e.items;
-  if (e.items.length === 3) {
-    const registry = second?.kind === 'alias' ? second.name : second?.kind === 'atom' ? `:${second.value}` : '';
-    return isAtom(first, 'via') && registries.includes(registry);
-  }
+  if (e.items.length === 3) return writtenName(e) !== undefined;
   if (e.items.length !== 2 || !first || !second || isAtom(first, 'local')) return false;
-  const isGlobal = isAtom(first, 'global');
-  return !isGlobal || ![...descendants(second)].some((part) => mayComeFrom(file, part, 'self', 'reference'));
+  return !isAtom(first, 'global') || ![...descendants(second)].some((part) => mayComeFrom(file, part, 'self', 'reference'));
 }

@@ -5,6 +5,7 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
+import { contains } from '../../text/positions';
 import { isMonotonic, readingOf } from './analysis/clocks';
 import { systemTimeSuggestions } from './edits/reading';
 
@@ -28,7 +29,7 @@ export default {
           deadline && /(?:broadcast|sent) to (?:an)?other node/.test(sink.what)
             ? 'Send the remaining duration instead.'
             : 'Use `System.system_time/1`.';
-        const elsewhere = value.range.start < sink.call.range.start || value.range.end > sink.call.range.end;
+        const elsewhere = !contains(sink.call.range, value.range);
         yield {
           range: value.range,
           // Only its name says that such a receiver is a store.

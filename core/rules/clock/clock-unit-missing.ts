@@ -1,7 +1,7 @@
 import { definitionOf } from '../../analysis/values/data-flow';
-import { evaluate } from '../../analysis/values/evaluation/evaluate';
+import { numberOf } from '../../analysis/values/evaluation/evaluate';
 import type { FileFacts } from '../../elixir/facts';
-import type { Binary, Call, Expr } from '../../elixir/ir';
+import type { Call, Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { unitSuggestions } from './edits/reading';
@@ -27,38 +27,20 @@ export default {
   *check(file) {
     for (const e of file.exprs) {
       if (e.kind !== 'binary') continue;
-      const found = addedTo(file, e) ?? comparedWith(file, e);
-      if (!found) continue;
+      // `now + 15` and `now - started > 5_000`.
+      const clockIn = e.operator === '+' ? nativeClock : /^[<>]=?$/.test(e.operator) ? elapsed : undefined;
+      const clock = clockIn?.(file, e.left) ?? clockIn?.(file, e.right);
+      const duration = clock && (shortDuration(file, e.right) ?? shortDuration(file, e.left));
+      if (!clock || duration === undefined) continue;
       yield {
         range: e.range,
-        message: `Missing time unit: \`${found.duration}\` is read in native units (nanoseconds), so this expires at once. Pass the clock call a unit, such as \`:millisecond\`.`,
-        ...(!contains(e.range, found.clock.range) && { related: [{ message: 'The time is read here.', range: found.clock.range }] }),
-        suggestions: () => unitSuggestions(file, e, found.clock, found.duration),
+        message: `Missing time unit: \`${duration}\` is read in native units (nanoseconds), so this expires at once. Pass the clock call a unit, such as \`:millisecond\`.`,
+        ...(!contains(e.range, clock.range) && { related: [{ message: 'The time is read here.', range: clock.range }] }),
+        suggestions: () => unitSuggestions(file, e, clock, duration),
       };
     }
   },
 } satisfies Rule;
-
-interface Mixed {
-  readonly clock: Call;
-  readonly duration: number;
-}
-
-/** `now + 15` */
-function addedTo(file: FileFacts, { operator, left, right }: Binary): Mixed | undefined {
-  if (operator !== '+') return undefined;
-  const clock = nativeClock(file, left) ?? nativeClock(file, right);
-  const duration = shortDuration(file, right) ?? shortDuration(file, left);
-  return clock && duration !== undefined ? { clock, duration } : undefined;
-}
-
-/** `now - started > 5_000` */
-function comparedWith(file: FileFacts, { operator, left, right }: Binary): Mixed | undefined {
-  if (!/^[<>]=?$/.test(operator)) return undefined;
-  const clock = elapsed(file, left) ?? elapsed(file, right);
-  const duration = shortDuration(file, right) ?? shortDuration(file, left);
-  return clock && duration !== undefined ? { clock, duration } : undefined;
-}
 
 function elapsed(file: FileFacts, e: Expr): Call | undefined {
   const difference = definitionOf(file, e);
@@ -76,6 +58,6 @@ const tenMilliseconds = 10_000_000;
 
 /** A number that cannot be meant in nanoseconds. */
 function shortDuration(file: FileFacts, e: Expr): number | undefined {
-  const value = evaluate(file, e);
-  return value.kind === 'number' && value.value > 1 && value.value < tenMilliseconds ? value.value : undefined;
+  const value = numberOf(file, e) ?? 0;
+  return value > 1 && value < tenMilliseconds ? value : undefined;
 }

@@ -3,12 +3,13 @@ import { clockReads } from '../../analysis/values/known-functions';
 import { comesOnlyFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, fullNameOf, functionsIn, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import type { Context, Finding, Related, Rule } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import {
   type Difference,
   differencesIn,
   differenceText,
   directReading,
+  isReading,
   isWallElapsed,
   leaves,
   readersOf,
@@ -42,17 +43,14 @@ export default {
       const check = purpose === 'decides' ? timeCheckAt(file, difference.expr) : undefined;
       const isCritical = check !== undefined && (decidesLease(file, check) || decidesLiveness(file, check));
       const started = readingOf(file, difference.right);
-      const related: Related[] =
-        started && started.range.start < difference.expr.range.start
-          ? [{ message: 'The first reading is taken here.', range: started.range }]
-          : [];
+      const isEarlier = started && started.range.start < difference.expr.range.start;
       yield {
         range: difference.expr.range,
         message: messageFor(file, difference),
         ...((isCritical || isTimeOfDay(difference) || (purpose === 'decides' && jumps && readsClocks(file, difference))) && {
           severity: 'warning',
         }),
-        ...(related.length > 0 && { related }),
+        ...(isEarlier && { related: [{ message: 'The first reading is taken here.', range: started.range }] }),
         ...(fix ? { fix } : { suggestions: () => elapsedSuggestions(file, difference, context.project) }),
       };
     }
@@ -105,7 +103,7 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
   for (const def of functionsIn(file)) {
     const result = def.kind === 'def' && def.arity === 0 && def.clauses.length === 1 ? resultsOfFunction(def) : [];
     const reading = result.length === 1 ? result[0] : undefined;
-    if (!reading || !originsOf(file, reading).every((o) => o.kind === 'clock' && o.clock === 'wall' && !o.shifted)) continue;
+    if (!reading || !isReading(file, reading, 'wall')) continue;
     const name = fullNameOf(def);
     const related = context.project.code
       .gatherCalling(name, measurementsIn)

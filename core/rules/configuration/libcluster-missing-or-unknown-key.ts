@@ -68,7 +68,7 @@ function withoutPairs(file: FileFacts, topology: TopologyExpr, config: Value): F
 interface KeyFinding {
   readonly finding: Finding;
   /** The key that was meant, which is then not missing. */
-  readonly meant?: string;
+  readonly meant?: string | undefined;
 }
 
 /** Keys of the strategy, and others that nobody reads, among the options of the topology. */
@@ -91,13 +91,10 @@ function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy)
       range: key.range,
       message: `Unknown or misplaced topology key: libcluster ignores \`${name}\` here.${advice}`,
       suggestions,
+      basis: basisOf(name, topologyKeys, own !== undefined),
+      severity: severityOf(strategy, own),
     };
-    return [
-      {
-        finding: { ...finding, basis: basisOf(name, topologyKeys, own !== undefined), severity: severityOf(strategy, own) },
-        ...(own !== undefined && { meant: own }),
-      },
-    ];
+    return [{ finding, meant: own }];
   });
 }
 
@@ -130,7 +127,7 @@ function unreadKey(
       suggestions: () => (topologyKeys.includes(name) ? movedOutOfConfig(file, topology, entry.expr, name) : withoutKey(file, entry.expr)),
     }),
   };
-  return { finding, ...(meant !== undefined && { meant }) };
+  return { finding, meant };
 }
 
 const isRead = (strategy: Strategy, name: string): boolean => strategy.required.includes(name) || strategy.optional.includes(name);
@@ -140,8 +137,7 @@ const adviceFor = (meant: string | undefined, otherwise: string): string =>
 
 /** A key that nothing reads does no harm; a misspelled one mostly has a default, and costs the cluster where the strategy needs it. */
 function severityOf(strategy: Strategy, meant: string | undefined): 'error' | 'warning' | 'info' {
-  if (meant === undefined) return 'info';
-  if (!strategy.required.includes(meant)) return 'info';
+  if (meant === undefined || !strategy.required.includes(meant)) return 'info';
   return strategy.without === 'crash' ? 'error' : 'warning';
 }
 
@@ -205,14 +201,9 @@ function missingKeys(
   const outcome = isIdle
     ? `Missing libcluster option: without ${keys}, \`${name}\` never connects any nodes.`
     : `Missing libcluster option: \`${name}\` crashes at boot without ${keys}.`;
-  const severity = isIdle ? ({ severity: 'warning' } as const) : {};
+  const suggestions = () => withKeys(file, topology, missing, context.project);
   return [
-    {
-      range: pair.value.range,
-      message: `${outcome} Add ${keys} under \`config:\`.`,
-      ...severity,
-      suggestions: () => withKeys(file, topology, missing, context.project),
-    },
+    { range: pair.value.range, message: `${outcome} Add ${keys} under \`config:\`.`, ...(isIdle && { severity: 'warning' }), suggestions },
   ];
 }
 

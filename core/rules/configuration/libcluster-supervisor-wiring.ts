@@ -72,8 +72,7 @@ function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
     return;
   }
   const [topologies, ...options] = argument.kind === 'list' ? argument.items : [];
-  const [first] = options;
-  const last = options.at(-1);
+  const [first, last] = [options[0], options.at(-1)];
   if (!topologies || topologies.kind === 'pair' || !first || !last || !options.every((option): option is Pair => option.kind === 'pair'))
     return;
   const range = { start: first.range.start, end: last.range.end };
@@ -199,19 +198,10 @@ function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
   const dependency = project.dependencies.get('libcluster');
   if (!dependency?.place || (dependency.only && !dependency.only.includes('prod'))) return undefined;
   // Without an application of its own the project starts nothing: its configuration is for whoever tries it out.
-  if (
-    !project.code
-      .filesWith([/Application\b(?!\.)/])
-      .flatMap(({ modules }) => modules)
-      .some(({ behaviours }) => behaviours.includes('Application'))
-  )
-    return undefined;
+  const modules = project.code.filesWith([/Application\b(?!\.)/]).flatMap((file) => file.modules);
+  if (!modules.some(({ behaviours }) => behaviours.includes('Application'))) return undefined;
   // Before 3.0 the application started them itself.
   if (isBefore(project, 'libcluster', '3') || project.code.names('Cluster.Supervisor')) return undefined;
-  return project.config
-    .filter(isInProduction)
-    .find(
-      ({ app, keys, value }) =>
-        app === 'libcluster' && keys.length === 1 && keys[0] === 'topologies' && value.kind === 'list' && value.items.length > 0,
-    );
+  const settings = project.config.filter(({ app, keys }) => app === 'libcluster' && keys.length === 1 && keys[0] === 'topologies');
+  return settings.filter(isInProduction).find(({ value }) => value.kind === 'list' && value.items.length > 0);
 }

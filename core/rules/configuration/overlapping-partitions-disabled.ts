@@ -5,7 +5,7 @@ import { suggestionOf } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import type { Finding, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
-import { environmentsAt, environmentsOfPath } from '../../project/environment';
+import { isInProduction, runsInProduction } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
 import type { Range } from '../../text/positions';
 
@@ -54,12 +54,13 @@ function disabled(range: Range, text: string): Finding {
 function* placesIn(file: FileFacts): Iterable<Range> {
   for (const { app, keys, environment, value, range } of configIn(file)) {
     const isOff = app === 'kernel' && keys.length === 1 && keys[0] === parameter && isAtom(value, 'false');
-    if (isOff && (environment === undefined || environment === 'prod')) yield range;
+    if (isOff && isInProduction({ environment })) yield range;
   }
   for (const call of callsTo(file, writes)) {
     const [app, key, value] = call.args;
     const isOff = isAtom(key, parameter) && isAtom(value, 'false');
-    const isForAll = (environmentsAt(file, call) & environmentsOfPath(file.path) & 4) !== 0;
-    if (key && value && isAtom(app, 'kernel') && isOff && isForAll) yield { start: key.range.start, end: value.range.end };
+
+    if (key && value && isAtom(app, 'kernel') && isOff && runsInProduction(file, call))
+      yield { start: key.range.start, end: value.range.end };
   }
 }

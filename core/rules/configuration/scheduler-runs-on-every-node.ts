@@ -43,21 +43,12 @@ const isSingle = (project: ProjectFacts, place: ChildPlace): boolean =>
 function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: ReadonlySet<string>): Iterable<Finding> {
   const message =
     'Quantum ignores `global` since version 3.0, so every node runs every job. Remove the option, and start the scheduler on one node, for example with `Highlander`.';
-  for (const { keys, range } of configIn(file)) {
-    if (keys.length !== 2 || keys[1] !== 'global' || !schedulers.has(keys[0] ?? '')) continue;
-    yield {
-      range,
-      message,
-      severity: 'error',
-      suggestions: () => onOneNode(project, keys[0] ?? '', file.path, { path: file.path, range }),
-    };
-  }
-  for (const { name, uses } of file.modules) {
-    for (const { options } of schedulers.has(name) ? uses : []) {
-      const pair = keywordPair(options, 'global');
-      if (!pair) continue;
-      const { range } = pair;
-      yield { range, message, severity: 'error', suggestions: () => onOneNode(project, name, file.path, { path: file.path, range }) };
-    }
-  }
+  const configured = configIn(file).flatMap(({ keys, range }) =>
+    keys.length === 2 && keys[1] === 'global' ? { name: keys[0] ?? '', range } : [],
+  );
+  const declared = file.modules.flatMap(({ name, uses }) =>
+    uses.flatMap(({ options }) => keywordPair(options, 'global') ?? []).map(({ range }) => ({ name, range })),
+  );
+  for (const { name, range } of [...configured, ...declared].filter(({ name }) => schedulers.has(name)))
+    yield { range, message, severity: 'error', suggestions: () => onOneNode(project, name, file.path, { path: file.path, range }) };
 }

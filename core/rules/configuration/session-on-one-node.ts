@@ -47,7 +47,7 @@ export default {
   },
 } satisfies Rule;
 
-const hasSeveralNodes = ({ hasSigns, replicas }: ProjectFacts): boolean => hasSigns || replicas.some(({ count }) => count > 1);
+const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || runsSeveral(project);
 
 /** Stores that the project has written itself. */
 function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {

@@ -30,7 +30,7 @@ export default {
         ...(seen.range.start < members.range.start && { related: [{ message: 'The connected nodes are read here.', range: seen.range }] }),
       };
     }
-    if (project && !isScript(file.path) && isFirst(file, project)) yield* withoutDirectory(file, project);
+    if (project && !isScript(file.path) && !startsOf(project).some(({ path }) => path < file.path)) yield* withoutDirectory(file, project);
   },
 
   *checkProject(project) {
@@ -55,16 +55,14 @@ function usesRa({ dependencies }: ProjectFacts): boolean {
 /** At the first start of the project. */
 function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const [first] = callsTo(file, servers);
-  if (!first || !usesRa(project)) return;
-  if (isDeployed(project) && !namesDirectory(project)) {
-    yield {
-      range: first.callee,
-      about: 'the data directory',
-      message:
-        'Missing `data_dir`: `:ra` writes its log to the working directory, and a new container or release loses it. Set `data_dir` to a path on a persistent volume.',
-      suggestions: () => dataDirSuggestions(project),
-    };
-  }
+  if (!first || !usesRa(project) || !isDeployed(project) || namesDirectory(project)) return;
+  yield {
+    range: first.callee,
+    about: 'the data directory',
+    message:
+      'Missing `data_dir`: `:ra` writes its log to the working directory, and a new container or release loses it. Set `data_dir` to a path on a persistent volume.',
+    suggestions: () => dataDirSuggestions(project),
+  };
 }
 
 /** Anything that may set it: configuration, an argument, a library that brings `:ra` with it. */
@@ -83,10 +81,6 @@ function addressedName(project: ProjectFacts): Place | undefined {
     ({ name, value }) =>
       /^(?:RELEASE_NODE|-name)$/.test(name) && /@[^@]*(?:\b|_)(?:POD_?|HOST_?|CONTAINER_?|PRIVATE_)?IPV?[46]?\b|hostname -[iI]/.test(value),
   );
-}
-
-function isFirst(file: FileFacts, project: ProjectFacts): boolean {
-  return !startsOf(project).some(({ path }) => path < file.path);
 }
 
 function startsOf(project: ProjectFacts): readonly Place[] {

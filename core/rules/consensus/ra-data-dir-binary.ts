@@ -15,10 +15,8 @@ export default {
   triggers: { words: ['data_dir', 'wal_data_dir', 'start_in'] },
 
   *check(file) {
-    const seen = new Set<number>();
-    for (const given of directories(file)) {
-      if (!isBinary(definitionOf(file, given)) || seen.has(given.id)) continue;
-      seen.add(given.id);
+    for (const given of new Set(directories(file))) {
+      if (!isBinary(definitionOf(file, given))) continue;
       // Behind a variable that is used for nothing else, the value itself changes.
       const at = isOnlyUse(file, given) ? definitionOf(file, given) : given;
       yield {

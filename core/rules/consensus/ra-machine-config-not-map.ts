@@ -1,5 +1,4 @@
 import { definitionOf } from '../../analysis/values/data-flow';
-import type { Expr } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
 import { machineArguments } from './analysis/ra';
@@ -17,7 +16,7 @@ export default {
     if (coverageOf(project, 'ra') === 'incompatible') return;
     for (const config of machineArguments(file)) {
       const value = definitionOf(file, config);
-      if (!isOther(value)) continue;
+      if (!/^(?:list|atom|integer|float|string|charlist|tuple)$/.test(value.kind)) continue;
       yield {
         range: value.range,
         message: '`:ra` machine configuration is not a map: the server fails to start, and the cluster is not formed. Pass a map.',
@@ -26,7 +25,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-function isOther(value: Expr): boolean {
-  return /^(?:list|atom|integer|float|string|charlist|tuple)$/.test(value.kind);
-}

@@ -2,7 +2,7 @@ import { usesOfPattern } from '../../analysis/values/bindings';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, tagOf } from '../../elixir/ir';
+import { type Call, type Expr, tagOf, tupleItems } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import { insertAt } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
@@ -39,14 +39,12 @@ export default {
   },
 } satisfies Rule;
 
-function isOk(pattern: Expr, size: number): pattern is Extract<Expr, { kind: 'tuple' }> {
-  return pattern.kind === 'tuple' && pattern.items.length === size && tagOf(pattern) === 'ok';
-}
+const replyIn = (pattern: Expr, size: number): Expr | undefined => (tagOf(pattern) === 'ok' ? tupleItems(pattern, size)[1] : undefined);
 
 function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
-  if (use.patterns.some((p) => isOk(p, 3))) return;
+  if (use.patterns.some((p) => replyIn(p, 3))) return;
   for (const pattern of use.patterns) {
-    const reply = isOk(pattern, 2) ? pattern.items[1] : undefined;
+    const reply = replyIn(pattern, 2);
     if (!reply) continue;
     const fix = addLeader(reply, indexed.includes(`:ra.${call.name}`));
     yield {
@@ -60,9 +58,9 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
 /** A variable in the place of `{{index, term}, reply}` that is used for more than passing it on. */
 function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
   for (const pattern of use.patterns) {
-    const reply = isOk(pattern, 3) ? pattern.items[1] : undefined;
+    const reply = replyIn(pattern, 3);
     // What follows a clause that takes every pair is only a fallback.
-    if (reply?.kind === 'tuple' && reply.items.length === 2 && reply.items[1]?.kind === 'variable') return;
+    if (tupleItems(reply, 2)[1]?.kind === 'variable') return;
     if (reply?.kind !== 'variable') continue;
     const used = usesOfPattern(file, reply).some((u) => usesOfValue(file, u).some((v) => v.kind === 'operand' && !takesPart(v.by)));
     if (!used) continue;
@@ -82,8 +80,7 @@ function takesPart(by: Expr): boolean {
 }
 
 function missesTimeout(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Finding | undefined {
-  const clauses = use.clauses;
-  if (!clauses || call.name.endsWith('query') || call.name === 'members') return undefined;
+  if (!use.clauses || call.name.endsWith('query') || call.name === 'members') return undefined;
   if (use.patterns.some((pattern) => mayMatch(pattern, ['timeout', undefined]))) return undefined;
   return {
     range: call.callee,

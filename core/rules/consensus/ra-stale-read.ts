@@ -40,9 +40,8 @@ function decidedBy(file: FileFacts, read: Call): Call | undefined {
     if (command.id < read.id) return false;
     const [, sent] = command.args;
     if (sent && comesFrom(file, sent, read)) return true;
-    if (!precedes(file, read, command)) return false;
-    for (const { branch } of branchesAround(file, command)) if (asked(branch).some((e) => comesFrom(file, e, read))) return true;
-    return false;
+    const conditions = precedes(file, read, command) ? [...branchesAround(file, command)].flatMap(({ branch }) => asked(branch)) : [];
+    return conditions.some((e) => comesFrom(file, e, read));
   });
 }
 

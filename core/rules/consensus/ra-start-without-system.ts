@@ -14,9 +14,8 @@ export default {
   hasSuggestions: true,
   triggers: { calls: [...serverStarts, ':ra.start/0'] },
 
-  *check(file, context) {
-    const { project } = context;
-    if (isBefore(context.project, 'ra', '2') || isUnreleased(project, 'ra')) return;
+  *check(file, { project }) {
+    if (isBefore(project, 'ra', '2') || isUnreleased(project, 'ra')) return;
     for (const call of callsTo(file, [':ra.start/0'])) {
       if (isScript(file.path)) continue;
       yield {

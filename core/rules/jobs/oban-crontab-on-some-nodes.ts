@@ -1,4 +1,4 @@
-import { ingredientsOf } from '../../analysis/values/data-flow';
+import { branchesOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { evaluatorWhere, type Taken } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { addToGroup, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
@@ -107,13 +107,8 @@ function rolesIn(file: FileFacts): readonly (readonly Taken[])[] {
     if (e.kind === 'if' && readsVariable(file, e.condition)) {
       addToGroup(conditions, textOf(file, e.condition.range), e);
     } else if (e.kind === 'case' && readsVariable(file, e.subject)) {
-      roles.push(
-        e.clauses.map(
-          ({ body }) =>
-            (at) =>
-              at === e ? body : undefined,
-        ),
-      );
+      const taking = (body: Expr) => (at: Expr) => (at === e ? body : undefined);
+      roles.push(branchesOf(e).map(taking));
     }
   }
   for (const same of conditions.values()) {

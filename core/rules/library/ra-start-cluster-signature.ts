@@ -56,8 +56,8 @@ function* wrongSize(file: FileFacts, call: Call): Iterable<Finding> {
   const parent = parentOf(file, call);
   const patterns = patternsMatching(file, call);
   for (const pattern of patterns.filter(({ range }) => parent && contains(parent.range, range))) {
-    const [tag, started] = tupleItems(pattern);
-    if (pattern.kind !== 'tuple' || pattern.items.length !== 2 || !isAtom(tag, 'ok') || !started) continue;
+    const [tag, started] = tupleItems(pattern, 2);
+    if (!isAtom(tag, 'ok') || !started) continue;
     yield {
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, started, not_started}\`. Match three elements.`,

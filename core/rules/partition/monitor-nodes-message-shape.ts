@@ -1,4 +1,5 @@
 import type { Expr } from '../../elixir/ir';
+import { tupleItems } from '../../elixir/ir';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf, monitorsNodesOtherwise, type Subscription, subscriptionsOf } from './analysis/node-events';
 import { resizeFix, subscribeAsMatched } from './edits/event-fix';
@@ -25,12 +26,9 @@ export default {
         if (ofEvent.some((p) => p.size === first.size)) continue;
         yield* ofEvent.filter((p) => p.size === 2 || p.size === 3).map((p) => wrongSize(p, first, suggestions));
       }
-      for (const pattern of patterns) {
-        const info = pattern.tuple.items[2];
-        if (first.info === 'list' && info?.kind === 'map' && pattern.size === 3)
-          yield { ...wrongInfo(info, first, 'a keyword list', 'a map'), suggestions };
-        if (first.info === 'map' && info?.kind === 'list' && pattern.size === 3)
-          yield { ...wrongInfo(info, first, 'a map', 'a list'), suggestions };
+      for (const info of patterns.map(({ tuple }) => tupleItems(tuple, 3)[2])) {
+        if (first.info === 'list' && info?.kind === 'map') yield { ...wrongInfo(info, first, 'a keyword list', 'a map'), suggestions };
+        if (first.info === 'map' && info?.kind === 'list') yield { ...wrongInfo(info, first, 'a map', 'a list'), suggestions };
       }
     }
   },

@@ -21,11 +21,9 @@ export default {
       if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthy(file, call);
       else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield dropped(file, call);
     }
-    for (const name of ['Node.connect', ':net_kernel.connect_node']) {
-      for (const capture of file.captures.get(name) ?? []) {
-        const parent = parentOf(file, capture);
-        if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(file, capture);
-      }
+    for (const capture of ['Node.connect', ':net_kernel.connect_node'].flatMap((name) => file.captures.get(name) ?? [])) {
+      const parent = parentOf(file, capture);
+      if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(file, capture);
     }
   },
 } satisfies Rule;

@@ -1,7 +1,7 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { atomsIn, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isVariable, tupleItems } from '../../elixir/ir';
+import { type Call, calledName, callsBelow, type Expr, isVariable, tupleItems } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import { raftFunctions } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
@@ -41,18 +41,9 @@ function keepsNothing(file: FileFacts, { tuple, clause }: EventPattern): boolean
   const node = tuple.items[1];
   if (node?.kind !== 'variable') return false;
   const isState = (e: Expr | undefined): boolean => e?.kind === 'variable' && states.some((state) => isVariable(state, e.name));
-  const isUnchanged = resultsOf(clause.body).every((e) => e.kind === 'tuple' && e.items.length === 2 && isState(e.items[1]));
-  const greets = (call: Call): boolean => {
-    const [to] = call.args;
-    const host = tupleItems(to)[1];
-    return /^(?:send|cast)$/.test(call.name) && isVariable(host, node.name);
-  };
-  return (
-    isUnchanged &&
-    [...descendants(clause.body)].every(
-      (e) => e.kind !== 'call' || reads.test(`${e.module ?? ''}.${e.name}`) || doesAny(e, 'reads rows') || greets(e),
-    )
-  );
+  const isUnchanged = resultsOf(clause.body).every((e) => isState(tupleItems(e, 2)[1]));
+  const greets = ({ name, args: [to] }: Call): boolean => /^(?:send|cast)$/.test(name) && isVariable(tupleItems(to)[1], node.name);
+  return isUnchanged && callsBelow(clause.body).every((e) => reads.test(calledName(e)) || doesAny(e, 'reads rows') || greets(e));
 }
 
 /** Functions after which everything is as before. */

@@ -11,7 +11,7 @@ import {
   ownCallsTo,
   parentOf,
 } from '../../elixir/facts';
-import { type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
+import { calledName, type Expr, isAtom, isEmptyList, keywordValue, tupleItems } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { eventPatternsOf, subscriptionsOf } from './analysis/node-events';
@@ -66,7 +66,7 @@ function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
     for (const result of resultsOf(clause.body)) {
       const [tag, state] = tupleItems(result);
       if (!isAtom(tag, 'noreply') || !state) continue;
-      if (state.kind === 'list' || (state.kind === 'call' && isAdding(state))) return isNode(state) ? { at: state } : undefined;
+      if (state.kind === 'list' || isAdding(state)) return isNode(state) ? { at: state } : undefined;
       const pair = state.kind === 'map' && state.base ? state.pairs.find(({ value }) => isNode(value) && isCollection(value)) : undefined;
       if (pair?.key.kind === 'atom') return { at: pair, field: pair.key.value };
     }
@@ -74,21 +74,16 @@ function keptBy(file: FileFacts, module: ModuleDef): Kept | undefined {
   return undefined;
 }
 
-const isCollection = (e: Expr): boolean =>
-  e.kind === 'list' || (e.kind === 'call' && isAdding(e)) || (e.kind === 'binary' && e.operator === '++');
-const isAdding = (e: Expr & { readonly kind: 'call' }): boolean => e.module === 'MapSet' && e.name === 'put';
+const isCollection = (e: Expr): boolean => e.kind === 'list' || isAdding(e) || (e.kind === 'binary' && e.operator === '++');
+const isAdding = (e: Expr): boolean => e.kind === 'call' && calledName(e) === 'MapSet.put';
 
 /** What `init/1` begins with, where it is empty and nothing else in the function may ask for the nodes. */
 function startOf(file: FileFacts, init: FunctionClause, field: string | undefined): Expr | undefined {
-  const results = resultsOf(init.clause.body);
-  const [result] = results;
-  if (results.length !== 1 || result?.kind !== 'tuple' || result.items.length !== 2) return undefined;
-  const state = result.items[1] as Expr;
-  const parts = containedIn(file, state);
-  if (parts.some((part) => part.kind === 'call' && calledFunction(file, part))) return undefined;
+  const [result, other] = resultsOf(init.clause.body);
+  const state = tupleItems(result, 2)[1];
+  if (!state || other) return undefined;
+  if (containedIn(file, state).some((part) => part.kind === 'call' && calledFunction(file, part))) return undefined;
   const given = field === undefined ? state : keywordValue(state, field);
-  const isEmpty = isEmptyList(given) || (given?.kind === 'call' && isNewSet(given));
+  const isEmpty = isEmptyList(given) || (given?.kind === 'call' && calledName(given) === 'MapSet.new' && given.args.length === 0);
   return isEmpty && given && parentOf(file, given) ? given : undefined;
 }
-
-const isNewSet = (e: Expr & { readonly kind: 'call' }): boolean => e.module === 'MapSet' && e.name === 'new' && e.args.length === 0;

@@ -137,19 +137,10 @@ const isTold = (file: FileFacts, e: Expr): boolean =>
 
 /** Whether it depends on a comparison: of how many connections are left, or of who has the entry. */
 function isCounted(file: FileFacts, call: Call): boolean {
-  for (const { branch, within } of branchesAround(file, call)) {
-    const asked =
-      branch.kind === 'if'
-        ? [branch.condition]
-        : within.kind === 'clause'
-          ? [...within.patterns, ...(within.guard ? [within.guard] : [])]
-          : [];
-    if (
-      asked
-        .flatMap((e) => [...descendants(e)])
-        .some((e) => e.kind === 'integer' || (e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator)))
-    )
-      return true;
-  }
-  return false;
+  const asked = [...branchesAround(file, call)].flatMap(({ branch, within }) => {
+    if (branch.kind === 'if') return branch.condition;
+    return within.kind === 'clause' ? [...within.patterns, ...(within.guard ? [within.guard] : [])] : [];
+  });
+  const compares = (e: Expr): boolean => e.kind === 'integer' || (e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator));
+  return asked.some((e) => [...descendants(e)].some(compares));
 }

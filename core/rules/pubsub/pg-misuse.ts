@@ -3,6 +3,7 @@ import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, isAtom, tagOf } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
+import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
 import { lookupOf, tellsNodesApart } from '../../project/usage/cluster-names';
 import { migrationSuggestions, onOwnNodeSuggestions, scopeSuggestions } from './edits/pg';
@@ -97,13 +98,8 @@ function isKernelStartingScope(project: ProjectFacts): boolean {
   const settings = project.config.filter(({ app, keys }) => app === 'kernel' && keys[0] === 'start_pg');
   if (settings.length === 0) return project.code.names('start_pg');
   const reboots = /\breboot_system_after_config:\s*true\b/.test(project.textOf('mix.exs') ?? '');
-  return settings.some(
-    ({ path, environment, value }) =>
-      environment !== 'dev' &&
-      environment !== 'test' &&
-      !isAtom(value, 'false') &&
-      (reboots || !/(?:^|\/)(?:runtime|releases)\.exs$/.test(path)),
-  );
+  const isRead = (path: string): boolean => reboots || !/(?:^|\/)(?:runtime|releases)\.exs$/.test(path);
+  return settings.some((entry) => isInProduction(entry) && !isAtom(entry.value, 'false') && isRead(entry.path));
 }
 
 /** A `start_pg` that takes effect, a call of `:pg.start…`, or a child `{:pg, :start_link, []}`. */

@@ -47,20 +47,14 @@ function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, mi
       .map(({ range }) => ({ message: `This clause nearly matches ${what}.`, range })),
   );
   const subscribed = missed.slice(0, 1).map(({ subscription }) => ({ message: 'The process subscribes here.', ...placeOf(subscription) }));
+  const messages = missed.map(({ message }) => message);
   const remedy = nearMisses.length > 0 ? 'Make a `handle_info` clause match' : 'Add a `handle_info` clause for';
   return {
     ...(isUnrouted(module, project.code) && { severity: 'info' }),
     message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${remedy} ${listed(missed)}.`,
     related: [...missed.map(broadcastOf), ...nearMisses, ...subscribed],
     // A clause that ignores the message would hide that another one was meant to take it.
-    suggestions: () =>
-      nearMisses.length > 0
-        ? []
-        : clauseSuggestions(
-            file,
-            module,
-            missed.map(({ message }) => message),
-          ),
+    suggestions: () => (nearMisses.length > 0 ? [] : clauseSuggestions(file, module, messages)),
   };
 }
 

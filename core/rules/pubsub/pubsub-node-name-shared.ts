@@ -1,6 +1,7 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { namesThisNode } from '../../analysis/values/known-functions';
 import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { calledName, type Expr, isAlias, isAtom, keywordValue, type List, valueOfPair } from '../../elixir/ir';
 import { redisAdapter } from '../../libraries/phoenix-pubsub';
@@ -9,12 +10,12 @@ import { suggest } from '../../lint/edits/code';
 import { withoutLeftovers } from '../../lint/edits/leftovers';
 import { addItems } from '../../lint/edits/lists';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
-import { environmentNames, environmentsAt, environmentsOfPath } from '../../project/environment';
+import { runsInProduction } from '../../project/environment';
 import { runsAlone, runsSeveral } from '../../project/evidence';
 import { writtenOf } from '../../project/formation/discovery-sites';
 import { nodesOf } from '../../project/formation/formation';
 import { type Node, resolve } from '../../project/formation/node';
-import { hasSeveral, isOneOff } from '../../project/formation/problem';
+import { hasSeveral, isOneOff, related as relatedAt } from '../../project/formation/problem';
 import { literalOf } from '../../project/platforms/values';
 import { isBefore, type ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
@@ -35,7 +36,7 @@ export default {
     for (const pair of file.exprs) {
       const adapter = valueOfPair(pair, 'adapter');
       const list = adapter && isAlias(adapter, redisAdapter.module) ? parentOf(file, pair) : undefined;
-      if (list?.kind !== 'list' || !environmentNames(environmentsAt(file, pair) & environmentsOfPath(file.path)).includes('prod')) continue;
+      if (list?.kind !== 'list' || !runsInProduction(file, pair)) continue;
       const start = starts.get(adapter);
       const given = keywordValue(list, 'node_name') ?? optionsIn(file, start?.options).get('node_name');
       // Options that are put together elsewhere may get one.
@@ -51,9 +52,7 @@ export default {
 function isOwnName(file: FileFacts, given: Expr | undefined): boolean {
   const value = given && definitionOf(file, given);
   if (value?.kind === 'call' && value.name === 'to_string') return isOwnName(file, value.args[0]);
-  return (
-    !value || isAtom(value, 'nil') || (/^(?:Kernel\.node|Node\.self)$/.test(calledName(value)) && value.kind === 'call' && !value.args[0])
-  );
+  return !value || isAtom(value, 'nil') || (namesThisNode(value) && !calledName(value).startsWith(':'));
 }
 
 function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFacts | undefined): Omit<Finding, 'range'> | undefined {
@@ -61,11 +60,10 @@ function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFa
   const constant = written?.every((part) => typeof part === 'string') ? written.join('') : undefined;
   const nameOn = ({ name, isNameCertain, distribution, start }: Node): string | undefined => {
     const set = written && project ? literalOf(resolve(project, start, written)) : '';
-    return set !== ''
-      ? set
-      : name.value && (isNameCertain || distribution.value === 'none')
-        ? literalOf([...name.value.base, '@', ...name.value.host])
-        : undefined;
+    if (set !== '') return set;
+    return name.value && (isNameCertain || distribution.value === 'none')
+      ? literalOf([...name.value.base, '@', ...name.value.host])
+      : undefined;
   };
   const nodes = (project ? nodesOf(project) : []).filter((node) => !isOneOff(node.container) && nameOn(node) !== undefined);
   const hasTwin = (node: Node): boolean =>
@@ -82,10 +80,7 @@ function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFa
   if (name === undefined || (!shared && project && runsAlone(project) && name !== 'nonode@nohost')) return undefined;
   const named = written ? undefined : node?.name.place;
   const replicas = shared?.container?.replicas?.place ?? shared?.container?.place;
-  const related = [
-    ...(named ? [{ message: 'The node gets its name here.', path: named.path, range: named.range }] : []),
-    ...(replicas ? [{ message: 'Several instances run.', path: replicas.path, range: replicas.range }] : []),
-  ];
+  const related = [...relatedAt(named, 'The node gets its name here.'), ...relatedAt(replicas, 'Several instances run.')];
   const message =
     name === 'nonode@nohost' && !given
       ? 'Missing `node_name`: distribution is off, and the Redis adapter raises at boot on a node without a name. Give each instance its own.'

@@ -4,6 +4,7 @@ import { constantOf, evaluate, optionsIn } from '../../analysis/values/evaluatio
 import type { FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
+import { suggest } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
@@ -48,10 +49,8 @@ export default {
 /** A variable that only holds the size gets the number, so that it stays in use. */
 function literalSuggestions(file: FileFacts, size: Expr): readonly Suggestion[] {
   const value = (size.kind === 'variable' && leavesUnusedVariable(file, size) && boundTo(file, size)) || size;
-  const edits = [replace(value.range, tabStop('1'))];
-  return leavesUnusedVariable(file, value)
-    ? []
-    : [{ title: 'Use a fixed size', caveat: 'Set the size that the running nodes have.', edits }];
+  const label = { title: 'Use a fixed size', caveat: 'Set the size that the running nodes have.' };
+  return leavesUnusedVariable(file, value) ? [] : suggest(label, replace(value.range, tabStop('1')));
 }
 
 interface Source extends Place {

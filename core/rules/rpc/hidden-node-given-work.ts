@@ -85,9 +85,7 @@ function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | und
 
 /** The list of which the node is an element: of `node` or `{name, node}`. */
 function collectionFor(file: FileFacts, target: Expr | undefined): Expr | undefined {
-  const written = target && definitionOf(file, target);
-  const node = written?.kind === 'tuple' && written.items.length === 2 ? written.items[1] : target;
-  return collectionOf(file, node);
+  return collectionOf(file, tupleItems(target && definitionOf(file, target), 2)[1] ?? target);
 }
 
 /** The call that answers with hidden nodes too, where all of them are among the nodes. */

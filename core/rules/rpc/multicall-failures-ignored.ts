@@ -41,10 +41,8 @@ function ignoredAt(file: FileFacts, call: Call): Range | undefined {
 
 /** `{replies, _bad} = …`, or the first element taken out. */
 function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
-  if (parent?.kind === 'match' && parent.value === call && parent.pattern.kind === 'tuple' && parent.pattern.items.length === 2) {
-    const bad = parent.pattern.items[1];
-    return isUnderscored(bad) ? bad?.range : undefined;
-  }
+  const bad = parent?.kind === 'match' && parent.value === call ? tupleItems(parent.pattern, 2)[1] : undefined;
+  if (bad) return isUnderscored(bad) ? bad.range : undefined;
   const [, index] = parent?.kind === 'call' && parent.name === 'elem' ? parent.args : [];
   return parent?.kind === 'call' && index?.kind === 'integer' && index.value === 0 ? parent.callee : undefined;
 }
@@ -55,8 +53,7 @@ function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined
   if (parent?.kind !== 'call' || parent.args[0] !== call) return undefined;
   const [, second] = parent.args;
   if (parent.module === 'Keyword' && parent.name === 'get_values') return isAtom(second, 'ok') ? parent.callee : undefined;
-  if (parent.module !== 'Enum' || second?.kind !== 'fn') return undefined;
-  return takesOnlyOk(second) ? parent.callee : undefined;
+  return parent.module === 'Enum' && second?.kind === 'fn' && takesOnlyOk(second) ? parent.callee : undefined;
 }
 
 /** No clause is for a failure: each matches `{:ok, value}`, or takes the value whatever its tag is. */

@@ -70,8 +70,7 @@ function sentFunctions(file: FileFacts): readonly Sent[] {
 
 /** `{name, node}`, where the node is not this one. */
 function isElsewhere(file: FileFacts, call: Call): boolean {
-  const [supervisor] = call.args;
-  const node = tupleItems(supervisor, 2)[1];
+  const node = tupleItems(call.args[0], 2)[1];
   return node !== undefined && !mayComeFrom(file, node, 'this-node');
 }
 

@@ -24,16 +24,10 @@ export default {
       if (e.kind !== 'try') continue;
       const [first] = exitClauses(e);
       const named = first && namedReasons(e);
-      const missing = named && reasons.filter((reason) => !named.has(reason));
-      if (
-        !first ||
-        !missing ||
-        named.size === 0 ||
-        !missing.some((reason) => reason !== 'timeout') ||
-        !(named.has('noproc') || named.has('nodedown'))
-      )
-        continue;
-      const call = remoteCallIn(file, e);
+      // With both, only a timeout is left; with neither, the clauses are about something else.
+      if (!named || named.has('noproc') === named.has('nodedown')) continue;
+      const missing = reasons.filter((reason) => !named.has(reason));
+      const call = callsBelow(e.body).find((each) => isRemoteCall(file, each));
       const pattern = first.patterns[1];
       if (!call || !pattern) continue;
       yield {
@@ -68,10 +62,6 @@ function namedReasons(e: Try): ReadonlySet<string> | undefined {
     for (const atom of atoms) named.add(atom);
   }
   return named;
-}
-
-function remoteCallIn(file: FileFacts, { body }: Try): Call | undefined {
-  return callsBelow(body).find((e) => isRemoteCall(file, e));
 }
 
 /** A call of a server on another node; of another module only where it is certainly given one. */

@@ -17,15 +17,9 @@ export default {
 
   *check(file) {
     for (const e of file.exprs) {
+      if (e.kind !== 'try' || e.rescue.length === 0 || e.catch.length > 0 || e.otherwise.length > 0) continue;
       // Only `_` or `error`: not `error in ArgumentError`, nor the name of an exception.
-      if (
-        e.kind !== 'try' ||
-        e.rescue.length === 0 ||
-        e.catch.length > 0 ||
-        e.otherwise.length > 0 ||
-        !e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')
-      )
-        continue;
+      if (!e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')) continue;
       const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !namesValue(each));
       if (call?.kind !== 'call' || other || !exits(call)) continue;
       const isProcess = waiterOf(codeAround(file, undefined), file, call)?.kind === 'process';

@@ -55,9 +55,7 @@ function taskPerItem(file: FileFacts, call: Call, loop: Expr): Related | undefin
 
 /** The node that is called. */
 function nodeOf(call: Call): Expr | undefined {
-  const [target] = call.args;
-  if (call.module !== 'GenServer') return argumentOf(call, 'node');
-  return tupleItems(target, 2)[1];
+  return call.module === 'GenServer' ? tupleItems(call.args[0], 2)[1] : argumentOf(call, 'node');
 }
 
 /** The loop around the call that walks the list of nodes of which this is one, or the processes whose node it is. */

@@ -9,7 +9,7 @@ import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { endless, endlessCalls, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
-import { timeoutAbove, timeoutFix, timeoutSuggestions } from './edits/timeout';
+import { remoteFunctionOf, timeoutAbove, timeoutFix, timeoutSuggestions } from './edits/timeout';
 
 export default {
   id: 'rpc-infinite-timeout',
@@ -70,10 +70,7 @@ function waiting(file: FileFacts, call: Call, { project }: Context): Pick<Findin
 }
 
 /** Functions for which five seconds may be too few. */
-function takesItsTime(call: Call): boolean {
-  const name = call.args.at(-2);
-  return name?.kind === 'atom' && /start|stop|load(?!ed)|sync|wait|backup|migrat/.test(name.value);
-}
+const takesItsTime = (call: Call): boolean => /start|stop|load(?!ed)|sync|wait|backup|migrat/.test(remoteFunctionOf(call));
 
 /** What is passed to the function on the other node, where it is written as a list. */
 function argumentsOf(call: Call): readonly Expr[] {
@@ -88,20 +85,9 @@ function asksServer(call: Call): boolean {
   return isServer && argumentsOf(call).length === 2;
 }
 
-const limitNames = /timeout|_ms$/;
-
 /** Whether the called function is told how long it may take. */
 function isLimit(e: Expr): boolean {
-  switch (e.kind) {
-    case 'integer':
-      return e.value >= 5_000;
-    case 'call':
-      return e.module === ':timer';
-    case 'variable':
-    case 'attribute':
-    case 'field':
-      return limitNames.test(e.name);
-    default:
-      return false;
-  }
+  if (e.kind === 'integer') return e.value >= 5_000;
+  if (e.kind === 'call') return e.module === ':timer';
+  return (e.kind === 'variable' || e.kind === 'attribute' || e.kind === 'field') && /timeout|_ms$/.test(e.name);
 }

@@ -1,10 +1,10 @@
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import type { Call } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { environmentsAt, environmentsOfPath } from '../../project/environment';
+import { environmentsOfPath, runsInProduction } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
 import { readMix } from '../../project/mix';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
@@ -64,9 +64,6 @@ function isWritten(value: string): boolean {
 const isForTrying = (path: string): boolean =>
   environmentsOfPath(path) === 2 || /(?:^|\/)dev\/|(?:^|[/._-])(?:example|sample)[._-][^/]*\.exs$/.test(path);
 
-/** Whether the expression runs in production, beside other environments or alone. */
-const isForProduction = (file: FileFacts, e: Expr): boolean => (environmentsAt(file, e) & environmentsOfPath(file.path) & 4) !== 0;
-
 const message = 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.';
 
 function* setCookies(file: FileFacts): Iterable<Finding> {
@@ -76,7 +73,7 @@ function* setCookies(file: FileFacts): Iterable<Finding> {
     const cookie = call.args.at(-1);
     const value = cookie && evaluate(file, cookie);
     const written = value && textOf(value);
-    if (!cookie || written === undefined || written === 'nocookie' || !isForProduction(file, call) || isInteractive(file, call)) continue;
+    if (!cookie || written === undefined || written === 'nocookie' || !runsInProduction(file, call) || isInteractive(file, call)) continue;
     yield { range: cookie.range, message, suggestions: () => cookieFromEnvironment(file, call, cookie) };
   }
 }
@@ -114,7 +111,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
 }
 
 function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {
-  if (isCompared(file, call)) return;
+  if (comparesIn(functionClauseOf(file, call) ?? file, file)) return;
   const named = indices.flatMap((index, position) => {
     const argument = call.args[index];
     const source = argument && untrustedSource(file, argument);
@@ -136,10 +133,6 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
 }
 
 /** Whether the function looks something up in a list first, which may be what it calls. */
-function isCompared(file: FileFacts, call: Call): boolean {
-  return comparesIn(functionClauseOf(file, call) ?? file, file);
-}
-
 const comparesIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts) => {
   const exprs = exprsIn(file, about);
   return exprs.some((e) => (e.kind === 'binary' && e.operator === 'in') || (e.kind === 'call' && /^(?:member\?|has_key\?)$/.test(e.name)));

@@ -43,8 +43,7 @@ export default {
 
 /** The topologies of production that connect every node with every other one. */
 function meshedIn(file: FileFacts): readonly TopologyExpr[] {
-  const topologies = topologiesIn(file).filter(isInProduction);
-  return topologies.filter((topology) => !isPartial(file, topology));
+  return topologiesIn(file).filter((topology) => isInProduction(topology) && !isPartial(file, topology));
 }
 
 function meshesIn(file: FileFacts) {
@@ -65,12 +64,8 @@ function largestDeployment(project: ProjectFacts) {
     if (replicas.kind !== 'known' || !isManifest(replicas.place.path) || (distribution.kind === 'known' && distribution.value === 'none'))
       return [];
     const most = { ...replicas.place, count: replicas.value.max ?? replicas.value.min };
-    return [
-      {
-        most,
-        dnsQuery: discovery.find(({ library, enabled }) => library === 'dns_cluster' && enabled.kind === 'known' && enabled.value)?.place,
-      },
-    ];
+    const dns = discovery.find(({ library, enabled }) => library === 'dns_cluster' && enabled.kind === 'known' && enabled.value);
+    return { most, dnsQuery: dns?.place };
   });
   // An autoscaler, or a patch, whose workload is not in the files.
   const others = deployments.some(({ platform }) => platform.kind === 'known')
@@ -104,11 +99,7 @@ function isFullMesh({ config, release }: Pick<ProjectFacts, 'config' | 'release'
 
 /** All hosts of the topologies together, where they are too many; the place is the longest list. */
 function largestList(file: FileFacts, topologies: readonly TopologyExpr[]): { readonly range: Range; readonly count: number } | undefined {
-  const lists = new Map<number, { readonly nodes: readonly string[]; readonly range: Range }>();
-  for (const topology of topologies) {
-    const hosts = hostsOf(file, topology);
-    if (hosts) lists.set(hosts.range.start, hosts);
-  }
+  const lists = new Map(topologies.flatMap((topology) => hostsOf(file, topology) ?? []).map((hosts) => [hosts.range.start, hosts]));
   const nodes = [...lists.values()].flatMap((list) => list.nodes);
   // Of a name that is only known when it runs, each is another node.
   const count = new Set(nodes.filter((name) => !name.includes('#{'))).size + nodes.filter((name) => name.includes('#{')).length;

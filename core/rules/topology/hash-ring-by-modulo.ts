@@ -1,5 +1,5 @@
 import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values/data-flow';
-import { comesOnlyFrom, mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
+import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
@@ -52,9 +52,7 @@ export default {
 type Nodes = { readonly kind: 'visible'; readonly self: boolean } | { readonly kind: 'named' };
 
 function nodesIn(file: FileFacts, list: Expr): Nodes | undefined {
-  const visible = originsOf(file, list).filter(
-    (origin): origin is Extract<Origin, { kind: 'nodes' }> => origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes'),
-  );
+  const visible = originsOf(file, list).flatMap((origin) => (origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes') ? origin : []));
   if (visible.length > 0) return { kind: 'visible', self: visible.some(({ self, part }) => self || part) };
   return list.kind === 'variable' && /(?:^|_)nodes$/.test(list.name) ? { kind: 'named' } : undefined;
 }

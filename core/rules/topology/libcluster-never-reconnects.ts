@@ -45,16 +45,9 @@ function connectsOnce(file: FileFacts, topology: TopologyExpr): boolean {
   if (config ? config.kind !== 'list' || config.open : topology.open) return false;
   const timeout = lookUp(config, 'timeout');
   const endless = timeout === undefined || (timeout.kind === 'atom' && timeout.value === 'infinity');
-  switch (topology.strategyName) {
-    case 'Cluster.Strategy.Epmd': {
-      const hosts = lookUp(config, 'hosts');
-      return endless && hosts !== undefined && !areLocal(hosts);
-    }
-    case 'Cluster.Strategy.ErlangHosts':
-      return endless;
-    default:
-      return false;
-  }
+  if (topology.strategyName !== 'Cluster.Strategy.Epmd') return endless && topology.strategyName === 'Cluster.Strategy.ErlangHosts';
+  const hosts = lookUp(config, 'hosts');
+  return endless && hosts !== undefined && !areLocal(hosts);
 }
 
 /** Whether all nodes are on one machine: no network can come between. */
@@ -87,6 +80,7 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   // With an older libcluster the option would only hide the finding.
   const mayRead = readsTimeout || project?.dependencies.get('libcluster')?.locked === undefined;
   const edits = fix || !mayRead ? [] : (addInterval(file, topology)?.edits ?? [replacedInfinity(file, topology)]);
+  const label = { title: reconnectTitle, caveat: readsTimeout ? undefined : 'Needs libcluster 3.3.3 or later.' };
   const advice =
     version === undefined || readsTimeout
       ? 'Set `timeout:` to a retry interval in milliseconds.'
@@ -94,11 +88,6 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   return {
     range: strategy.value.range,
     message: `No reconnect after a netsplit: this libcluster strategy connects only once, at boot. ${advice}`,
-    ...(fix
-      ? { fix }
-      : {
-          suggestions: () =>
-            suggest({ title: reconnectTitle, caveat: readsTimeout ? undefined : 'Needs libcluster 3.3.3 or later.' }, ...edits),
-        }),
+    ...(fix ? { fix } : { suggestions: () => suggest(label, ...edits) }),
   };
 }

@@ -43,9 +43,7 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
     'No reconnect: only newly discovered nodes are connected, so a known node stays disconnected after a netsplit. Connect to all discovered nodes on each poll.';
   for (const call of ownCallsTo(file, connecting, module)) {
     const nodes = collectionOf(file, call.args.at(-1)) ?? call.args.at(-1);
-    if (nodes && isNewOnly(file, nodes)) {
-      yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, nodes) };
-    }
+    if (nodes && isNewOnly(file, nodes)) yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, nodes) };
   }
   for (const capture of exprsIn(file, module)) {
     if (capture.kind !== 'capture' || !/^(?:Node\.connect|:net_kernel\.connect_node)$/.test(`${capture.module}.${capture.name}`)) continue;

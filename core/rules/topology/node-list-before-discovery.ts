@@ -41,10 +41,7 @@ const waitsForNodes = ({ code, release }: ProjectFacts): boolean =>
   code.mentions('sync_nodes_') || release.some(({ name, value }) => `${name} ${value}`.includes('sync_nodes_'));
 
 function inConfiguration(file: FileFacts): readonly Finding[] {
-  const reads = callsTo(
-    file,
-    nodeListFunctions.map((name) => `${name}/0`),
-  );
+  const reads = callsTo(file, nodeListFunctions).filter(({ args }) => args.length === 0);
   if (reads.length === 0 || callsTo(file, ['Node.connect', 'Node.ping']).length > 0) return [];
   return reads
     .filter((read) => !functionClauseOf(file, read) && !enclosing(file, read, 'fn'))

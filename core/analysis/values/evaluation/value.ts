@@ -261,3 +261,7 @@ export function range(expr: Expr, from: Value, to: Value): Value {
   const items = Array.from({ length: Math.min(count, itemLimit) }, (_, i): Value => ({ kind: 'number', value: first + i * step, expr }));
   return list(expr, items, !(count <= itemLimit));
 }
+
+/** The variable of the system that the value is read from. */
+export const variableReadBy = (value: Value | undefined): string | undefined =>
+  value?.kind === 'unknown' && value.source?.kind === 'variable' ? value.source.name : undefined;

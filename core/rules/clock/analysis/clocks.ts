@@ -5,7 +5,7 @@ import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import { type Clock, clockOf } from '../../../analysis/values/known-functions';
 import { allOrigins, type Origin, originsOf } from '../../../analysis/values/origins';
 import { isStatement } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, onceFor, parentOf, stepsUpFrom } from '../../../elixir/facts';
+import { collect, type FileFacts, functionClauseOf, onceFor, parentOf, stepsUpFrom } from '../../../elixir/facts';
 import { type Binary, type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny, modulesThat } from '../../../libraries/functions';
 
@@ -26,35 +26,28 @@ const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 /** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
 export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
 
-export const differencesIn = onceFor((file: FileFacts): readonly Difference[] => {
-  const found: Difference[] = [];
-  for (const expr of file.exprs) {
-    if (expr.kind === 'binary' && expr.operator === '-') {
-      for (const left of addends(expr.left)) found.push({ expr, left, right: expr.right });
-    } else if (expr.kind === 'call' && doesAny(expr, 'subtracts time')) {
-      const [left, right] = expr.args;
-      if (left && right) found.push({ expr, left, right });
-    }
-  }
-  return found;
-});
+export const differencesIn = onceFor((file: FileFacts): readonly Difference[] =>
+  collect(file.exprs, (expr): readonly Difference[] => {
+    if (expr.kind === 'binary' && expr.operator === '-') return addends(expr.left).map((left) => ({ expr, left, right: expr.right }));
+    return expr.kind === 'call' && doesAny(expr, 'subtracts time') ? operandsOf(expr) : [];
+  }),
+);
+
+function operandsOf(expr: Binary | Call): readonly Difference[] {
+  const [left, right] = expr.kind === 'call' ? expr.args : [expr.left, expr.right];
+  return left && right ? [{ expr, left, right }] : [];
+}
+
+const isComparison = (e: Expr): e is Binary | Call =>
+  e.kind === 'binary' ? comparisons.has(e.operator) : comparisonCalls.test(calledName(e));
 
 /** `total + now - started` is also the difference of `now` and `started`. */
 function addends(e: Expr): readonly Expr[] {
   return e.kind === 'binary' && e.operator === '+' ? [...addends(e.left), ...addends(e.right)] : [e];
 }
 
-export function comparisonsIn(file: FileFacts, within?: Expr): readonly Comparison[] {
-  const found: Comparison[] = [];
-  for (const expr of within ? descendants(within) : file.exprs) {
-    if (expr.kind === 'binary' && comparisons.has(expr.operator)) found.push({ expr, left: expr.left, right: expr.right });
-    else if (expr.kind === 'call' && comparisonCalls.test(`${expr.module}.${expr.name}`)) {
-      const [left, right] = expr.args;
-      if (left && right) found.push({ expr, left, right });
-    }
-  }
-  return found;
-}
+export const comparisonsIn = (file: FileFacts, within?: Expr): readonly Comparison[] =>
+  (within ? [...descendants(within)] : file.exprs).filter(isComparison).flatMap(operandsOf);
 
 /** Whether the value is certainly a reading of the clock, as it was read. */
 export function isReading(file: FileFacts, e: Expr, clock: Clock): boolean {
@@ -72,8 +65,7 @@ export const isMonotonic = (file: FileFacts, e: Expr): boolean =>
 
 /** The first reading of a clock from which the value comes. */
 export function readingOf(file: FileFacts, e: Expr): Call | undefined {
-  const origin = originsOf(file, e).find((o) => o.kind === 'clock');
-  return origin?.kind === 'clock' ? origin.at : undefined;
+  return originsOf(file, e).find((o) => o.kind === 'clock')?.at;
 }
 
 /** Both are readings of the wall clock, at two moments of one run. */

@@ -4,7 +4,7 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
-import { everything, type Part } from '../../../analysis/values/flow/parts';
+import { each, everything } from '../../../analysis/values/flow/parts';
 import { storedBy } from '../../../analysis/values/flow/places';
 import {
   callsIn,
@@ -18,18 +18,14 @@ import {
   moduleOf,
   onceFor,
 } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, tagOf, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
 import { isStandard, type Trace, traceAll } from './time-flow';
 
 /** The readings that these values hold, at any depth. */
-const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet<Call> =>
-  traceAll(
-    file,
-    exprs.map((e): Part => [e, [everything]]),
-  ).readings;
+const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet<Call> => traceAll(file, each(exprs, [everything])).readings;
 
 /** Modules that show a value or compute with it, and keep nothing. */
 const keepingNothing =
@@ -66,10 +62,8 @@ export const isShared = (file: FileFacts, { readings }: Trace): boolean =>
 export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {
   if (def.callback === undefined) return readingsIn(file, [clause.body]);
   const results = resultsOf(clause.body).map((result) => definitionOf(file, result));
-  return readingsIn(
-    file,
-    results.flatMap((e) => (e.kind === 'tuple' && tagOf(e) === 'reply' ? e.items.slice(1, 2) : [])),
-  );
+  const replies = results.flatMap((e) => (tagOf(e) === 'reply' ? tupleItems(e).slice(1, 2) : []));
+  return readingsIn(file, replies);
 });
 
 /**

@@ -1,7 +1,7 @@
 /** Words that tell a lease, lock or leadership from other things that expire. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
-import { reachedFrom } from '../../../analysis/values/data-flow';
+import { branchesOf, reachedFrom } from '../../../analysis/values/data-flow';
 import { hasWord, namesLease, wordsIn } from '../../../analysis/values/name-words';
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
@@ -32,14 +32,9 @@ export function isCredential(file: FileFacts, e: Expr): boolean {
 
 /** Whether the value, its function or the last part of its module is named after a lease, a lock or leadership. */
 function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
-  const clause = functionClauseOf(file, at);
-  const module = moduleOf(file, at)?.name.split('.').at(-1) ?? '';
-  return [
-    ...namesOf(file, e),
-    clause?.def.name ?? '',
-    tagOf(clause?.clause.patterns[0]) ?? '',
-    module.replace(/Lock(?:s|er)$/, 'Lock'),
-  ].some(namesLease);
+  const { def, clause } = functionClauseOf(file, at) ?? {};
+  const module = (moduleOf(file, at)?.name.split('.').at(-1) ?? '').replace(/Lock(?:s|er)$/, 'Lock');
+  return [...namesOf(file, e), def?.name ?? '', tagOf(clause?.patterns[0]) ?? '', module].some(namesLease);
 }
 
 /** Names of a point in time until which something holds, or at which it was granted. */
@@ -68,7 +63,7 @@ function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[])
     return true;
   const branch = [...ancestorsOf(file, check)].find(({ kind }) => kind !== 'binary' && kind !== 'unary');
   if (branch?.kind !== 'if') return false;
-  const parts = [branch.consequent, branch.alternative].flatMap((body) => (body ? [...descendants(body)] : []));
+  const parts = branchesOf(branch).flatMap((body) => [...descendants(body)]);
   const keys = parts.flatMap((e) => (e.kind === 'pair' && e.key.kind === 'atom' ? e.key.value : []));
   const acts = parts.filter((e) => e.kind === 'call' && !isReading(file, e, 'wall'));
   const onlyLogs = acts.length > 0 && acts.every((e) => e.kind === 'call' && e.module === 'Logger');

@@ -1,6 +1,6 @@
 /** Tells a failure detector from an age or a throttle: events refresh the time, and its expiry removes, stops or marks something down. */
 
-import { branchesAround, capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
+import { branchesAround, branchesOf, capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../../../elixir/ir';
@@ -46,6 +46,6 @@ function consequencesOf(file: FileFacts, expr: Expr, own: FunctionClause): reado
   const around = [expr, ...ancestorsOf(file, expr)];
   const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));
   const callers = [...localCallsOf(file, own.def), ...capturesOf(file, own.def)].flatMap((use) => functionClauseOf(file, use) ?? []);
-  const branches = branch?.kind === 'if' ? [branch.consequent ?? [], branch.alternative ?? []].flat() : undefined;
-  return [...headOf(own), ...wordsOf(...(branches ?? [own, ...callers].map(({ clause }) => clause.body)))];
+
+  return [...headOf(own), ...wordsOf(...(branch ? branchesOf(branch) : [own, ...callers].map(({ clause }) => clause.body)))];
 }

@@ -2,8 +2,8 @@
 
 import { writersOf } from '../../../analysis/summaries/field-writes';
 import { mayComeFrom, originsOf } from '../../../analysis/values/origins';
-import { type FileFacts, fullNameOf, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
-import { descendants, type Expr, valueOfPair } from '../../../elixir/ir';
+import { collect, type FileFacts, fullNameOf, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
+import { type Call, calledName, callsBelow, type Expr, valueOfPair } from '../../../elixir/ir';
 import { ectoFunctions } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
@@ -26,25 +26,17 @@ export function livesInThisRun(file: FileFacts, read: Expr, name: string, projec
 export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly string[], project: ProjectFacts | undefined): boolean {
   const def = functionClauseOf(file, read)?.def;
   if (!project || !def) return false;
-  if (
-    fields.some((name) => project.code.gather([`:${name}`, /field|attribute/, /[Ll](?:ease|eader|ock)|[Mm]utex/], columnsIn).includes(name))
-  ) {
-    return true;
-  }
+  const words = [/field|attribute/, /[Ll](?:ease|eader|ock)|[Mm]utex/];
+  if (fields.some((name) => project.code.gather([`:${name}`, ...words], columnsIn).includes(name))) return true;
   const name = fullNameOf(def);
   return project.code.gatherCalling(name, callsWithExternalValues).includes(name);
 }
 
 /** The functions to which a file passes what a database, a store or another node returned. */
 function callsWithExternalValues(file: FileFacts): readonly string[] {
-  const isExternal = (e: Expr): boolean =>
-    originsOf(file, e).some(
-      (o) =>
-        o.kind === 'remote' ||
-        (o.kind === 'call' &&
-          !isStandard(o.at) &&
-          (libraryFunctionOf(o.at) !== undefined || ectoFunctions.test(`${o.at.module}.${o.at.name}`))),
-    );
+  const isStore = (call: Call): boolean =>
+    !isStandard(call) && (libraryFunctionOf(call) !== undefined || ectoFunctions.test(calledName(call)));
+  const isExternal = (e: Expr): boolean => originsOf(file, e).some((o) => o.kind === 'remote' || (o.kind === 'call' && isStore(o.at)));
   return [...file.calls].flatMap(([name, calls]) => (calls.some(({ args }) => args.some(isExternal)) ? [name] : []));
 }
 
@@ -53,16 +45,10 @@ const timestamps: ReadonlySet<string> = new Set(['inserted_at', 'updated_at']);
 
 /** Names that a schema declares, or a list of attributes of a Mnesia table. */
 function columnsIn(file: FileFacts): readonly string[] {
-  const columns: string[] = [];
-  for (const module of file.modules) {
-    for (const e of module.schema ? module.body.flatMap((part) => [...descendants(part)]) : []) {
-      const [column] = e.kind === 'call' && /^(?:field|attribute)$/.test(e.name) ? e.args : [];
-      if (column?.kind === 'atom') columns.push(column.value);
-    }
-  }
-  for (const e of file.exprs) {
-    const attributes = valueOfPair(e, 'attributes');
-    for (const item of attributes?.kind === 'list' ? attributes.items : []) if (item.kind === 'atom') columns.push(item.value);
-  }
-  return columns;
+  const declarations = file.modules.flatMap(({ schema, body }) => (schema ? body.flatMap(callsBelow) : []));
+  const fields = declarations.flatMap(({ name, args }) => (/^(?:field|attribute)$/.test(name) ? args.slice(0, 1) : []));
+  const attributes = collect(file.exprs, (e) => valueOfPair(e, 'attributes') ?? []).flatMap((list) =>
+    list.kind === 'list' ? list.items : [],
+  );
+  return [...fields, ...attributes].flatMap((e) => (e.kind === 'atom' ? e.value : []));
 }

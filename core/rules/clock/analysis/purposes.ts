@@ -4,7 +4,7 @@ import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../
 import { type Holder, type Onward, traceForward } from '../../../analysis/values/flow/forward';
 import type { Part } from '../../../analysis/values/flow/parts';
 import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
-import { type Case, type Cond, calledName, descendants, type Expr, type If } from '../../../elixir/ir';
+import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
 
 /**
  * `shown`: it ends in a log line, a text or a metric, wherever it goes. `waits`: a timer takes it, and comes early or late. `decides`: a comparison
@@ -70,24 +70,19 @@ function ofCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part
   if (branch?.kind === 'clause' && branch.body !== condition) branch = parentOf(file, branch);
   else if (branch?.kind !== 'if' || branch.condition !== condition) return 'decides';
   if (branch?.kind !== 'if' && branch?.kind !== 'cond' && branch?.kind !== 'case') return 'decides';
-  const bodies = bodiesOf(branch);
+  const bodies = branchesOf(branch);
   if (bodies.every((body) => onlyShows(body)) || resultsOf(branch).every(isTextLike)) return 'shown';
   return bodies.every(isComputed) ? [[branch, []]] : 'decides';
 }
 
-function bodiesOf(branch: If | Cond | Case): readonly Expr[] {
-  if (branch.kind !== 'if') return branch.clauses.map((clause) => clause.body);
-  return [branch.consequent, branch.alternative].filter((body): body is Expr => body !== undefined);
-}
-
 /** Nothing else is done there than to compute a value. */
 function isComputed(body: Expr): boolean {
-  return [...descendants(body)].every((e) => e.kind !== 'call' || passes.test(`${e.module}.${e.name}`));
+  return callsBelow(body).every((e) => passes.test(calledName(e)));
 }
 
 function onlyShows(e: Expr): boolean {
   if (e.kind === 'block') return e.body.every(onlyShows);
-  return (e.kind === 'atom' && (e.value === 'nil' || e.value === 'ok')) || (e.kind === 'call' && shows.test(`${e.module}.${e.name}`));
+  return isAtom(e, 'nil') || isAtom(e, 'ok') || (e.kind === 'call' && shows.test(calledName(e)));
 }
 
 function isTextLike(e: Expr): boolean {

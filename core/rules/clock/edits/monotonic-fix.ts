@@ -27,8 +27,8 @@ export function useMonotonicTime(file: FileFacts, difference: Difference): Fix |
   const group = measurement(file, difference);
   if (!group) return undefined;
   const edits: TextEdit[] = [];
-  const unit = group.differences.map((d) => unitOf(d)).reduce<string | undefined>((a, b) => (a === b ? a : 'mixed'), unitOf(difference));
-  if (unit === 'mixed' || unit === undefined) return undefined;
+  const [unit, ...others] = new Set(group.differences.map(unitOf));
+  if (unit === undefined || others.length > 0) return undefined;
   const inline = new Set<Call>();
   for (const d of group.differences) {
     const [left, right] = [d.left, d.right].map((side) => sideText(file, side, unit, inline));
@@ -47,11 +47,6 @@ export function useMonotonicTime(file: FileFacts, difference: Difference): Fix |
   return { title: 'Measure with System.monotonic_time', edits };
 }
 
-interface Measurement {
-  readonly differences: readonly Difference[];
-  readonly readings: ReadonlySet<Call>;
-}
-
 /** The differences of two readings of the wall clock, by either side. */
 const elapsedBySide = onceFor((file: FileFacts) => {
   const elapsed = differencesIn(file).filter((difference) => isWallElapsed(file, difference));
@@ -59,7 +54,7 @@ const elapsedBySide = onceFor((file: FileFacts) => {
 });
 
 /** The difference with all others that share a reading with it, and their readings. */
-function measurement(file: FileFacts, start: Difference): Measurement | undefined {
+function measurement(file: FileFacts, start: Difference) {
   const clause = functionClauseOf(file, start.expr);
   const differences = new Set<Difference>();
   const readings = new Set<Call>();
@@ -114,10 +109,9 @@ function monotonic(file: FileFacts, reading: Call, unit: string): string | undef
 export function parenthesised(file: FileFacts, e: Expr, text: string): string {
   const parent = parentOf(file, e);
   const tight =
-    (parent?.kind === 'binary' && !/^(?:[<>]=?|[=!]==?|=~|and|or|&&|\|\||in|not in)$/.test(parent.operator)) ||
-    parent?.kind === 'unary' ||
-    parent?.kind === 'field' ||
-    parent?.kind === 'access';
+    parent?.kind === 'binary'
+      ? !/^(?:[<>]=?|[=!]==?|=~|and|or|&&|\|\||in|not in)$/.test(parent.operator)
+      : /^(?:unary|field|access)$/.test(parent?.kind ?? '');
   const piped = parent?.kind === 'call' && parent.piped && parent.args[0] === e;
   return tight || piped ? `(${text})` : text;
 }

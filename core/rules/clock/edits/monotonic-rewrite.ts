@@ -2,6 +2,7 @@
 
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
+import { isUnderscored } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { Operation } from '../analysis/time-checks';
@@ -106,13 +107,8 @@ export class MonotonicRewrite {
   private operand(e: Expr, tight: RegExp): string {
     const code = this.code(e);
     const isShift = e.kind === 'call' && /^(?:add|to_unix)$/.test(e.name) && !wallReadingIn(this.file, e) && this.replacements.has(e);
-    const operator = isShift
-      ? '+'
-      : e.kind === 'binary'
-        ? e.operator
-        : e.kind === 'call' && e.piped && !this.replacements.has(e)
-          ? '|>'
-          : '';
+    const isPiped = e.kind === 'call' && e.piped && !this.replacements.has(e);
+    const operator = isShift ? '+' : e.kind === 'binary' ? e.operator : isPiped ? '|>' : '';
     return operator === '' || tight.test(operator) ? code : `(${code})`;
   }
 
@@ -182,7 +178,7 @@ export class MonotonicRewrite {
   private branches({ subject, clauses }: Expr & { kind: 'case' }, joined: (operator: string) => string): void {
     const [first, second] = clauses.map(({ patterns }) => patterns[0]);
     const operator = first?.kind === 'atom' ? operators[`== ${first.value}`] : undefined;
-    if (!first || !operator || clauses.length !== 2 || second?.kind !== 'variable' || !second.name.startsWith('_')) {
+    if (!first || !operator || clauses.length !== 2 || !second || !isUnderscored(second)) {
       this.isComplete = false;
       return;
     }

@@ -141,12 +141,8 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   if (name !== undefined && module.struct?.has(name)) {
     const declared = declarationOf(file, module, name);
     if (!declared) return undefined;
-    edits.push(
-      insertAt(
-        declared.range.end,
-        declared.kind === 'pair' ? `, ${field}: ${setsAll && declared.value.kind === 'integer' ? longAgo : 'nil'}` : `, :${field}`,
-      ),
-    );
+    const entry = declared.kind === 'pair' ? `${field}: ${setsAll && declared.value.kind === 'integer' ? longAgo : 'nil'}` : `:${field}`;
+    edits.push(insertAt(declared.range.end, `, ${entry}`));
     // A number is less than `nil`: only arithmetic raises while the field is not set.
     if (!check.isDifference && !rewrite.compareByDifference(check)) return undefined;
   }

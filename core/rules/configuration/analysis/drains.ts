@@ -3,6 +3,7 @@
 import { roleOf } from '../../../analysis/sources/file-role';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
+import { variableReadBy } from '../../../analysis/values/evaluation/value';
 import { collect, type FileFacts, groupBy } from '../../../elixir/facts';
 import { descendants, type Expr, keywordPair, stringValue, tupleItems } from '../../../elixir/ir';
 import { lifeline } from '../../../libraries/oban';
@@ -50,8 +51,8 @@ export const isRetried = ({ config }: ProjectFacts, { of }: Drain): boolean =>
 /** The default of a variable counts unless a deployment file names the variable. */
 function numberIn({ deploymentFiles }: ProjectFacts, { evaluated, value }: ConfigEntry): number | undefined {
   if (evaluated.kind === 'number') return evaluated.value;
-  const source = evaluated.kind === 'unknown' ? evaluated.source : undefined;
-  if (source?.kind !== 'variable' || deploymentFiles.some(({ text }) => text.includes(source.name))) return undefined;
+  const variable = variableReadBy(evaluated);
+  if (variable === undefined || deploymentFiles.some(({ text }) => text.includes(variable))) return undefined;
   return [...descendants(value)].map((e) => Number(stringValue(e))).find((number) => number > 0);
 }
 

@@ -1,6 +1,7 @@
 /** Topologies that the project chooses only outside of production, by a name of its own for the environment. */
 
 import { byUse, waysTo } from '../../../analysis/solver/ways';
+import { clausesOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf, textOf } from '../../../analysis/values/evaluation/value';
 import { type FileFacts, functionClauseOf, stepsUpFrom } from '../../../elixir/facts';
@@ -34,8 +35,8 @@ function stagesAround(file: FileFacts, e: Expr): number {
   let stages = environment ? bitOf(environment) : all;
   for (const [parent, child] of stepsUpFrom(file, e)) stages &= selectedBy(file, parent, child);
   const own = functionClauseOf(file, e);
-  const clauses = own?.def.clauses.map(({ clause }) => clause) ?? [];
-  return own ? stages & ofClause(file, own.clause, clauses) : stages;
+
+  return own ? stages & ofClause(file, own.clause, clausesOf(own.def)) : stages;
 }
 
 const maxUses = 8;

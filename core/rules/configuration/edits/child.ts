@@ -65,7 +65,3 @@ export function addChildren(
     return insertAt(inside, added.map((child) => (line ? `${line}${child},` : `${child}, `)).join(''));
   });
 }
-
-/** The application of the project that a file belongs to. */
-export const appAt = ({ apps }: ProjectFacts, path: string): string | undefined =>
-  (apps.find(({ root }) => root !== '' && path.startsWith(`${root}/`)) ?? apps.find(({ root }) => root === ''))?.name;

@@ -9,7 +9,8 @@ import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
-import { addChildren, appAt } from './child';
+import { appAt } from '../../../project/project';
+import { addChildren } from './child';
 
 export function withSharedStore(file: FileFacts, project: ProjectFacts, call: Call): readonly Suggestion[] {
   const [plug, given] = call.args;
@@ -24,8 +25,7 @@ function inCookie(file: FileFacts, call: Call, options: Expr): readonly Suggesti
   const [store, table] = [keywordValue(options, 'store'), keywordPair(options, 'table')];
   if (!store || !table) return [];
   const salts = ['signing', 'encryption'].filter((use) => !keywordPair(options, `${use}_salt`));
-  const pairs = salts.map((use) => `${use}_salt: "${tabStop(`session ${use}`)}"`);
-  const [first, second] = pairs;
+  const [first, second] = salts.map((use) => `${use}_salt: "${tabStop(`session ${use}`)}"`);
   const isEndpoint = moduleOf(file, call)?.uses.some(({ module }) => module === 'Phoenix.Endpoint');
   return suggestionOf(
     {
@@ -45,7 +45,7 @@ function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readon
   if (!project.hasSigns) return [];
   const cache = 'Pow.Store.Backend.MnesiaCache';
   const given = keywordValue(options, 'otp_app');
-  const app = given?.kind === 'atom' ? given.value : appAt(project, file.path);
+  const app = given?.kind === 'atom' ? given.value : appAt(project.apps, file.path)?.name;
   const setting = project.config.find((entry) => entry.app === app && entry.keys.join() === 'pow' && entry.environment === undefined);
   const list = given ? setting?.value : options;
   const path = (given && setting?.path) || file.path;

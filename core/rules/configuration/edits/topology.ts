@@ -11,9 +11,10 @@ import { addItemAfter, addItems, removeItem, suggestionOf } from '../../../lint/
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+import { appAt } from '../../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import type { Range, TextEdit } from '../../../text/positions';
-import { addChildren, appAt } from './child';
+import { addChildren } from './child';
 
 function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
   const list = config && evaluate(file, config.value).expr;
@@ -142,7 +143,7 @@ export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined,
 
 /** In the application that depends on libcluster. */
 export function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
-  const app = appAt(project, project.dependencies.get('libcluster')?.place?.path ?? '');
+  const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
   const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
   return suggestionOf('Start Cluster.Supervisor with the application', [child]);

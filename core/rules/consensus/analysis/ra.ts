@@ -1,6 +1,6 @@
 /** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
 
-import { definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { clausesOf, definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
@@ -16,14 +16,10 @@ export function machinesIn(file: FileFacts, context: ProjectContext): readonly M
 
 /** Modules of `{:module, Machine, config}` in calls that start `:ra` servers. */
 function startedMachines(file: FileFacts): readonly string[] {
-  const names = new Set<string>();
-  for (const call of callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server'])) {
-    for (const arg of call.args) {
-      const [tag, module] = tupleItems(arg);
-      if (isAtom(tag, 'module') && module?.kind === 'alias') names.add(module.name);
-    }
-  }
-  return [...names];
+  const given = callsTo(file, [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server']).flatMap(({ args }) => args);
+  return given
+    .map((arg) => tupleItems(arg))
+    .flatMap(([tag, module]) => (isAtom(tag, 'module') && module?.kind === 'alias' ? module.name : []));
 }
 
 /** What starts a member of a cluster on this node. */
@@ -31,7 +27,7 @@ export const serverStarts = [':ra.start_cluster', ':ra.start_or_restart_cluster'
 
 /** The calls that each replica runs for `apply/3`, by what is wrong with them, so that one cause is told once. */
 export function* appliedCallsBy<Cause>(file: FileFacts, machine: ModuleDef, causeOf: (call: Call) => Cause | undefined) {
-  const clauses = findFunction(machine, 'apply', 3)?.clauses.map(({ clause }) => clause) ?? [];
+  const clauses = clausesOf(findFunction(machine, 'apply', 3));
   const calls = exprsRunBy(file, clauses, (e) => isEffect(file, e)).filter((e) => e.kind === 'call');
   for (const [cause, [first, ...others]] of groupBy(calls, causeOf)) if (cause && first) yield [cause, [first, ...others]] as const;
 }

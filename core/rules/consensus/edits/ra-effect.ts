@@ -1,6 +1,6 @@
 /** Turns a side effect in `apply/3` into an effect that the machine returns. */
 
-import { calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, clausesOf, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import {
@@ -45,8 +45,8 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
     const sites: Site[] = [];
     for (const call of callsIn(file, clause)) {
       const helper = calledFunction(file, call);
-      const bodies = helper?.clauses.map((each) => each.clause) ?? [];
-      const run = calls.includes(call) ? [call] : exprsRunBy(file, bodies).filter((e): e is Call => calls.includes(e as Call));
+
+      const run = calls.includes(call) ? [call] : exprsRunBy(file, clausesOf(helper)).filter((e): e is Call => calls.includes(e as Call));
       if (run.length === 0) continue;
       const effect = run.every((each) => effectOf(file, clause, each)) && effectOf(file, clause, call);
       const statement = discardingStatement(file, call);
@@ -116,12 +116,8 @@ function returnEffects(file: FileFacts, { clause }: FunctionClause, sites: reado
   for (const [result, items] of pending) {
     const [, reply, given] = tupleItems(result);
     const code = given ? codeOf(file, given.range) : '';
-    const rest =
-      given?.kind === 'list' && !given.tail
-        ? given.items.map((e) => ({ code: codeOf(file, e.range), isList: false }))
-        : given
-          ? [{ code: given.kind === 'tuple' ? code : `List.wrap(${code})`, isList: given.kind !== 'tuple' }]
-          : [];
+    const whole = given ? [{ code: given.kind === 'tuple' ? code : `List.wrap(${code})`, isList: given.kind !== 'tuple' }] : [];
+    const rest = given?.kind === 'list' && !given.tail ? given.items.map((e) => ({ code: codeOf(file, e.range), isList: false })) : whole;
     const list = [...items, ...rest].map((item) => (item.isList ? item.code : `[${item.code}]`)).reduce(concatenated);
     edits.push(given ? replaceCode(file, given.range, list) : insertAt((reply as Expr).range.end, `, ${list}`));
   }

@@ -4,8 +4,9 @@ import { sitesLeadingTo } from '../../../analysis/solver/ways';
 import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
+import { variablesNaming } from '../../../analysis/values/pattern-matching';
 import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, hasPart, isAtom, isVariable } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, hasPart, isAtom, isUnderscored, isVariable } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { placedIn } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -41,10 +42,7 @@ function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): 
     if (!code) return undefined;
     edits.push(replace(call.range, code));
   }
-  return {
-    title: isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value",
-    edits,
-  };
+  return { title: isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value", edits };
 }
 
 function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
@@ -119,11 +117,8 @@ function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code
   return file.text[nameEnd] === '(' ? insertAt(nameEnd + 1, code) : insertAt(nameEnd, `(${code})`);
 }
 
-function metaVariable(clause: FunctionClause): string | undefined {
-  const first = isApply(clause) ? clause.clause.patterns[0] : undefined;
-  const sides = first?.kind === 'match' ? [first.pattern, first.value] : [first];
-  return sides.flatMap((side) => (side?.kind === 'variable' && !side.name.startsWith('_') ? side.name : []))[0];
-}
+const metaVariable = (clause: FunctionClause): string | undefined =>
+  isApply(clause) ? variablesNaming(clause.clause.patterns[0]).find((e) => !isUnderscored(e))?.name : undefined;
 
 /** The literal commands that a file sends, also through a function of its own. */
 function commandsIn(file: FileFacts) {

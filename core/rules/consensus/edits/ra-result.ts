@@ -1,6 +1,6 @@
 /** Makes a pattern match what a call of `:ra` returns. */
 
-import { type Expr, isUnderscored } from '../../../elixir/ir';
+import { type Expr, isUnderscored, tupleItems } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import type { Fix, Suggestion } from '../../../lint/rule';
 
@@ -12,8 +12,8 @@ export function addLeader(reply: Expr, isIndexed: boolean): Fix | undefined {
 }
 
 /** A pair that begins with a pair or an ignored variable is taken to match `{{index, term}, reply}` already. */
-export function matchQueryResult({ range, ...reply }: Expr): Suggestion {
-  const first = reply.kind === 'tuple' && reply.items.length === 2 ? reply.items[0] : undefined;
+export function matchQueryResult(reply: Expr): Suggestion {
+  const [{ range }, [first]] = [reply, tupleItems(reply, 2)];
   const isWrapped = first?.kind === 'tuple' || isUnderscored(first);
   const edits = isWrapped
     ? [insertAt(range.end, ', _leader')]

@@ -12,12 +12,8 @@ import type { Suggestion } from '../../../lint/rule';
 
 /** Only where callers already get error tuples: elsewhere one would be dropped or taken for the reply, and an exit is the same crash. */
 export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
-  const returnsErrors =
-    statementOf(file, branch) === branch &&
-    statementsAfter(file, branch).length === 0 &&
-    endsFunction(file, branch) &&
-    resultsOf(branch).some((result) => atomOrTagOf(result) === 'error');
-  if (!returnsErrors) return [];
+  const isLast = statementOf(file, branch) === branch && statementsAfter(file, branch).length === 0 && endsFunction(file, branch);
+  if (!isLast || !resultsOf(branch).some((result) => atomOrTagOf(result) === 'error')) return [];
   return suggest(
     { title: 'Add a clause for a timeout', caveat: 'After a timeout, the outcome is unknown.' },
     addCaseClause(file, branch, '{:timeout, _server} -> {:error, :timeout}'),

@@ -6,7 +6,7 @@ import { keyOf, lookUp, type Value } from '../../../analysis/values/evaluation/v
 import { collect, type FileFacts, findFunction } from '../../../elixir/facts';
 import { descendants, isAtom, keywordPair, keywordValue } from '../../../elixir/ir';
 import { groupsWithExecuting, type Plugin } from '../../../libraries/oban';
-import { environmentsAt, environmentsOfPath } from '../../../project/environment';
+import { bitOf, environmentsOfPath, runsInProduction } from '../../../project/environment';
 import type { ConfigEntry } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
@@ -50,20 +50,15 @@ function blocksForever(unique: Value): boolean {
 }
 
 /** Whether the file says anything of production. */
-export function isProduction(path: string): boolean {
-  return (environmentsOfPath(path) & production) !== 0;
-}
+export const isProduction = (path: string): boolean => (environmentsOfPath(path) & bitOf('prod')) !== 0;
 
 /** Every keyword list of the file that gives Oban its plugins in production: of `config`, of a child, of a function. */
 export function obanOptionsIn(file: FileFacts): readonly Value[] {
-  if (!isProduction(file.path)) return [];
   return collect(file.exprs, (e): Value[] => {
     const gives = e.kind === 'list' && (keywordPair(e, 'plugins') ?? keywordPair(e, 'lifeline') ?? keywordPair(e, 'cron'));
-    return gives && (environmentsAt(file, e) & production) !== 0 ? [evaluate(file, e)] : [];
+    return gives && runsInProduction(file, e) ? [evaluate(file, e)] : [];
   });
 }
-
-const production = 4;
 
 /** Whether a setting holds a crontab. */
 export function hasCrontab({ value }: ConfigEntry): boolean {

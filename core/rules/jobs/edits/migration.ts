@@ -12,11 +12,7 @@ function writableReposIn({ modules }: FileFacts) {
     const options = uses.find(({ module }) => module === 'Ecto.Repo')?.options;
     if (!options || isAtom(keywordValue(options, 'read_only'), 'true')) return [];
     const [app, adapter] = [keywordValue(options, 'otp_app'), keywordValue(options, 'adapter')];
-    return {
-      name,
-      app: app?.kind === 'atom' ? app.value : undefined,
-      isPostgres: isAlias(adapter, 'Ecto.Adapters.Postgres'),
-    };
+    return { name, app: app?.kind === 'atom' ? app.value : undefined, isPostgres: isAlias(adapter, 'Ecto.Adapters.Postgres') };
   });
 }
 

@@ -1,7 +1,7 @@
 /** What the modules of the known libraries export, version by version, and the calls that name something else. */
 
 import { codeAround } from '../../../analysis/summaries/project-code';
-import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, type FileFacts, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 import table from '../../../libraries/exports.tsv';
 import { packageOf, splitName } from '../../../libraries/functions';
@@ -80,15 +80,12 @@ export function unknownFunctions(file: FileFacts, context: Context): readonly Un
     if (!isReportable(coverage, basis)) return;
     found.push({ coverage, at, module, name: at.name, arity, library: library.library, versions: versions.map((v) => v.version), exports });
   };
-  for (const [name, calls] of file.calls) {
-    const module = splitName(name).module;
+  for (const [name, uses] of [...file.calls, ...file.captures]) {
+    const { module } = splitName(name);
     const library = known.get(module);
-    if (library) for (const call of calls) if (!call.blocks) consider(module, library, call, call.args.length);
-  }
-  for (const [name, captures] of file.captures) {
-    const module = splitName(name).module;
-    const library = known.get(module);
-    if (library) for (const capture of captures) consider(module, library, capture, capture.arity);
+    if (!library) continue;
+    for (const at of uses)
+      if (at.kind === 'capture' || !at.blocks) consider(module, library, at, at.kind === 'call' ? at.args.length : at.arity);
   }
   return found.sort((a, b) => a.at.range.start - b.at.range.start || a.at.id - b.at.id);
 }
@@ -127,16 +124,8 @@ function versionsIn(
 
 function merged(all: readonly Exports[]): Exports {
   if (all.length === 1 && all[0]) return all[0];
-  const together = new Map<string, readonly number[]>();
-  for (const exports of all) {
-    for (const [name, arities] of exports) {
-      together.set(
-        name,
-        [...new Set([...(together.get(name) ?? []), ...arities])].sort((a, b) => a - b),
-      );
-    }
-  }
-  return together;
+  const aritiesOf = (name: string) => [...new Set(all.flatMap((exports) => exports.get(name) ?? []))].sort((a, b) => a - b);
+  return new Map(all.flatMap((exports) => [...exports.keys()]).map((name) => [name, aritiesOf(name)]));
 }
 
 /** Functions for which the file asks whether there are any; `undefined` where the name is computed. */
@@ -149,14 +138,12 @@ const askedFor = onceFor((file: FileFacts) => {
 function isConditional(file: FileFacts, at: Call | Capture): boolean {
   const asked = askedFor(file);
   if (asked.has(at.name) || asked.has(undefined)) return true;
-  for (const ancestor of ancestorsOf(file, at)) {
-    if (ancestor.kind !== 'try') continue;
-    const patterns = [...ancestor.rescue, ...ancestor.catch].flatMap((clause) => clause.patterns);
-    if (patterns.some((pattern) => /UndefinedFunctionError|\bundef\b/.test(file.text.slice(pattern.range.start, pattern.range.end))))
-      return true;
-  }
+  const patterns = [...ancestorsOf(file, at)]
+    .flatMap((e) => (e.kind === 'try' ? [...e.rescue, ...e.catch] : []))
+    .flatMap((clause) => clause.patterns);
+  if (patterns.some(({ range }) => /UndefinedFunctionError|\bundef\b/.test(textOf(file, range)))) return true;
   const compile = moduleOf(file, at)?.attributes.get('compile') ?? [];
-  return compile.some((value) => file.text.slice(value.range.start, value.range.end).includes('no_warn_undefined'));
+  return compile.some((value) => textOf(file, value.range).includes('no_warn_undefined'));
 }
 
 /** The exported function whose name was probably meant: a few letters differ, or a part of the name is missing. */

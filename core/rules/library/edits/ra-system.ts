@@ -13,13 +13,8 @@ export function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, has
   const args = call.args.slice(0, timed ? 3 : undefined).map((arg) => codeOf(file, arg.range));
   const callWith = (all: readonly string[]) => [replaceCode(file, call.range, `${textOf(file, call.callee)}(:default, ${all.join(', ')})`)];
   const [name, , members] = call.args;
-  if (
-    call.name.endsWith('cluster') &&
-    name &&
-    members &&
-    /^(?:atom|alias|attribute|variable)$/.test(name.kind) &&
-    areNodeNames(file, members)
-  ) {
+  const isNamed = call.name.endsWith('cluster') && /^(?:atom|alias|attribute|variable)$/.test(name?.kind ?? '');
+  if (isNamed && members && areNodeNames(file, members)) {
     const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
     yield { title: 'Pass the default system and {name, node} server ids', edits: callWith(ids) };
   }

@@ -1,7 +1,7 @@
 /** Subscriptions to node events, and the patterns that receive them. */
 
 import { exprsIn, type FileFacts, type ModuleDef, ownCallsTo } from '../../../elixir/facts';
-import { type Call, type Clause, children, type Expr, isAtom } from '../../../elixir/ir';
+import { type Call, type Clause, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { functionsThat } from '../../../libraries/functions';
 
 export interface Subscription {
@@ -50,10 +50,9 @@ export function eventPatternsOf(file: FileFacts, module: ModuleDef): readonly Ev
     if (clause.kind !== 'clause') continue;
     for (const pattern of clause.patterns) {
       const tuple = pattern.kind === 'match' ? (pattern.pattern.kind === 'tuple' ? pattern.pattern : pattern.value) : pattern;
-      if (tuple.kind !== 'tuple') continue;
-      const [tag] = tuple.items;
-      if (tag?.kind !== 'atom' || (tag.value !== 'nodeup' && tag.value !== 'nodedown')) continue;
-      found.push({ tuple, clause, event: tag.value, size: tuple.items.length });
+      const event = tagOf(tuple);
+      if (tuple.kind === 'tuple' && (event === 'nodeup' || event === 'nodedown'))
+        found.push({ tuple, clause, event, size: tuple.items.length });
     }
   }
   return found;

@@ -40,7 +40,7 @@ export function resizeFix(tuple: EventPattern['tuple'], size: 2 | 3): Fix | unde
   if (!node) return undefined;
   if (size === 3) return { title: 'Match the third element', edits: [insertAt(node.range.end, ', _info')] };
   // What the body uses of the third element cannot be had from the pair.
-  if (info?.kind !== 'variable' || !info.name.startsWith('_')) return undefined;
+  if (!info || !isUnderscored(info)) return undefined;
   return { title: 'Match the 2-tuple', edits: [replace({ start: node.range.end, end: info.range.end }, '')] };
 }
 

@@ -12,6 +12,7 @@ import {
   keywordValue,
   statementsOf,
   tagOf,
+  tupleItems,
   type Variable,
 } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -19,7 +20,7 @@ import { clauseOf, codeOf, elixir, insertAfter, suggest } from '../../../lint/ed
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import { contains, type TextEdit } from '../../../text/positions';
+import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { type EventPattern, eventPatternsOf, type Subscription } from '../analysis/node-events';
 
 /** The code that removes the node from where `e` adds it; undefined if `e` is no such addition. */
@@ -107,15 +108,8 @@ function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefi
   const used = new Set([...kept, clause.guard ?? tag].flatMap(variablesIn).map(({ name }) => name));
   const unused = clause.patterns.flatMap(variablesIn).filter(({ name }) => !used.has(name) && !name.startsWith('_'));
   const renames = [replace(tag.range, ':nodedown'), ...unused.map(({ range }) => insertAt(range.start, '_'))];
-  const body = kept
-    .map(({ range }) =>
-      codeOf(
-        file,
-        range,
-        removals.filter((edit) => contains(range, edit.range)),
-      ),
-    )
-    .join('\n');
+  const removalsIn = (range: Range) => removals.filter((edit) => contains(range, edit.range));
+  const body = kept.map(({ range }) => codeOf(file, range, removalsIn(range))).join('\n');
   const head = codeOf(file, { start: clause.range.start, end: (clause.guard ?? clause.patterns.at(-1) ?? tuple).range.end }, renames);
   if (parentOf(file, clause)) return clauseOf(head, body);
   const signature = clause.guard ? head : `${head})`;
@@ -130,7 +124,7 @@ function undo(file: FileFacts, { clause, tuple }: EventPattern): string | undefi
 /** `at` adds a node on `:nodeup`, and `start` is the empty collection of `init/1`. */
 export function startWithNodes(file: FileFacts, subscription: Call, at: Expr, start: Expr): readonly Suggestion[] {
   const clause = functionClauseOf(file, at)?.clause;
-  const [, node] = clause?.patterns[0]?.kind === 'tuple' ? clause.patterns[0].items : [];
+  const [, node] = tupleItems(clause?.patterns[0]);
   if (!clause || node?.kind !== 'variable' || clause.guard || resultsOf(clause.body).length > 1 || !precedes(file, subscription, start))
     return [];
   if (![...descendants(at)].some((e) => removalOf(file, e, node.name) !== undefined)) return [];

@@ -1,7 +1,7 @@
 /** Callbacks of `Phoenix.Tracker` and `Phoenix.Presence` that run on every node for each change, in the process of the tracker. */
 
 import { isInTask } from '../../../analysis/processes/entry-points';
-import { exprsRunBy } from '../../../analysis/values/data-flow';
+import { clausesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import type { FileFacts, FunctionDef } from '../../../elixir/facts';
 import type { Call, Capture } from '../../../elixir/ir';
 
@@ -23,8 +23,7 @@ export function diffCallbacks(file: FileFacts): readonly DiffCallback[] {
     const names = module.behaviours.flatMap((behaviour) => callbacks[behaviour] ?? []);
     const defs = module.functions.filter((def) => names.includes(`${def.name}/${def.arity}`));
     return defs.map((def) => {
-      const clauses = def.clauses.map(({ clause }) => clause);
-      const run = exprsRunBy(file, clauses, (e) => e.kind === 'call' && e.module === module.name && isInTask(file, e));
+      const run = exprsRunBy(file, clausesOf(def), (e) => e.kind === 'call' && e.module === module.name && isInTask(file, e));
       return { def, calls: run.filter((e) => e.kind === 'call' || e.kind === 'capture') };
     });
   });

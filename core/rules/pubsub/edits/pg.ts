@@ -11,6 +11,7 @@ import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
+import { appAt } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
 const scopeChild = '%{id: :pg, start: {:pg, :start_link, []}}';
@@ -31,7 +32,7 @@ function firstChildIn(file: FileFacts) {
 /** A child, because `start_pg` only takes effect in a release: under Mix the kernel runs before the configuration is read. */
 function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
   const all = project.code.gather([/\buse Application\b/], firstChildIn);
-  const root = project.apps.find((app) => app.root !== '' && file.path.startsWith(`${app.root}/`))?.root ?? '';
+  const root = appAt(project.apps, file.path)?.root ?? '';
   const child = all.find(({ path }) => path.startsWith(root));
   return child && placedIn(file, child.path, insertAt(child.at, child.text));
 }

@@ -122,16 +122,8 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
   const dead = clauses.find(({ patterns }) => patterns[0] === pattern);
   const others = clauses.filter((clause) => clause !== dead);
   const reason = tupleItems(pattern)[1];
-  if (
-    !dead ||
-    others.length === 0 ||
-    losesComment(
-      file,
-      range,
-      clauses.map((clause) => clause.range),
-    )
-  )
-    return switched;
+  const kept = clauses.map((clause) => clause.range);
+  if (!dead || others.length === 0 || losesComment(file, range, kept)) return switched;
   if (others.some(({ patterns: [other] }) => other && textOf(file, other.range).includes(':badrpc'))) return switched;
   const remaining = others.map((clause) => codeOf(file, clause.range).trimEnd()).join('\n');
   if (isCaught) {

@@ -3,10 +3,10 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, callsBelow, descendants, type Expr, isVariable, soleStatementOf, statementsOf } from '../../../elixir/ir';
+import { type Call, callsBelow, descendants, type Expr, isVariable, onlyClauseOf, soleStatementOf, statementsOf } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, codeRangeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { assigned, clauseOf, codeOf, codeRangeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -41,9 +41,9 @@ function loopOf(whole: Expr): Loop | undefined {
   }
   if (whole.kind !== 'call' || whole.module !== 'Enum' || !/^(?:each|map|flat_map)$/.test(whole.name)) return undefined;
   const [list, fn] = whole.args;
-  const [clause, other] = fn?.kind === 'fn' ? fn.clauses : [];
+  const clause = onlyClauseOf(fn);
   const pattern = clause?.patterns[0];
-  return list && clause && pattern && !other && !clause.guard ? { whole, name: whole.name, list, pattern, body: clause.body } : undefined;
+  return list && clause && pattern ? { whole, name: whole.name, list, pattern, body: clause.body } : undefined;
 }
 
 /** Several steps per node, a pause, or a restart: one node after the other is what such a loop is for. */
@@ -121,7 +121,7 @@ function asMulticallWithResults(file: FileFacts, call: Call, loop: Loop, given: 
     (e) => e.kind === 'variable' && e.name === (isCapture(loop) ? '&1' : param) && !contains(call.range, e.range),
   );
   const listed = codeOf(file, list.range);
-  const bound = listed === nodes ? '' : `${nodes} =${listed.includes('\n') ? `\n${listed}`.replaceAll('\n', '\n  ') : ` ${listed}`}\n`;
+  const bound = listed === nodes ? '' : `${assigned(nodes, listed)}\n`;
   const isServer = call.module === 'GenServer';
   const callee = isServer ? 'GenServer.multi_call' : ':erpc.multicall';
   const visit = isServer

@@ -5,7 +5,7 @@ import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, isAtom, type Try } from '../../../elixir/ir';
+import { type Call, type Clause, descendants, type Expr, type Try, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, endOfLastLine, indented, insertAfter, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
@@ -107,9 +107,8 @@ export function missingExitSuggestions(
   }
   const isRead = (e: Expr) => usesOfPattern(file, e).length > 0;
   for (const clause of clauses) {
-    const exit = clause.patterns[1];
-    const reason = exit?.kind === 'tuple' && exit.items.length === 2 ? exit.items[0] : undefined;
-    if (reason?.kind !== 'tuple' || !isAtom(reason.items[0], 'nodedown') || [...descendants(reason)].some(isRead)) continue;
+    const [reason] = tupleItems(clause.patterns[1], 2);
+    if (!reason || tagOf(reason) !== 'nodedown' || [...descendants(reason)].some(isRead)) continue;
     const copy = codeOf(file, clause.range, [replace(reason.range, ':noproc')]).trimEnd();
     return suggest('Handle a missing process in the same way', insertAfter(file, clause.range, copy));
   }
@@ -129,11 +128,7 @@ export function rescueToCatchFix(file: FileFacts, { body, rescue }: Try): Fix | 
   // The reason of an exit is no exception: only what hands it on can do with it.
   if (usesOfPattern(file, pattern).some((use) => parentOf(file, use)?.kind !== 'tuple')) return undefined;
   const keyword = rescueAsCatch(file, body, pattern);
-  if (!keyword) return undefined;
-  return {
-    title: 'Replace rescue with catch :exit',
-    edits: [keyword, replace(pattern.range, `:exit, ${textOf(file, pattern.range)}`)],
-  };
+  return keyword && { title: 'Replace rescue with catch :exit', edits: [keyword, insertAt(pattern.range.start, ':exit, ')] };
 }
 
 /** For a `rescue` that reads its variable. An exit reason is no exception: only `inspect` and a message carry over. */

@@ -1,5 +1,6 @@
 /** Where a suggestion can handle a failed call, and what becomes of the error that it returns. */
 
+import { variablesNaming } from '../../../analysis/values/pattern-matching';
 import { endsFunction, isStatement, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../../elixir/facts';
 import { callsBelow, type Expr, isUnderscored } from '../../../elixir/ir';
@@ -27,10 +28,9 @@ export function fallbackFor(file: FileFacts, statement: Expr, reason: string): s
   const own = functionClauseOf(file, statement);
   const error = `{:error, ${reason}}`;
   if (!own?.def.callback || !endsFunction(file, statement)) return error;
-  const last = own.clause.patterns.at(-1);
-  const state = (last?.kind === 'match' ? [last.pattern, last.value] : [last]).find((e) => e?.kind === 'variable');
+
   if (own.def.name === 'init') return `{:stop, ${reason}}`;
-  const name = state?.kind === 'variable' ? state.name : 'state';
+  const name = variablesNaming(own.clause.patterns.at(-1))[0]?.name ?? 'state';
   return own.def.name === 'handle_call' ? `{:reply, ${error}, ${name}}` : `{:noreply, ${name}}`;
 }
 

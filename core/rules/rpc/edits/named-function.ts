@@ -42,8 +42,8 @@ export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonl
   if (isApplied && (given?.kind !== 'list' || given.tail)) return [];
   const args = [...named.args, ...(given?.kind === 'list' ? given.items.map((item) => codeOf(file, item.range)) : [])];
   const mfa = [named.module, `:${named.name}`, `[${args.join(', ')}]`];
-  if (isApplied) return suggest(named.title, spliceArguments(file, call, call.args.indexOf(list) - 2, 3, mfa, sent.range), ...named.edits);
-  return suggest(named.title, spliceArguments(file, call, call.args.indexOf(sent), 1, mfa, sent.range), ...named.edits);
+  const [index, count] = isApplied ? [call.args.indexOf(list) - 2, 3] : [call.args.indexOf(sent), 1];
+  return suggest(named.title, spliceArguments(file, call, index, count, mfa, sent.range), ...named.edits);
 }
 
 /** For a query, which takes `{module, function, arguments}` and adds the state as the last argument. */

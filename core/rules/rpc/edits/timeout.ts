@@ -4,9 +4,9 @@ import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { mayMatch, namesTag } from '../../../analysis/values/pattern-matching';
 import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Case, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
+import { type Call, type Case, type Expr, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { appendArgument, replace } from '../../../lint/edits/basic';
+import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
@@ -19,7 +19,7 @@ import { contains, type TextEdit } from '../../../text/positions';
 import { hasErpc } from './failure-flow';
 
 /** The name of the function that runs on the other node. */
-function remoteFunctionOf(call: Call): string {
+export function remoteFunctionOf(call: Call): string {
   const name = call.args.at(-2);
   return name?.kind === 'atom' ? name.value : '';
 }
@@ -108,9 +108,8 @@ function withTimeout(file: FileFacts, call: Call, timeout: string): TextEdit | u
   const { args } = call;
   const options = optionsWithoutTimeout(file, call);
   if (options?.kind === 'map') {
-    const start = options.range.start + '%{'.length;
     const pair = options.pairs.some(({ range }) => file.text.slice(range.start, range.end).includes('=>')) ? ':timeout =>' : 'timeout:';
-    return { range: { start, end: start }, newText: `${pair} ${timeout}${options.pairs.length > 0 ? ', ' : ''}` };
+    return insertAt(options.range.start + '%{'.length, `${pair} ${timeout}${options.pairs.length > 0 ? ', ' : ''}`);
   }
   if (call.name !== 'multi_call' || args.length > 2)
     return appendArgument(file, call, timeout, '')?.edits[0] ?? spliceArguments(file, call, args.length, 0, [timeout]);
@@ -140,6 +139,6 @@ export function logBadNodes(file: FileFacts, call: Call, edits: readonly TextEdi
     return [...requireLogger(file, module), replaceCode(file, call.range, `${bound}\n${log}`)];
   }
   const bad = parent?.kind === 'match' ? tupleItems(parent.pattern)[1] : undefined;
-  if (!parent || bad?.kind !== 'variable' || !bad.name.startsWith('_') || !isStatement(file, parent)) return [];
+  if (!parent || !bad || !isUnderscored(bad) || !isStatement(file, parent)) return [];
   return [...requireLogger(file, module), replace(bad.range, name), ...edits, insertAfter(file, parent.range, log)];
 }

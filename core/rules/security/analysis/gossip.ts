@@ -23,13 +23,10 @@ export function isOpenGossip(file: FileFacts, context: Context, topology: Topolo
 }
 
 /** Whether something else than Mix's environment decides if the expression is reached. */
-export function isConditional(file: FileFacts, e: Expr): boolean {
-  for (const [parent, at] of stepsUpFrom(file, e)) {
-    const isBranching = parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond';
-    if (isBranching && environmentsAt(file, at) === environmentsAt(file, parent)) return true;
-  }
-  return false;
-}
+export const isConditional = (file: FileFacts, e: Expr): boolean =>
+  [...stepsUpFrom(file, e)].some(
+    ([parent, at]) => /^(?:if|case|cond)$/.test(parent.kind) && environmentsAt(file, at) === environmentsAt(file, parent),
+  );
 
 /** Whether the file has another strategy to choose instead, which does not find nodes by datagrams: then this one is mostly for those who try it out. */
 function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {

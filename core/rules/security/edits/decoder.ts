@@ -25,11 +25,8 @@ export function withSafeDecoder(file: FileFacts, project: ProjectFacts | undefin
 
 export function decodeSafely({ project }: Context, call: Call, isSafe: boolean): Fix | undefined {
   if (!project?.dependencies.has('plug_crypto') || call.applied || !call.parens || (call.args.length > 1 && !isSafe)) return undefined;
-  const last = call.args.at(-1);
-  const edits = [replace(call.callee, decoder)];
-  if (call.args.length === 1) {
-    const at = call.piped ? call.parens.end : (last?.range.end ?? call.parens.end);
-    edits.push(insertAt(at, call.piped ? '[:safe]' : ', [:safe]'));
-  }
+  const [bytes, options] = call.args;
+  const safe = bytes && !call.piped ? insertAt(bytes.range.end, ', [:safe]') : insertAt(call.parens.end, '[:safe]');
+  const edits = [replace(call.callee, decoder), ...(options ? [] : [safe])];
   return { title: 'Reject new atoms and functions when decoding', edits };
 }

@@ -1,10 +1,10 @@
 /** Hash rings, and the nodes that are put into them. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { bindingOf, callBehind } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { namesThisNode } from '../../../analysis/values/known-functions';
 import { type Origin, originsOf } from '../../../analysis/values/origins';
-import { ancestorsOf, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
+import { type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 
@@ -64,16 +64,13 @@ function isEachOf(file: FileFacts, node: Expr, list: Call): boolean {
 export function isEmptyRing(file: FileFacts, ring: Expr): boolean {
   const source = bindingOf(file, ring)?.source;
   if (source?.from === 'accumulator') return source.path.length === 0 && isEmptyRing(file, source.initial);
-  const made = ring.kind === 'variable' && source?.from === 'value' ? firstResult(file, ring, source.expr) : definitionOf(file, ring);
+  // Also the second of `{:ok, ring} = start_link(…)`.
+  const behind = callBehind(file, ring);
+  const made = behind && isRingModule(behind.module) ? behind : definitionOf(file, ring);
   if (made?.kind !== 'call' || !isRingModule(made.module)) return false;
   const [first] = made.args;
   if (adds.test(made.name)) return first !== undefined && isEmptyRing(file, first);
   return makes.test(made.name) && made.args.every((arg) => isSetting(arg));
-}
-
-/** What a variable holds: also the second of `{:ok, ring} = start_link(…)`. */
-function firstResult(file: FileFacts, variable: Expr, value: Expr): Expr {
-  return value.kind === 'call' && isRingModule(value.module) ? value : definitionOf(file, variable);
 }
 
 /** A number, a name, or options without nodes. */
@@ -88,10 +85,7 @@ export function mentionsThisNode(file: FileFacts, module: ModuleDef | undefined)
 }
 
 const mentioning = onceFor((file: FileFacts) => {
-  const mentions = file.exprs.filter((e) => namesThisNode(e) && ![...ancestorsOf(file, e)].slice(0, 1).some(isComparison));
+  const isCompared = (by: Expr | undefined): boolean => by?.kind === 'binary' && /^[!=]==?$/.test(by.operator);
+  const mentions = file.exprs.filter((e) => namesThisNode(e) && !isCompared(parentOf(file, e)));
   return new Set(mentions.map((e) => moduleOf(file, e)));
 });
-
-function isComparison(e: Expr): boolean {
-  return e.kind === 'binary' && /^[!=]==?$/.test(e.operator);
-}

@@ -3,10 +3,10 @@
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
-import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { mnesiaCache } from '../../../libraries/pow';
-import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { configuredNodes } from '../../../lint/edits/settings';
@@ -27,8 +27,7 @@ export function readAtStartSuggestions(
 ): readonly Suggestion[] {
   const title = { title: 'Read the nodes when this child starts', caveat };
   if (lazyOptionOf(child, spec) === read && read.args.length === 0 && !isBefore(project, mnesiaCache.package, mnesiaCache.takesMfaSince)) {
-    const written = textOf(file, read.callee);
-    const module = read.local ? read.module : written.slice(0, written.lastIndexOf('.'));
+    const module = read.local ? read.module : writtenModuleOf(file, read);
     return suggest(title, replaceCode(file, read.range, `{${module}, :${read.name}, []}`));
   }
   const usesOuterVariable = bindingsUsedIn(file, spec).some(({ at }) => !contains(spec.range, at.range));

@@ -2,6 +2,7 @@
 
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
+import { variablesNaming } from '../../../analysis/values/pattern-matching';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
@@ -27,8 +28,7 @@ export function connectAllSuggestions(file: FileFacts, nodes: Expr): readonly Su
 /** Turns `{:ok, nodes} = call` into a `case` whose error clause logs, keeps the state, and starts the same timer. */
 export function handleFailureSuggestions(file: FileFacts, call: Call, startsTimer: (e: Expr) => boolean): readonly Suggestion[] {
   const [match, own] = [parentOf(file, call), functionClauseOf(file, call)];
-  const last = own?.clause.patterns.at(-1);
-  const state = (last?.kind === 'match' ? [last.value, last.pattern] : [last]).find((e) => e?.kind === 'variable');
+  const state = variablesNaming(own?.clause.patterns.at(-1)).at(-1);
   if (match?.kind !== 'match' || tagOf(match.pattern) !== 'ok' || !state || !endsFunction(file, match) || call.name.endsWith('!'))
     return [];
   const [rest, after] = [restOfBlock(file, match), statementsAfter(file, match)];
