@@ -9,6 +9,7 @@ import { readLock } from '../libraries/versions';
 import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, cookiesIn, hasSignsInCode, signsInCode, sizesInCode, topologiesOf } from './contribution';
+import { isForProduction } from './environment';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
@@ -215,28 +216,25 @@ function otpOf(mixes: readonly MixFile[], texts: readonly TextFile[], own: MixFa
   };
   for (const { path, tools } of toolVersions(mixes, texts)) {
     const [erlang, elixir] = [tools.get('erlang'), tools.get('elixir')];
-    const otp = erlang ? majorOf(erlang.version) : majorOf(/-otp-(\d+)/.exec(elixir?.version ?? '')?.[1] ?? '');
+    const otp = erlang ? majorOf(erlang.version) : majorOf(/-otp-(\d+)/.exec(elixir?.version ?? '')?.[1]);
     const range = (erlang ?? elixir)?.range;
     if (range) add(named, otp, { path, range });
     if (elixir) impliedBy(`== ${elixir.version}`, { path, range: elixir.range }, 'tool');
   }
   for (const { path, facts } of texts) {
     for (const { elixir, otp, range } of facts.versions) {
-      add(named, otp === undefined ? undefined : majorOf(otp), { path, range });
+      add(named, majorOf(otp), { path, range });
       if (elixir !== undefined) impliedBy(`== ${elixir}`, { path, range }, 'tool');
     }
   }
   for (const { mix, path } of mixes) if (mix.elixir) impliedBy(mix.elixir.requirement, { path, range: mix.elixir.range }, 'requirement');
-  if (own?.published) return lowestOf([...named, ...implied]);
+  if (own?.packageRange) return lowestOf([...named, ...implied]);
   return lowestOf(named.length > 0 ? named : implied);
 }
 
 type Floor = Place & { readonly major: number };
 
-function majorOf(version: string): number | undefined {
-  const major = Number.parseInt(version, 10);
-  return Number.isNaN(major) ? undefined : major;
-}
+const majorOf = (version = ''): number => Number.parseInt(version, 10);
 
 function lowestOf(floors: readonly Floor[]): Floor | undefined {
   return floors.reduce<Floor | undefined>((lowest, each) => (lowest && lowest.major <= each.major ? lowest : each), undefined);
@@ -275,8 +273,7 @@ function signsOf(
     if (!signs.has(what)) signs.set(what, { what, path, range });
   };
   for (const { name, only, place } of dependencies.values()) {
-    const runs = only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
-    if (place && runs && packageOf(name)?.cluster) add(name, place);
+    if (place && isForProduction(only) && packageOf(name)?.cluster) add(name, place);
   }
   for (const sign of inCode) add(sign.what, sign);
   for (const setting of release) {

@@ -30,6 +30,10 @@ export function environmentOf(set: Environments): Environment | undefined {
 export const isInProduction = ({ environment }: { readonly environment?: Environment | undefined }): boolean =>
   environment === undefined || environment === 'prod';
 
+/** Of the `only:` of a dependency. */
+export const isForProduction = (only: readonly string[] | undefined): boolean =>
+  only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
+
 export function environmentNames(set: Environments): readonly Environment[] {
   return names.filter((_, i) => set & (1 << i));
 }

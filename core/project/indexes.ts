@@ -1,5 +1,5 @@
 /** What the migrations of a project say about tables, one after the other: which exist, and which columns are unique. */
-import { exprsRunBy } from '../analysis/values/data-flow';
+import { bodiesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { enclosing, type FileFacts, functionsIn, parentOf } from '../elixir/facts';
 import { type Call, callsBelow, type Expr, isAtom, keywordValue, stringValue } from '../elixir/ir';
 import type { ProjectFacts } from './project';
@@ -95,8 +95,8 @@ function tableAfter(changes: readonly Change[], wanted: string) {
 function migrationsIn(file: FileFacts): readonly { readonly version: string; readonly changes: readonly Change[] }[] {
   if (!/(?:^|\/)\w*migrations\//.test(file.path)) return [];
   const forward = functionsIn(file).filter(({ kind, name }) => kind === 'def' && name !== 'down');
-  const bodies = forward.flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
-  const calls = exprsRunBy(file, bodies).filter((e) => e.kind === 'call');
+
+  const calls = exprsRunBy(file, forward.flatMap(bodiesOf)).filter((e) => e.kind === 'call');
   const changes = calls.sort((a, b) => a.range.start - b.range.start).flatMap((call) => changesBy(file, call));
   return [{ version: `${file.path.slice(file.path.lastIndexOf('/') + 1)} ${file.path}`, changes }];
 }

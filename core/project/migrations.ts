@@ -20,11 +20,8 @@ export function migrationsOf(texts: readonly TextFile[]): MigrationsOfDeployment
     return facts.commands.flatMap(({ words, range }): readonly Place[] => {
       if (inOneLine.test(words.join(' '))) return [{ path, range }];
       const script = scripts.find((each) => words.some((word) => nameOf(word) === nameOf(each.path).replace(/\.eex$/, '')));
-      return script
-        ? lines(script.path, script.text)
-            .filter(({ line }) => migrating.test(line))
-            .slice(0, 1)
-        : [];
+      const first = script && lines(script.path, script.text).find(({ line }) => migrating.test(line));
+      return first ? [first] : [];
     });
   });
   const once = telling.some(

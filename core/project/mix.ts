@@ -4,7 +4,7 @@ import { branchEndsOf, clausesCalledBy, definitionsOf, reachedFrom } from '../an
 import { evaluate } from '../analysis/values/evaluation/evaluate';
 import { type Entry, entriesOf, lookUp, optionsOf, textOf, type Value } from '../analysis/values/evaluation/value';
 import type { FileFacts, FunctionDef, ModuleDef } from '../elixir/facts';
-import { groupBy } from '../elixir/facts';
+import { firstFound, groupBy } from '../elixir/facts';
 import { type Call, children, descendants, type Expr, keywordValue, type Tuple } from '../elixir/ir';
 import type { Range } from '../text/positions';
 import { environmentNames, environmentsAt, everyEnvironment } from './environment';
@@ -17,9 +17,7 @@ export interface MixFacts {
   /** Directory of an umbrella's applications, relative to the file. */
   readonly appsPath?: string;
   readonly configPath?: string;
-  /** It is published as a package: others run it on what it allows, not on what its authors use. */
-  readonly published: boolean;
-  /** Of its description as a package. */
+  /** Of its description as a package: others run it on what it allows, not on what its authors use. */
   readonly packageRange?: Range;
   readonly dependencies: readonly MixDependency[];
   /** Names of `releases:`. */
@@ -50,30 +48,25 @@ export function readMix(file: FileFacts): MixFacts | undefined {
   const project = module && functionOf(module, 'project');
   if (!module || !project) return undefined;
   const values = project.clauses.map(({ clause }) => evaluate(file, clause.body)).flatMap(optionsOf);
-  const value = (key: string): Value | undefined => {
-    for (const each of values) {
-      const inside = lookUp(each, key);
-      if (inside) return inside;
-    }
-    return undefined;
-  };
+  const value = (key: string): Value | undefined => firstFound(values, (each) => lookUp(each, key));
   const app = textOf(value('app'));
   const elixir = value('elixir');
   const requirement = textOf(elixir);
   const appsPath = textOf(value('apps_path'));
   const configPath = textOf(value('config_path'));
   const described = value('package');
+  const releases = entriesIn(value('releases'));
   return {
     ...(app !== undefined && { app }),
     ...(elixir && requirement !== undefined && { elixir: { requirement, range: elixir.expr.range } }),
     ...(appsPath !== undefined && { appsPath }),
     ...(configPath !== undefined && { configPath }),
-    published: described !== undefined,
+
     ...(described && { packageRange: described.expr.range }),
     dependencies: dependenciesOf(file, module, project),
-    releases: releasesOf(value('releases')).map(({ name }) => name),
-    releaseOptions: releasesOf(value('releases')).map(releaseOf),
-    cookies: cookiesOf(value('releases')),
+    releases: releases.map(({ name }) => name),
+    releaseOptions: releases.map(releaseOf),
+    cookies: releases.flatMap(({ value }) => entriesIn(value)).flatMap(cookieOf),
   };
 }
 
@@ -81,11 +74,10 @@ function functionOf(module: ModuleDef, name: string): FunctionDef | undefined {
   return module.functions.find((f) => f.name === name && f.minArity === 0);
 }
 
-const releasesOf = (releases: Value | undefined): readonly Entry[] =>
-  (releases && optionsOf(releases).flatMap((r): readonly Entry[] => entriesOf(r) ?? [])) ?? [];
+const entriesIn = (value: Value | undefined): readonly Entry[] => (value ? optionsOf(value) : []).flatMap((each) => entriesOf(each) ?? []);
 
 function releaseOf({ name, value }: Entry): Release {
-  const options = optionsOf(value).flatMap((each): readonly Entry[] => entriesOf(each) ?? []);
+  const options = entriesIn(value);
   const templates = textOf(options.find((entry) => entry.name === 'rel_templates_path')?.value);
   const entry = options.find((each) => each.name === 'cookie');
   const literal = textOf(entry?.value);
@@ -93,17 +85,9 @@ function releaseOf({ name, value }: Entry): Release {
   return { name, ...(templates !== undefined && { templates }), ...(cookie && { cookie }) };
 }
 
-function cookiesOf(releases: Value | undefined): MixFacts['cookies'] {
-  const cookies: { value: string; range: Range }[] = [];
-  for (const release of releasesOf(releases)) {
-    for (const options of optionsOf(release.value)) {
-      for (const entry of entriesOf(options) ?? []) {
-        const value = entry.name === 'cookie' ? textOf(entry.value) : undefined;
-        if (value !== undefined) cookies.push({ value, range: entry.expr.range });
-      }
-    }
-  }
-  return cookies;
+function cookieOf({ name, value, expr }: Entry): MixFacts['cookies'] {
+  const literal = name === 'cookie' ? textOf(value) : undefined;
+  return literal === undefined ? [] : [{ value: literal, range: expr.range }];
 }
 
 // --- dependencies
@@ -144,13 +128,12 @@ const options: ReadonlySet<string> = new Set(
 function dependencyOf(file: FileFacts, e: Tuple, name: Expr | undefined = e.items[0]): MixDependency | undefined {
   const [, second, third] = e.items;
   if (name?.kind !== 'atom' || !second || e.items.length > 3) return undefined;
-  const isOptions = (value: Value | undefined): boolean =>
-    value !== undefined && optionsOf(value).some((o) => entriesOf(o)?.some((entry) => options.has(entry.name)) === true);
+  const isOptions = (value: Value | undefined): boolean => entriesIn(value).some((entry) => options.has(entry.name));
   const [asked, given] = [evaluate(file, second), third && evaluate(file, third)];
   const requirement = textOf(asked.kind === 'text' ? asked : undefined);
   const isRequirement = requirement !== undefined && /^\s*(?:(?:~>|[<>]=?|[!=]=)\s*)?\d/.test(requirement);
   if (third ? !isOptions(given) && !isRequirement : !isRequirement && !isOptions(asked)) return undefined;
-  const only = third ? onlyOf(given) : onlyOf(asked);
+  const only = onlyOf(given ?? asked);
   const sources = optionsOf(given ?? asked).flatMap((o) => ['path', 'git', 'github'].flatMap((key) => lookUp(o, key) ?? []));
   const [folder] = optionsOf(given ?? asked).flatMap((o) => lookUp(o, 'path') ?? []);
   const inside = environmentsAt(file, e);
@@ -177,8 +160,8 @@ function hasBranchWithoutPath(file: FileFacts, given: Expr): boolean {
     .some((value) => value.kind === 'text' || (value.kind === 'list' && !value.open && !lookUp(value, 'path')));
 }
 
-function onlyOf(given: Value | undefined): readonly string[] | undefined {
-  const only = given && optionsOf(given).flatMap((o) => lookUp(o, 'only') ?? [])[0];
+function onlyOf(given: Value): readonly string[] | undefined {
+  const only = optionsOf(given).flatMap((o) => lookUp(o, 'only') ?? [])[0];
   if (!only) return undefined;
   const names = (only.kind === 'list' ? only.items : [only]).map((v) => (v.kind === 'atom' ? v.value : undefined));
   return names.includes(undefined) ? undefined : (names as string[]);

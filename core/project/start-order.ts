@@ -5,7 +5,7 @@ import { parameterOf } from '../analysis/values/bindings';
 import { branchEndsOf, clausesCalledBy, definitionOf, definitionsOf } from '../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../analysis/values/evaluation/evaluate';
 import { collect, type FileFacts, fullNameOf, functionsIn, moduleOf, onceFor } from '../elixir/facts';
-import { type Call, descendants, type Expr, keywordValue, stringValue, tupleItems } from '../elixir/ir';
+import { type Call, calledName, descendants, type Expr, keywordValue, stringValue, tupleItems } from '../elixir/ir';
 import { step } from '../elixir/step-budget';
 import { splitName } from '../libraries/functions';
 import { supervising } from './children';
@@ -86,7 +86,7 @@ function orderOfCall(file: FileFacts, call: Call, frame: Frame): Order {
       /^(?:test|dev)$/.test((pattern.kind === 'atom' ? pattern.value : stringValue(pattern)) ?? '');
     return oneOf(clauses.filter(({ patterns }) => !patterns.some(isForTrial)).map(({ body }) => orderOf(file, body, inner)));
   }
-  const name = `${call.module}.${call.name}`;
+  const name = calledName(call);
   if (/^(?:Enum\.concat|Kernel\.\+\+)$/.test(name)) return joined(args());
   if (/^(?:Enum\.(?:filter|reject|uniq)|List\.(?:flatten|wrap|delete))$/.test(name)) return args()[0] ?? empty;
   return call.module === 'Enum' || call.module === 'List' ? empty : single(call);
@@ -125,7 +125,7 @@ export function specOf(file: FileFacts, e: Expr): Spec {
   const first = argument?.kind === 'list' ? argument.items[0] : argument;
   const options = optionsIn(file, first?.kind === 'list' ? first : argument);
   const mentions = [...descendants(e)].flatMap((each) =>
-    each.kind === 'alias' ? each.name : each.kind === 'call' || each.kind === 'capture' ? `${each.module}.${each.name}` : [],
+    each.kind === 'alias' ? each.name : each.kind === 'call' || each.kind === 'capture' ? calledName(each) : [],
   );
   const plug = options.get('plug');
   const name = constantOf(file, options.get('name') ?? (first?.kind === 'atom' ? first : undefined));
@@ -137,7 +137,7 @@ function partsOf(file: FileFacts, e: Expr): readonly [module: string, argument?:
   if (e.kind === 'call') {
     const [first, second] = e.args;
     if (e.name === 'child_spec' && e.module !== 'Supervisor') return [e.module ?? '', first];
-    if (!first || !/^(?:child_spec|worker|supervisor)$/.test(e.name)) return [`${e.module}.${e.name}`];
+    if (!first || !/^(?:child_spec|worker|supervisor)$/.test(e.name)) return [calledName(e)];
     const inner = definitionOf(file, first);
     return inner === e ? [''] : e.name === 'child_spec' ? partsOf(file, inner) : [constantOf(file, inner) ?? '', second];
   }

@@ -2,6 +2,7 @@
 
 import { fullMeshLimit } from '../libraries/erlang';
 import type { Severity } from '../lint/rule';
+import { isInProduction } from '../project/environment';
 import type { CheckId } from '../project/formation/model';
 import { capital, continued } from '../text/words';
 import { outgrowsMesh, scaleText } from './answers/clustering';
@@ -94,8 +95,8 @@ function ofMesh({ cluster }: ReviewFacts): readonly Action[] {
 
 function ofDiscovery({ cluster: { evidence, package: itself, topologies, discovery } }: ReviewFacts): readonly Action[] {
   const [first] = topologies;
-  const isLocal = topologies.every(({ environment }) => environment === 'dev' || environment === 'test');
-  if (!first || !isLocal || evidence !== 'signs' || itself || discovery.length !== 1) return [];
+
+  if (!first || topologies.some(isInProduction) || evidence !== 'signs' || itself || discovery.length !== 1) return [];
   const fix = 'If `Node.list()` is empty there and you run several nodes, add a topology for production.';
   return [{ title: 'Confirm that the nodes connect in production', why: 'This topology does not apply there.', fix, at: placeOf(first) }];
 }

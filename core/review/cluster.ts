@@ -126,8 +126,7 @@ const distributionSettings =
   /^(?:-name|-sname|-setcookie|cookie|-proto_dist|-start_epmd|-kernel (?:prevent_overlapping_partitions|net_ticktime|inet_dist_listen_m\w+|dist_auto_connect|connect_all)|RELEASE_(?:DISTRIBUTION|NODE|COOKIE))$/;
 
 function sizeOf(nodes: number): Omit<NonNullable<ReviewedCluster['size']>, keyof Spot> {
-  const larger = nodes < 2 ? nodes : Math.max(majority(nodes), Math.ceil(nodes / 2));
-  const half = nodes % 2 === 0 ? nodes / 2 : larger;
+  const half = Math.ceil(nodes / 2);
   return {
     nodes,
     majority: majority(nodes),

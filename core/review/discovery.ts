@@ -3,12 +3,13 @@
 import { packageOf } from '../libraries/functions';
 import { application, supervisor } from '../libraries/libcluster';
 import { dnsClusterChild, dnsClusterPackage } from '../libraries/phoenix';
+import { isForProduction } from '../project/environment';
 import { isOwnDnsCluster } from '../project/formation/discovery-sites';
 import { formationOf } from '../project/formation/formation';
 import { isBefore } from '../project/project';
 import { code } from '../text/markdown';
 import { continued } from '../text/words';
-import { type Reading, runningDependencies, runsInProduction, type Spot } from './reading';
+import { type Reading, runningDependencies, type Spot } from './reading';
 import { unusedCode, unusedTexts } from './unused';
 
 export interface FoundDiscovery extends Spot {
@@ -47,7 +48,7 @@ function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
   const start = startOf(readings, supervisor);
   const at = start?.at ?? topologies[0]?.at ?? runningDependencies(readings).find(({ name }) => name === application)?.at;
   const declared = readings.flatMap(({ project }) => project.dependencies.get(application) ?? []);
-  if (!at || (declared.length > 0 && !declared.some(({ only }) => runsInProduction(only)))) return [];
+  if (!at || (declared.length > 0 && !declared.some(({ only }) => isForProduction(only)))) return [];
   const found = (state: FoundDiscovery['state'], ...notes: readonly (string | false | undefined)[]): readonly FoundDiscovery[] => {
     const note = notes.filter(Boolean).join(' ');
     return [{ ...at, library: application, state, ...(start?.dependency && { dependency: start.dependency }), ...(note && { note }) }];

@@ -100,20 +100,13 @@ function section(title: string, blocks: Blocks, findings: readonly ReviewFinding
 }
 
 /** A list under its introduction; nothing where it is empty. */
-function listed(introduction: string, points: readonly Point[]): Blocks {
-  return points.length === 0 ? [] : [introduction, points];
+function listed(introduction: string, points: readonly (Point | string)[]): Blocks {
+  return points.length === 0 ? [] : [introduction, points.map((point) => (typeof point === 'string' ? { text: point } : point))];
 }
 
 function signsOf({ signs }: ReviewedCluster): Blocks {
-  if (signs.length === 0)
-    return listed(
-      'Any of these would be a sign of a cluster:',
-      signsThatCount.map((text) => ({ text })),
-    );
-  return listed(
-    'Signs of a cluster:',
-    signs.map(({ what, path, line }) => ({ text: signText(what), at: [{ path, line }] })),
-  );
+  const points = signs.map((sign) => ({ text: signText(sign.what), at: [placeOf(sign)] }));
+  return points.length > 0 ? ['Signs of a cluster:', points] : listed('Any of these would be a sign of a cluster:', signsThatCount);
 }
 
 function setupOf({ evidence, elixir, otp, libraries, topologies, connects, distribution, replicas, size }: ReviewedCluster): Blocks {
@@ -170,10 +163,7 @@ function detailsOf({ items, partition, needs, alternatives, unused: isUnused }: 
       { text: `Minority side: ${partition.minority}` },
       { text: `Afterwards: ${partition.heal}` },
     ]),
-    ...listed(
-      'Needs (not checked here):',
-      needs.map((text) => ({ text })),
-    ),
+    ...listed('Needs (not checked here):', needs),
     ...(alternatives.length > 0 ? [`Alternatives with stronger guarantees: ${enumerated(alternatives)}.`] : []),
   ];
 }

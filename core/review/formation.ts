@@ -1,7 +1,6 @@
 /** The model of how the nodes meet, as a review shows it: rows, things to check, and the number of nodes. */
 
 import { formationOf } from '../project/formation/formation';
-import type { Location } from '../project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../project/formation/rows';
 import type { ProjectFacts } from '../project/project';
 import { code } from '../text/markdown';
@@ -9,9 +8,8 @@ import { contains } from '../text/positions';
 import { enumerated } from '../text/words';
 import type { FoundDiscovery } from './discovery';
 import type { ReviewedCheck, ReviewedCluster, ReviewedDeployment } from './facts';
-import type { Reading, Spot } from './reading';
-
-const spotOf = ({ path, line }: Location): Spot => ({ path, line });
+import { placeOf } from './points';
+import type { Reading } from './reading';
 
 /** The model reads one project, so discovery that only the review finds takes the place of an unknown one. */
 export function deploymentsOf(project: ProjectFacts, discovery: readonly FoundDiscovery[]): readonly ReviewedDeployment[] {
@@ -33,7 +31,7 @@ export function deploymentsOf(project: ProjectFacts, discovery: readonly FoundDi
     rows: rowsOf(deployment).flatMap(({ place, ...row }) =>
       row.label === 'Discovery' && deployment.discovery.length === 0 && others.length > 0
         ? others
-        : { ...row, ...(row.label === 'Platform' && caveat), ...(place && { at: spotOf(place) }) },
+        : { ...row, ...(row.label === 'Platform' && caveat), ...(place && { at: placeOf(place) }) },
     ),
   }));
 }
@@ -44,25 +42,21 @@ export function checksOf(project: ProjectFacts): readonly ReviewedCheck[] {
   return checks.map(({ id, message, confirm, place, deployments }) => {
     const titles = all.filter((_, index) => deployments.includes(index)).map(titleOf);
     const scoped = titles.length > 0 && titles.length < all.length ? `For ${enumerated(titles)}: ${message}` : message;
-    return { ...spotOf(place), id, message: scoped, confirm };
+    return { ...placeOf(place), id, message: scoped, confirm };
   });
 }
 
 /** The topologies of the project. An entry that only merges options into another is none of its own. */
-export function topologiesOf({ project, spotOf: spotAt }: Reading): ReviewedCluster['topologies'] {
+export function topologiesOf({ project, spotOf }: Reading): ReviewedCluster['topologies'] {
   const { topologies } = project;
   const modelled = formationOf(project).deployments[0]?.discovery ?? [];
   return topologies.flatMap((topology) => {
     const { name, strategy, environment, path, range } = topology;
-    if (
-      strategy === undefined &&
-      name !== '' &&
-      topologies.some((other) => other.name === name && other.strategy !== undefined && other.path !== path)
-    )
-      return [];
+    const hasStrategy = topologies.some((other) => other.name === name && other.strategy !== undefined && other.path !== path);
+    if (strategy === undefined && name !== '' && hasStrategy) return [];
     const enabled = modelled.find(({ place }) => place.path === path && contains(range, place.range))?.enabled;
     return {
-      ...spotAt(topology),
+      ...spotOf(topology),
       name,
       ...(strategy !== undefined && { strategy }),
       ...(environment && { environment }),
@@ -80,7 +74,7 @@ export function replicasOf(project: ProjectFacts): ReviewedCluster['scale'] {
     if (replicas.kind !== 'known') return [];
     const { min, max } = replicas.value;
     return {
-      ...spotOf(replicas.place),
+      ...placeOf(replicas.place),
       least: min,
       most: max ?? min,
       isOpen: max === undefined,

@@ -7,31 +7,21 @@ import type { Review } from './review';
 /** A drawing that says as much as it can without sentences; the Markdown has those. */
 export function reviewMermaid({ project, cluster, parts }: Review): string {
   const { size } = cluster;
-  const [larger, smaller] = size?.split ?? [];
-  const majority =
-    size && larger !== undefined
-      ? size.decides
-        ? `majority: ${larger} of ${size.nodes} nodes`
-        : `${larger} of ${size.nodes} nodes, no majority`
-      : 'majority of the nodes';
-  const minority =
-    size && smaller !== undefined
-      ? `${size.decides ? 'minority: ' : ''}${smaller} of ${size.nodes} nodes${size.decides ? '' : ', no majority'}`
-      : 'minority of the nodes';
+
+  const titleOf = (side: string, count: number | undefined): string =>
+    !size
+      ? `${side} of the nodes`
+      : size.decides
+        ? `${side}: ${count} of ${size.nodes} nodes`
+        : `${count} of ${size.nodes} nodes, no majority`;
   const halves = size !== undefined && size.nodes > 1 && !size.decides;
-  return [
-    'flowchart LR',
-    `  subgraph majority["${label(`${project.name}, ${majority}`)}"]`,
-    ...(parts.length === 0
-      ? ['    a0["no distributed component was found"]']
-      : parts.map((part, i) => `    a${i}["${label(part, halves ? 1 : 0)}"]`)),
+  const subgraph = (side: string, id: string, count: number | undefined, column: 0 | 1): readonly string[] => [
+    `  subgraph ${side}["${label(`${project.name}, ${titleOf(side, count)}`)}"]`,
+    ...(parts.length > 0 ? parts : ['no distributed component was found']).map((part, i) => `    ${id}${i}["${label(part, column)}"]`),
     '  end',
-    `  subgraph minority["${label(`${project.name}, ${minority}`)}"]`,
-    ...(parts.length === 0 ? ['    b0["no distributed component was found"]'] : parts.map((part, i) => `    b${i}["${label(part, 1)}"]`)),
-    '  end',
-    '  majority x--x|partition| minority',
-    '',
-  ].join('\n');
+  ];
+  const sides = [...subgraph('majority', 'a', size?.split[0], halves ? 1 : 0), ...subgraph('minority', 'b', size?.split[1], 1)];
+  return ['flowchart LR', ...sides, '  majority x--x|partition| minority', ''].join('\n');
 }
 
 function label(of: string | ReviewedPart, side?: 0 | 1): string {

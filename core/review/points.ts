@@ -1,5 +1,6 @@
 /** The statements of a review, and findings as such statements. */
 
+import { groupBy } from '../elixir/facts';
 import type { Severity } from '../lint/rule';
 import { counted } from '../text/words';
 import type { ReviewedPart, ReviewFinding } from './facts';
@@ -38,9 +39,7 @@ const most = 4;
 
 /** One point for each rule, with its id and severity. Its findings may differ in their messages, so those after the first are folded under it. */
 export function briefly(findings: readonly ReviewFinding[]): readonly Point[] {
-  const rules = [...new Set(findings.map(({ rule }) => rule))];
-  const points = rules.slice(0, most).flatMap((rule): Point[] => {
-    const own = findings.filter((finding) => finding.rule === rule);
+  const points = [...groupBy(findings, ({ rule }) => rule).values()].slice(0, most).flatMap((own): Point[] => {
     const same = own.filter(({ message, severity }) => message === own[0]?.message && severity === own[0].severity);
     return own[0] ? [{ ...pointOf(own[0]), at: same.map(placeOf) }] : [];
   });

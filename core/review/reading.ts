@@ -1,5 +1,6 @@
 /** A project as a review reads it: the one that is reviewed, or one of its path dependencies. */
 
+import { isForProduction } from '../project/environment';
 import type { ProjectFacts } from '../project/project';
 import { lineStarts, type Place, positionAt } from '../text/positions';
 
@@ -25,14 +26,11 @@ export function spotsIn(textOf: (path: string) => string | undefined, folder = '
 export function runningDependencies(readings: readonly Reading[]) {
   const all = readings.flatMap(({ project, spotOf }) =>
     [...project.dependencies.values()].flatMap(({ name, locked, requirement, only, place }) =>
-      place && runsInProduction(only) ? { name, version: locked ?? requirement, at: spotOf(place) } : [],
+      place && isForProduction(only) ? { name, version: locked ?? requirement, at: spotOf(place) } : [],
     ),
   );
   return all.filter(({ name }, at) => all.findIndex((each) => each.name === name) === at);
 }
-
-export const runsInProduction = (only: readonly string[] | undefined): boolean =>
-  only === undefined || only.some((environment) => environment !== 'test' && environment !== 'dev');
 
 /** A place as people see it; the line counts from 1. `path` is relative to the project's root. */
 export interface Spot {

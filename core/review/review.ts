@@ -2,6 +2,7 @@
 
 import { packageOf } from '../libraries/functions';
 import { partKinds } from '../libraries/kinds';
+import type { PartKind } from '../libraries/part';
 import type { Rule, Severity } from '../lint/rule';
 import { runsSeveral } from '../project/evidence';
 import { exclusionOf } from '../project/production';
@@ -74,16 +75,10 @@ export function reviewProject(input: ReviewInput): Review {
   ];
   const wrappers = wrappersOf(readings);
   const wrappedKinds = wrappers.flatMap(({ requires }) => requires.flatMap((each) => packageOf(each)?.file.parts ?? []));
-  const {
-    components: all,
-    guards,
-    stopped,
-  } = componentsOf(
-    readings,
-    ({ id }) =>
-      pathDependencies.some(({ found }) => !found) ||
-      wrappedKinds.some((kind) => [kind, ...(kind.variants ?? [])].some((each) => each.id === id)),
-  );
+  const mayUse = ({ id }: PartKind): boolean =>
+    pathDependencies.some(({ found }) => !found) ||
+    wrappedKinds.some((kind) => [kind, ...(kind.variants ?? [])].some((each) => each.id === id));
+  const { components: all, guards, stopped } = componentsOf(readings, mayUse);
   const elections = findings
     .filter(({ rule }) => rule.id.startsWith('election-'))
     .map((finding) => ({ ...own.spotOf(finding), what: 'a leader election' }));

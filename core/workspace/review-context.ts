@@ -2,9 +2,10 @@
 
 import type { FileFacts } from '../elixir/facts';
 import { stringValue } from '../elixir/ir';
+import { isForProduction } from '../project/environment';
 import { readMix } from '../project/mix';
 import type { ProjectFacts } from '../project/project';
-import { runsInProduction, spotsIn } from '../review/reading';
+import { spotsIn } from '../review/reading';
 import type { PathDependency, ReviewInput } from '../review/review';
 import { folderOf, pathWithin, placeIn } from './places';
 import type { Workspace } from './workspace';
@@ -59,7 +60,7 @@ function declarationsIn(file: FileFacts) {
   const written = [...new Set(file.exprs.flatMap((e) => (e.kind === 'string' ? (stringValue(e) ?? e.parts[0]) : undefined) ?? []))];
   const named = written.filter((text): text is string => typeof text === 'string' && /^[\w./-]+$/.test(text));
   return all.flatMap(({ name, folder, isFolderOptional, only, range }) => {
-    if (folder === undefined || !runsInProduction(only)) return [];
+    if (folder === undefined || !isForProduction(only)) return [];
     const folders = folder === '' ? named.flatMap((each) => [each, `${each}/${name}`]) : [folder];
     // Another branch takes it from Hex or Git.
     return { name, range, folders, isOptional: isFolderOptional || all.some((other) => other.name === name && other.folder === undefined) };

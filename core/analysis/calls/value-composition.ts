@@ -2,10 +2,11 @@
 
 import { type FileFacts, fullNameOf, functionClauseOf, functionsIn } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { calledName } from '../../elixir/ir';
 import { gatherNamed } from '../summaries/descriptions';
 import type { Code } from '../summaries/project-code';
 import { bindingOf } from '../values/bindings';
-import { definitionOf, definitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
+import { bodiesOf, definitionOf, definitionsOf, inputsOf, localCallsOf } from '../values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../values/flow/backward';
 import { each, everything } from '../values/flow/parts';
 import { depth } from './call-graph';
@@ -47,7 +48,7 @@ export function makeupOf(file: FileFacts, values: readonly Expr[]): Makeup {
   const { visits, ends } = traceBack(file, ingredients, each(values, [everything]));
   const parts = [...new Set(visits.map(({ e }) => e))].filter((e) => !parameterAt(file, e));
   return {
-    calls: parts.flatMap((e) => ((e.kind === 'call' || e.kind === 'capture') && e.module !== undefined ? `${e.module}.${e.name}` : [])),
+    calls: parts.flatMap((e) => ((e.kind === 'call' || e.kind === 'capture') && e.module !== undefined ? calledName(e) : [])),
     modules: parts.flatMap((e) => (e.kind === 'alias' ? e.name : [])),
     atoms: parts.flatMap((e) => (e.kind === 'atom' ? e.value : [])),
     ownKeys: parts.flatMap((e) => ownKeyOf(file, e) ?? []),
@@ -82,10 +83,7 @@ export const merged = (all: readonly Makeup[]): Makeup => ({
 const resultsIn = (file: FileFacts): readonly (Makeup & { readonly name: string })[] =>
   functionsIn(file)
     .filter(({ kind }) => kind === 'def' || kind === 'defdelegate')
-    .map((def) => {
-      const bodies = def.clauses.map(({ clause }) => clause.body);
-      return { ...makeupOf(file, bodies), name: fullNameOf(def) };
-    });
+    .map((def) => ({ ...makeupOf(file, bodiesOf(def)), name: fullNameOf(def) }));
 
 /** With what the public functions of the project that it calls return. */
 export function acrossFiles(code: Code, makeup: Makeup): Makeup {

@@ -83,9 +83,10 @@ export function branchesOf(e: Expr): readonly Expr[] {
 
 export const clausesOf = (def: FunctionDef | undefined): readonly Clause[] => def?.clauses.map(({ clause }) => clause) ?? [];
 
+export const bodiesOf = (def: FunctionDef | undefined): readonly Expr[] => clausesOf(def).map(({ body }) => body);
+
 /** What its clauses return. */
-export const resultsOfFunction = (def: FunctionDef | undefined): readonly Expr[] =>
-  def?.clauses.flatMap(({ clause }) => resultsOf(clause.body)) ?? [];
+export const resultsOfFunction = (def: FunctionDef | undefined): readonly Expr[] => bodiesOf(def).flatMap(resultsOf);
 
 /** The function of the same module that a call runs. */
 export function calledFunction(file: FileFacts, call: Call): FunctionDef | undefined {

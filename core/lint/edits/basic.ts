@@ -55,13 +55,9 @@ function indented(file: FileFacts, lines: readonly string[], indentation: string
   return lines.map((line) => (line === '' ? end : indentation + line + end)).join('');
 }
 
-function startOfLine(text: string, offset: number): number {
-  return text.lastIndexOf('\n', offset - 1) + 1;
-}
-
 /** Whether the edits leave a line that `mix format` would break: longer than it writes, and than what stood there, in case the project allows more. */
 export function makesLineTooLong(text: string, edits: readonly TextEdit[]): boolean {
-  const start = startOfLine(text, Math.min(...edits.map(({ range }) => range.start)));
+  const start = text.lastIndexOf('\n', Math.min(...edits.map(({ range }) => range.start)) - 1) + 1;
   const next = text.indexOf('\n', Math.max(...edits.map(({ range }) => range.end)));
   const touched = text.slice(start, next < 0 ? undefined : next);
   const moved = edits.map(({ range, newText }) => ({ range: { start: range.start - start, end: range.end - start }, newText }));

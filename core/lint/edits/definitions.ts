@@ -63,12 +63,8 @@ export function addDirective(file: FileFacts, module: ModuleDef | undefined, dir
   const last = [...head.matchAll(opening)].at(-1);
   const end = module.range.start + (last ? last.index + last[0].length : head.search(/\r?\n|$/));
   const at = file.text[end - 1] === '\r' ? end - 1 : end;
-  return [
-    insertAt(
-      at,
-      last ? `${directive.startsWith(`${last[1]} `) ? '' : '\n'}\n${indentation}${directive}` : `\n${indentation}${directive}\n`,
-    ),
-  ];
+  const gap = last && !directive.startsWith(`${last[1]} `) ? '\n' : '';
+  return [insertAt(at, `${gap}\n${indentation}${directive}${last ? '' : '\n'}`)];
 }
 
 /**

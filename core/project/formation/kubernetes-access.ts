@@ -1,10 +1,12 @@
 /** Whether roles let discovery ask the Kubernetes API, and network policies let the nodes connect. */
+
 import { at, countOf, type Data, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, ofKind } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
+import { insertion, marginAt, remedy } from './edits';
 import { lookupMode, matches, namePlace, selectorOf } from './kubernetes-selectors';
 import type { Dialer } from './node';
-import { type Doubt, type Problem, placeOf, type Remedy, related, replacing, type Subject, wordOf } from './problem';
+import { type Doubt, type Problem, placeOf, type Remedy, related, type Subject, wordOf } from './problem';
 
 export function* access(subject: Subject, pod: Pod | undefined, dialer: Dialer): Iterable<Problem | Doubt> {
   const resource = lookupMode(dialer);
@@ -55,11 +57,9 @@ export function* access(subject: Subject, pod: Pod | undefined, dialer: Dialer):
 }
 
 /** Inserts a word before the first item of a list, in either style. */
-function withItem({ project }: Subject, title: string, { place, outer }: Data, word: string): readonly Remedy[] {
-  const text = project.textOf(place.path) ?? '';
-  const before = text.slice(text.lastIndexOf('\n', outer.start) + 1, outer.start);
-  const newText = /^ *- +$/.test(before) ? `${word}\n${before}` : `"${word}", `;
-  return replacing(title, place.path, { start: outer.start, end: outer.start }, newText);
+function withItem(subject: Subject, title: string, { place, outer }: Data, word: string): readonly Remedy[] {
+  const before = marginAt(subject, place.path, outer.start);
+  return remedy(title, [insertion(place.path, outer.start, /^ *- +$/.test(before) ? `${word}\n${before}` : `"${word}", `)]);
 }
 
 export function* policies({ node }: Subject, pod: Pod): Iterable<Doubt> {

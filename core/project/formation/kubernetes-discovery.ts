@@ -9,19 +9,7 @@ import { access, policies } from './kubernetes-access';
 import { readiness } from './kubernetes-readiness';
 import { lookupMode, matches, namePlace, type Selector, selectorOf } from './kubernetes-selectors';
 import type { Dialer } from './node';
-import {
-  type Doubt,
-  type Edit,
-  isOn,
-  type Problem,
-  placeOf,
-  type Remedy,
-  related,
-  replacing,
-  type Subject,
-  seeksOwnName,
-  wordOf,
-} from './problem';
+import { type Doubt, type Edit, isOn, type Problem, placeOf, type Remedy, related, type Subject, seeksOwnName, wordOf } from './problem';
 
 /** Only `key=value` terms, and none about labels that Kubernetes or a tool adds. */
 function parseSelector({ query }: Dialer): Selector | undefined {
@@ -92,8 +80,9 @@ const endpoints = (what: string): Doubt['confirm'] => ({
 });
 
 /** The labels that select the pods of a workload. */
-const ownLabels = ({ workload, labels }: Pod): Selector =>
-  selectorOf(at(workload, 'spec', 'selector', 'matchLabels') ?? labels).filter(([, value]) => !isTemplated(value));
+const ownLabels = ({ workload, labels }: Pod): Selector => plainLabels(at(workload, 'spec', 'selector', 'matchLabels') ?? labels);
+
+const plainLabels = (labels: Data | undefined): Selector => selectorOf(labels).filter(([, value]) => !isTemplated(value));
 
 const selecting = (subject: Subject, dialer: Dialer, option: Option, labels: Selector): readonly Remedy[] => {
   const selector = labels.map((pair) => pair.join('=')).join(',');
@@ -158,21 +147,19 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
     const own = namespaceOf(found) ?? '';
     const given = dialer.site.options[dialer.finder.namespace ?? ''];
     const title = 'Look in the namespace of the pods';
+    const written = at(found, 'metadata', 'namespace')?.place;
     yield {
       id: 'service-in-other-namespace',
       message: `Discovery looks for \`${name}\` in the namespace \`${namespace}\`, but the Service is in \`${own}\`, so it finds no nodes. Use one namespace.`,
       place: placeOf(given ?? option),
-      others: related(at(found, 'metadata', 'namespace')?.place, 'The namespace of the Service is set here.'),
+      others: related(written, 'The namespace of the Service is set here.'),
       remedies: given
         ? remedy(title, [rewriting(subject, given, namespace ?? '', own)])
         : wanted.namespace
           ? remedy(title, [lookUp(`.${namespace}`, `.${own}`)])
-          : replacing(
-              'Move the Service to the namespace of the pods',
-              found.place.path,
-              at(found, 'metadata', 'namespace')?.place.range,
-              namespace ?? '',
-            ),
+          : remedy('Move the Service to the namespace of the pods', [
+              written && { path: found.place.path, range: written.range, newText: namespace ?? '' },
+            ]),
     };
   } else if (!isHeadless(found) && !mayBeHeadless) {
     const isInternal = (textAt(spec, 'type') ?? 'ClusterIP') === 'ClusterIP' && !at(spec, 'clusterIP');
@@ -291,15 +278,7 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
           'The selector is applied to Endpoints, and no Service has these labels, so discovery finds no nodes. Label the Service, or look up `:pods`.',
         place,
         others: related(namePlace(first), 'Endpoints get the labels of this Service, not those of its pods.'),
-        remedies:
-          added.length > 0
-            ? added
-            : selecting(
-                subject,
-                dialer,
-                option,
-                selectorOf(labels).filter(([, value]) => !isTemplated(value)),
-              ),
+        remedies: added.length > 0 ? added : selecting(subject, dialer, option, plainLabels(labels)),
       };
     }
   }

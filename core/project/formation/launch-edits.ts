@@ -2,6 +2,7 @@
 
 import { type Label, labelOf } from '../../text/labels';
 import type { Place } from '../../text/positions';
+import { contains } from '../../text/positions';
 import { kindOf } from '../manifests';
 import { namespaceOf } from '../platforms/kubernetes';
 import { holesIn, literalOf, show } from '../platforms/values';
@@ -156,7 +157,7 @@ function renaming(target: Target, place: Place, { base, host }: Change): Edits |
     container?.command?.place,
     ...(target.node.image?.facts.commands ?? []).map((each) => ({ ...each, path: target.node.image?.path })),
   ];
-  if (commands.some((each) => each?.path === path && each.range.start <= range.start && range.end <= each.range.end)) {
+  if (commands.some((each) => each?.path === path && contains(each.range, range))) {
     const escaped = container?.platform === 'compose' && kindOf(path) === 'yaml' ? host?.shell.replaceAll('$', '$$$$') : host?.shell;
     return [{ ...place, newText: named(escaped ?? after) }];
   }

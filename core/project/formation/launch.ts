@@ -1,6 +1,8 @@
 /** The variables and flags that a release starts with: from the image, the platform, start scripts, `env.sh` and `vm.args`, in that order. */
+
 import { directoryOf } from '../../text/paths';
-import type { Place, Range } from '../../text/positions';
+import type { Place } from '../../text/positions';
+import { contains } from '../../text/positions';
 import { isForTrial } from '../manifests';
 import { containersIn, type OwnContainer, samplesIn } from '../platforms/containers';
 import { flyVariables } from '../platforms/fly';
@@ -297,10 +299,10 @@ function flagsIn(holder: string, variable: Variable | undefined, files: readonly
     .join('');
   const { path, range } = variable.place;
   const written = files.find((file) => file.path === path)?.facts.settings ?? [];
-  const isInside = (inner: Range): boolean => range.start <= inner.start && inner.end <= range.end;
+
   return readFlags(text).map(({ name, value: word }) => {
     const parts = interpolate(word, /[\uE100-\uE1FF]/g, ([mark]) => value.slice(mark.charCodeAt(0) - 0xe100).slice(0, 1));
-    const exact = written.find((each) => each.name === name && each.value === literalOf(parts) && isInside(each.range));
+    const exact = written.find((each) => each.name === name && each.value === literalOf(parts) && contains(range, each.range));
     return [name, { value: parts, holder, place: { path, range: exact?.range ?? range }, ...(exact && { valueRange: exact.valueRange }) }];
   });
 }

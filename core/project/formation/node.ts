@@ -139,16 +139,10 @@ function parsed<Value>(
 
 const numberIn = (text: string): number | undefined => (/^\d+$/.test(text) ? Number(text) : undefined);
 
+const settingUp = ['Node.start', ':net_kernel.start', 'Node.set_cookie/1', ':erlang.set_cookie', ':net_kernel.set_net_ticktime'];
+
 const callsIn = (file: FileFacts): readonly (Place & { readonly name: string })[] =>
-  isBeside(file.path)
-    ? []
-    : callsTo(file, ['Node.start', ':net_kernel.start', 'Node.set_cookie/1', ':erlang.set_cookie', ':net_kernel.set_net_ticktime']).map(
-        ({ name, callee }) => ({
-          name,
-          path: file.path,
-          range: callee,
-        }),
-      );
+  isBeside(file.path) ? [] : callsTo(file, settingUp).map(({ name, callee }) => ({ name, path: file.path, range: callee }));
 
 const callOf = ({ code }: ProjectFacts, name: string): Place | undefined =>
   code.gather([/Node\.start|net_kernel\.start|set_cookie|set_net_ticktime/], callsIn).find((call) => call.name === name);

@@ -4,7 +4,7 @@ import { type CallSite, callSiteOf, callSitesInFunction, placeOf, runsElsewhere,
 import { byFunction, someWay } from '../../analysis/solver/ways';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
-import { branchEndsOf, definitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { bodiesOf, branchEndsOf, definitionsOf, localCallsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { originsOf } from '../../analysis/values/origins';
 import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
@@ -46,10 +46,9 @@ function countAlone(file: FileFacts, e: Expr): number | undefined {
     const count = countAlone(file, e.left);
     return count === undefined ? undefined : e.right.value + count;
   }
-  const nodes = originsOf(file, e).find(
-    (origin) => origin.kind === 'nodes' && /^(?:Node\.list|:erlang\.nodes)$/.test(calledName(origin.at)),
-  );
-  return nodes?.kind === 'nodes' ? Number(nodes.self) : undefined;
+  const nodes = originsOf(file, e).filter((origin) => origin.kind === 'nodes');
+  const listed = nodes.find(({ at }) => /^(?:Node\.list|:erlang\.nodes)$/.test(calledName(at)));
+  return listed && Number(listed.self);
 }
 
 /** Whether a comparison asks for more nodes than one that is alone has. */
@@ -96,14 +95,7 @@ function verdictOf(file: FileFacts, start: readonly Expr[]): Verdict {
   return { test: test && { path: file.path, range: test.range }, calls: parts.map(calledName).filter((name) => /^[A-Z]/.test(name)) };
 }
 
-const verdictsIn = (file: FileFacts) =>
-  functionsIn(file).map((def) => ({
-    name: fullNameOf(def),
-    ...verdictOf(
-      file,
-      def.clauses.map(({ clause }) => clause.body),
-    ),
-  }));
+const verdictsIn = (file: FileFacts) => functionsIn(file).map((def) => ({ name: fullNameOf(def), ...verdictOf(file, bodiesOf(def)) }));
 
 function testBehind(code: Code, verdict: Verdict): Place | undefined {
   const further = (name: string) => (code.mayReach(name, listsNodes, 3) ? gatherNamed(code, name, verdictsIn) : []);

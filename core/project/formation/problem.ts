@@ -1,7 +1,7 @@
 /** What the tests of a formation return, and the questions that they share. */
 
 import type { Label } from '../../text/labels';
-import type { Place, Range } from '../../text/positions';
+import type { Place } from '../../text/positions';
 import { holesIn, literalOf, show, type Text } from '../platforms/values';
 import type { ProjectFacts } from '../project';
 import type { Check, ContradictionId } from './model';
@@ -44,10 +44,6 @@ export type Test = (subject: Subject) => Iterable<Problem | Doubt>;
 export const placeOf = ({ path, range }: Place): Place => ({ path, range });
 
 export const related = (place: Place | undefined, message: string): Problem['others'] => (place ? [{ ...placeOf(place), message }] : []);
-
-/** Nothing if the range is not known. */
-export const replacing = (title: string, path: string | undefined, range: Range | undefined, newText: string): readonly Remedy[] =>
-  path !== undefined && range ? [{ title, edits: [{ path, range, newText }] }] : [];
 
 export const isOn = ({ enabled }: Dialer): boolean => enabled.value === true;
 

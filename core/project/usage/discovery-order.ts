@@ -3,9 +3,10 @@
 import { callSiteOf, depth, searchFor } from '../../analysis/calls/call-graph';
 import { type Makeup, makeupOf, merged } from '../../analysis/calls/value-composition';
 import type { Code } from '../../analysis/summaries/project-code';
+import { bodiesOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { flattened, lookUp, type Value } from '../../analysis/values/evaluation/value';
-import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, functionsIn, moduleOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';
 import { supervisor } from '../../libraries/libcluster';
@@ -19,8 +20,7 @@ export const supervisorCallsIn = (file: FileFacts): readonly Call[] => callsTo(f
 
 function childMakeupIn(file: FileFacts): readonly Makeup[] {
   const lists = supervisorCallsIn(file).flatMap(({ args }) => args.slice(0, 1));
-  const functions = file.modules.flatMap((module) => module.functions.filter(({ kind }) => kind === 'def'));
-  const returned = functions.flatMap(({ clauses }) => clauses.map(({ clause }) => clause.body));
+  const returned = functionsIn(file).flatMap((def) => (def.kind === 'def' ? bodiesOf(def) : []));
   return [makeupOf(file, lists), makeupOf(file, returned)];
 }
 

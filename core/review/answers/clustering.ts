@@ -5,6 +5,7 @@ import { packageOf } from '../../libraries/functions';
 import { shortStrategy } from '../../libraries/libcluster';
 import { neverConnecting } from '../../libraries/others';
 import { dnsClusterPackage } from '../../libraries/phoenix';
+import { isInProduction } from '../../project/environment';
 import { code } from '../../text/markdown';
 import { continued, enumerated } from '../../text/words';
 import type { ReviewedCluster, ReviewFacts } from '../facts';
@@ -75,9 +76,7 @@ function briefOf(cluster: ReviewedCluster): string {
     : mayRunAlone(cluster)
       ? `Possibly a cluster: it has ${signText(signs[0]?.what ?? '')}`
       : `Distributed Erlang${notMeshed ? '' : ', by default a full mesh'}`;
-  const strategies = topologies.flatMap(({ strategy, environment }) =>
-    strategy && environment !== 'dev' && environment !== 'test' ? shortStrategy(strategy) : [],
-  );
+  const strategies = topologies.filter(isInProduction).flatMap(({ strategy }) => (strategy ? shortStrategy(strategy) : []));
   const finders = discovery.flatMap(({ library, state }) => {
     const named = packageOf(library)?.discovery === 'by topologies' ? [...new Set(strategies)].map(code).join(', ') : '';
     return state === 'not started'
@@ -95,24 +94,21 @@ function clustered(cluster: ReviewedCluster): Told {
   const mesh = `Distributed Erlang, ${notMeshed ? 'with a setting that turns automatic meshing off' : 'by default a full mesh'}`;
   const transport = transportOf(cluster);
   const kind = itself ? 'A package with code for clustered applications' : transport ? `Has ${transport} as a dependency` : mesh;
+  const running = discovery.filter(({ state }) => state !== 'not started');
   const found = [
-    ...new Set(
-      discovery.flatMap(({ library, state }) =>
-        state === 'not started' ? [] : code(library) + (state === 'conditional' ? ' (if configured at run time)' : ''),
-      ),
-    ),
+    ...new Set(running.map(({ library, state }) => code(library) + (state === 'conditional' ? ' (if configured at run time)' : ''))),
   ];
   const finders =
     found.length > 0
       ? `Node discovery: ${enumerated(found)}.`
       : `No ${discovery.length > 0 ? 'running discovery' : 'known discovery library'} was found${connects.length > 0 ? '' : ', so how the nodes connect is unknown'}.`;
   const isIdle = discovery.some(({ library, state }) => state === 'not started' && packageOf(library)?.discovery === 'by topologies');
-  const deployed = topologies.filter(({ environment }) => environment !== 'dev' && environment !== 'test');
+
   return [
     `${isPossible(cluster) ? `Possibly a cluster: the only sign is ${signText(cluster.signs[0]?.what ?? '')}` : kind}. ${finders}`,
     [
       ...discovery.flatMap(({ note, ...at }) => (note === undefined ? [] : { text: note, at: [placeOf(at)] })),
-      ...deployed.map(({ name, strategy, condition, ...at }) => ({
+      ...topologies.filter(isInProduction).map(({ name, strategy, condition, ...at }) => ({
         text: `${name === '' ? 'Topology' : `Topology ${code(name)}`}: ${strategy === undefined ? 'did not find its strategy' : code(strategy)}${isIdle ? '; no start was found' : condition ? `; ${condition}` : ''}`,
         at: [placeOf(at)],
       })),
@@ -137,8 +133,8 @@ export function scaleText({ least, most, isOpen, where }: NonNullable<ReviewedCl
 function sizeAdvice(cluster: ReviewedCluster): readonly Point[] {
   const { scale } = cluster;
   const suits = `A full mesh suits up to ${fullMeshLimit} nodes; above that, consider Partisan with HyParView.`;
-  if (transportOf(cluster) !== undefined || cluster.notMeshed) return scale ? [{ text: `${scaleText(scale)}.`, at: [placeOf(scale)] }] : [];
   if (!scale) return [];
+  if (transportOf(cluster) !== undefined || cluster.notMeshed) return [{ text: `${scaleText(scale)}.`, at: [placeOf(scale)] }];
   const text = outgrowsMesh(cluster)
     ? `${scaleText(scale)}, with ${scale.least === scale.most ? '' : 'up to '}${meshConnections(scale.most)} connections. ${suits}`
     : `${scaleText(scale)}. A full mesh suits up to ${fullMeshLimit}.`;

@@ -61,6 +61,7 @@ export function splitBrain(
   const rest = untold.filter((part) => !dangerous.includes(part));
   const having = (consistency: ReviewedPart['consistency']) => rest.filter((part) => part.consistency === consistency);
   const leases = having('lease');
+  const unawaited = rest.filter(({ kind }) => kind === 'raft-unawaited');
   const unsure = rest.filter(({ kind }) => kind === 'mnesia-local' || (kind === 'decision' && possible.length === 0));
   const listed = (label: string, parts: readonly ReviewedPart[]): readonly Point[] =>
     parts.map((part) => ({ text: `${label}: ${part.heading}.`, at: placesOf(part) }));
@@ -70,10 +71,7 @@ export function splitBrain(
   const allowing = [
     ...listed('Allows a holder on each side', having('one-per-side')),
     ...listed('Can diverge unless reconciled', having('unmerged')),
-    ...listed(
-      'Can diverge if the caller also stores or acknowledges the write',
-      rest.filter(({ kind }) => kind === 'raft-unawaited'),
-    ),
+    ...listed('Can diverge if the caller also stores or acknowledges the write', unawaited),
   ];
   const moderate = [...allowing, ...briefly(possible), ...caveats];
   const gap = gapOf(facts);
@@ -99,7 +97,7 @@ export function splitBrain(
     const files = [...groupBy(causes, ({ path }) => path).values()].flatMap((own) => own.slice(0, 1));
     if (causes.length > 0) return { text: `High: ${counted(causes.length, 'finding')}.`, at: files.map(placeOf) };
     if (dangerous.length > 0) return { text: `High, from ${labelsOf(dangerous)}.` };
-    const sources = [...having('one-per-side'), ...having('unmerged'), ...rest.filter(({ kind }) => kind === 'raft-unawaited')];
+    const sources = [...having('one-per-side'), ...having('unmerged'), ...unawaited];
     if (sources.length > 0) return { text: `Moderate, from ${labelsOf(sources)}.` };
     if (moderate[0]) return { text: `Moderate. ${moderate[0].text}`, at: moderate[0].at ?? [] };
     if (leases.length > 0) return { text: `Depends on the work done under ${labelsOf(leases)}.` };

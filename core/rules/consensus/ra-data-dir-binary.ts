@@ -1,7 +1,7 @@
 import { isOnlyUse } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Expr, isAtom, keywordValue } from '../../elixir/ir';
+import { calledName, type Expr, isAtom, keywordValue } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
 import type { Fix, Rule } from '../../lint/rule';
 import { configIn } from '../../project/config';
@@ -50,7 +50,7 @@ const binaries =
 function isBinary(value: Expr): boolean {
   if (value.kind === 'string') return true;
   if (value.kind === 'binary') return value.operator === '<>';
-  return value.kind === 'call' && binaries.test(`${value.module}.${value.name}`) && !/\?$|^(?:split|to_atom|length)/.test(value.name);
+  return value.kind === 'call' && binaries.test(calledName(value)) && !/\?$|^(?:split|to_atom|length)/.test(value.name);
 }
 
 function asCharlist(file: FileFacts, value: Expr): Fix {

@@ -2,7 +2,7 @@ import { traceForward } from '../../analysis/values/flow/forward';
 import { clockOf } from '../../analysis/values/known-functions';
 import { originsOf } from '../../analysis/values/origins';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef } from '../../elixir/facts';
-import { type Call, conditionOf, descendants, type Expr } from '../../elixir/ir';
+import { type Call, calledName, conditionOf, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
@@ -80,7 +80,7 @@ function choosesModule(file: FileFacts, e: Expr): boolean {
 
 function reason(call: Call): string | undefined {
   if (clockOf(call)) return 'differs per node and on replay';
-  const name = `${call.module}.${call.name}`;
+  const name = calledName(call);
   if (call.name === 'node' && call.args.length > 0) return undefined;
   const asks = doesAny(call, 'reads cache') || libraryFunctionOf(call)?.onMiss || clients.includes(call.module ?? '');
   return differing.find((d) => d.call.test(name))?.why ?? (asks ? changing : undefined);

@@ -1,5 +1,5 @@
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
-import { type Clause, children, descendants, type Expr, isVariable, type Variable } from '../../elixir/ir';
+import { type Clause, calledName, children, descendants, type Expr, isVariable, type Variable } from '../../elixir/ir';
 import { replaceCode, suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf } from './analysis/node-events';
@@ -83,7 +83,7 @@ function addsTo(e: Expr, node: string): boolean {
     return list.kind === 'list' && list.items.length === 1 && isNode(list.items[0]) && isKept(rest);
   }
   if (e.kind !== 'call' || !isNode(e.args[1])) return false;
-  return e.module === 'MapSet' ? e.name === 'put' && isKept(e.args[0]) : `${e.module}.${e.name}`.endsWith('Ring.add_node');
+  return e.module === 'MapSet' ? e.name === 'put' && isKept(e.args[0]) : calledName(e).endsWith('Ring.add_node');
 }
 
 const isKept = (e: Expr | undefined): boolean => (e?.kind === 'variable' || e?.kind === 'field') && e.name === 'nodes';

@@ -4,7 +4,7 @@ import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/
 import { namesProcess } from '../../analysis/values/name-words';
 import { mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
 import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
-import { type Call, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
+import { type Call, calledName, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -123,7 +123,7 @@ const deletesKey = (call: Call): boolean => (call.module === ':ets' && call.name
 function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefined {
   const isOther = (e: Expr) => e.kind === 'call' && (isCounted(file, e) || !isTold(file, e));
   const calls = exprsRunBy(file, [clause], isOther).filter((e) => e.kind === 'call');
-  const removals = calls.filter((call) => deletesKey(call) || removing.test(`${call.module}.${call.name}`));
+  const removals = calls.filter((call) => deletesKey(call) || removing.test(calledName(call)));
   const call = removals.find(({ args }) => args.slice(1).some((arg) => isTold(file, arg)));
   return call && { path: file.path, range: call.range };
 }

@@ -4,7 +4,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, tupleItems } from '../../elixir/ir';
+import { type Call, calledName, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
 import { catchExitSuggestions, unlinkTaskSuggestions } from './edits/exit';
@@ -50,6 +50,6 @@ function asksVisibleNode(file: FileFacts, call: Call): boolean {
   const target = call.args[0] && definitionOf(file, call.args[0]);
   const node = tupleItems(target, 2)[1];
   const chosen = node && definitionOf(file, node);
-  const of = chosen?.kind === 'call' && choosing.test(`${chosen.module}.${chosen.name}`) ? chosen.args[0] : node;
+  const of = chosen?.kind === 'call' && choosing.test(calledName(chosen)) ? chosen.args[0] : node;
   return of !== undefined && mayComeFrom(file, of, 'nodes');
 }

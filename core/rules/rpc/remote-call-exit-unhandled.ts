@@ -1,5 +1,5 @@
 import type { FileFacts } from '../../elixir/facts';
-import { type Call, type Clause, callsBelow, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
+import { type Call, type Clause, calledName, callsBelow, descendants, type Expr, isAtom, type Try } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
@@ -68,6 +68,6 @@ function namedReasons(e: Try): ReadonlySet<string> | undefined {
 function isRemoteCall(file: FileFacts, call: Call): boolean {
   const target: Expr | undefined = call.args[0];
   const remoteness = target && remotenessOf(file, target);
-  if (calling.includes(`${call.module}.${call.name}`)) return remoteness !== undefined;
+  if (calling.includes(calledName(call))) return remoteness !== undefined;
   return remoteness === 'node' && call.module !== undefined && !/^(?:Kernel|Logger|IO|Enum|:ets)$/.test(call.module);
 }

@@ -1,7 +1,7 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { isLogging } from '../../analysis/summaries/wrappers';
-import { type Call, type Expr, hasPart, statementsOf } from '../../elixir/ir';
+import { type Call, calledName, type Expr, hasPart, statementsOf } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { rescueToCatchFix, rescueToCatchSuggestions } from './edits/exit';
@@ -47,7 +47,7 @@ const exiting = new RegExp(
 
 /** Whether the call can only fail with an exit: also what it is given cannot raise. */
 function exits(call: Call): boolean {
-  return exiting.test(`${call.module}.${call.name}`) && call.args.every(isPlain);
+  return exiting.test(calledName(call)) && call.args.every(isPlain);
 }
 
 function isPlain(e: Expr): boolean {

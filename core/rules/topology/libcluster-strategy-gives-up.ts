@@ -46,7 +46,7 @@ function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
     if (nodes && isNewOnly(file, nodes)) yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, nodes) };
   }
   for (const capture of exprsIn(file, module)) {
-    if (capture.kind !== 'capture' || !/^(?:Node\.connect|:net_kernel\.connect_node)$/.test(`${capture.module}.${capture.name}`)) continue;
+    if (capture.kind !== 'capture' || !/^(?:Node\.connect|:net_kernel\.connect_node)$/.test(calledName(capture))) continue;
     const by = parentOf(file, capture);
     const nodes = by?.kind === 'call' && by.module === 'Enum' ? by.args[0] : undefined;
     if (nodes && moduleOf(file, capture) === module && isNewOnly(file, nodes)) {
@@ -61,7 +61,7 @@ function isNewOnly(file: FileFacts, nodes: Expr): boolean {
   const known = parts.flatMap((at) => subtracted(at) ?? []).flatMap((at) => originsOf(file, at));
   // What is connected has no part in it.
   const asks = parts.some(
-    (at) => at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(`${at.module}.${at.name}`),
+    (at) => at.kind === 'call' && /^(?:Node\.list|:erlang\.nodes|:net_kernel\.\w+|Kernel\.apply)$/.test(calledName(at)),
   );
   return !asks && !known.some(({ kind }) => kind === 'nodes') && known.some(isRemembered);
 }

@@ -1,5 +1,5 @@
 /** The library functions that configuration is put together with, over values. */
-import { type Call, children, type Expr } from '../../../elixir/ir';
+import { type Call, calledName, children, type Expr } from '../../../elixir/ir';
 import { directoryOf, normalisePath } from '../../../text/paths';
 import {
   concat,
@@ -26,7 +26,7 @@ type Argument = (index: number) => Value;
 /** The value of a call, or undefined for functions that are not known. */
 export function callValue(e: Call, at: (e: Expr) => Value): Value | undefined {
   if (!shortNames.has(e.name)) return undefined;
-  const name = e.module === undefined || e.module === 'Kernel' || e.module === 'Config' ? e.name : `${e.module}.${e.name}`;
+  const name = e.module === undefined || e.module === 'Kernel' || e.module === 'Config' ? e.name : calledName(e);
   const function_ = functions.get(name);
   if (!function_) return undefined;
   const argument = (index: number): Value => {
@@ -224,7 +224,7 @@ const arithmeticNames = new Set(Object.keys(arithmetic).map(withoutModule));
 export function operationOf(e: Expr) {
   if (e.kind !== 'binary' && (e.kind !== 'call' || !arithmeticNames.has(e.name))) return undefined;
   // `Kernel.+(a, b)` is `a + b`.
-  const name = e.kind === 'binary' ? e.operator : /^\w/.test(e.name) ? `${e.module}.${e.name}` : e.name;
+  const name = e.kind === 'binary' ? e.operator : /^\w/.test(e.name) ? calledName(e) : e.name;
   const compute = arithmetic[name];
   return compute && children(e).length === compute.length ? { name, operands: children(e), compute } : undefined;
 }

@@ -14,7 +14,7 @@ import { arrowValuesOf, type Call, children, type Expr, isAtom, type Variable } 
 import { step } from '../../../elixir/step-budget';
 import { isMulti } from '../../../libraries/ecto';
 import { bindingOf } from '../bindings';
-import { branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf, partOf } from '../data-flow';
+import { bodiesOf, branchEndsOf, calledFunction, capturesOf, clausesCalledBy, definitionsOf, localCallsOf, partOf } from '../data-flow';
 import { answersOf } from '../result-branches';
 import { argumentParts, resultParts, returnedBy } from './containers';
 import { below, each, everything, isWildcard, type Part, patternAround, placeIn, type Selectors, underKey, values, within } from './parts';
@@ -125,8 +125,7 @@ export function partsAt(file: FileFacts, port: Port, path: Selectors): readonly 
   if (port.kind === 'result') {
     const module = findModule(file, port.module);
     const def = module && findFunction(module, port.name, port.arity);
-    const bodies = def?.clauses.map(({ clause }) => clause.body) ?? [];
-    return [each(bodies, path), def ? [{ def: idOf(def), call: undefined, arity: port.arity }] : []];
+    return [each(bodiesOf(def), path), def ? [{ def: idOf(def), call: undefined, arity: port.arity }] : []];
   }
   if (port.kind === 'argument') {
     const passed = callsTo(file, [`${port.module}.${port.name}/${port.arity}`]).map(({ args }) => args[port.index]);

@@ -1,6 +1,6 @@
 /** The places through which values pass outside of calls: process state, Agents, ETS tables, messages and replies, the options of a child. */
 
-import { addToGroup, callsTo, type FileFacts, findModule, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
+import { addToGroup, callsTo, type FileFacts, findModule, groupBy, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, tagOf } from '../../../elixir/ir';
 import { definitionOf } from '../data-flow';
 import { returnedBy } from './containers';
@@ -35,11 +35,8 @@ const storing = [
 ];
 
 const writesIn = onceFor((file: FileFacts): ReadonlyMap<string, readonly Write[]> => {
-  const writes = new Map<string, Write[]>();
-  for (const write of [...callsTo(file, storing).flatMap((call) => storedBy(file, call)), ...file.modules.flatMap(returnedIn)]) {
-    addToGroup(writes, keyOf(write.place), write);
-  }
-  return writes;
+  const writes = [...callsTo(file, storing).flatMap((call) => storedBy(file, call)), ...file.modules.flatMap(returnedIn)];
+  return groupBy(writes, ({ place }) => keyOf(place));
 });
 
 export const writesTo = (file: FileFacts, place: Place): readonly Write[] => writesIn(file).get(keyOf(place)) ?? [];

@@ -12,7 +12,7 @@ import {
   type ModuleDef,
   parentOf,
 } from '../../../elixir/facts';
-import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
+import { type Call, calledName, type Expr, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import {
   argumentCodeOf,
@@ -69,7 +69,7 @@ const noEffect =
   /^(?::ets\.|Process\.put|:persistent_term\.|:timer\.(?:sleep|tc)|:telemetry\.span|:ra\.process_command|Node\.monitor|:erlang\.monitor)/;
 
 function effectOf(file: FileFacts, { def }: FunctionClause, call: Call): string | undefined {
-  const [name, args] = [`${call.module}.${call.name}`, call.args.map((arg) => argumentCodeOf(file, arg))];
+  const [name, args] = [calledName(call), call.args.map((arg) => argumentCodeOf(file, arg))];
   if (noEffect.test(name) || call.applied || call.blocks || (args.includes('self()') && /send|timer/.test(name))) return undefined;
   if (/^(?:Kernel|:erlang|Process)\.send$/.test(name)) return `{:send_msg, ${args[0]}, ${args[1]}}`;
   if (name === 'Process.monitor') {

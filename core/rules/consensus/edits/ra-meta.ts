@@ -6,7 +6,7 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
 import { variablesNaming } from '../../../analysis/values/pattern-matching';
 import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, hasPart, isAtom, isUnderscored, isVariable } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, descendants, type Expr, hasPart, isAtom, isUnderscored, isVariable } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { placedIn } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -71,7 +71,7 @@ function timeOf(file: FileFacts, call: Call, time: string): string | undefined {
     'Date.utc_today': 'to_date',
     'Time.utc_now': 'to_time',
   };
-  const [now, name] = [`DateTime.from_unix!(${precise})`, `${call.module}.${call.name}`];
+  const [now, name] = [`DateTime.from_unix!(${precise})`, calledName(call)];
   return name === 'DateTime.utc_now' ? now : conversions[name] && `DateTime.${conversions[name]}(${now})`;
 }
 
@@ -147,7 +147,7 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
     const clause = functionClauseOf(file, call);
     const command = clause?.clause.patterns[1];
     // These are about the replica itself, and mean something else in the sender.
-    if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(`${call.module}.${call.name}`)) return undefined;
+    if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(calledName(call))) return undefined;
     if (!clause || !command || !atomOrTagOf(command) || !isOncePerCommand(file, call, calls)) return undefined;
     const isShared = clause.def.clauses.some(
       (other) => other !== clause && shapeOf(other.clause.patterns[1] ?? command) === shapeOf(command),
@@ -183,7 +183,7 @@ export function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Cal
 function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
   const clause = functionClauseOf(file, call);
   const [unit] = call.args;
-  const millis = isAtom(unit, 'millisecond') && /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(`${call.module}.${call.name}`);
+  const millis = isAtom(unit, 'millisecond') && /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(calledName(call));
   if (!millis || call.piped || clause?.def.module !== machine || clause.def.name !== 'apply') return undefined;
   const [meta] = clause.clause.patterns;
   if (meta?.kind !== 'variable') return undefined;

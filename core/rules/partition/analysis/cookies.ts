@@ -15,7 +15,7 @@ import { type Code, onceInCode } from '../../../analysis/summaries/project-code'
 import type { Step, Summary } from '../../../analysis/summaries/summary';
 import { precedes } from '../../../analysis/values/data-flow';
 import { collect, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Expr, isEnumeration } from '../../../elixir/ir';
+import { type Call, calledName, type Expr, isEnumeration } from '../../../elixir/ir';
 import { argumentOf, libraryFunctionOf, splitName } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { connectFunctions, startsBeforeDiscovery } from '../../../project/usage/discovery-order';
@@ -86,7 +86,7 @@ export function reachesOneNode(code: Code, file: FileFacts, set: Call, direct: C
 
 /** The node, as the function that sets the cookie names it. */
 export function targetOf(direct: Call, dial: CallSite): Expr | undefined {
-  if (connectFunctions.includes(`${direct.module}.${direct.name}`)) return direct.args[0];
+  if (connectFunctions.includes(calledName(direct))) return direct.args[0];
   const step = stepAt(dial);
   const parameter = step.args[nodeIndexOf(step) ?? -1]?.parameter;
   const isCalled = dial.function.module === direct.module && dial.function.name === direct.name;
