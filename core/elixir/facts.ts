@@ -261,6 +261,11 @@ export function exprsAt(file: FileFacts, { start, end }: Range): readonly Expr[]
   );
 }
 
+const byCallee = onceFor((file: FileFacts) => groupBy([...file.calls.values()].flat(), ({ callee }) => callee.start));
+
+/** The calls whose name begins at an offset. */
+export const callsAt = (file: FileFacts, start: number): readonly Call[] => byCallee(file).get(start) ?? [];
+
 /** Lists of the items with the same key, in their order. */
 export function groupBy<Item, Key>(items: readonly Item[], keyOf: (item: Item) => Key): ReadonlyMap<Key, readonly Item[]> {
   const groups = new Map<Key, Item[]>();

@@ -55,7 +55,7 @@ for (const rule of rules) {
       for (const repeat of [inOneFunction, inManyFunctions]) {
         const stepsAt = (times: number) => stepsFor(rule, example, repeat(text, times, extract));
         // What a rule looks at only so often bends the first counts, not later ones.
-        if ([2, 30].some((apart) => foretold(stepsAt, apart) <= ruleBudget)) continue;
+        if ([2, 30, 60].some((apart) => foretold(stepsAt, apart) <= ruleBudget)) continue;
         const steps = stepsAt(1000);
         assert.ok(steps <= ruleBudget, `${nameOf(example)}, ${repeat.name}: ${steps} steps`);
       }

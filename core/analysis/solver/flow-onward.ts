@@ -3,7 +3,7 @@
  * `values/flow/forward.ts` describes what a rule says; what `to` finds is plain data.
  */
 
-import { callsTo, type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
+import { callsAt, callsTo, type FileFacts, findFunction, findModule, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { step } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
 import type { Place } from '../../text/positions';
@@ -94,11 +94,9 @@ export function defineOnward<Found>(
   };
 }
 
-const callsByStart = onceFor((file: FileFacts) => groupBy([...file.calls.values()].flat(), ({ callee }) => callee.start));
-
 function startOf(file: FileFacts, question: Question) {
   if (question.kind === 'result') return callsTo(file, [question.name]);
-  if (question.kind === 'call') return callsByStart(file).get(question.start) ?? [];
+  if (question.kind === 'call') return callsAt(file, question.start);
   const { module, name } = splitName(question.name);
   const home = findModule(file, module);
   const def = home && findFunction(home, name, question.arity);

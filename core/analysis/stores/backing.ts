@@ -15,7 +15,7 @@ import { nounOfRead, privateModules, serverModules } from './operations';
  */
 export type Backing = 'server' | 'cast' | 'table' | 'private' | 'unknown';
 
-type Asked = Pick<Step, 'calls' | 'arity' | 'within'>;
+export type Asked = Pick<Step, 'calls' | 'arity' | 'within'>;
 
 const keeping = new Set(['Agent', ':rpc', ':erpc', ...serverModules, ...modulesThat('writes store')]);
 

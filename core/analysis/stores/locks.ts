@@ -11,15 +11,13 @@ import { plain, type Step, type Summary } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';
 import { guardsNothing } from '../values/lock-arguments';
 import { isResultUsed } from '../values/result-branches';
-import { backingOf } from './backing';
+import { type Asked, backingOf } from './backing';
 
 /**
  * `held`: from here until it is released or the transaction ends. `scoped`: while a function that it is given runs. `mnesia`: the same, but not for
  * dirty operations. `optimistic`: the write of this changeset fails if the row has changed. `release`: an `after` block, which may give a lock back.
  */
 export type LockKind = 'held' | 'scoped' | 'mnesia' | 'optimistic' | 'release';
-
-type Asked = Pick<Step, 'calls' | 'arity' | 'within'>;
 
 const lockingSql =
   /\bpg_(?:try_)?advisory_(?:xact_)?lock|\bFOR (?:NO KEY )?UPDATE\b|\bGET_LOCK\(|\bsp_getapplock\b|^\s*LOCK TABLE|ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE)/;

@@ -7,6 +7,7 @@ import type { Code } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import { definitionOf, dependenciesOf, dependsOn } from '../values/data-flow';
 import { mayComeFrom } from '../values/origins';
+import { isStatement, patternsAt } from '../values/result-branches';
 import { isArgumentOf } from './agent-updates';
 import { backingOf, readsStore } from './backing';
 import { changesValue, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
@@ -141,11 +142,7 @@ function isRebound(file: FileFacts, call: Call, container: Expr): boolean {
 
 /** Its result is dropped, or matched against `:ok`. */
 function isCalledForEffect(file: FileFacts, call: Call): boolean {
-  const parent = parentOf(file, call);
-  if (parent?.kind === 'block') return parent.body.at(-1) !== call;
-  const patterns =
-    parent?.kind === 'case' ? parent.clauses.flatMap((c) => c.patterns) : parent && 'pattern' in parent ? [parent.pattern] : [];
-  return patterns.some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok');
+  return isStatement(file, call) || patternsAt(file, call).some((pattern) => pattern.kind === 'atom' || tagOf(pattern) === 'ok');
 }
 
 const isConsumed = (file: FileFacts, call: Call): boolean => /^(?:match|call|tuple|pair|list)$/.test(parentOf(file, call)?.kind ?? '');

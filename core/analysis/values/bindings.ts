@@ -351,3 +351,4 @@ function keyStep(key: Expr): Step {
   if (key.kind === 'string' && key.parts.length === 1 && typeof key.parts[0] === 'string') return { step: 'key', key: key.parts[0] };
   return { step: 'part' };
 }
+

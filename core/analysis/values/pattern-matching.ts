@@ -106,3 +106,7 @@ const wholePatterns = (pattern: Expr): readonly Expr[] =>
 
 /** The variables to which a pattern binds the whole value. */
 export const variablesNaming = (pattern: Expr | undefined) => (pattern ? wholePatterns(pattern) : []).filter((e) => e.kind === 'variable');
+
+/** The name under which code can use the whole value. */
+export const nameInPattern = (pattern: Expr | undefined): string | undefined =>
+  variablesNaming(pattern).find(({ name }) => !/^[_&]/.test(name))?.name;

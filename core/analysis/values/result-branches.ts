@@ -1,7 +1,7 @@
 /** What becomes of the result of a call: its statement, its uses, and what runs for each shape of it. */
 
 import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, type Expr, tagOf } from '../../elixir/ir';
+import { type Call, type Clause, type Expr, isUnderscored, tagOf } from '../../elixir/ir';
 import { bindingAt, usesOf, usesOfPattern } from './bindings';
 import { resultsOf } from './data-flow';
 
@@ -41,6 +41,22 @@ export function takesError(pattern: Expr): boolean {
 export function isStatement(file: FileFacts, e: Expr): boolean {
   const parent = parentOf(file, e);
   return parent?.kind === 'block' && parent.body.at(-1) !== e;
+}
+
+/** A statement, or bound to `_`. */
+export function isDiscarded(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  return isStatement(file, e) || (parent?.kind === 'match' && isUnderscored(parent.pattern));
+}
+
+/** The patterns that the value meets right where it stands. */
+export function patternsAt(file: FileFacts, e: Expr): readonly Expr[] {
+  const parent = parentOf(file, e);
+  return parent?.kind === 'case'
+    ? parent.clauses.flatMap(({ patterns }) => patterns)
+    : parent && 'pattern' in parent
+      ? [parent.pattern]
+      : [];
 }
 
 /** A statement, or the result of the function that `each` runs. */

@@ -129,3 +129,15 @@ export const removeWithSpaceAfter = ({ text }: FileFacts, { start, end }: Range)
 /** An edit of the file at `path`, for a finding in `file`. */
 export const placedIn = (file: FileFacts, path: string, edit: SuggestedEdit): SuggestedEdit =>
   path === file.path ? edit : { ...edit, path };
+
+/** From the first of the statements to the last. */
+export const spanOf = (all: readonly Expr[]): Range => ({ start: all[0]?.range.start ?? 0, end: all.at(-1)?.range.end ?? 0 });
+
+/** The comments in a range, each as a line. */
+export const commentLinesIn = (file: FileFacts, range: Range): string =>
+  file.comments.flatMap((comment) => (contains(range, comment.range) ? `${comment.text}\n` : [])).join('');
+
+/** A tuple of the items, or the only one. */
+export const tupleCode = (items: readonly string[]): string => (items.length === 1 ? items.join() : `{${items.join(', ')}}`);
+
+export const fnOf = (parameter: string, body: string): string => `fn ${clauseOf(parameter, body)}${body.includes('\n') ? '\n' : ' '}end`;

@@ -1,7 +1,7 @@
 /** Cluster-wide names that a helper builds: `name: Names.dock(id)`, also through several clauses, branches and modules. */
 
 import { type Code, partsOf } from '../../analysis/summaries/project-code';
-import { definitionsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
+import { bodiesOf, definitionsOf, reachedFrom, resultsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
 import { type Expr, isAtom } from '../../elixir/ir';
 import { registries } from '../../libraries/functions';
@@ -59,10 +59,7 @@ const resultsIn = (file: FileFacts) =>
   file.modules.flatMap(({ name, functions }) =>
     functions.map((def) => ({
       helper: `${name}.${def.name}`,
-      ...sourcesOf(
-        file,
-        def.clauses.map(({ clause }) => clause.body),
-      ),
+      ...sourcesOf(file, bodiesOf(def)),
     })),
   );
 

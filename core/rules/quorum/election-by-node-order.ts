@@ -1,6 +1,7 @@
 import { namedValuesIn } from '../../analysis/nodes/quorum';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
+import { conditionsOf } from '../../analysis/values/control-dependence';
 import { callingClausesOf, definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
@@ -10,7 +11,6 @@ import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
-import { conditionsOf } from './analysis/control-dependence';
 import { firstNodeBranch, type Pick, pickBehind, pickOf, rankedNodes } from './analysis/election';
 import { guardOfValue, type Scope } from './analysis/guards';
 import { departures } from './analysis/shrinking-members';

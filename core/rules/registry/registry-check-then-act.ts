@@ -5,9 +5,9 @@ import { usesVariableBoundIn } from '../../analysis/values/bindings';
 import { clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
-import { answersOf, branchesFor, takesError, usesOfValue } from '../../analysis/values/result-branches';
+import { answersOf, branchesFor, isDiscarded, takesError, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, isUnderscored } from '../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { type Lookup, lookupOf, lookups, registrationsIn, starterOf } from '../../project/usage/cluster-names';
@@ -65,7 +65,7 @@ function blindStart(
   file: FileFacts,
   lookup: Pick<Lookup, 'call' | 'absent'> & { readonly registry: string | undefined },
 ): Call | undefined {
-  const starts = notFoundBranches(file, lookup).flatMap((branch) => startsIn(code, file, branch));
+  const starts = notFoundBranches(file, lookup).flatMap((branch) => callsBelow(branch).filter((call) => isStart(code, call)));
   return starts.find((start) => {
     // A process without a name always starts: what counts is what becomes of its registration.
     const registration = isRegistration(start) ? undefined : registrationAfter(file, start);
@@ -78,7 +78,7 @@ function blindStart(
       return true;
     // With `:global` a second start under the name fails, and only a process that was started without it is left over.
     return (
-      lookup.registry !== undefined && isDropped(file, start) && (lookup.registry !== ':global' || starterOf(file, start) !== undefined)
+      lookup.registry !== undefined && isDiscarded(file, start) && (lookup.registry !== ':global' || starterOf(file, start) !== undefined)
     );
   });
 }
@@ -130,17 +130,6 @@ const isLookup = (call: Call): boolean => [...lookups, onThisNode].some((name) =
 
 function isSuccess(pattern: Expr): boolean {
   return /^(?:ok|yes)$/.test(atomOrTagOf(pattern) ?? '');
-}
-
-function isDropped(file: FileFacts, start: Call): boolean {
-  const parent = parentOf(file, start);
-  if (parent?.kind === 'block') return parent.body.at(-1) !== start;
-  return parent?.kind === 'match' && isUnderscored(parent.pattern);
-}
-
-/** Calls in the code that start a process or register one. */
-function startsIn(code: Code, _file: FileFacts, branch: Expr): readonly Call[] {
-  return callsBelow(branch).filter((e) => isStart(code, e));
 }
 
 function isStart(code: Code, call: Expr): boolean {

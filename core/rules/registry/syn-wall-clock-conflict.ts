@@ -47,12 +47,11 @@ const pathIfRegistering = (file: FileFacts) => (registration(file) ? [file.path]
 function registration(file: FileFacts): Expr | undefined {
   const [call] = callsTo(file, [':syn.register']);
   if (call || !file.text.includes(':syn')) return call;
-  for (const calls of file.calls.values()) {
-    for (const start of calls) {
-      const name = nameOfStart(file, start);
-      if (name?.registry === ':syn') return name.at;
-    }
-  }
+  const named = [...file.calls.values()]
+    .flat()
+    .map((start) => nameOfStart(file, start))
+    .find((name) => name?.registry === ':syn');
+  if (named) return named.at;
   return file.exprs.find(
     (e) =>
       e.kind === 'tuple' && e.items.length === 3 && clusterNameOf(file, e)?.registry === ':syn' && valueOfPair(parentOf(file, e), 'name'),

@@ -31,7 +31,7 @@ export function columnsSet(file: FileFacts, row: Expr, read: Call, first: number
 }
 
 /** A variable that the same position of a pattern binds. */
-function isColumn(file: FileFacts, e: Expr, index: number): boolean {
+export function isColumn(file: FileFacts, e: Expr, index: number): boolean {
   const last = pathOf(file, e).at(-1);
   return last?.step === 'tuple' && last.index === index;
 }

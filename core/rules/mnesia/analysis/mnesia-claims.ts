@@ -3,12 +3,12 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { boundTo, parameterBehind } from '../../../analysis/values/bindings';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { branchesOf, definitionOf, dependenciesOf, dependsOn, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { clauseMatches } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import {
-  ancestorsOf,
   callsIn,
   callsTo,
   type FileFacts,
@@ -18,18 +18,7 @@ import {
   onceFor,
   stepsUpFrom,
 } from '../../../elixir/facts';
-import {
-  arrowValuesOf,
-  atomOrTagOf,
-  type Call,
-  type Clause,
-  calledName,
-  callsBelow,
-  conditionOf,
-  type Expr,
-  isEmptyList,
-  tupleItems,
-} from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Clause, calledName, callsBelow, type Expr, isEmptyList, tupleItems } from '../../../elixir/ir';
 import { dirtyActivityAround, type RowUpdate, readsAgain, rowReads, sameTerm, transactionAround } from './mnesia';
 
 /** An operation of Mnesia, and the call that runs it: itself, or one of the function that it stands in. */
@@ -51,7 +40,8 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
       const row = record && definitionOf(file, given(file, write, record));
       const transaction = isDirty(operation) ? undefined : transactionAround(file, operation);
       if (!row || (!isDirty(operation) && (!transaction || readsAgain(file, transaction)))) return [];
-      const tested = testedBefore(file, write.call).flatMap((e) => readsOf.get(e) ?? []);
+      const conditions = conditionsOf(file, write.call).flatMap(([condition]) => [...dependenciesOf(file, condition)]);
+      const tested = conditions.flatMap((e) => readsOf.get(e) ?? []);
       const read = tested.find((each) => {
         const [table, key] = [each.table, each.key ?? each.operation.args[1]].map((e) => e && given(file, each, e));
         const items = tupleItems(row).map((item) => given(file, write, item));
@@ -68,14 +58,6 @@ export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
       ];
     }),
   );
-}
-
-/** All that goes into the conditions of the branches around a call. */
-function testedBefore(file: FileFacts, call: Call): readonly Expr[] {
-  const conditions = [...ancestorsOf(file, call)].flatMap((e) =>
-    e.kind === 'with' ? arrowValuesOf(e) : e.kind === 'cond' ? e.clauses.flatMap(({ patterns }) => patterns) : (conditionOf(e) ?? []),
-  );
-  return conditions.flatMap((condition) => [...dependenciesOf(file, condition)]);
 }
 
 /** A helper has one clause, and one such operation. */

@@ -1,5 +1,4 @@
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isExempt } from '../../../analysis/values/lock-arguments';
@@ -8,7 +7,7 @@ import { type Call, type Expr, isAtom, type Pair, tupleItems } from '../../../el
 import { doesAny } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, healers, tableCreations } from '../../../libraries/mnesia';
 import type { ProjectFacts } from '../../../project/project';
-import { type Columns, columnsSet, undoesNothing } from './columns';
+import { type Columns, columnsSet, isColumn, undoesNothing } from './columns';
 
 export interface MnesiaTable {
   /** `:mnesia.create_table/2`, `Memento.Table.create/2`. */
@@ -142,7 +141,9 @@ function changedValue(file: FileFacts, read: RowRead, write: Call, record: Expr)
   }
   const [table, key, ...values] = value.items;
   if (!table || !key || !read.table || !sameTerm(file, table, read.table)) return undefined;
-  if (!(read.key && sameTerm(file, read.key, key)) && !isKeyOf(file, key, read.call)) return undefined;
+  // `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`
+  const isKeyOfRow = isColumn(file, key, 1) && dependsOn(file, key, read.call);
+  if (!(read.key && sameTerm(file, read.key, key)) && !isKeyOfRow) return undefined;
   return values.map((v) => (dependsOn(file, v, read.call) ? definitionOf(file, v) : undefined)).find((v) => v !== undefined);
 }
 
@@ -154,14 +155,6 @@ export function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
     if (index?.kind !== 'integer' || index.value < 2) return false;
   }
   return true;
-}
-
-/** The key is taken out of the row that was read: `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`. */
-function isKeyOf(file: FileFacts, key: Expr, read: Call): boolean {
-  const binding = bindingOf(file, key);
-  if (!binding || (binding.source.from !== 'value' && binding.source.from !== 'element')) return false;
-  const last = binding.source.path.at(-1);
-  return last?.step === 'tuple' && last.index === 1 && dependsOn(file, binding.source.expr, read);
 }
 
 export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {

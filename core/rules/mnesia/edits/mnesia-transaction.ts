@@ -7,13 +7,22 @@ import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { calledFunction, everyCallSeen, localCallsOf, precedes } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { statementOf } from '../../../analysis/values/result-branches';
+import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, soleStatementOf } from '../../../elixir/ir';
 import { clients, doesAny } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, endOfLastLine, renameCall, replaceCode } from '../../../lint/edits/code';
+import {
+  assigned,
+  codeOf,
+  elixir,
+  endOfLastLine,
+  removeWithSpaceAfter,
+  renameCall,
+  replaceCode,
+  tupleCode,
+} from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -118,10 +127,9 @@ function wrapInTransaction(
   const [range, last] = [rangeOf(file, statements), statements.at(-1) as Expr];
   const names = bindingsUsedOutside(file, statements, range).map(({ name }) => name);
   if (!edits || !deferral || (deferral.tails.length > 0 && names.length > 0)) return undefined;
-  const block = parentOf(file, last);
-  const isUsed = block?.kind !== 'block' || block.body.at(-1) === last || deferral.tails.length > 0;
+  const isUsed = !isStatement(file, last) || deferral.tails.length > 0;
   const result = isUsed ? freshName(file, write, 'result') : undefined;
-  const returned = names.length > 1 ? `{${names.join(', ')}}` : names[0];
+  const returned = names[0] && tupleCode(names);
   const markers = deferral.tails.map((tail) => replace(tail.range, tail.marker));
   const transaction = elixir`
     {:atomic, ${result ?? returned ?? (last === write && write.module === ':mnesia' ? ':ok' : '_')}} =
@@ -142,10 +150,7 @@ function moveIntoTransaction(file: FileFacts, statements: readonly Expr[], read:
   const [moved, inside] = [lockingEdits(before, read), lockingEdits([body], read, false)];
   if (!moved || !inside || bindingsUsedOutside(file, before, range, body.range).length > 0) return undefined;
   const rest = body.kind === 'block' ? rangeOf(file, body.body) : body.range;
-  return [
-    replace({ start: range.start, end: range.end + file.text.slice(range.end).search(/\S/) }, ''),
-    replaceCode(file, rest, `${codeOf(file, range, moved)}\n${codeOf(file, rest, inside)}`),
-  ];
+  return [removeWithSpaceAfter(file, range), replaceCode(file, rest, `${codeOf(file, range, moved)}\n${codeOf(file, rest, inside)}`)];
 }
 
 /** `activity(:transaction, …)` returns the result of the function and exits on an abort, as the dirty activities do. */

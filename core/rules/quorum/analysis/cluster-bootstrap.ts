@@ -16,20 +16,15 @@ export interface Bootstrap {
   /** The call that forms it. */
   readonly forms: Call;
   /** The call that waits before it asks. */
-  readonly waits?: Call;
+  readonly waits: Call | undefined;
 }
 
 /** Every decision of the file to form a cluster because no other node is seen. */
 export function bootstrapsIn(file: FileFacts): readonly Bootstrap[] {
-  const found: Bootstrap[] = [];
-  for (const calls of file.calls.values()) {
-    for (const forms of calls) {
-      const asked = formsCluster(forms) && askedAround(file, forms);
-      if (!asked) continue;
-      const waits = waitBefore(file, asked);
-      found.push({ asked, forms, ...(waits && { waits }) });
-    }
-  }
+  const found = [...file.calls.values()].flat().flatMap((forms) => {
+    const asked = formsCluster(forms) && askedAround(file, forms);
+    return asked ? { asked, forms, waits: waitBefore(file, asked) } : [];
+  });
   return found.sort((a, b) => a.asked.range.start - b.asked.range.start || a.forms.id - b.forms.id);
 }
 
@@ -72,7 +67,7 @@ function isFounder(file: FileFacts, e: Expr): boolean {
   return (isThisNode(file, e.left) || isThisNode(file, e.right)) && !asksNodes(file, e);
 }
 
-const isNone = (e: Expr): boolean => isEmptyList(e) || (e.kind === 'integer' && e.value === 0);
+export const isNone = (e: Expr): boolean => isEmptyList(e) || (e.kind === 'integer' && e.value === 0);
 
 /** Whether a value is computed from the visible nodes. */
 const asksNodes = (file: FileFacts, e: Expr): boolean =>

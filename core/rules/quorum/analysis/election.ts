@@ -9,8 +9,9 @@ import { each } from '../../../analysis/values/flow/parts';
 import { hasWord } from '../../../analysis/values/name-words';
 import { allOrigins, originsOf } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts } from '../../../elixir/facts';
-import { bothOrders, type Call, calledName, callsBelow, descendants, type Expr, isEmptyList, isVariable } from '../../../elixir/ir';
+import { bothOrders, type Call, calledName, callsBelow, descendants, type Expr, isVariable } from '../../../elixir/ir';
 import { isThisNode } from './claims';
+import { isNone } from './cluster-bootstrap';
 import { losesMembers } from './shrinking-members';
 import { comparesWithSelf } from './takeovers';
 
@@ -101,7 +102,6 @@ export const areGiven = (nodes: Expr): boolean => [...descendants(nodes)].some((
 
 /** The visible nodes that are all compared by order with this one: `Enum.all?(Node.list(), &(&1 > node()))`, or none of which is before it. */
 export function rankedNodes(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
-  const isNone = (other: Expr) => isEmptyList(other) || (other.kind === 'integer' && other.value === 0);
   const none = e.kind === 'binary' && /^[!=]==?$/.test(e.operator) ? bothOrders(e).find(([, other]) => isNone(other))?.[0] : undefined;
   const selected = none ?? (e.kind === 'call' && calledName(e) === 'Enum.empty?' ? e.args[0] : undefined);
   const ranking = selected ? definitionOf(file, selected) : e;

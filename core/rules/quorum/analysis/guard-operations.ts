@@ -3,6 +3,7 @@
 import { externalLockOf } from '../../../analysis/nodes/external-locks';
 import { halfBased, needsOnly, quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import type { Part } from '../../../analysis/values/flow/parts';
 import { clockOf, counting, namesThisNode } from '../../../analysis/values/known-functions';
@@ -12,7 +13,6 @@ import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { type FileFacts, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, calledName, children, type Expr, isAtom, isEmptyList, keywordValue } from '../../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
-import { conditionsOf } from './control-dependence';
 
 export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consensus request' | 'name registration' | '`:global` lock';
 

@@ -5,7 +5,8 @@ import { everyWay, inFile } from '../../../analysis/solver/ways';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
 import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
-import { branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
+import { conditionsOf, statementsBefore, valuesIn } from '../../../analysis/values/control-dependence';
+import { bodiesOf, branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import { each, everything, isWildcard, type Part, type Selectors } from '../../../analysis/values/flow/parts';
 import { hasWord } from '../../../analysis/values/name-words';
@@ -25,7 +26,6 @@ import { libraryFunctionOf } from '../../../libraries/functions';
 import type { Related } from '../../../lint/rule';
 import type { Place } from '../../../text/positions';
 import { claimsIn, namesLeader } from './claims';
-import { conditionsOf, statementsBefore, valuesIn } from './control-dependence';
 import { type GuardKind, guardKindOf, lockKind, takesLock, waitsForLock } from './guard-operations';
 
 /** Where to look, and which kinds of guard do not count. */
@@ -98,11 +98,8 @@ function gatesOf(file: FileFacts, e: Expr): readonly Part[] {
 const fails = (e: Expr): boolean => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e));
 
 /** Whether a function has anything that can keep it from returning. Most have not, and are not entered for each of their calls. */
-const mayHoldUp = onceFor(({ clauses }: FunctionDef, file: FileFacts): boolean =>
-  exprsRunBy(
-    file,
-    clauses.map(({ clause }) => clause.body),
-  ).some(
+const mayHoldUp = onceFor((def: FunctionDef, file: FileFacts): boolean =>
+  exprsRunBy(file, bodiesOf(def)).some(
     (e) =>
       fails(e) ||
       waitsForLock(file, e) ||

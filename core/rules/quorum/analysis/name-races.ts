@@ -1,23 +1,14 @@
 /** Leadership that goes to whoever registers a `:global` name first. */
 
-import { exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
+import { bodiesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
-import { isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import {
-  callsTo,
-  type FileFacts,
-  findFunction,
-  firstFound,
-  functionClauseOf,
-  type ModuleDef,
-  onceFor,
-  parentOf,
-} from '../../../elixir/facts';
-import { type Call, type Expr, isUnderscored, tupleItems } from '../../../elixir/ir';
+import { isDiscarded, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { callsTo, type FileFacts, findFunction, firstFound, functionClauseOf, type ModuleDef, onceFor } from '../../../elixir/facts';
+import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
 import { registrationsIn } from '../../../project/usage/cluster-names';
 import { claimedField, claimsIn, isRole, mentionsRole } from './claims';
-import { conditionsOf } from './control-dependence';
 
 export interface NameRace {
   readonly module: ModuleDef;
@@ -31,7 +22,7 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
   return file.modules.flatMap((module) => {
     const registrations = callsTo(file, [':global.register_name'], module);
     if (registrations.length === 0) return [];
-    const onMessage = (findFunction(module, 'handle_info', 2)?.clauses ?? []).map(({ clause }) => clause.body);
+    const onMessage = bodiesOf(findFunction(module, 'handle_info', 2));
     const repeated = new Set(exprsRunBy(file, onMessage));
     const registration = registrations.find((call) => repeated.has(call));
     const clause = registration && functionClauseOf(file, registration);
@@ -50,9 +41,7 @@ const runBy = onceFor((statement: Expr, file: FileFacts) => exprsRunBy(file, [st
 export function uncheckedRacesIn(file: FileFacts): readonly { readonly registration: Call; readonly claim: Expr }[] {
   const looksUp = (e: Expr) => e.kind === 'call' && doesAny(e, 'finds processes');
   return registrationsIn(file).flatMap(({ call }) => {
-    const parent = parentOf(file, call);
-    const isDropped = isStatement(file, call) || (parent?.kind === 'match' && isUnderscored(parent.pattern));
-    const after = isDropped && libraryFunctionOf(call)?.taken ? statementsAfter(file, statementOf(file, call)) : [];
+    const after = isDiscarded(file, call) && libraryFunctionOf(call)?.taken ? statementsAfter(file, statementOf(file, call)) : [];
     // A later lookup tells who won.
     if (after.some((statement) => runBy(statement, file).some(looksUp))) return [];
     const results = after.slice(-1).flatMap(resultsOf);

@@ -4,7 +4,7 @@ import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { someWay } from '../../../analysis/solver/ways';
 import { usesOfPattern } from '../../../analysis/values/bindings';
-import { calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
+import { bodiesOf, calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
 import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
@@ -61,12 +61,7 @@ export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonl
   const handlers = module.functions
     .filter(({ kind, name }) => kind === 'def' && !/^(?:init|terminate|handle_continue)$/.test(name))
     .flatMap(({ clauses }) => clauses.filter(({ clause }) => !isFromPeer(clause.patterns[0])));
-  const run = new Set(
-    exprsRunBy(
-      file,
-      handlers.map(({ clause }) => clause.body),
-    ),
-  );
+  const run = new Set(exprsRunBy(file, handlers.map(({ clause }) => clause.body)));
   const writes = writesIn(module, file);
   const roles = new Set(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => place.id));
   const isBesideGate = (e: Expr): boolean => gates.some(({ check }) => functionClauseOf(file, check) === functionClauseOf(file, e));
@@ -99,7 +94,8 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
     const calls = def && !def.name.startsWith('handle_') && capturesOf(file, def).length === 0 ? localCallsOf(file, def) : [];
     return calls.length > 0 ? calls.flatMap((call) => from(call, call)) : [undefined];
   }
-  if (parent.kind === 'match') return parent.pattern.kind === 'variable' ? boundUses(parent) : [undefined];
+  if (parent.kind === 'match')
+    return parent.pattern.kind === 'variable' ? usesOfPattern(file, parent.pattern).flatMap((use) => from(use)) : [undefined];
   if (parent.kind === 'block') return parent.body.at(-1) === e ? from(parent) : [undefined];
   if (parent.kind === 'pair') {
     const isRole = parent.key.kind === 'atom' && (namesLeader(parent.key.value) || parent.key.value === 'role');
@@ -113,10 +109,6 @@ function usesOf(file: FileFacts, module: ModuleDef, e: Expr, check: Expr, seen: 
   if (run && [...run].some((part) => part.kind === 'map' || part.kind === 'tuple' || (part.kind === 'call' && !isPure(file, part))))
     return [undefined];
   return /^(?:binary|unary|if|case|cond|clause)$/.test(parent.kind) ? from(parent) : [undefined];
-
-  function boundUses(match: Extract<Expr, { kind: 'match' }>): readonly (Gate | undefined)[] {
-    return usesOfPattern(file, match.pattern).flatMap((use) => from(use));
-  }
 }
 
 const isPure = (file: FileFacts, e: Extract<Expr, { kind: 'call' }>): boolean =>

@@ -260,8 +260,7 @@ const isProbe = (file: FileFacts, e: Expr): boolean =>
 
 /** The visible nodes, or those of a list that come before or after this one: of a bully, the nodes that may object. */
 function areBetterNodes(file: FileFacts, e: Expr): boolean {
-  if (mayComeFrom(file, e, 'nodes')) return true;
-  return ranksAgainstSelf(file, e);
+  return mayComeFrom(file, e, 'nodes') || ranksAgainstSelf(file, e);
 }
 
 /** The same as `comparesWithSelf`, also for a value that is computed from such a comparison: the higher nodes that answer a ping. */
@@ -273,8 +272,7 @@ export const isOrderedWithSelf = (file: FileFacts, e: Expr): boolean =>
 
 /** Whether names are compared by order with that of this node: `Enum.filter(nodes, &(&1 > node()))`. */
 export function comparesWithSelf(file: FileFacts, e: Expr): boolean {
-  for (const part of descendants(e)) if (isOrderedWithSelf(file, part)) return true;
-  return false;
+  return [...descendants(e)].some((part) => isOrderedWithSelf(file, part));
 }
 
 /** The innermost branch around the site, or else the body of its function. */

@@ -1,6 +1,6 @@
 /** The timer on which a `GenServer` checks who leads, and the server's other timers, which outlive a role. */
 
-import { exprsRunBy } from '../../../analysis/values/data-flow';
+import { bodiesOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import {
@@ -77,7 +77,7 @@ export function leftoverTimerEdits(
 ): readonly TextEdit[] | undefined {
   const { place, value } = slot.write;
   const sends = atomsSentIn(file, module);
-  const init = findFunction(module, 'init', 1)?.clauses.map(({ clause }) => clause.body) ?? [];
+  const init = bodiesOf(findFunction(module, 'init', 1));
   const atBoot = exprsRunBy(file, init, ({ kind }) => /^(?:if|case|cond)$/.test(kind)).filter(
     (e) => !init.some((body) => body.kind === 'if' && contains(body.range, e.range)),
   );

@@ -1,6 +1,6 @@
 /** The function that names the one node that may lead, the same on all nodes of a majority. */
 
-import { definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { bodiesOf, definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
 import { settings } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
@@ -92,7 +92,7 @@ function prefersHigherNames(file: FileFacts, module: ModuleDef): boolean {
 
 /** The setting or attribute that names the leader at boot. */
 function configuredLeader(file: FileFacts, module: ModuleDef): string | undefined {
-  const init = findFunction(module, 'init', 1)?.clauses.map(({ clause }) => clause.body) ?? [];
+  const init = bodiesOf(findFunction(module, 'init', 1));
   const found = exprsRunBy(file, init).find((e) => {
     const isSetting =
       e.kind === 'call' && settings.has(calledName(e)) && /^(?:get_env|fetch_env!)$/.test(e.name) && !hasPart(e, 'variable');

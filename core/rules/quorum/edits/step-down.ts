@@ -7,9 +7,9 @@ import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, clauseOf, codeOf, elixir } from '../../../lint/edits/code';
+import { assigned, clauseOf, codeOf, elixir, spanOf } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import type { Range, TextEdit } from '../../../text/positions';
+import type { TextEdit } from '../../../text/positions';
 import { bodyAround, type Takeover } from '../analysis/takeovers';
 import { checkEdits, checkMessageOf, handlersOf, leftoverTimerEdits, serverTimeoutOf } from './check-timer';
 import type { Election } from './elected-node';
@@ -101,7 +101,7 @@ function checkOfLeader(
     ['leader == node()', `Process.send_after(self(), ${message}, 500)\n{:noreply, state}`],
     ['true', waiting(down)],
   );
-  const range = rangeOf(statements);
+  const range = spanOf(statements);
   return {
     body: `leader = ${election.leader}\n\n${arms}`,
     promotion: replace(range, `send(self(), ${message})\n${codeOf(file, range)}`),
@@ -127,18 +127,13 @@ function repeatedPromotion({ file, site, statements, slots }: Subject): Check | 
   const canMove = statements.every((e, index) => e === last[index] && copies[index] === codeOf(file, e.range));
   if (statements.length === 1 || !canMove || !copies.some((copy) => /\bstate\b/.test(copy)))
     return { body: ending(copies), definitions: [] };
-  const [call, range] = [`${freshName(file, site, 'take_over')}(state)`, rangeOf(statements)];
+  const [call, range] = [`${freshName(file, site, 'take_over')}(state)`, spanOf(statements)];
   const definition = elixir`
     defp ${call} do
       ${codeOf(file, range)}
     end`;
   return { body: ending([call]), promotion: replace(range, call), definitions: [definition] };
 }
-
-const rangeOf = (statements: readonly Expr[]): Range => ({
-  start: statements[0]?.range.start ?? 0,
-  end: statements.at(-1)?.range.end ?? 0,
-});
 
 function condOf(...arms: readonly (readonly [string, string] | false)[]): string {
   return elixir`

@@ -1,6 +1,6 @@
 /** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { bindingOf,  } from '../../../analysis/values/bindings';
 import { definitionsOf, exprsRunBy, localCallsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
@@ -9,17 +9,12 @@ import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { lossMessageOf, reasonOf, timersFor } from '../analysis/takeovers';
-
-/** The variable that holds the whole of a parameter: `state` of `%{role: :follower} = state`. */
-function variableOf(pattern: Expr | undefined): string | undefined {
-  if (pattern?.kind === 'match') return variableOf(pattern.value) ?? variableOf(pattern.pattern);
-  return pattern?.kind === 'variable' && !pattern.name.startsWith('_') ? pattern.name : undefined;
-}
+import { serverTimeoutOf } from './check-timer';
 
 /** Names the state in the head of a callback whose fallback returns it. */
 export function namedState({ def, clause }: FunctionClause, fallback: string): readonly TextEdit[] {
   const pattern = clause.patterns.at(-1);
-  if (!pattern || variableOf(pattern) || !def.name.startsWith('handle_') || !/\bstate\b/.test(fallback)) return [];
+  if (!pattern || nameInPattern(pattern) || !def.name.startsWith('handle_') || !/\bstate\b/.test(fallback)) return [];
   return [pattern.kind === 'variable' ? replace(pattern.range, 'state') : insertAt(pattern.range.end, ' = state')];
 }
 
@@ -50,7 +45,7 @@ export function fallbackOf(
   }
   if (shape === 'reply') return next && `{:reply, ${tabStop('{:error, :not_elected}')}, ${next}}`;
   const loop = callsBelow(clause.clause.body).some((e) => e.local && e.name === clause.def.name);
-  const parameters = clause.clause.patterns.map(variableOf);
+  const parameters = clause.clause.patterns.map(nameInPattern);
   if (isReturned && (loop || branch?.kind === 'receive')) {
     const waits =
       branch?.kind === 'receive' || exprsIn(file, clause).some((e) => e.kind === 'receive' || (e.kind === 'call' && e.name === 'sleep'));
@@ -74,7 +69,7 @@ export function shapeOf(file: FileFacts, e: Expr, hops = 4): Expr {
 }
 
 function stateOf(file: FileFacts, { def, clause }: FunctionClause, result: Expr): string | undefined {
-  const names = clause.patterns.map(variableOf);
+  const names = clause.patterns.map(nameInPattern);
   if (/^handle_/.test(def.name)) {
     // Earlier statements may have updated the state under a new name.
     const root = rootOf(tagOf(result) === 'noreply' ? tupleItems(result)[1] : undefined);
@@ -99,11 +94,7 @@ function returnsState(file: FileFacts, result: Expr, state: string): boolean {
 
 /** The timeout with which the server waits for the next message, for a clause that handles `:timeout`. */
 function serverTimeout(file: FileFacts, { def, clause }: FunctionClause, isReturned: boolean): readonly string[] {
-  if (!isReturned || atomOrTagOf(clause.patterns[0]) !== 'timeout') return [];
-  const timeouts = exprsIn(file, def.module).flatMap((e) =>
-    e.kind === 'tuple' && e.items.length === 3 && /^(?:ok|noreply)$/.test(tagOf(e) ?? '') ? (e.items[2] as Expr) : [],
-  );
-  const timeout = timeouts.find((e) => e.kind !== 'tuple' && e.kind !== 'atom');
+  const timeout = isReturned && atomOrTagOf(clause.patterns[0]) === 'timeout' && serverTimeoutOf(file, def.module);
   return timeout ? [isClosed(timeout) ? codeOf(file, timeout.range) : tabStop(codeOf(file, timeout.range))] : [];
 }
 

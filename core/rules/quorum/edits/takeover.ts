@@ -6,7 +6,7 @@ import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { children, descendants, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
-import { codeOf, elixir, endOfLastLine, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, endOfLastLine, indented, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -201,13 +201,7 @@ function gateOf(file: FileFacts, site: Expr, condition: string, change?: TextEdi
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
   const range = { start: first.range.start, end: isOnOwnLine ? endOfLastLine(file, last.range) : last.range.end };
-  const otherwise =
-    fallback === ''
-      ? ''
-      : elixir`
-    else
-      ${fallback}
-    `.trimEnd();
+  const otherwise = fallback && `else\n  ${indented(fallback, '  ')}`;
   const guarded = elixir`
     if ${condition} do
       ${change?.newText ?? codeOf(file, range)}`;

@@ -89,15 +89,9 @@ const heldBy = onceByName((repo) => ({
   changes: searchFor(/[Rr]epo/, (_, step) => isWrite(step, changing, repo)),
 }));
 
-interface Searches {
-  readonly clears: Find;
-  readonly tells: Find;
-  readonly writes: Find;
-  readonly changes: Find;
-  readonly within: (repo: string) => { readonly writes: Find; readonly changes: Find };
-}
+type Searches = ReturnType<typeof searchesIn>;
 
-function searchesIn(file: FileFacts, project: ProjectFacts | undefined): Searches {
+function searchesIn(file: FileFacts, project: ProjectFacts | undefined) {
   const code = codeAround(file, project);
   const find =
     (search: Search): Find =>
@@ -105,11 +99,11 @@ function searchesIn(file: FileFacts, project: ProjectFacts | undefined): Searche
       findIn(search, code, file, e, hops);
   return {
     // To follow every call costs time, and most projects have no such cache.
-    clears: cacheWords.some(code.mentions) ? find(clears) : () => undefined,
+    clears: cacheWords.some(code.mentions) ? find(clears) : ((() => undefined) as Find),
     tells: find(tells),
     writes: find(writes),
     changes: find(changes),
-    within: (repo) => ({ writes: find(heldBy(repo).writes), changes: find(heldBy(repo).changes) }),
+    within: (repo: string) => ({ writes: find(heldBy(repo).writes), changes: find(heldBy(repo).changes) }),
   };
 }
 

@@ -1,7 +1,7 @@
 /** ETS: rows that are inserted because they were not there a moment ago. */
 
 import { definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { ancestorsOf, callsTo, type FileFacts, stepsUpFrom } from '../../../elixir/facts';
+import { callsTo, enclosing, type FileFacts, stepsUpFrom } from '../../../elixir/facts';
 import {
   atomOrTagOf,
   type Call,
@@ -45,7 +45,8 @@ export function conditionalInserts(file: FileFacts): readonly ConditionalInsert[
     const branch = branchOn(file, asked);
     if (!table || !key || !branch) return [];
     const within = new Set([...descendants(branch.absent)].map((e) => e.id));
-    const insert = inserts.find((call) => within.has(call.id) && isOfRow(file, call, table, key) && !isInFunction(file, call, branch.at));
+    const runsInBranch = (call: Call): boolean => within.has(call.id) && !within.has(enclosing(file, call, 'fn')?.id ?? -1);
+    const insert = inserts.find((call) => runsInBranch(call) && isOfRow(file, call, table, key));
     return insert ? [{ asked, insert, table, key, branch }] : [];
   });
 }
@@ -55,14 +56,6 @@ function isOfRow(file: FileFacts, insert: Call, table: Expr, key: Expr): boolean
   const row = given && definitionOf(file, given);
   const [first] = tupleItems(row);
   return into !== undefined && first !== undefined && sameValue(file, into, table) && sameValue(file, first, key);
-}
-
-function isInFunction(file: FileFacts, e: Expr, until: Expr): boolean {
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (ancestor === until) return false;
-    if (ancestor.kind === 'fn') return true;
-  }
-  return true;
 }
 
 /** The branches on the answer, where they tell absence from presence. */

@@ -2,18 +2,19 @@
 
 import { findIn } from '../../../analysis/calls/call-graph';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingAt, bindingOf } from '../../../analysis/values/bindings';
+import { bindingAt, bindingsUsedIn } from '../../../analysis/values/bindings';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
+import { type Call, descendants, type Expr, hasPart, isUnderscored, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, losesComment, replaceCode, suggest, tupleCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { Label } from '../../../text/labels';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
+import { namesIn } from '../analysis/cache-keys';
 import { isRepo, writes } from '../analysis/commits';
 
 /** `moved` are statements of `body`, the function of a transaction or of a step of an `Ecto.Multi`. Withheld where they write rows themselves. */
@@ -36,7 +37,7 @@ export function afterCommitSuggestions(
 
 /** Whether a variable of the call has another value after these statements. */
 function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): boolean {
-  const names = new Set([...descendants(call)].flatMap((e) => (e.kind === 'variable' ? e.name : [])));
+  const names = namesIn(call);
   const patterns = statements.flatMap((e) => (e.kind === 'match' ? [...descendants(e.pattern)] : []));
   return patterns.some((e) => e.kind === 'variable' && names.has(e.name) && bindingAt(file, e));
 }
@@ -50,14 +51,9 @@ function outOfFunction(
 ): TextEdit | undefined {
   if (transaction.name !== 'transaction') return undefined;
   const last = statements.at(-1) as Expr;
-  const isInside = (e: Expr, { range }: Call) => {
-    const at = e.kind === 'variable' ? bindingOf(file, e)?.at.range : undefined;
-    return at !== undefined && contains(transaction.range, at) && !contains(range, at);
-  };
-  const names = [
-    ...new Set(moved.flatMap((call) => [...descendants(call)].flatMap((e) => (isInside(e, call) ? textOf(file, e.range) : [])))),
-  ];
-  const tuple = (items: readonly string[]) => (items.length === 1 ? items.join() : `{${items.join(', ')}}`);
+  const boundInside = (call: Call) =>
+    bindingsUsedIn(file, call).filter(({ at }) => contains(transaction.range, at.range) && !contains(call.range, at.range));
+  const names = [...new Set(moved.flatMap(boundInside).map(({ name }) => name))];
   const isLastMoved = moved.includes(last as Call);
   const earlier = moved
     .filter((call) => call !== last)
@@ -69,23 +65,23 @@ function outOfFunction(
     const final = statements.filter((e) => !moved.includes(e as Call)).at(-1) as Expr;
     const tail = { start: final.range.end, end: last.range.end };
     if (losesComment(file, tail)) return undefined;
-    const bindsAll = final.kind === 'match' && textOf(file, final.pattern.range) === tuple(names);
-    const body = bindsAll ? codeOf(file, final.value.range) : codeOf(file, final.range) + (names.length > 0 ? `\n${tuple(names)}` : '');
+    const bindsAll = final.kind === 'match' && textOf(file, final.pattern.range) === tupleCode(names);
+    const body = bindsAll ? codeOf(file, final.value.range) : codeOf(file, final.range) + (names.length > 0 ? `\n${tupleCode(names)}` : '');
     const ending = replaceCode(file, { start: final.range.start, end: tail.end }, body);
     const before = edits.filter(({ range }) => range.start < final.range.start);
-    return afterResult(file, transaction, [...before, ending], `{:ok, ${names.length > 0 ? tuple(names) : '_'}}`, [
+    return afterResult(file, transaction, [...before, ending], `{:ok, ${names.length > 0 ? tupleCode(names) : '_'}}`, [
       ...calls.slice(0, -1),
       result,
     ]);
   }
   const value = freshName(file, last, 'value');
   const returned = codeOf(file, last.range);
-  if (names.length === 0 || tuple(names) === returned) {
+  if (names.length === 0 || tupleCode(names) === returned) {
     const bound = names.length === 0 ? value : returned;
     return afterResult(file, transaction, edits, `{:ok, ${bound}}`, [...calls, `{:ok, ${bound}}`]);
   }
-  const ending = replaceCode(file, last.range, `${assigned(value, returned)}\n${tuple([value, ...names])}`);
-  return afterResult(file, transaction, [...edits, ending], `{:ok, ${tuple([value, ...names])}}`, [...calls, `{:ok, ${value}}`]);
+  const ending = replaceCode(file, last.range, `${assigned(value, returned)}\n${tupleCode([value, ...names])}`);
+  return afterResult(file, transaction, [...edits, ending], `{:ok, ${tupleCode([value, ...names])}}`, [...calls, `{:ok, ${value}}`]);
 }
 
 /** A step that only makes these calls leaves the pipeline, unless something reads its result. */
@@ -94,17 +90,7 @@ function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[], calls: r
   const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
   const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepo(e) && e.name === 'transaction');
   const isConstant = kept.length === 1 && tagOf(kept[0]) === 'ok' && !hasPart(kept[0] as Expr, 'call');
-  if (
-    !multi ||
-    !changes ||
-    !transaction ||
-    !step.piped ||
-    !isConstant ||
-    name?.kind !== 'atom' ||
-    repo?.kind !== 'variable' ||
-    !repo.name.startsWith('_')
-  )
-    return undefined;
+  if (!multi || !changes || !transaction || !step.piped || !isConstant || name?.kind !== 'atom' || !isUnderscored(repo)) return undefined;
   const range = { start: multi.range.end, end: step.range.end };
   const isRead = (keysIn(file).get(name.value)?.length ?? 0) > 1;
   if (isRead || losesComment(file, range)) return undefined;

@@ -3,7 +3,7 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
-import { type FileFacts, type FunctionClause, onceFor } from '../../../elixir/facts';
+import { callsAt, type FileFacts, type FunctionClause } from '../../../elixir/facts';
 import { type Expr, hasPart } from '../../../elixir/ir';
 import { argumentCodeOf, codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { insertBefore } from '../../../lint/edits/statements';
@@ -35,10 +35,8 @@ export function widerKey(
   return takesKey || added.length === 0 ? [] : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
 }
 
-const callsByStart = onceFor((file: FileFacts) => new Map([...file.calls.values()].flat().map((call) => [call.callee.start, call])));
-
 export function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
-  const call = callsByStart(file).get(callee.start);
+  const call = callsAt(file, callee.start).at(-1);
   if (!call || call.local || call.module === 'Map') return [];
   const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
   if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];

@@ -3,9 +3,9 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { NamedUpdate } from '../../../analysis/stores/named-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
-import { bindingAt } from '../../../analysis/values/bindings';
+import { bindingAt,  } from '../../../analysis/values/bindings';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
-import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { patternsAt, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import {
   ancestorsOf,
   callsIn,
@@ -130,22 +130,18 @@ const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): bo
 export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
   const args = own.clause.patterns.map((pattern) => {
     if (/^(?:atom|integer|string)$/.test(pattern.kind)) return codeOf(file, pattern.range);
-    const named = (pattern.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).find((e) => e.kind === 'variable');
-    return named && !named.name.startsWith('_') && !isBoundTwice(file, own, named.name) ? named.name : undefined;
+    const name = nameInPattern(pattern);
+    return name && !isBoundTwice(file, own, name) ? name : undefined;
   });
   return args.includes(undefined) ? undefined : `${own.def.name}(${args.join(', ')})`;
 }
 
 /** The variable that holds the stored value: `value = read` or `{:ok, value} = read`. */
 function boundValueOf(file: FileFacts, read: Call): string | undefined {
-  const parent = parentOf(file, read);
-  const patterns =
-    parent?.kind === 'case' ? parent.clauses.flatMap((c) => c.patterns) : parent && 'pattern' in parent ? [parent.pattern] : [];
+  const patterns = patternsAt(file, read);
   const held = patterns.find((pattern) => tagOf(pattern) === 'ok') ?? patterns.at(-1);
   if (held?.kind === 'tuple' && held.items.length !== (libraryFunctionOf(read)?.raft ? 3 : 2)) return undefined;
-  const value = held?.kind === 'tuple' && tagOf(held) === 'ok' ? held.items[1] : held;
-  const named = value?.kind === 'match' ? [value.pattern, value.value].find((e) => e.kind === 'variable') : value;
-  return named?.kind === 'variable' && !named.name.startsWith('_') ? named.name : undefined;
+  return nameInPattern(tagOf(held) === 'ok' ? tupleItems(held)[1] : held);
 }
 
 /** The write under another name, with the expected value before the new one. */

@@ -9,7 +9,7 @@ import { calledFunction, everyCallSeen, localCallsOf } from '../../../analysis/v
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, functionClauseOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, hasPart } from '../../../elixir/ir';
-import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, replaceCode, spanOf, tupleCode } from '../../../lint/edits/code';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -34,7 +34,7 @@ export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | un
 }
 
 function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
-  const range = { start: statements[0]?.range.start ?? 0, end: statements.at(-1)?.range.end ?? 0 };
+  const range = spanOf(statements);
   return { statements, range, exports: bindingsUsedOutside(file, statements, range).map(({ name }) => name) };
 }
 
@@ -47,7 +47,7 @@ export function withResult(file: FileFacts, section: Section): Section {
   return isPlain && section.exports.length > 0 ? sectionWith(file, [...section.statements, result]) : section;
 }
 
-export const exportsOf = ({ exports }: Section): string => (exports.length === 1 ? exports.join() : `{${exports.join(', ')}}`);
+export const exportsOf = ({ exports }: Section): string => tupleCode(exports);
 
 /** Whether the expression can be evaluated before the section starts. */
 export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: Section): boolean =>

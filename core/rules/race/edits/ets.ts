@@ -87,6 +87,13 @@ export function firstInsertSuggestions(
   { asked, insert, table, key, branch }: ConditionalInsert,
 ): readonly Suggestion[] {
   const [first] = statementsOf(branch.absent);
+  const rename = renameCall(insert, 'insert_new');
+  const ifInserted = (won: string, lost: string): string => elixir`
+    if ${codeOf(file, insert.range, [rename])} do
+      ${won}
+    else
+      ${lost}
+    end`;
   const isSelfContained = (e: Expr) =>
     !bindingsUsedIn(file, e).some(({ at }) => contains(branch.at.range, at.range) && !contains(e.range, at.range));
   const isTwoWay = branch.kind === 'case' && branch.clauses.length === 2 && !branch.clauses.some(({ guard }) => guard);
@@ -98,12 +105,7 @@ export function firstInsertSuggestions(
     [insert, branch.present].every(isSelfContained) &&
     insert.args.every(isPlain)
   ) {
-    const choice = elixir`
-      if ${codeOf(file, insert.range, [renameCall(insert, 'insert_new')])} do
-        ${restOfBlock(file, first).code || 'true'}
-      else
-        ${codeOf(file, codeRangeOf(branch.present))}
-      end`;
+    const choice = ifInserted(restOfBlock(file, first).code || 'true', codeOf(file, codeRangeOf(branch.present)));
     if (!losesComment(file, branch.at.range, [restOfBlock(file, first).range, codeRangeOf(branch.present)]))
       return suggest('Check and insert atomically with :ets.insert_new', replaceCode(file, branch.at.range, choice));
   }
@@ -111,17 +113,10 @@ export function firstInsertSuggestions(
   const statement = statementOf(file, insert);
   const retry = clause && retryOf(file, clause);
   const rest = restOfBlock(file, statement);
-  const rename = renameCall(insert, 'insert_new');
   if (rest.code === retry) return suggest('Use :ets.insert_new', rename);
   const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
   if (retry && isStatement(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
-    const attempt = elixir`
-      if ${codeOf(file, insert.range, [rename])} do
-        ${rest.code || 'true'}
-      else
-        # Another process inserted the row first.
-        ${retry}
-      end`;
+    const attempt = ifInserted(rest.code || 'true', `# Another process inserted the row first.\n${retry}`);
     return suggest('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
   }
   const work = statementsOf(branch.absent);
@@ -130,12 +125,7 @@ export function firstInsertSuggestions(
   if (retry && isClaimable && effectsIn(clause, code, file).every((call) => !precedes(file, call, asked))) {
     const range = codeRangeOf(branch.absent);
     const without = work.at(-1) === statement ? replaceCode(file, statement.range, 'true') : removeWithSpaceAfter(file, statement.range);
-    const attempt = elixir`
-      if ${codeOf(file, insert.range, [rename])} do
-        ${codeOf(file, range, [without])}
-      else
-        ${retry}
-      end`;
+    const attempt = ifInserted(codeOf(file, range, [without]), retry);
     return suggest(
       { title: 'Insert with :ets.insert_new before the work', caveat: 'If the work fails, the row stays.' },
       replaceCode(file, range, attempt),

@@ -6,10 +6,9 @@ import { dependenciesOf, dependsOn, inputsOf } from '../../../analysis/values/da
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, statementsOf, stringValue } from '../../../elixir/ir';
-import { codeOf, losesComment, replaceCode } from '../../../lint/edits/code';
+import { codeOf, commentLinesIn, losesComment, replaceCode } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
-import { contains } from '../../../text/positions';
 import type { Section } from './critical-section';
 
 export interface Increment {
@@ -33,26 +32,18 @@ export function incrementSuggestion(
   const addition = additionOf(file, update);
   if (!addition) return undefined;
   const { read, write } = update;
-  const { sum, subtracts, amount, signed } = addition;
   const inputs = dependenciesOf(file, write.value);
   const last = statements.at(-1);
   const isStep = (e: Expr): boolean =>
     e.kind === 'match' && (inputs.has(e.value) || e.value.kind === 'case') && dependsOn(file, e.value, read.call);
-  const bindsSum = statements.find((e) => e.kind === 'match' && e.value === sum);
+  const bindsSum = statements.find((e) => e.kind === 'match' && e.value === addition.sum);
   const name = bindsSum?.kind === 'match' && bindsSum.pattern.kind === 'variable' ? bindsSum.pattern.name : undefined;
   const isAsserted = last?.kind === 'match' && last.value === write.call && last.pattern.kind !== 'variable';
   if ((last !== write.call && !isAsserted) || !statements.slice(0, -1).every(isStep) || exports.some((each) => each !== name))
     return undefined;
 
-  const built = build({
-    subtracts,
-    amount,
-    signed,
-    sum: exports[0],
-    isResultUsed: isResultUsed(file, last as Expr),
-  });
-  const comments = file.comments.flatMap((comment) => (contains(range, comment.range) ? `${comment.text}\n` : []));
-  return built && { ...labelOf(built), edits: [replaceCode(file, range, comments.join('') + built.code)] };
+  const built = build({ ...addition, sum: exports[0], isResultUsed: isResultUsed(file, last as Expr) });
+  return built && { ...labelOf(built), edits: [replaceCode(file, range, commentLinesIn(file, range) + built.code)] };
 }
 
 /** The same where the read and the write are steps of a `with`, or the write is its body. `command` returns `{:ok, sum}`. */

@@ -10,7 +10,7 @@ import { isWholeOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, indented, placedIn, prefixOf, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, fnOf, indented, placedIn, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { Label } from '../../../text/labels';
@@ -54,9 +54,8 @@ function sending(
   isUpdate = false,
 ) {
   const state = hasWord(body, scope.state) ? scope.state : `_${scope.state}`;
-  const fun = body.includes('\n') ? `fn ${state} ->\n  ${indented(body, '  ')}\nend` : `fn ${state} -> ${body} end`;
   const name = kind === 'GenServer' ? 'GenServer.call' : isUpdate ? 'Agent.update' : 'Agent.get_and_update';
-  const call = `${name}(${[target, kind === 'Agent' ? fun : message, timeout ?? []].flat().join(', ')})`;
+  const call = `${name}(${[target, kind === 'Agent' ? fnOf(state, body) : message, timeout ?? []].flat().join(', ')})`;
   const from = hasWord(body, scope.from) ? scope.from : '_from';
   return { name, call, handler: kind === 'Agent' ? undefined : block(`def handle_call(${message}, ${from}, ${state})`, body) };
 }

@@ -1,9 +1,10 @@
 /** What a call asks of a GenServer or an Agent of the project, and what that process then does with its state, as templates. */
 
+import { isArgumentOf } from '../../../analysis/stores/agent-updates';
 import { calleeOf, described, perFunction, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
-import { bindingAt, bindingOf, boundTo, parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
+import { bindingAt, bindingOf, boundTo,  parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { argumentsFor, defaultsOf, filled, type Slots, slot, templateOf } from '../../../analysis/values/templates';
 import {
@@ -12,6 +13,7 @@ import {
   type FunctionDef,
   findFunction,
   functionClauseOf,
+  groupBy,
   type ModuleDef,
 } from '../../../elixir/facts';
 import {
@@ -28,7 +30,7 @@ import {
   tupleItems,
 } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { endOfLastLine } from '../../../lint/edits/code';
+import { endOfLastLine, tupleCode } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { contains, indentationAt, type Range } from '../../../text/positions';
 
@@ -170,25 +172,17 @@ function slotsOf(file: FileFacts, clause: Clause, isState: (variable: Expr) => b
   };
 }
 
-const nameIn = (pattern: Expr | undefined): string | undefined =>
-  (pattern?.kind === 'match' ? [pattern.pattern, pattern.value] : [pattern]).flatMap((e) =>
-    e?.kind === 'variable' && /^[a-z]/.test(e.name) ? e.name : [],
-  )[0];
-
 function agentHandling(file: FileFacts, { name, args: [, fun, called, list] }: Call, outer: Slots): Handling | undefined {
   const clause = onlyClauseOf(fun);
   const done = (before: readonly string[], value: string): Handling => ({
     before,
-    stateName: nameIn(clause?.patterns[0]),
+    stateName: nameInPattern(clause?.patterns[0]),
     ...(name === 'get' ? { reply: value } : { reply: ':ok', state: value }),
   });
   if (fun?.kind === 'alias' && called?.kind === 'atom' && list?.kind === 'list')
     return done([], `${fun.name}.${called.value}(${[slot('state'), ...list.items.map((e) => templateOf(file, e, outer))].join(', ')})`);
   if (!clause) return undefined;
-  const isState = (variable: Expr): boolean => {
-    const source = bindingOf(file, variable)?.source;
-    return source?.from === 'argument' && source.fn === fun;
-  };
+  const isState = (variable: Expr): boolean => isArgumentOf(file, variable, clause);
   const statements = statementsOf(clause.body).map((e) => templateOf(file, e, slotsOf(file, clause, isState, outer)));
   return done(statements.slice(0, -1), statements.at(-1) ?? 'nil');
 }
@@ -199,14 +193,9 @@ const serversIn = (file: FileFacts) => perModule(file, (module) => describeServe
 
 function describeServer(file: FileFacts, module: ModuleDef) {
   const clauses = [findFunction(module, 'handle_call', 3), findFunction(module, 'handle_cast', 2)].flatMap((def) => def?.clauses ?? []);
-  const messageOfClause = ({
-    def,
-    clause: {
-      patterns: [pattern],
-    },
-  }: FunctionClause): string => `${def.name} ${atomOrTagOf(pattern)} ${Math.max(tupleItems(pattern).length - 1, 0)}`;
-  const handlers = [...new Set(clauses.map(messageOfClause))].map((message) => {
-    const own = clauses.filter((clause) => messageOfClause(clause) === message);
+  const messageOfClause = ({ def, clause }: FunctionClause): string =>
+    `${def.name} ${atomOrTagOf(clause.patterns[0])} ${tupleItems(clause.patterns[0]).slice(1).length}`;
+  const handlers = [...groupBy(clauses, messageOfClause)].map(([message, own]) => {
     const last = own.at(-1) as FunctionClause;
     const handling = (own.length === 1 ? inlined(file, last) : undefined) ?? delegated(own);
     return { message, handling, after: last.def.name === 'handle_call' ? openingAfter(file, last.clause.range) : undefined };
@@ -249,8 +238,8 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
   const template = (e: Expr): string => templateOf(file, isFolded && e === use && step?.kind === 'match' ? step.value : e, slots);
   const shared = {
     before: statements.slice(0, isFolded ? -2 : -1).map(template),
-    stateName: nameIn(clause.patterns.at(-1)),
-    names: items.map(nameIn),
+    stateName: nameInPattern(clause.patterns.at(-1)),
+    names: items.map(nameInPattern),
   };
   const isKept = outcomes.every(({ state }) => parameterOf(file, state) === def.arity - 1);
   const replies = outcomes.map(({ at, reply }) => replace(at.range, reply ? template(reply) : ':ok'));
@@ -267,13 +256,8 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
 function delegated(clauses: readonly FunctionClause[]): Handling | undefined {
   const { def, clause } = clauses[0] as FunctionClause;
   if (clauses.some((each) => !outcomesOf(each))) return undefined;
-  const items = [
-    `:${atomOrTagOf(clause.patterns[0])}`,
-    ...tupleItems(clause.patterns[0])
-      .slice(1)
-      .map((_, at) => slot(at)),
-  ];
-  const [message, state] = [items.length > 1 ? `{${items.join(', ')}}` : items.join(), slot('state')];
+  const items = tupleItems(clause.patterns[0]).slice(1);
+  const [message, state] = [tupleCode([`:${atomOrTagOf(clause.patterns[0])}`, ...items.map((_, at) => slot(at))]), slot('state')];
   const isCall = def.arity === 3;
   return {
     before: [
@@ -282,6 +266,6 @@ function delegated(clauses: readonly FunctionClause[]): Handling | undefined {
         : `{:noreply, ${state}} = handle_cast(${message}, ${state})`,
     ],
     reply: isCall ? slot('=reply') : ':ok',
-    stateName: nameIn(clause.patterns.at(-1)),
+    stateName: nameInPattern(clause.patterns.at(-1)),
   };
 }

@@ -3,9 +3,9 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { type Binding, bindingAt, bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { type Binding, bindingAt, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
 import { branchesAround, dependenciesOf, dependsOn, ingredientsOf, sameValue } from '../../../analysis/values/data-flow';
-import { isResultUsed, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { isResultUsed, isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import {
@@ -40,6 +40,8 @@ interface Counter extends Reading {
   /** The columns that are added to, and those that get a value of their own. */
   readonly sums: readonly [Sum, ...Sum[]];
   readonly sets: readonly (readonly [at: number, value: Expr])[];
+  /** The first of the sums. */
+  readonly sum: Sum;
   /** The `case` on the lookup that holds the write, and its clause that inserts the first row. */
   readonly lookup: Case | undefined;
   readonly first: Clause | undefined;
@@ -99,7 +101,19 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
   if (hasDefault && (defaults.includes(undefined) || !(isFirst || row.inserts) || /^nil$|\d\.\d/.test(start ?? ''))) return undefined;
   const sets = columns.flatMap(({ at, value, old }) => (old ? [] : [[at, value] as const]));
   const ifMissing = hasDefault ? [`{${[row.key, ...defaults].join(', ')}}`] : [];
-  return { ...reading, write, row, section, sums: [sum, ...more], sets, lookup, first: isFirst ? missing : undefined, ifMissing, start };
+  return {
+    ...reading,
+    write,
+    row,
+    section,
+    sums: [sum, ...more],
+    sum,
+    sets,
+    lookup,
+    first: isFirst ? missing : undefined,
+    ifMissing,
+    start,
+  };
 }
 
 const isFractional = (e: Expr): boolean => e.kind === 'float' || (e.kind === 'binary' && e.operator === '/');
@@ -220,18 +234,11 @@ function existenceCheck({ row }: Counter, { patterns: [pattern] }: Clause, bindi
 
 /** Whether the same code follows the first insert and the write, once the sum has its first value there. */
 function endsAlike(counter: Counter): boolean {
-  const {
-    code,
-    file,
-    write,
-    sums: [sum],
-    first,
-  } = counter;
+  const { code, file, write, sum, first } = counter;
   const [opening] = first ? statementsOf(first.body) : [];
   const initial = opening?.kind === 'call' ? rowWrittenBy(code, file, opening)?.columns.get(sum.at) : undefined;
   const after = (statement: Expr | undefined): string => {
-    const block = statement && parentOf(file, statement);
-    const rest = block?.kind === 'block' && statement ? block.body.slice(block.body.indexOf(statement) + 1) : [];
+    const rest = statement ? statementsAfter(file, statement) : [];
     const firstValues = (e: Expr) =>
       [...descendants(e)].flatMap((part) => (initial && isSumOf(counter, part) ? replace(part.range, codeOf(file, initial.range)) : []));
     return rest.map((e) => codeOf(file, e.range, firstValues(e))).join('\n');
@@ -262,7 +269,7 @@ function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefine
   const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${amountOf(file, sum)}, ${limit}, ${limit}}]`;
   if (lookup) return caseOnOld(counter, counting(counter, operation), (old) => (old === '_' ? old : `[${old}, _]`));
   const [reads, ...later] = section.statements;
-  const [old, other] = reads?.kind === 'match' ? usedBindingsOf(file, reads) : [];
+  const [old, other] = reads?.kind === 'match' ? bindingsUsedOutside(file, [reads], reads.range) : [];
   const use = old && usesOf(file, old)[0];
   const mayFail = later.slice(0, -1).some((e) => callsBelow(e).some((call) => call.name === 'raise' || !isPureCall(code, call)));
   if (!reads || !old || other || columnOf(counter, use)?.at !== sum.at || columnOf(counter, use)?.step || mayFail) return undefined;
@@ -270,23 +277,12 @@ function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefine
   return [replaceCode(file, reads.range, `[${old.name}, _] = ${counting(counter, operation)}`), ...withoutWrite(counter, write)];
 }
 
-/** The variables of a match or of a pattern that code outside of it uses. */
-const usedBindingsOf = (file: FileFacts, e: Expr): readonly Binding[] =>
-  [...descendants(e)]
-    .flatMap((part) => bindingAt(file, part) ?? [])
-    .filter((each) => usesOf(file, each).some(({ range }) => !contains(e.range, range)));
-
 const negated: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<' };
 const mirrored: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=' };
 
 /** Code for the last number that the check lets the counter reach. */
 function limitOf(counter: Counter, [condition, holds]: Test): string | undefined {
-  const {
-    file,
-    read,
-    section,
-    sums: [sum],
-  } = counter;
+  const { file, read, section, sum } = counter;
   if (condition.kind !== 'binary') return undefined;
   for (const [value, limit] of bothOrders(condition)) {
     const [column, given] = [columnOf(counter, value), value === condition.left ? condition.operator : mirrored[condition.operator]];
@@ -313,33 +309,17 @@ function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
   });
   const isLone = parent?.kind === 'if' && !(parent.consequent && parent.alternative) && !isResultUsed(file, parent);
   const gone = isLone ? parent : statement;
-  const block = parentOf(file, gone);
-  const isLast = block?.kind !== 'block' || block.body.at(-1) === gone;
-  return [...sums, isLast ? replace(gone.range, row.result) : removeWithSpaceAfter(file, gone.range)];
+  return [...sums, isStatement(file, gone) ? removeWithSpaceAfter(file, gone.range) : replace(gone.range, row.result)];
 }
 
 /** The clauses of the lookup, with patterns for the old number in place of those for the row. */
 function caseOnOld(counter: Counter, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
-  const {
-    file,
-    write,
-    sums: [sum],
-    sets,
-    lookup,
-    first,
-    start,
-  } = counter;
+  const { file, write, sum, sets, lookup, first, start } = counter;
   const opening = first && statementsOf(first.body)[0];
   if (!lookup || !first || opening?.kind !== 'call' || !start || sets.length > 0) return undefined;
   const found = lookup.clauses.filter((clause) => clause !== first);
-  if (
-    losesComment(
-      file,
-      lookup.range,
-      lookup.clauses.map(({ body }) => codeRangeOf(body)),
-    )
-  )
-    return undefined;
+  const bodies = lookup.clauses.map(({ body }) => codeRangeOf(body));
+  if (losesComment(file, lookup.range, bodies)) return undefined;
   const edits = [...withoutWrite(counter, write), ...withoutWrite(counter, opening)];
   const bodyOf = ({ body }: Clause): string =>
     codeOf(
@@ -348,7 +328,7 @@ function caseOnOld(counter: Counter, subject: string, patternFor: (old: string) 
       edits.filter(({ range }) => contains(body.range, range) || contains(body.range, { start: range.start, end: range.start })),
     );
   const heads = found.map((clause) => {
-    const used = clause.patterns.flatMap((pattern) => usedBindingsOf(file, pattern));
+    const used = clause.patterns.flatMap((pattern) => bindingsUsedOutside(file, [pattern], pattern.range));
     const left = used.filter((each) => usesOf(file, each).some((use) => !edits.some(({ range }) => contains(range, use.range))));
     const isOld = (each: Binding): boolean => columnOf(counter, usesOf(file, each)[0])?.at === sum.at;
     const guard = clause.guard ? ` when ${codeOf(file, clause.guard.range)}` : '';

@@ -4,9 +4,10 @@ import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingAt } from '../../../analysis/values/bindings';
+import { branchesOf } from '../../../analysis/values/data-flow';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, isAtom, isVariable, statementsOf } from '../../../elixir/ir';
-import { assigned, codeOf, elixir, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, commentLinesIn, fnOf, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -47,6 +48,7 @@ export function updateFunctionSuggestion(
   const [current, written] = [how.read?.(argument) ?? argument, codeOf(file, write.value.range)];
   const stored = written.replace(codeOf(file, read.call.range), () => current);
 
+  const commentsIn = (from: Expr, to: Expr): string => commentLinesIn(file, { start: from.range.end, end: to.range.start });
   const isWrite = (e: Expr): boolean => e === write.call || (e.kind === 'match' && e.value === write.call && isAtom(e.pattern, 'ok'));
   const isPlain = isWrite(last) && section.exports.length === 0 && how.update !== undefined;
   const results = isWrite(last)
@@ -64,30 +66,14 @@ export function updateFunctionSuggestion(
       return [replaceCode(file, { start: before.range.start, end: end.range.end }, commentsIn(before, end) + pair(stored))];
     if (!body.some((e) => contains(e.range, write.call.range))) return [replaceCode(file, end.range, pair(argument))];
     const branches =
-      end.kind === 'if'
-        ? [end.consequent, end.alternative]
-        : end.kind === 'case' || end.kind === 'cond'
-          ? end.clauses.map((c) => c.body)
-          : [undefined];
+      end.kind === 'if' ? [end.consequent, end.alternative] : /^(?:case|cond)$/.test(end.kind) ? branchesOf(end) : [undefined];
     const edits = branches.map((branch) => branch && resultEdits(statementsOf(branch)));
     return contains(end.range, write.call.range) && edits.every(Boolean) ? edits.flatMap((each) => each ?? []) : undefined;
   }
-  function commentsIn(from: Expr, to: Expr): string {
-    return file.comments
-      .flatMap(({ range, text }) => (contains({ start: from.range.end, end: to.range.start }, range) ? `${text}\n` : []))
-      .join('');
-  }
-
   const reads = next || contains(write.call.range, read.call.range) ? [] : [replaceCode(file, read.call.range, current)];
   const body =
     (next ? commentsIn(first, next) : '') + codeOf(file, { start: (next ?? first).range.start, end: range.end }, [...reads, ...results]);
-  const fun = body.includes('\n')
-    ? elixir`
-      fn ${argument} ->
-        ${body}
-      end`
-    : `fn ${argument} -> ${body} end`;
-  const args = [...how.place.map((e) => codeOf(file, e.range)), fun];
+  const args = [...how.place.map((e) => codeOf(file, e.range)), fnOf(argument, body)];
   const call = `${name}(${args.join(', ')})`;
   const bound = section.exports.length === 0 ? call : assigned(exportsOf(section), call);
   return { title: `Read and write in one ${name.replace(/^.*\./, '')}`, caveat: how.caveat, edits: [replaceCode(file, range, bound)] };

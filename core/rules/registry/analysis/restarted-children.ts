@@ -3,6 +3,7 @@
 import { type CallSite, callersOf, callSiteOf, stepAt } from '../../../analysis/calls/call-graph';
 import { type Makeup, makeupOf } from '../../../analysis/calls/value-composition';
 import { someWayTo } from '../../../analysis/solver/ways';
+import type { Summary } from '../../../analysis/summaries/summary';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
@@ -20,10 +21,7 @@ export function restartOf(module: ModuleDef): string | undefined {
   return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
 }
 
-interface Restart {
-  readonly module: string;
-  readonly name: string;
-  readonly arity: number;
+interface Restart extends Pick<Summary, 'module' | 'name' | 'arity'> {
   /** The index of the call among the steps of its function. */
   readonly at: number;
   /** It relies on the specification that the supervisor kept. */

@@ -1,8 +1,8 @@
 /** Control dependence: the values and statements that decide whether an expression runs, within its function. */
 
-import { each, type Part, patternAround } from '../../../analysis/values/flow/parts';
-import { type FileFacts, type FunctionClause, stepsUpFrom } from '../../../elixir/facts';
-import { atomOrTagOf, type Clause, children, type Expr, isAtom } from '../../../elixir/ir';
+import { type FileFacts, type FunctionClause, stepsUpFrom } from '../../elixir/facts';
+import { atomOrTagOf, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
+import { each, type Part, patternAround } from './flow/parts';
 
 /** The values that branches, guards and function heads test on the way to `e`. */
 export const conditionsOf = (file: FileFacts, e: Expr): readonly Part[] =>
