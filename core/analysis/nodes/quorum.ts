@@ -188,18 +188,8 @@ function thresholdNear(
 
 function compare(operator: string, count: number, total: number, countIsLeft: boolean): boolean {
   const [left, right] = countIsLeft ? [count, total] : [total, count];
-  switch (operator) {
-    case '>=':
-      return left >= right;
-    case '>':
-      return left > right;
-    case '<=':
-      return left <= right;
-    case '<':
-      return left < right;
-    default:
-      return left === right;
-  }
+  if (left === right) return operator.endsWith('=');
+  return operator.startsWith('>') ? left > right : operator.startsWith('<') && left < right;
 }
 
 /** Reads arithmetic; what is none becomes a leaf. */

@@ -43,9 +43,5 @@ function deltaCrdtApi(file: FileFacts): Api {
   });
 }
 
-function namesWriter(file: FileFacts, arg: Expr): boolean {
-  for (const e of descendants(definitionOf(file, arg))) {
-    if (mayComeFrom(file, e, 'this-node', 'self')) return true;
-  }
-  return false;
-}
+const namesWriter = (file: FileFacts, arg: Expr): boolean =>
+  [...descendants(definitionOf(file, arg))].some((e) => mayComeFrom(file, e, 'this-node', 'self'));

@@ -24,28 +24,20 @@ export default {
     const claimed = claims(code, file).filter(({ read }) => !updates.some((update) => update.read === read));
     for (const update of [...updates, ...claimed]) {
       const { read, write, kind } = update;
-      const race = update.isClaim
-        ? { read, write, stake: { kind: 'ownership' } as const }
-        : { read, write, value: write.args.at(write.args.length === 1 ? 0 : 1) };
-      yield ranked(
-        file,
-        project,
-        { ...race, isDirty: true },
-        {
-          range: write.range,
-          ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && {
-            severity: 'info' as const,
-          }),
-          ...(update.isClaim && { about: `claim ${read.id}` }),
-          message: update.isClaim
-            ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
-            : kind === 'outside'
-              ? 'Lost update: the row was read before this transaction, so concurrent writes are overwritten. Read it inside, with `:mnesia.read(table, key, :write)`.'
-              : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
-          related: [{ message: 'The row is read here.', range: read.range }],
-          suggestions: () => transactionSuggestions(code, file, update),
-        },
-      );
+      const lost = update.isClaim ? { stake: { kind: 'ownership' } as const } : { value: write.args[write.args.length === 1 ? 0 : 1] };
+      const race = { read, write, isDirty: true, ...lost };
+      yield ranked(file, project, race, {
+        range: write.range,
+        ...((isAlone(file, update, updates) || !mayRunConcurrently(code, file, write)) && { severity: 'info' as const }),
+        ...(update.isClaim && { about: `claim ${read.id}` }),
+        message: update.isClaim
+          ? 'Check-then-act race: two processes can both find the row free in a dirty read, and both claim it. Read and write in one transaction, with a write lock.'
+          : kind === 'outside'
+            ? 'Lost update: the row was read before this transaction, so concurrent writes are overwritten. Read it inside, with `:mnesia.read(table, key, :write)`.'
+            : 'Lost update: a dirty read followed by a write is not atomic. Do both in `:mnesia.transaction/1`, with a write lock.',
+        related: [{ message: 'The row is read here.', range: read.range }],
+        suggestions: () => transactionSuggestions(code, file, update),
+      });
     }
   },
 } satisfies Rule;

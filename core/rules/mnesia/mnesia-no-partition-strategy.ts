@@ -74,11 +74,8 @@ function replicatedTable(file: FileFacts): Replicated | undefined {
 }
 
 function addedCopy(file: FileFacts): Replicated | undefined {
-  for (const call of callsTo(file, [':mnesia.add_table_copy/3'])) {
-    const [table] = call.args;
-    if (table && !isAtom(table, 'schema')) return { range: call.callee, kept: false };
-  }
-  return undefined;
+  const call = callsTo(file, [':mnesia.add_table_copy/3']).find(({ args: [table] }) => !isAtom(table, 'schema'));
+  return call && { range: call.callee, kept: false };
 }
 
 function isTest(path: string): boolean {

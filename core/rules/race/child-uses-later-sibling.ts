@@ -1,4 +1,4 @@
-import { type CallSite, calleesOf, libraryOf, placeOf, stepsIn } from '../../analysis/calls/call-graph';
+import { type CallSite, calleesOf, callSitesInFunction, libraryOf, placeOf } from '../../analysis/calls/call-graph';
 import { someWayTo } from '../../analysis/solver/ways';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
@@ -10,6 +10,8 @@ import type { Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
 import { isAtStart } from '../../project/usage/startup';
 import { contains, type Range } from '../../text/positions';
+import { looksFirst } from './analysis/endpoints';
+import { namedTablesOf } from './analysis/stores';
 import { listAround, moveBehind } from './edits/child-order';
 
 export default {
@@ -27,7 +29,7 @@ export default {
     const beginnings = new Map<string, readonly Use[]>();
     for (const children of listsOf(file)) {
       const owners = new Map<string, number>();
-      for (const [at, { module }] of children.entries()) for (const name of [module, ...tablesOf(code, module)]) owners.set(name, at);
+      for (const [at, { module }] of children.entries()) for (const name of [module, ...namedTablesOf(code, module)]) owners.set(name, at);
       for (const [at, { module, range }] of children.entries()) {
         const uses = beginnings.get(module) ?? usesAtStart(code, module);
         beginnings.set(module, uses);
@@ -124,20 +126,10 @@ function usesOf(code: Code, site: CallSite, hops: number): ReadonlyMap<string, C
   const found = new Map<string, CallSite>();
   for (const callee of calleesOf(code, call)) {
     const inside = known(code, `${callee.module}.${callee.name}/${callee.arity} ${hops}`, () => {
-      const isPrepared = callee.steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
-      return new Map(isPrepared ? [] : callee.steps.flatMap((_, at) => [...usesOf(code, { function: callee, at }, hops - 1)]).reverse());
+      const sites = looksFirst(callee) ? [] : callSitesInFunction(callee);
+      return new Map(sites.flatMap((inner) => [...usesOf(code, inner, hops - 1)]).reverse());
     });
     for (const [name, at] of inside) if (!found.has(name)) found.set(name, at);
   }
   return found;
 }
-
-const tables = onceInCode<string, ReadonlySet<string>>();
-
-/** The named tables that a module makes. */
-const tablesOf = (code: Code, module: string): ReadonlySet<string> =>
-  tables(
-    code,
-    module,
-    () => new Set(stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' ? (args[0]?.constant ?? []) : []))),
-  );

@@ -83,13 +83,7 @@ function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | 
 }
 
 const namesOf = (file: FileFacts, table: Expr): readonly string[] =>
-  originsOf(file, table).flatMap((origin) => {
-    if (origin.kind === 'parameter') {
-      const usual = origin.path.length === 0 ? origin.clause.defaults.get(origin.index) : undefined;
-      return usual ? namesOf(file, usual) : [];
-    }
-    return (origin.kind === 'constant' && constantOf(file, origin.at)) || [];
-  });
+  originsOf(file, table).flatMap((origin) => (origin.kind === 'constant' && constantOf(file, origin.at)) || []);
 
 /** By the table: where a process reads it that is not its only one, in a function that does not fill it with what it misses. */
 const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call> => {

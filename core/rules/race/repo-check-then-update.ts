@@ -2,10 +2,10 @@ import { asOneOff, ownProcessOf, ranked, staysInOneServer } from '../../analysis
 import { guardAt, optimisticLockOf } from '../../analysis/stores/guards';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { dependenciesOf } from '../../analysis/values/data-flow';
-import { type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
+import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
-import { doneTwice, noticedIn, raceOf, type Twice } from './analysis/repeated-steps';
+import { doneTwice, noticedIn, raceOf } from './analysis/repeated-steps';
 import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
 import { readsOf, updateText } from './analysis/row-updates';
@@ -20,14 +20,12 @@ export default {
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([updateText], { hops: 2 }) },
 
   *check(file, { project }) {
-    const noticed = new Map<FunctionClause, readonly Twice[]>();
+    const noticed = onceFor((clause: FunctionClause) => noticedIn(file, clause, project));
     for (const transition of transitionsIn(file, project)) {
       const { row, update, field, test, read } = transition;
       const clause = functionClauseOf(file, update);
       if (!clause) continue;
-      const all = noticed.get(clause) ?? noticedIn(file, clause, project);
-      noticed.set(clause, all);
-      const twice = doneTwice(file, transition, all, project);
+      const twice = doneTwice(file, transition, noticed(clause), project);
       const isTaken = !twice && read !== undefined && isAnyRow(file, read);
       if (!twice && !isTaken) continue;
       const claim = claimBefore(file, transition, twice?.at ?? update);

@@ -43,13 +43,9 @@ export default {
 
 /** What the clause for `{:error, {:already_started, _}}` answers, where it is `:ignore`. */
 function ignoring(file: FileFacts, { call }: NamedStart): Expr | undefined {
-  const body = branchesFor(file, call).find(({ pattern }) => namesStarted(pattern))?.body;
+  const body = branchesFor(file, call).find(({ pattern }) => [...descendants(pattern)].some((e) => isAtom(e, 'already_started')))?.body;
   const last = body && statementsOf(body).at(-1);
   return isAtom(last, 'ignore') ? last : undefined;
-}
-
-function namesStarted(pattern: Expr): boolean {
-  return [...descendants(pattern)].some((e) => isAtom(e, 'already_started'));
 }
 
 const watches = onceFor((module: ModuleDef, file: FileFacts): boolean => {

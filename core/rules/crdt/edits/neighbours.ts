@@ -1,11 +1,12 @@
 /** Sets all neighbours of a delta CRDT in one call, and those of both of two replicas. */
 
-import { bindingOf, bindingsUsedIn, usesOf } from '../../../analysis/values/bindings';
+import { bindingsUsedIn, usesOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
+import { wholeLines } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
@@ -35,8 +36,7 @@ function afterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[]
   const isEach = loop?.kind === 'call' && loop.module === 'Enum' && /^(?:each|map)$/.test(loop.name);
   if (!loop || !(isEach || (loop.kind === 'for' && loop.options.length === 0)) || statementOf(file, loop) !== loop) return undefined;
   const { range } = loop;
-  const isBoundInLoop = (e: Expr): boolean => e.kind === 'variable' && contains(range, (bindingOf(file, e)?.at ?? e).range);
-  if ([...descendants(call.args[0] as Expr)].some(isBoundInLoop)) return undefined;
+  if (usesVariableBoundIn(file, call.args[0] as Expr, range)) return undefined;
   const toMap = loop.kind === 'call' ? [renameCall(loop, 'map')] : [];
   return [setAll(file, call, loop, codeOf(file, range, [replace(call.range, codeOf(file, only.range)), ...toMap]))];
 }
@@ -50,13 +50,9 @@ function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[
   return [...(isUnused ? [insertAt(node.at.range.start, '_')] : []), setAll(file, call, call, list)];
 }
 
-export function addMirrors(
-  file: FileFacts,
-  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
-  set: Neighbours,
-  missing: readonly Expr[],
-): Fix | undefined {
-  const { call, crdt } = set;
+type ByReplica = ReadonlyMap<string | undefined, readonly Neighbours[]>;
+
+export function addMirrors(file: FileFacts, byReplica: ByReplica, { call, crdt }: Neighbours, missing: readonly Expr[]): Fix | undefined {
   const self = textOf(file, crdt.range);
   const edits: TextEdit[] = [];
   const lines: string[] = [];
@@ -69,7 +65,7 @@ export function addMirrors(
     else lines.push(`${textOf(file, call.callee)}(${textOf(file, other.range)}, [${self}])`);
   }
   if (lines.length > 0) {
-    if (!standsAlone(file, set)) return undefined;
+    if (parentOf(file, call)?.kind !== 'block' || call.piped || !wholeLines(file.text, call.range)) return undefined;
     edits.push(insertLinesAfter(file, call.range.end, lines, indentationAt(file.text, call.range.start)));
   }
   return { title: 'Set the neighbours of both', edits };
@@ -78,7 +74,7 @@ export function addMirrors(
 /** Where the fix does not reach: an empty list, a list in another function, and a call that is not alone on its lines. */
 export function mirrorSuggestions(
   file: FileFacts,
-  byReplica: ReadonlyMap<string | undefined, readonly Neighbours[]>,
+  byReplica: ByReplica,
   { call, crdt }: Neighbours,
   missing: readonly Expr[],
 ): readonly Suggestion[] {
@@ -95,13 +91,4 @@ export function mirrorSuggestions(
   const { range } = statementOf(file, call);
   if (lines.length > 0) edits.push(replaceCode(file, range, [...lines, codeOf(file, range)].join('\n')));
   return [{ title: 'Set the neighbours of both', edits }];
-}
-
-/** Alone on its lines. */
-function standsAlone(file: FileFacts, { call }: Neighbours): boolean {
-  if (parentOf(file, call)?.kind !== 'block' || call.piped) return false;
-  const { start, end } = call.range;
-  const before = file.text.slice(file.text.lastIndexOf('\n', start - 1) + 1, start);
-  const next = file.text.indexOf('\n', end);
-  return before.trim() === '' && file.text.slice(end, next < 0 ? undefined : next).trim() === '';
 }

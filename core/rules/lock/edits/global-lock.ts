@@ -31,7 +31,7 @@ function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonl
 }
 
 /** Whether something else ends the lock: a `del_lock`, or the end of a process that may hold it for life. */
-function isReleasedElsewhere(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
+export function isReleasedElsewhere(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, call);
   return file.calls.has(':global.del_lock') || project?.code.mayCall(':global.del_lock') === true || !module || isProcess(module);
 }

@@ -163,14 +163,10 @@ export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
 
 /** The call itself, to tell two transactions apart: a summary has only their names. */
 export const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
-  [...ancestorsOf(file, e)].find((each): each is Call => each.kind === 'call' && doesAny(each, 'isolates') && !isExempt(each));
+  callsAround(file, e).find((call) => doesAny(call, 'isolates') && !isExempt(call));
 
-export function dirtyActivityAround(file: FileFacts, e: Expr): Call | undefined {
-  for (const ancestor of ancestorsOf(file, e))
-    if (ancestor.kind === 'call' && ancestor.module === ':mnesia' && (isExempt(ancestor) || dirtyActivities.includes(ancestor.name)))
-      return ancestor;
-  return undefined;
-}
+export const dirtyActivityAround = (file: FileFacts, e: Expr): Call | undefined =>
+  callsAround(file, e).find((call) => call.module === ':mnesia' && (isExempt(call) || dirtyActivities.includes(call.name)));
 
 export function readsAgain(file: FileFacts, transaction: Call): boolean {
   const clause = functionClauseOf(file, transaction);
@@ -185,3 +181,5 @@ const readingTransactions = onceFor(
 /** Whether code of the project, or a library, reacts when Mnesia finds that it was partitioned. */
 export const healsPartitions = ({ code, dependencies }: ProjectFacts): boolean =>
   ['inconsistent_database', ...healers].some((word) => code.names(word)) || ['unsplit', 'reunion'].some((name) => dependencies.has(name));
+
+const callsAround = (file: FileFacts, e: Expr): readonly Call[] => [...ancestorsOf(file, e)].filter((above) => above.kind === 'call');

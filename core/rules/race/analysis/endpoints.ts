@@ -9,7 +9,6 @@ import {
   placeOf,
   runsElsewhere,
   stepAt,
-  stepsIn,
 } from '../../../analysis/calls/call-graph';
 import { someWay } from '../../../analysis/solver/ways';
 import { lastPart } from '../../../analysis/sources/project-sources';
@@ -24,6 +23,7 @@ import * as web from '../../../libraries/web-servers';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import type { Spec } from '../../../project/start-order';
 import type { Place } from '../../../text/positions';
+import { namedTablesOf } from './stores';
 
 const usesOneOf = (code: Code, module: string, used: readonly string[]): boolean =>
   code.moduleNamed(module)?.uses.some((use) => used.includes(use.module)) ?? false;
@@ -105,7 +105,7 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
   if (channel) return { name, isVital: true, path: channel.path, range: channel.range };
   const isOwn = code.defines(spec.module);
   if (!isOwn && spec.name === undefined && spec.module !== web.jobsChild) return undefined;
-  const tables = stepsIn(code, spec.module).flatMap(({ calls, args }) => (calls === ':ets.new' ? (args[0]?.constant ?? []) : []));
+  const tables = namedTablesOf(code, spec.module);
   const isUsed = isOwn && usesOneOf(code, spec.module, web.usedProcesses);
   const isUse = (call: Step): boolean => {
     const { module, name: called } = splitName(call.calls);
@@ -150,7 +150,7 @@ function pubSubOf({ config }: ProjectFacts, endpoint: string): string | undefine
   return setting && keyOf(setting.evaluated);
 }
 
-const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
+export const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
 
 /** A call of a server that is not there exits, and the others raise. */
 const isPrepared = (call: Step): boolean =>

@@ -1,6 +1,8 @@
 /** How tables, caches, agents and storage modules are read and written. */
 
+import { stepsIn } from '../../../analysis/calls/call-graph';
 import type { Api } from '../../../analysis/stores/lost-updates';
+import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { constantOf, evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { listOf } from '../../../analysis/values/evaluation/value';
@@ -70,3 +72,9 @@ function redisAccess(file: FileFacts, call: Call): Api {
   if (!value && !commands?.reads.includes(verb)) return [];
   return [verb.startsWith('H') ? { call, store: words[1], key: words[2], value } : { call, key: words[1], value }];
 }
+
+const namedTables = onceInCode<string, readonly string[]>();
+
+/** The named tables that a module makes. */
+export const namedTablesOf = (code: Code, module: string): readonly string[] =>
+  namedTables(code, module, () => stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' && args[0]?.constant) || []));
