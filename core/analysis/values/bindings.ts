@@ -351,4 +351,3 @@ function keyStep(key: Expr): Step {
   if (key.kind === 'string' && key.parts.length === 1 && typeof key.parts[0] === 'string') return { step: 'key', key: key.parts[0] };
   return { step: 'part' };
 }
-

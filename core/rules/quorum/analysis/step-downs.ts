@@ -4,7 +4,7 @@ import { quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { someWay } from '../../../analysis/solver/ways';
 import { usesOfPattern } from '../../../analysis/values/bindings';
-import { bodiesOf, calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
 import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
@@ -61,7 +61,12 @@ export function resignationIn(file: FileFacts, module: ModuleDef, gates: readonl
   const handlers = module.functions
     .filter(({ kind, name }) => kind === 'def' && !/^(?:init|terminate|handle_continue)$/.test(name))
     .flatMap(({ clauses }) => clauses.filter(({ clause }) => !isFromPeer(clause.patterns[0])));
-  const run = new Set(exprsRunBy(file, handlers.map(({ clause }) => clause.body)));
+  const run = new Set(
+    exprsRunBy(
+      file,
+      handlers.map(({ clause }) => clause.body),
+    ),
+  );
   const writes = writesIn(module, file);
   const roles = new Set(writes.filter((write) => writesRole(file, module, write)).map(({ place }) => place.id));
   const isBesideGate = (e: Expr): boolean => gates.some(({ check }) => functionClauseOf(file, check) === functionClauseOf(file, e));

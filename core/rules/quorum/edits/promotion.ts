@@ -1,6 +1,6 @@
 /** The statements with which a node takes over. */
 
-import { bodiesOf, calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/values/data-flow';
+import { calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/values/data-flow';
 import { type FileFacts, firstFound, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
@@ -29,7 +29,10 @@ const starting = /^(?:start|resume|enable|activate)/;
 /** Whether the code, or a message that it sends to the server, may start something that a step-down would have to stop. */
 export function startsWork(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): boolean {
   const handlers = atomsSentIn(file, module).flatMap(({ call, message }) => (run.has(call) ? handlersOf(module, message).slice(0, 1) : []));
-  const later = exprsRunBy(file, handlers.map(({ clause }) => clause.body));
+  const later = exprsRunBy(
+    file,
+    handlers.map(({ clause }) => clause.body),
+  );
   return (
     [...run].some((e) => e.kind === 'call' && !needsNoUndoing(file, e)) ||
     later.some((e) => e.kind === 'call' && starting.test(e.name) && !calledFunction(file, e))

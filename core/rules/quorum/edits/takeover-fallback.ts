@@ -1,7 +1,8 @@
 /** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
 
-import { bindingOf,  } from '../../../analysis/values/bindings';
+import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionsOf, exprsRunBy, localCallsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';

@@ -3,8 +3,9 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { NamedUpdate } from '../../../analysis/stores/named-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
-import { bindingAt,  } from '../../../analysis/values/bindings';
+import { bindingAt } from '../../../analysis/values/bindings';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { patternsAt, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import {
   ancestorsOf,

@@ -4,8 +4,9 @@ import { isArgumentOf } from '../../../analysis/stores/agent-updates';
 import { calleeOf, described, perFunction, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
-import { bindingAt, bindingOf, boundTo,  parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
+import { bindingAt, bindingOf, boundTo, parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { argumentsFor, defaultsOf, filled, type Slots, slot, templateOf } from '../../../analysis/values/templates';
 import {
   type FileFacts,
