@@ -18,6 +18,9 @@ export const functions: Functions = [
   ['Ecto.Migrator', 'prepares a command', 'with_repo'],
 ];
 
+/** Modules whose `lock` locks the rows of a query. */
+export const queryModules = ['Ecto.Query', 'Ash.Query'];
+
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];
 
 export const usualNames = { 'Ecto.Repo': /Repo$|^repo$/ };

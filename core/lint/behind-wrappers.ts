@@ -108,7 +108,12 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
         // The copy of the file has no calls of its wrappers left, so what these pass shows only where they were.
         const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
         const lacksCallers = calls.length > 0 && !calls.some(({ at }) => found.some((other) => overlaps(other.range, at)));
-        if (isKnown || lacksCallers || callsAt(range).some(({ path }) => path.some(isWrongAlone))) continue;
+        if (
+          isKnown ||
+          lacksCallers ||
+          callsAt(range).some(({ path }) => path.some((each) => context.rpcWrappers.includes(each.name) || isWrongAlone(each)))
+        )
+          continue;
         yield inWrittenText(finding, [...new Set(placesOf(finding).flatMap(callsAt))].flatMap(pathOf), opaque);
       }
     }

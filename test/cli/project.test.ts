@@ -31,10 +31,10 @@ test('a file without a mix.exs above it has no project', async (t) => {
 });
 
 test('without a repository, nothing counts that stands above the folder that is linted', async (t) => {
-  const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'new/a.ex': late });
+  const cwd = directory(t, { 'mix.exs': mix, '.tool-versions': 'erlang 27.1\n', 'lib/a.ex': late });
   rmSync(path.join(cwd, '.git'), { recursive: true });
-  assert.deepEqual(await severities(path.join(cwd, 'new')), { 'a.ex': 'info' });
-  assert.deepEqual(await severities(path.join(cwd, 'new'), '..'), { 'a.ex': 'warning' });
+  assert.deepEqual(await severities(path.join(cwd, 'lib')), { 'a.ex': 'info' });
+  assert.deepEqual(await severities(path.join(cwd, 'lib'), '..'), { 'a.ex': 'warning' });
 });
 
 test('the apps of an umbrella are one project; other projects below it are their own', async (t) => {

@@ -37,6 +37,7 @@ const about: Readonly<Record<string, string>> = {
   'libcluster-|cluster-looks-': 'Cluster',
   'scheduler|quantum': 'Quantum Highlander',
   'edits/session': 'Plug Phoenix Pow Samly :mnesia',
+  'guard-operations': ':ra Mutex Redlock',
   'known-mistakes': ':ra DeltaCrdt',
   redis: 'Redix',
   // A word for a lease here, not the library.

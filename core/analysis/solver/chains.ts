@@ -29,7 +29,12 @@ export function chainsIn(file: FileFacts | undefined, code: Code | undefined): C
     const own = file && findModule(file, module);
     const def = own && findFunction(own, name, args.length);
     if (own) return def && wrapperOf(def, file);
-    const homes = module !== undefined ? [module] : local ? (within?.imports.map((from) => from.module) ?? []) : [];
+    const homes =
+      module !== undefined
+        ? [module]
+        : local
+          ? (within?.imports.flatMap((from) => (from.only?.includes(`${name}/${args.length}`) === false ? [] : from.module)) ?? [])
+          : [];
     const found = homes.flatMap((home) => code?.wrappersNamed(`${home}.${name}`) ?? []);
     return found.find(({ minArity, parameters }) => minArity <= args.length && args.length <= parameters.length);
   }

@@ -79,7 +79,7 @@ function lockBefore(code: Code, file: FileFacts, clause: Part, { reads, write }:
 
 /** The `optimistic_lock` that a changeset goes through after `row`, or the call that leads to one. */
 export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row: Expr): Guard | undefined {
-  const start = update.module === 'Ecto.Multi' ? update.args.slice(2) : [update];
+  const start = libraryFunctionOf(update)?.deferred ? update.args.slice(2) : [update];
   const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find((e) => takes(code, file, e, 'optimistic'));
   return lock && guardAt(file, lock, 'With `optimistic_lock` the second of two updates fails.');
 }

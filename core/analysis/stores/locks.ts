@@ -2,7 +2,8 @@
 
 import { ancestorsOf, collect, enclosing, exprsIn, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue } from '../../elixir/ir';
-import { doesAny, libraryModuleOf, splitName } from '../../libraries/functions';
+import { queryModules } from '../../libraries/ecto';
+import { doesAny, libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { calleesOf, runsElsewhere } from '../calls/call-graph';
 import { gatherNamed } from '../summaries/descriptions';
@@ -39,8 +40,9 @@ export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
 
 /** `lock(query, …)`, the option `lock:` of a query or a repository, or a repository's function for PostgreSQL's advisory locks. */
 function locksRows(call: Call): boolean {
-  if (libraryModuleOf(call.module) === 'Ecto.Repo' && /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name)) return true;
-  const isQuery = call.module === undefined ? call.local : /^(?:Ecto|Ash)\.Query$/.test(call.module);
+  if (modulesThat('reads rows').includes(libraryModuleOf(call.module)) && /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name))
+    return true;
+  const isQuery = call.module === undefined ? call.local : queryModules.includes(call.module);
   if (call.name === 'lock') return isQuery && call.args.length > 1;
   return ((isQuery && call.name === 'from') || doesAny(call, 'reads rows')) && keywordValue(call.args.at(-1), 'lock') !== undefined;
 }
@@ -58,7 +60,7 @@ function isLockCommand(file: FileFacts, e: Expr): boolean {
 /** The `Repo.transaction` around an expression, with which its row locks end. */
 export const transactionAround = (file: FileFacts, e: Expr): Expr | undefined =>
   [...ancestorsOf(file, e)].find(
-    (above) => above.kind === 'call' && above.module !== 'Ecto.Multi' && isTransaction(above) && runsCode(above),
+    (above) => above.kind === 'call' && !libraryFunctionOf(above)?.deferred && isTransaction(above) && runsCode(above),
   );
 
 const isTransaction = (call: Parameters<typeof doesAny>[0]): boolean => doesAny(call, 'transaction');
@@ -99,7 +101,7 @@ export function leadsToLock(code: Code, call: Asked, kinds: readonly LockKind[],
     !(
       mustOutlast &&
       kinds.includes('held') &&
-      step.under.some((name) => isTransaction(splitName(name)) && !name.startsWith('Ecto.Multi.'))
+      step.under.some((name) => isTransaction(splitName(name)) && !libraryFunctionOf(splitName(name))?.deferred)
     );
   return known(code, `${module === '' ? call.within : ''} ${call.calls}/${call.arity} ${kinds} ${hops}`, () =>
     calleesOf(code, call).some(

@@ -3,6 +3,8 @@ import { boundOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf } from '../../analysis/values/bindings';
 import { mayComeFrom } from '../../analysis/values/origins';
+import { namesTag } from '../../analysis/values/pattern-matching';
+import { patternsMatching } from '../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { argumentOf, doesAny, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
@@ -30,7 +32,7 @@ export default {
     for (const call of callsTo(file, calls)) {
       const node = nodeOf(call);
       const loop = node && loopOver(file, call, node);
-      if (!loop || reported.has(loop)) continue;
+      if (!loop || reported.has(loop) || isHandledByWrapper(file, call)) continue;
       const silencedBy = taskPerItem(file, call, loop) ?? boundOf(codeAround(file, project), file, call);
       if (!silencedBy) reported.add(loop);
       const raises = !libraryFunctionOf(call)?.badrpc && !runnersOf(file, call).includes(call.module === 'GenServer' ? 'catch' : 'rescue');
@@ -45,6 +47,11 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** A wrapper that deals with failures is the project's way to call a node, and a multicall would go around it. */
+const isHandledByWrapper = (file: FileFacts, call: Call): boolean =>
+  call.writtenIn !== undefined &&
+  (runnersOf(file, call).length > 0 || patternsMatching(file, call).some((pattern) => namesTag(pattern, 'badrpc')));
 
 function taskPerItem(file: FileFacts, call: Call, loop: Expr): Related | undefined {
   const task = [...ancestorsOf(file, call)].find(
