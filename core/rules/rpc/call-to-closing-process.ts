@@ -3,6 +3,7 @@ import { defineFlow } from '../../analysis/solver/flow';
 import { inProject, someWay } from '../../analysis/solver/ways';
 import { described, perModule } from '../../analysis/summaries/descriptions';
 import { codeAround } from '../../analysis/summaries/project-code';
+import { conditionsOf } from '../../analysis/values/control-dependence';
 import { definitionOf, exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { each } from '../../analysis/values/flow/parts';
@@ -19,7 +20,7 @@ import {
   textOf,
 } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, tagOf, tupleItems } from '../../elixir/ir';
-import { doesAny } from '../../libraries/functions';
+import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 
 export default {
@@ -107,6 +108,12 @@ const normalStops: Flow<true> = {
   from: (_file, e) => tagOf(e) === 'stop' && /^(?:normal|shutdown)$/.test(atomOrTagOf(tupleItems(e)[1]) ?? ''),
 };
 
+/** A stop that Redis decides, as when a lease is lost, is a failure and not the routine end of a process. */
+const isForced = (file: FileFacts, stop: Expr): boolean =>
+  conditionsOf(file, stop).some(([condition]) =>
+    exprsRunBy(file, [condition]).some((e) => e.kind === 'call' && libraryFunctionOf(e)?.commands),
+  );
+
 /**
  * Where a server stops although nobody asked it to, and the requests that it handles. It does so on its timeout, on a timer of its own, and where a
  * clause chooses between stopping and going on, as when the last member leaves.
@@ -119,7 +126,9 @@ const closingsIn = (file: FileFacts) =>
       const tag = tagIn(clause.patterns[0]);
       const { sources, ends } = traceBack(file, normalStops, each([clause.body], []));
       const isTimed = def.name === 'handle_info' && (tag === 'timeout' || timers.includes(tag));
-      return isTimed || ends.some(({ at }) => /^(?:no)?reply$/.test(tagOf(at.e) ?? '')) ? sources : [];
+      return isTimed || ends.some(({ at }) => /^(?:no)?reply$/.test(tagOf(at.e) ?? ''))
+        ? sources.filter(({ at }) => !isForced(file, at.e))
+        : [];
     });
     const requests = clauses.flatMap(({ def, clause }) => (def.name === 'handle_call' ? tagIn(clause.patterns[0]) : []));
     return stop && { at: { path: file.path, range: stop.at.e.range }, requests };

@@ -31,7 +31,9 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
     const claims = claimsIn(file).filter((e) => run.has(e));
     const claim = claims.find((e) => claimedField(file, e)) ?? claims[0];
     const name = wordsOf(...registration.args.slice(0, 1).flatMap((arg) => ingredientsOf(file, arg)));
-    return claim || name.has('leader') || name.has('master') ? { module, registration, claim } : [];
+    // A singleton that is only ever active, and brings a resolver, expects a second holder in a partition.
+    const isSingleton = registration.args.length === 3 && claims.every((e) => wordsOf(e).has('active'));
+    return (claim && !isSingleton) || name.has('leader') || name.has('master') ? { module, registration, claim } : [];
   });
 }
 

@@ -20,7 +20,8 @@ defmodule Ledger.Application do
       Ledger.Scheduler,
       Ledger.Tellers,
       {Ledger.Replicas, Node.list()},
-      {Task.Supervisor, name: Ledger.Tasks}
+      {Task.Supervisor, name: Ledger.Tasks},
+      Ledger.Chores
     ]
 
     Supervisor.start_link(children, strategy: :one_for_one, name: Ledger.Supervisor)
