@@ -57,6 +57,7 @@ export default {
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
         ...((isOneOff(file, write.call) ||
+          libraryFunctionOf(write.call)?.settled ||
           isNamedHarmless(file, update) ||
           isGivenArray(file, write.call) ||
           mayHaveOneWriter(code, file, write.call)) && {

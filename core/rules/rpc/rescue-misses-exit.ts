@@ -1,4 +1,5 @@
-import { waiterOf } from '../../analysis/processes/entry-points';
+import { callSiteOf } from '../../analysis/calls/call-graph';
+import { entriesOf, lifetimeOf, waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { isLogging } from '../../analysis/summaries/wrappers';
 import { type Call, calledName, type Expr, hasPart, statementsOf } from '../../elixir/ir';
@@ -22,11 +23,15 @@ export default {
       if (!e.rescue.every(({ patterns }) => patterns[0]?.kind === 'variable')) continue;
       const [call, other] = statementsOf(e.body).filter((each) => !isLogging(each) && !namesValue(each));
       if (call?.kind !== 'call' || other || !exits(call)) continue;
-      const isProcess = waiterOf(codeAround(file, undefined), file, call)?.kind === 'process';
+      const code = codeAround(file, undefined);
+      const isProcess = waiterOf(code, file, call)?.kind === 'process';
+      // The client of a LiveView or a channel joins again, so such a crash is weighty only where a lost node causes it in all of them.
+      const rejoins = entriesOf(code, callSiteOf(file, call)).every((entry) => entry.kind !== 'callback' || lifetimeOf(entry));
       const fix = rescueToCatchFix(file, e);
       yield {
         range: call.callee,
         message: `\`rescue\` does not catch exits: if the called process is dead or times out, ${isProcess ? 'this process' : 'the caller'} crashes. Use \`catch :exit, _\`.`,
+        ...(rejoins && call.args[0]?.kind !== 'tuple' && { severity: 'info' as const }),
         ...(!isProcess && { severity: 'info' as const, strict: !isFound(call) }),
         ...(fix ? { fix } : { suggestions: () => rescueToCatchSuggestions(file, e) }),
       };
