@@ -68,7 +68,16 @@ export function shrinkageOf(file: FileFacts, total: Expr, code?: Code) {
   );
 }
 
-/** The same within the file. */
+const wholeSizes = defineFlow<Shrinkage | 'configured'>('all shrinking nodes', {
+  ...shrinking,
+  stopAt: (file, e, path) => /^Enum\.(?:take|take_random|slice)$/.test(calledName(e)) || shrinking.stopAt(file, e, path),
+});
+
+/** Whether a total that shrinks counts only some picked nodes, such as the replicas of a partition. */
+export const countsPickedNodes = (file: FileFacts, total: Expr, code?: Code): boolean =>
+  wholeSizes.into(file, total, code).sources.every(({ found }) => found === 'configured');
+
+/** `shrinkageOf` within the file. */
 export const shrinkingSourceOf = (file: FileFacts, total: Expr): Expr | undefined => sourceOf(total, file);
 
 const sourceOf = onceFor((total: Expr, file: FileFacts) => shrinkageOf(file, total)?.expr);

@@ -142,5 +142,13 @@ function isCounted(file: FileFacts, call: Call): boolean {
     return within.kind === 'clause' ? [...within.patterns, ...(within.guard ? [within.guard] : [])] : [];
   });
   const compares = (e: Expr): boolean => e.kind === 'integer' || (e.kind === 'binary' && /^(?:[=!]==?|[<>]=?)$/.test(e.operator));
-  return asked.some((e) => [...descendants(e)].some(compares));
+  return asked.some((e) => [...descendants(e)].some(compares)) || isLeftEmpty(file, call);
+}
+
+/** Whether another clause of a `case` around the call takes `[_ | _]`, so that the call runs only if none is left. */
+function isLeftEmpty(file: FileFacts, call: Call): boolean {
+  const takesSome = (pattern: Expr): boolean => [...descendants(pattern)].some((e) => e.kind === 'list' && e.tail);
+  return [...branchesAround(file, call)].some(
+    ({ branch, within }) => branch.kind === 'case' && branch.clauses.some((other) => other !== within && other.patterns.some(takesSome)),
+  );
 }

@@ -1,11 +1,12 @@
 import { namedValuesIn } from '../../analysis/nodes/quorum';
+import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
 import { conditionsOf } from '../../analysis/values/control-dependence';
 import { callingClausesOf, definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
+import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -56,7 +57,7 @@ export default {
         cause: `${pick.at.id}`,
         silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e),
         message,
-        ...(!decidesWhoLeads(file, e) && { severity: 'info' }),
+        ...((!decidesWhoLeads(file, e) || picksWhoWelcomes(file, e)) && { severity: 'info' }),
         ...related(pick, range),
         suggestions: () => firstNodeSuggestions(file, e, pick, project),
       };
@@ -117,6 +118,10 @@ function decidesWhoLeads(file: FileFacts, e: Expr): boolean {
   const own = functionClauseOf(file, e);
   return own !== undefined && [own, ...callingClausesOf(file, own.def)].some(namesRole);
 }
+
+/** A function that is handed on at `:nodeup` alone picks who deals with the new node. Nobody takes over when one is lost. */
+const picksWhoWelcomes = (file: FileFacts, e: Expr): boolean =>
+  [...ancestorsOf(file, e)].some(({ kind }) => kind === 'fn') && runsOnMessage(file, e, 'nodeup') && !runsOnMessage(file, e, 'nodedown');
 
 const namesRole = onceFor(
   ({ def, clause }: FunctionClause) =>

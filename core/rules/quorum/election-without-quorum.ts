@@ -31,12 +31,14 @@ export default {
     const besides: Scope = { ...scope, except: ['name registration', '`:global` lock'] };
     for (const race of nameRacesIn(file)) {
       const { module, registration, claim = registration } = race;
+      const isPair = Math.max(...(project?.replicas ?? []).map(({ count }) => count)) === 2;
       yield {
         range: registration.range,
         cause: electionOf(file, claim),
         silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module),
-        message:
-          'Leader elected by a `:global` name: each side of a partition registers its own. Lead only with a majority of the configured nodes, or use consensus.',
+        message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only with a majority of the configured nodes, or use consensus.'}`,
+        // With its own resolver, a pair has chosen to go on alone and to settle it afterwards.
+        ...(isPair && registration.args.length > 2 && { severity: 'info' }),
         suggestions: () => nameRaceSuggestions(file, race, project),
       };
     }

@@ -1,8 +1,9 @@
 import { decidesForNodes } from '../../analysis/nodes/counted-nodes';
 import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumParts } from '../../analysis/nodes/quorum';
 import type { HalfBased } from '../../analysis/nodes/quorum-comparison';
-import { shrinkageOf } from '../../analysis/nodes/visible-nodes';
-import type { FileFacts } from '../../elixir/facts';
+import { countsPickedNodes, shrinkageOf } from '../../analysis/nodes/visible-nodes';
+import { dependenciesOf } from '../../analysis/values/data-flow';
+import { exprsIn, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -41,6 +42,17 @@ const causes = {
   removed: 'This removes a node that is no longer visible.',
 };
 
+/** Whether the function branches on the quorum, and does the same on either side. */
+function decidesNothing(file: FileFacts, { bound }: HalfBased): boolean {
+  const clause = functionClauseOf(file, bound);
+  const branches = (clause ? exprsIn(file, clause) : []).filter((e) => e.kind === 'if');
+  const deciding = branches.filter(({ condition }) => [...dependenciesOf(file, condition)].includes(bound));
+  return (
+    deciding.length > 0 &&
+    deciding.every(({ consequent: yes, alternative: no }) => yes && no && textOf(file, yes.range) === textOf(file, no.range))
+  );
+}
+
 function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | undefined): Finding | undefined {
   const total = actualTotal(file, half);
   const source = shrinkageOf(file, total, project?.code);
@@ -49,6 +61,7 @@ function findingFor(file: FileFacts, half: HalfBased, project: ProjectFacts | un
   const range = contains(half.bound.range, half.total.range) ? half.bound.range : total.range;
   return {
     range,
+    ...((countsPickedNodes(file, total, project?.code) || decidesNothing(file, half)) && { severity: 'info' }),
     message:
       'Quorum computed from the reachable nodes: their number shrinks in a partition, so both sides have a majority. Use the configured cluster size.',
     ...(!(source.expr && contains(range, listed)) && {

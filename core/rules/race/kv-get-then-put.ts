@@ -2,7 +2,7 @@ import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
 import { agentUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
-import { changesValue, lostUpdates } from '../../analysis/stores/lost-updates';
+import { changesValue, isSumOf, lostUpdates } from '../../analysis/stores/lost-updates';
 import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { codeAround } from '../../analysis/summaries/project-code';
@@ -57,7 +57,7 @@ export default {
         related: [{ message: 'The value is read here.', range: read.call.range }],
         suggestions: () => lostUpdateSuggestions(code, file, update, updates, project),
         ...((isOneOff(file, write.call) ||
-          libraryFunctionOf(write.call)?.settled ||
+          (libraryFunctionOf(write.call)?.settled && !(write.value && isSumOf(file, write.value, read.call))) ||
           isNamedHarmless(file, update) ||
           isGivenArray(file, write.call) ||
           mayHaveOneWriter(code, file, write.call)) && {

@@ -9,6 +9,7 @@ import { doneTwice, noticedIn, raceOf } from './analysis/repeated-steps';
 import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
 import { readsOf, updateText } from './analysis/row-updates';
+import { mayHaveOneWriter } from './analysis/writers';
 import { rowLockSuggestions } from './edits/row-lock';
 
 export default {
@@ -38,7 +39,7 @@ export default {
             ? ownProcessOf(file, update)
             : optimisticLockOf(codeAround(file, project), file, update, row)),
         about: String(test.range.start),
-        ...(twice?.isMild && { severity: 'info' as const }),
+        ...((twice ? twice.isMild : mayHaveOneWriter(codeAround(file, project), file, update)) && { severity: 'info' as const }),
         message: twice
           ? `Check-then-update race: two requests can both read the old \`${field}\`, so ${twice.what}. Lock the row, or use a conditional update.`
           : 'Check-then-update race: two requests can both claim this row. Read it with `lock: "FOR UPDATE SKIP LOCKED"`, in the same transaction as the update.',

@@ -38,9 +38,15 @@ const localStores: readonly { readonly reads: RegExp; readonly writes: RegExp }[
   { reads: /^File\.(?:read|stat|ls|exists)/, writes: /^File\.(?:write|rm|mkdir|cp|rename|touch)/ },
 ];
 
-/** Whether a call is to a table, the process dictionary or files that the machine both writes and reads: each replica's own storage. */
-export const isOwnStorage = (file: FileFacts, machine: ModuleDef, call: Call): boolean =>
-  ownStoresOf(machine, file).some(({ reads, writes }) => reads.test(calledName(call)) || writes.test(calledName(call)));
+/**
+ * Whether a call is to a table, the process dictionary or files that the machine both writes and reads: each replica's own storage.
+ * The local servers that such a machine talks to may be part of that storage.
+ */
+export function isOwnStorage(file: FileFacts, machine: ModuleDef, call: Call): boolean {
+  const name = calledName(call);
+  const isToLocalServer = /^GenServer\.(?:call|cast)$/.test(name) && call.args[0]?.kind !== 'tuple';
+  return ownStoresOf(machine, file).some(({ reads, writes }) => isToLocalServer || reads.test(name) || writes.test(name));
+}
 
 const ownStoresOf = onceFor((machine: ModuleDef, file: FileFacts) => {
   const names = [...appliedCallsBy(file, machine, calledName)].map(([name]) => name);
