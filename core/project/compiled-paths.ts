@@ -27,7 +27,7 @@ export function leftOutBy(code: Code, apps: readonly App[], path: string): Place
   return !isStray || mix.others.some(isIn) ? mix : undefined;
 }
 
-/** Directories begin with `/`, the root of the project. A list is undefined where a part of it is computed. */
+/** Directories begin with `/`, the root of the project. A list is undefined where it is not written, or a part of it is computed. */
 function compiledIn(file: FileFacts) {
   const project = functionsIn(file).find(({ name, minArity }) => name === 'project' && minArity === 0);
   const body = project?.clauses[0]?.clause.body;
@@ -35,7 +35,7 @@ function compiledIn(file: FileFacts) {
   const [production, ...others] = ['prod', 'dev', 'test'].map((environment) => evaluatorIn(file, environment)(body));
   const directoriesOf = (options: Value | undefined): readonly string[] | undefined => {
     const given = lookUp(options, 'elixirc_paths');
-    const written = given ? textsOf(given) : options?.kind === 'list' && !options.open ? ['lib'] : undefined;
+    const written = given && textsOf(given);
     return written?.map((path) => normalisePath(path.startsWith('/') ? path : `/${directoryOf(file.path)}/${path}`));
   };
   const apps = lookUp(production, 'apps');
