@@ -74,7 +74,11 @@ export function speakingIn(project: ProjectFacts | undefined, source: SourceFile
 }
 
 /** Whether some code has a word that triggers the rule. Its module may be named elsewhere in the file. */
-export const namesTrigger = (rule: Rule, code: string): boolean => triggerWords(rule).test(code);
+export function namesTrigger(rule: Rule, code: string): boolean {
+  const { calls, words, pattern = [] } = rule.triggers;
+  // Parts alone match too much: `elect` stands in `select`.
+  return triggerWords(rule).test(code) && (calls !== undefined || words !== undefined || [pattern].flat().every((each) => each.test(code)));
+}
 
 const triggerWords = onceFor(({ triggers: { calls = [], words = [], parts = [] } }: Rule): RegExp => {
   const whole = [...calls.flatMap((mfa) => wordsOfCall(mfa).slice(-1)), ...words].map((word) => word.replace(/\W/g, ''));

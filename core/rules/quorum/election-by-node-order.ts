@@ -6,7 +6,7 @@ import { conditionsOf } from '../../analysis/values/control-dependence';
 import { callingClausesOf, definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
+import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
@@ -90,14 +90,14 @@ const decidesTakeover = (file: FileFacts, e: Expr): boolean =>
 /** States, and items of states, that the callbacks call the leader. */
 const leadersWithoutKey = (file: FileFacts): readonly Write[] =>
   file.modules
-    .filter(isProcess)
+    .filter((module) => isProcess(module) && exprsIn(file, module).some((e) => e.kind === 'variable' && namesLeader(e.name)))
     .flatMap((module) =>
       writesIn(module, file).filter(({ place }) => /^(?:whole|item)$/.test(place.kind) && namesOf(module, place).some(namesLeader)),
     );
 
 /** The pick with which this node, or this process, is compared. */
 function comparedPick({ file, code }: Scope, e: Binary): Pick | undefined {
-  if (!/^[!=]==?$/.test(e.operator)) return undefined;
+  if (!/^[!=]==?$/.test(e.operator) || [e.left, e.right].some(({ kind }) => /^(?:atom|integer|string|list)$/.test(kind))) return undefined;
   for (const [one, other] of bothOrders(e)) {
     if (asksForPlace(file, other)) continue;
     if (isThisNode(file, one) || comesOnlyFrom(file, one, 'self')) return pickOf(file, other, code);

@@ -88,7 +88,7 @@ function countWithoutSelf(file: FileFacts, e: Binary): CountWithoutSelf | undefi
   }
   if (!/^(?:[<>]=?|[!=]==?)$/.test(e.operator)) return undefined;
   for (const [count, size] of bothOrders(e)) {
-    if (countsNodesWithoutSelf(file, count) && namesSize(nameOf(size)) && definitionOf(file, size).kind !== 'binary') return { count };
+    if (namesSize(nameOf(size)) && countsNodesWithoutSelf(file, count) && definitionOf(file, size).kind !== 'binary') return { count };
   }
   return undefined;
 }

@@ -25,7 +25,7 @@ const leading = /^(?:lead|start_leading|(?:leader|master|primary)_loop|\w+_as_(?
 
 /** Whether a name is that of the node that leads. */
 export function namesLeader(name: string): boolean {
-  return role.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
+  return /leader|master|primary|coordinator/i.test(name) && role.test(wordsIn(name.replace(/_node$/, '')).at(-1) ?? '');
 }
 
 export const mentionsRole = (e: Expr): boolean => [...wordsOf(e)].some((word) => role.test(word));
@@ -100,8 +100,8 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
   if (call.local && leading.test(name) && functionClauseOf(file, call)?.def.name !== name) return true;
   const namesRole = args.some((arg) => isRole(file, arg));
   if (/^(?:set|put|change|switch|transition)_(?:role|to|mode|status)$/.test(name)) return namesRole;
-  const takes = taking.test(name) || (/^(?:set|put|make)_/.test(name) && args.some((arg) => isThisNode(file, arg)));
-  return takes && (namesRole || hasWord(name, role));
+  if (!namesRole && !hasWord(name, role)) return false;
+  return taking.test(name) || (/^(?:set|put|make)_/.test(name) && args.some((arg) => isThisNode(file, arg)));
 }
 
 function isAboutRoles(file: FileFacts, e: Expr): boolean {

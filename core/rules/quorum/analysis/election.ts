@@ -113,12 +113,12 @@ export function rankedNodes(file: FileFacts, e: Expr, code?: Code): Pick | undef
 
 /** The visible nodes of which a branch asks whether this node is the first: `case Enum.sort(nodes) do [^me | _] -> …`. */
 export function firstNodeBranch(file: FileFacts, e: Expr, code?: Code): Pick | undefined {
-  if (e.kind !== 'case' || !areVisible(file, e.subject, code)) return undefined;
+  if (e.kind !== 'case') return undefined;
   const asks = e.clauses.some(({ patterns: [pattern] }) => {
     const first = pattern?.kind === 'list' ? pattern.items[0] : undefined;
     return first?.kind === 'unary' && first.operator === '^' && isThisNode(file, first.operand);
   });
-  return asks ? { at: e.subject, collection: e.subject } : undefined;
+  return asks && areVisible(file, e.subject, code) ? { at: e.subject, collection: e.subject } : undefined;
 }
 
 /** The pick from which a value is computed. */

@@ -2,8 +2,7 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
-import { argumentsPassedTo, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
-import { comesOnlyFrom } from '../../../analysis/values/origins';
+import { argumentsPassedTo, definitionOf, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
 
@@ -58,11 +57,13 @@ function stateReturnedBy(file: FileFacts, e: Expr): Expr | undefined {
 function valuesOf(file: FileFacts, e: Expr, hops = 4): readonly Expr[] {
   const known = valuesByHops(e);
   const valuesOfResult = (result: Expr): readonly Expr[] => {
-    if (hops === 0 || result.kind === 'atom' || (result.kind === 'variable' && comesOnlyFrom(file, result, 'this-node', 'self')))
-      return [result];
+    if (hops === 0 || result.kind === 'atom') return [result];
     const parameter = parameterBehind(file, result);
     const next = parameter ? argumentsPassedTo(file, parameter.clause.def, parameter.index) : definitionsOf(file, result);
-    return next.length > 0 ? next.flatMap((each) => valuesOf(file, each, hops - 1)) : [result];
+    const values = next.flatMap((each) => valuesOf(file, each, hops - 1));
+    // A variable for this node or process stands for itself, so that a claim is where it is written.
+    const isSelf = result.kind === 'variable' && values.every((value) => /\.(?:node|self)$/.test(calledName(definitionOf(file, value))));
+    return next.length === 0 || isSelf ? [result] : values;
   };
   return (known[hops] ??= [...new Set(resultsOf(e).flatMap(valuesOfResult))]);
 }
