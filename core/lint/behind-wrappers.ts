@@ -99,9 +99,13 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
       );
       const weightOf = ({ severity = rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
       for (const finding of plain) {
-        const isWrapped = expansions.some(({ call }) => contains(finding.range, call.callee));
-        const graver =
-          isWrapped && found.find((each) => !each.silencedBy && overlaps(each.range, finding.range) && weightOf(each) > weightOf(finding));
+        const graver = found.find(
+          (each) =>
+            !each.silencedBy &&
+            overlaps(each.range, finding.range) &&
+            weightOf(each) > weightOf(finding) &&
+            expansions.some(({ call }) => contains(each.range, call.callee)),
+        );
         yield graver ? { ...finding, message: graver.message, severity: graver.severity ?? rule.severity, strict: false } : finding;
       }
       for (const finding of found) {
