@@ -13,11 +13,17 @@ export function qualityPage(): string {
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
   const heldBack = incidents.filter(({ half }) => half === 'held back');
+  const added = table('new-findings.tsv').filter(({ sample }) => sample !== '1');
+  const unseen = added.filter(({ sample }) => sample?.endsWith('unseen'));
   const figures: Readonly<Record<string, string | number>> = {
     labelled: findings.length,
     shares: shares(findings),
     repositories: repositories.length,
     millionLines: (lines / 1e6).toFixed(1),
+    added: added.length,
+    addedRight: tally(added, 'verdict', 'right'),
+    addedWrong: tally(added, 'verdict', 'wrong'),
+    unseenRight: share(unseen, 'verdict', 'right'),
     heldBack: recall(heldBack),
     audited: recall(audited),
     lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length,
