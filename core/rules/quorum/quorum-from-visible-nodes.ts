@@ -3,7 +3,8 @@ import { actualTotal, halfPattern, namedQuorumsIn, quorumComparisonsIn, quorumPa
 import type { HalfBased } from '../../analysis/nodes/quorum-comparison';
 import { countsPickedNodes, shrinkageOf } from '../../analysis/nodes/visible-nodes';
 import { dependenciesOf } from '../../analysis/values/data-flow';
-import { exprsIn, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
+import { addToGroup, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, textOf } from '../../elixir/facts';
+import type { Expr, If } from '../../elixir/ir';
 import { nodeLists } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -42,11 +43,18 @@ const causes = {
   removed: 'This removes a node that is no longer visible.',
 };
 
+/** The `if`s of a clause, by each expression from which their condition is computed. */
+const branchesByInput = onceFor((clause: FunctionClause, file: FileFacts) => {
+  const branches = new Map<Expr, If[]>();
+  for (const e of exprsIn(file, clause))
+    if (e.kind === 'if') for (const input of dependenciesOf(file, e.condition)) addToGroup(branches, input, e);
+  return branches;
+});
+
 /** Whether the function branches on the quorum, and does the same on either side. */
 function decidesNothing(file: FileFacts, { bound }: HalfBased): boolean {
   const clause = functionClauseOf(file, bound);
-  const branches = (clause ? exprsIn(file, clause) : []).filter((e) => e.kind === 'if');
-  const deciding = branches.filter(({ condition }) => [...dependenciesOf(file, condition)].includes(bound));
+  const deciding = (clause && branchesByInput(clause, file).get(bound)) ?? [];
   return (
     deciding.length > 0 &&
     deciding.every(({ consequent: yes, alternative: no }) => yes && no && textOf(file, yes.range) === textOf(file, no.range))
