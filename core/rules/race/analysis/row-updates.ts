@@ -181,7 +181,9 @@ const givenTo = (call: Passing, args: readonly Operand[]): Passing => ({ ...call
 const passingsIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => {
     const [result, other] = collect(clauses, ({ clause }) => resultsOf(clause.body));
-    const calls = clauses.length > 3 ? [] : collect(clauses, (clause) => callsIn(file, clause));
+    const all = collect(clauses, (clause) => callsIn(file, clause));
+    // A long function is checked where it stands, and not again for each caller.
+    const calls = clauses.length > 3 || all.length > 100 ? [] : all;
     return { calls: collect(calls, (call) => passingOf(file, call)), result: result && !other ? operandOf(file, result) : undefined };
   });
 
