@@ -1,8 +1,9 @@
 /** Values that only go into logs and metrics, so that a wrong one changes nothing that the nodes do. */
 
 import { type Onward, traceForward } from '../analysis/values/flow/forward';
+import { isLogging } from '../analysis/values/logging';
 import type { FileFacts } from '../elixir/facts';
-import { calledName, type Expr } from '../elixir/ir';
+import type { Expr } from '../elixir/ir';
 import { contains, type Place } from '../text/positions';
 import type { Reading } from './reading';
 
@@ -10,15 +11,13 @@ export const isOnlyLogged = ({ path, range }: Place, { project }: Reading): bool
   project.code.gatherIn(path, loggedRangesIn).some((logged) => contains(logged, range));
 
 const loggedRangesIn = (file: FileFacts) =>
-  file.exprs.flatMap((e) => ((e.kind === 'call' || e.kind === 'binary') && isLogged(file, e) ? e.range : []));
-
-const reporting = /^(?:Logger\.\w+|:logger\.\w+|IO\.(?:puts|warn)|:telemetry\.execute)$/;
+  file.exprs.flatMap((e) => ((e.kind === 'call' || e.kind === 'binary') && endsInLogs(file, e) ? e.range : []));
 
 const logs: Onward<true> = {
-  to: (_file, { kind, by }) => (kind !== 'operand' ? undefined : reporting.test(calledName(by)) || [[by, []]]),
+  to: (_file, { kind, by }) => (kind !== 'operand' ? undefined : isLogging(by) || [[by, []]]),
 };
 
-function isLogged(file: FileFacts, e: Expr): boolean {
+function endsInLogs(file: FileFacts, e: Expr): boolean {
   const { sinks, open, isCut } = traceForward(file, logs, [[e, []]]);
   return sinks.length > 0 && open.length === 0 && !isCut;
 }

@@ -1,7 +1,7 @@
 /** Small functions around a library operation, as plain data that can stand in for a call in any file. */
 
 import { enclosing, type FileFacts, type FunctionDef, fullNameOf, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
-import { type Call, calledName, children, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
+import { type Call, children, descendants, type Expr, hasPart, statementsOf } from '../../elixir/ir';
 import { withParts } from '../../elixir/rewrite';
 import { unrecorded } from '../../incremental/reads';
 import { isOperation } from '../../libraries/operations';
@@ -11,6 +11,7 @@ import type { SourceFile } from '../sources/source-file';
 import { bindingAt, bindingOf, usesOfPattern } from '../values/bindings';
 import { resultsOf } from '../values/data-flow';
 import { writtenTo } from '../values/evaluation/attributes';
+import { isLogging } from '../values/logging';
 import { plain } from './summary';
 
 /** Its expressions have no ids, and their ranges hold text instead of offsets: code that only moves stays the same wrapper. */
@@ -68,8 +69,6 @@ function namedIn(pattern: Expr): Expr {
     ? only
     : pattern;
 }
-
-export const isLogging = (e: Expr): boolean => e.kind === 'call' && /^(?:Logger\.|:telemetry\.execute|IO\.puts)/.test(calledName(e));
 
 /** A copy without attributes and log lines. A variable that only hands its value to the next statement is replaced by that value. */
 export function detached(file: FileFacts, root: Expr): Expr {

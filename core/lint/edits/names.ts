@@ -1,5 +1,8 @@
+import { nameInPattern, variablesNaming } from '../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, type Part } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import type { TextEdit } from '../../text/positions';
+import { insertAt, replace } from './basic';
 
 const functionNamesIn = onceFor((scope: ModuleDef | FileFacts, file: FileFacts) => {
   const called = exprsIn(file, scope).flatMap((e) => (e.kind === 'call' && e.local ? [e.name] : []));
@@ -17,4 +20,12 @@ export function freshName(file: FileFacts, near: Expr, wanted: string): string {
   let name = wanted;
   for (let count = 2; taken.some((names) => names.has(name)); count++) name = wanted.replace(/[?!]?$/, (mark) => `${count}${mark}`);
   return name;
+}
+
+/** The variable that holds all that a pattern matches. If there is none, `edits` add one: `_state` becomes `state`, `%{}` becomes `%{} = state`. */
+export function variableOfPattern(file: FileFacts, pattern: Expr, wanted: string): { name: string; edits: readonly TextEdit[] } {
+  const own = nameInPattern(pattern);
+  if (own) return { name: own, edits: [] };
+  const [name, [unused]] = [freshName(file, pattern, wanted), variablesNaming(pattern)];
+  return { name, edits: [unused ? replace(unused.range, name) : insertAt(pattern.range.end, ` = ${name}`)] };
 }

@@ -1,9 +1,10 @@
 import { type Callee, calleeOf, described, perFunction } from '../../analysis/summaries/descriptions';
 import { bindingOf } from '../../analysis/values/bindings';
 import { branchesAround, definitionOf, exprsRunBy } from '../../analysis/values/data-flow';
+import { isLogged } from '../../analysis/values/logging';
 import { namesProcess } from '../../analysis/values/name-words';
 import { mayComeFrom, type Origin, originsOf } from '../../analysis/values/origins';
-import { ancestorsOf, callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
+import { callsIn, callsTo, type FileFacts, type FunctionClause, moduleOf, onceFor } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, isUnderscored, pairsOf, tagOf } from '../../elixir/ir';
 import { step } from '../../elixir/step-budget';
 import { doesAny } from '../../libraries/functions';
@@ -89,9 +90,6 @@ const leadsIn = (file: FileFacts) =>
     const calls = clauses.flatMap((clause) => callsIn(file, clause));
     return calls.some((call) => !isLogged(file, call) && isOfConnection(file, call)) ? [] : calls.flatMap((call) => leadsOf(file, call));
   });
-
-const isLogged = (file: FileFacts, call: Call): boolean =>
-  [call, ...ancestorsOf(file, call)].some((e) => e.kind === 'call' && e.module === 'Logger');
 
 function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
   if (isCounted(file, call)) return [];

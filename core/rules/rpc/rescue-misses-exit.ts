@@ -1,7 +1,7 @@
 import { callSiteOf } from '../../analysis/calls/call-graph';
 import { entriesOf, lifetimeOf, waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { isLogging } from '../../analysis/summaries/wrappers';
+import { isLogging } from '../../analysis/values/logging';
 import { type Call, calledName, type Expr, hasPart, statementsOf } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';

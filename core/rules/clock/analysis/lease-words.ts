@@ -2,6 +2,7 @@
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { branchesOf, reachedFrom } from '../../../analysis/values/data-flow';
+import { isLogging } from '../../../analysis/values/logging';
 import { hasWord, namesLease, wordsIn } from '../../../analysis/values/name-words';
 import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
@@ -66,7 +67,7 @@ function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[])
   const parts = branchesOf(branch).flatMap((body) => [...descendants(body)]);
   const keys = parts.flatMap((e) => (e.kind === 'pair' && e.key.kind === 'atom' ? e.key.value : []));
   const acts = parts.filter((e) => e.kind === 'call' && !isReading(file, e, 'wall'));
-  const onlyLogs = acts.length > 0 && acts.every((e) => e.kind === 'call' && e.module === 'Logger');
+  const onlyLogs = acts.length > 0 && acts.every(isLogging);
   return onlyLogs && keys.length > 0 && keys.every((key) => names.includes(key));
 }
 

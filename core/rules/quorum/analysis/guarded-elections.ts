@@ -2,6 +2,7 @@
 
 import { waysTo } from '../../../analysis/solver/ways';
 import { calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
+import { isLogged } from '../../../analysis/values/logging';
 import {
   callsTo,
   exprsIn,
@@ -16,7 +17,7 @@ import {
 import type { Expr } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
 import { claimsIn, writesRole } from './claims';
-import { guardOfStep, guardOfValue, guardOfWork, isLogged, type Scope } from './guards';
+import { guardOfStep, guardOfValue, guardOfWork, type Scope } from './guards';
 import { readsPlace, writesIn } from './state-writes';
 import { causesOf, type Takeover, waysToClaims } from './takeovers';
 

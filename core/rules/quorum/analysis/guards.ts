@@ -9,6 +9,7 @@ import { conditionsOf, statementsBefore, valuesIn } from '../../../analysis/valu
 import { bodiesOf, branchEndsOf, branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import { each, everything, isWildcard, type Part, type Selectors } from '../../../analysis/values/flow/parts';
+import { isLogged } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
 import { isStatement } from '../../../analysis/values/result-branches';
 import {
@@ -204,6 +205,3 @@ function usesOf(file: FileFacts, e: Expr): readonly Expr[] {
   if (file.owners.has(parent.id)) return inFile(file).callers(e);
   return (parent.kind === 'match' ? usesOfPattern(file, parent.pattern) : [parent]).filter((use) => !isLogged(file, use));
 }
-
-export const isLogged = (file: FileFacts, e: Expr): boolean =>
-  [...ancestorsOf(file, e)].some((above) => above.kind === 'call' && above.module === 'Logger');

@@ -5,6 +5,7 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { someWay } from '../../../analysis/solver/ways';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { calledFunction, capturesOf, exprsRunBy, localCallsOf } from '../../../analysis/values/data-flow';
+import { isLogged } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { children, conditionOf, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
@@ -12,7 +13,6 @@ import { doesAny } from '../../../libraries/functions';
 import { contains } from '../../../text/positions';
 import { claimsIn, isSelf, mentionsRole, namesLeader, role, writesRole } from './claims';
 import { checksQuorum } from './guard-operations';
-import { isLogged } from './guards';
 import { fieldsSetBy, type Write, writesIn } from './state-writes';
 import { bodyAround, causesOf, lossMessageOf, reasonOf } from './takeovers';
 

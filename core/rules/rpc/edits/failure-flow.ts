@@ -1,5 +1,6 @@
 /** Where a suggestion can handle a failed call, and what becomes of the error that it returns. */
 
+import { isLogging } from '../../../analysis/values/logging';
 import { variablesNaming } from '../../../analysis/values/pattern-matching';
 import { endsFunction, isStatement, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../../elixir/facts';
@@ -37,8 +38,7 @@ export function fallbackFor(file: FileFacts, statement: Expr, reason: string): s
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */
 export function continuesAfter(file: FileFacts, e: Expr, seen = new Set<FunctionDef>()): boolean {
   for (const [above, below] of stepsUpFrom(file, e)) {
-    if (isStatement(file, below))
-      return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => part.module !== 'Logger'));
+    if (isStatement(file, below)) return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => !isLogging(part)));
     const isBound = above.kind === 'match' && !isUnderscored(above.pattern);
     if (isBound || above.kind === 'arrow' || (above.kind === 'case' && above.subject === below)) return false;
   }
