@@ -13,7 +13,7 @@ import {
   stepsUpFrom,
 } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf, splitName } from '../../libraries/functions';
+import { libraryFunctionOf, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import type { Place } from '../../text/positions';
 import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../calls/call-graph';
@@ -22,6 +22,7 @@ import { type Code, codeAround } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { namesLock } from '../values/name-words';
+import { isScopedLock } from './lock-operations';
 import { type LockKind, leadsToLock, lockKindOf, locksOf, runsUnderLock, transactionAround } from './locks';
 
 export interface Guard extends Place {
@@ -146,7 +147,7 @@ function holdsLock(code: Code, site: CallSite, isDirty: boolean): boolean {
   const { function: fn, at } = site;
   const { under, clause } = stepAt(site);
   const isRunner = (name: string): boolean => {
-    if (name === ':global.trans' || doesAny(splitName(name), 'isolates')) return !(isDirty && isOfMnesia(name));
+    if (isScopedLock(splitName(name))) return !(isDirty && isOfMnesia(name));
     const runner = fn.steps.slice(at + 1).find(({ calls }) => calls === name);
     return runner !== undefined && runsUnderLock(code, runner, isDirty);
   };

@@ -1,18 +1,15 @@
-/** The locks that code takes, itself or through functions of the project. A lock is known by its operation, never by a name. */
+/** The locks that a function takes, itself or through other functions of the project. */
 
-import { ancestorsOf, collect, enclosing, exprsIn, type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue } from '../../elixir/ir';
-import { queryModules } from '../../libraries/ecto';
-import { doesAny, libraryFunctionOf, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
-import { isOfMnesia } from '../../libraries/mnesia';
+import { ancestorsOf, collect, exprsIn, type FileFacts } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
+import { doesAny, libraryFunctionOf, splitName } from '../../libraries/functions';
 import { calleesOf, runsElsewhere } from '../calls/call-graph';
 import { gatherNamed } from '../summaries/descriptions';
 import { type Code, onceInCode } from '../summaries/project-code';
 import { plain, type Step, type Summary } from '../summaries/summary';
 import { definitionOf } from '../values/data-flow';
-import { guardsNothing } from '../values/lock-arguments';
-import { isResultUsed } from '../values/result-branches';
 import { type Asked, backingOf } from './backing';
+import { lockOf } from './lock-operations';
 
 /**
  * `held`: from here until it is released or the transaction ends. `scoped`: while a function that it is given runs. `mnesia`: the same, but not for
@@ -20,41 +17,14 @@ import { type Asked, backingOf } from './backing';
  */
 export type LockKind = 'held' | 'scoped' | 'mnesia' | 'optimistic' | 'release';
 
-const lockingSql =
-  /\bpg_(?:try_)?advisory_(?:xact_)?lock|\bFOR (?:NO KEY )?UPDATE\b|\bGET_LOCK\(|\bsp_getapplock\b|^\s*LOCK TABLE|ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE)/;
-
 /** Stands in the text of each function that takes a lock. */
 const lockText = /lock|mutex|trans|isolat|activity|insert_new|FOR (?:NO KEY )?UPDATE|"(?:WATCH|(?:SET)?NX)"|:exclusive/i;
 
 export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   if (e.kind === 'try') return e.after && 'release';
-  if (e.kind !== 'call') return isLockCommand(file, e) ? 'held' : undefined;
-  if (guardsNothing(file, e)) return undefined;
-  if (e.name === 'optimistic_lock') return 'optimistic';
-  if (calledName(e) === ':global.trans' || (doesAny(e, 'isolates') && e.module !== ':ets'))
-    return isOfMnesia(calledName(e)) ? 'mnesia' : 'scoped';
-  // A row that is inserted whatever the answer is only a default.
-  if (calledName(e) === ':ets.insert_new') return isResultUsed(file, e) ? 'held' : undefined;
-  return doesAny(e, 'takes lock') || calledName(e) === ':global.set_lock' || locksRows(e) ? 'held' : undefined;
-}
-
-/** `lock(query, …)`, the option `lock:` of a query or a repository, or a repository's function for PostgreSQL's advisory locks. */
-function locksRows(call: Call): boolean {
-  if (modulesThat('reads rows').includes(libraryModuleOf(call.module)) && /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name))
-    return true;
-  const isQuery = call.module === undefined ? call.local : queryModules.includes(call.module);
-  if (call.name === 'lock') return isQuery && call.args.length > 1;
-  return ((isQuery && call.name === 'from') || doesAny(call, 'reads rows')) && keywordValue(call.args.at(-1), 'lock') !== undefined;
-}
-
-/** SQL that locks, Redis's `WATCH` and `SET … NX`, and a file that only one process can create. */
-function isLockCommand(file: FileFacts, e: Expr): boolean {
-  if (isAtom(e, 'exclusive')) return /^(?:File|:file)$/.test(enclosing(file, e, 'call')?.module ?? '');
-  const made = e.kind === 'attribute' ? definitionOf(file, e) : e;
-  const text = made.kind === 'string' ? made.parts.filter((part) => typeof part === 'string').join(' ') : stringValue(made);
-  if (text === undefined) return false;
-  if (/^(?:WATCH|NX|SETNX)$/i.test(text)) return parentOf(file, e)?.kind === 'list';
-  return lockingSql.test(text) && !/^(?:Logger|IO)\.|\.raise$/.test(calledName(enclosing(file, e, 'call') ?? e));
+  if (e.kind === 'call' && e.name === 'optimistic_lock') return 'optimistic';
+  const lock = lockOf(file, e.kind === 'attribute' ? definitionOf(file, e) : e);
+  return lock && (lock.form !== 'scoped' ? 'held' : lock.keeper === 'mnesia' ? 'mnesia' : 'scoped');
 }
 
 /** The `Repo.transaction` around an expression, with which its row locks end. */

@@ -1,6 +1,5 @@
 /** Checks in the project's own code that may prevent what its libraries allow in a partition. What they guard is not traced. */
 
-import { namesAround } from '../../analysis/nodes/external-locks';
 import { quorumComparisonsIn } from '../../analysis/nodes/quorum';
 import type { Code } from '../../analysis/summaries/project-code';
 import { ingredientsOf } from '../../analysis/values/data-flow';
@@ -8,6 +7,7 @@ import { wordsIn } from '../../analysis/values/name-words';
 import type { FileFacts } from '../../elixir/facts';
 import { descendants, type Expr, stringValue } from '../../elixir/ir';
 import type { Place } from '../../text/positions';
+import { namesAround } from './lock-kinds';
 
 export type GuardKind = 'quorum' | 'fencing';
 

@@ -1,6 +1,5 @@
 /** The locks and leases of a project, as parts of its review. */
 
-import { type ExternalLock, externalLockOf } from '../../analysis/nodes/external-locks';
 import type { Code } from '../../analysis/summaries/project-code';
 import type { FileFacts } from '../../elixir/facts';
 import { serviceLease } from '../../libraries/etcd';
@@ -8,6 +7,7 @@ import type { PartKind } from '../../libraries/part';
 import { rowLease, sessionLock, transactionLock } from '../../libraries/postgres';
 import { redisClaim, redisLock } from '../../libraries/redis';
 import type { Place } from '../../text/positions';
+import { type ExternalLock, externalLockOf } from './lock-kinds';
 import { hasRedisClient } from './redis-use';
 import { ownerOf, type Sighting } from './sighting';
 

@@ -1,17 +1,16 @@
 /** The operations that can keep a second node from leading: quorum comparisons, locks, leases and conditional writes. */
 
-import { externalLockOf } from '../../../analysis/nodes/external-locks';
 import { halfBased, needsOnly, quorumComparisonsIn } from '../../../analysis/nodes/quorum';
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
+import { lockOf } from '../../../analysis/stores/lock-operations';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import type { Part } from '../../../analysis/values/flow/parts';
 import { clockOf, counting, namesThisNode } from '../../../analysis/values/known-functions';
-import { guardsNothing, isLocalLock } from '../../../analysis/values/lock-arguments';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import { type FileFacts, onceFor, textOf } from '../../../elixir/facts';
-import { bothOrders, type Call, calledName, children, type Expr, isAtom, isEmptyList, keywordValue } from '../../../elixir/ir';
+import { bothOrders, type Call, calledName, children, type Expr, isEmptyList, keywordValue } from '../../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
 
 export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consensus request' | 'name registration' | '`:global` lock';
@@ -19,8 +18,7 @@ export type GuardKind = 'quorum check' | 'lock' | 'conditional write' | 'consens
 /** The kind of guard whose outcome the value of `e` is. */
 export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
   if (checksQuorum(file, e) || comparesWithQuorum(file, e) || isMajority(file, e) || isSoleVoter(file, e)) return 'quorum check';
-  // Only names suggest a lease in a row: the write has to be conditional.
-  if ((externalLockOf(file, e) ?? 'rowLease') !== 'rowLease') return 'lock';
+  if (e.kind !== 'call' && (lockOf(file, e)?.keeper ?? 'node') !== 'node') return 'lock';
   if (e.kind === 'string' || e.kind === 'sigil') return conditionalSql.test(textOf(file, e.range)) ? 'conditional write' : undefined;
   if (e.kind !== 'call') return holdsName(file, e) ? 'name registration' : undefined;
   if (takesLock(file, e)) return lockKind(e);
@@ -77,20 +75,17 @@ const conditionalSql = /^\W{0,20}(?:UPDATE\s[\s\S]{1,2000}\sWHERE\s|INSERT\s[\s\
 
 /** A transaction counts where it writes on a condition: one that only reads is a query. */
 export function takesLock(file: FileFacts, call: Call): boolean {
-  if (guardsNothing(file, call) || isLocalLock(file, call)) return false;
-  if (/^(?::global\.(?:trans|set_lock)|Redlock\.transaction)$/.test(calledName(call)) || doesAny(call, 'takes lock')) return true;
+  const lock = lockOf(file, call);
+  if (!lock || lock.keeper === 'node') return false;
+  if (lock.form !== 'scoped' || /^(?::global|Redlock)$/.test(call.module ?? '')) return true;
   const isInside = ([e]: Part) => e.range.start > call.range.start || e.range.end < call.range.start;
-  return (
-    doesAny(call, 'isolates') &&
-    exprsRunBy(file, call.args).some((e) => e.kind === 'call' && doesAny(e, 'writes store') && conditionsOf(file, e).some(isInside))
-  );
+  return exprsRunBy(file, call.args).some((e) => e.kind === 'call' && doesAny(e, 'writes store') && conditionsOf(file, e).some(isInside));
 }
 
 /** Whether the operation returns only once it has the lock. */
 export function waitsForLock(file: FileFacts, e: Expr): boolean {
-  if (e.kind !== 'call') return /Lock$/.test(externalLockOf(file, e) ?? '') && /pg_advisory|FOR UPDATE/i.test(textOf(file, e.range));
-  const isEndless = calledName(e) === ':global.set_lock' && (e.args.length < 3 || isAtom(e.args[2], 'infinity'));
-  return (isEndless || calledName(e) === 'Mutex.await') && takesLock(file, e);
+  const lock = lockOf(file, e);
+  return lock?.waits === true && lock.keeper !== 'node';
 }
 
 /** A write that tells whether it won: by the number of rows, by a constraint, or by whose name the row has. */

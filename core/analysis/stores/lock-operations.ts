@@ -1,0 +1,130 @@
+/** The operations that take a lock. A lock is known by what the code does, never by a name. */
+
+import { ancestorsOf, enclosing, type FileFacts, parentOf, textOf } from '../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../elixir/ir';
+import { lockCalls, lockRequests } from '../../libraries/etcd';
+import { doesAny, libraryModuleOf, modulesThat, type Named } from '../../libraries/functions';
+import { isOfMnesia } from '../../libraries/mnesia';
+import { guardsNothing, isLocalLock } from '../values/lock-arguments';
+import { isLogged } from '../values/logging';
+import { isResultUsed } from '../values/result-branches';
+
+export interface Lock {
+  /** Who grants it. A `session` or a `transaction` is one of the database, and `node` is this node's memory or disk. */
+  readonly keeper: 'session' | 'transaction' | 'redis' | 'service' | ':global' | 'mnesia' | 'library' | 'node';
+  /** `scoped`: while a function that it is given runs. `held`: until it is released. `watched`: a later write fails if another came first. */
+  readonly form: 'scoped' | 'held' | 'watched';
+  /** It returns only once it has the lock. */
+  readonly waits?: boolean;
+}
+
+/** The lock that a call takes, or that a text requests. */
+export const lockOf = (file: FileFacts, e: Expr): Lock | undefined => (e.kind === 'call' ? lockOfCall(file, e) : lockOfText(file, e));
+
+/** Whether the function of a library runs the code that it is given under a lock, or in a transaction that isolates it. */
+export const isScopedLock = (call: Named): boolean =>
+  call.module === ':global' ? call.name === 'trans' : call.module !== ':ets' && doesAny(call, 'isolates');
+
+function lockOfCall(file: FileFacts, call: Call): Lock | undefined {
+  const [name, { module = '', args }] = [calledName(call), call];
+  if (guardsNothing(file, call)) return undefined;
+  const keeper = module === ':global' ? (isLocalLock(file, call) ? 'node' : module) : isOfMnesia(name) ? 'mnesia' : 'library';
+  if (isScopedLock(call)) return { keeper, form: 'scoped' };
+  if (name === ':global.set_lock') return { keeper, form: 'held', waits: args.length < 3 || isAtom(args[2], 'infinity') };
+  if (doesAny(call, 'takes lock')) return { keeper, form: 'held', waits: call.name === 'await' };
+  if (lockCalls.test(name)) return { keeper: 'service', form: 'held' };
+  // A row that is inserted whatever the answer is only a default.
+  if (name === ':ets.insert_new') return isResultUsed(file, call) ? { keeper: 'node', form: 'held' } : undefined;
+  const hasNx = call.name.startsWith('set') && /Redi[sx]|Valkey/.test(module) && isAtom(keywordValue(args.at(-1), 'nx'), 'true');
+  if (hasNx || /^set_?nx!?$/.test(call.name)) return { keeper: 'redis', form: 'held' };
+  const isAdvisory = /^(?:pg_)?(?:try_)?advisory_(?:xact_)?lock[!?]?$/.test(call.name);
+  return isAdvisory && modulesThat('reads rows').includes(libraryModuleOf(module)) ? advisory(call.name) : undefined;
+}
+
+const advisory = (text: string): Lock => ({
+  keeper: /_xact_/i.test(text) ? 'transaction' : 'session',
+  form: 'held',
+  waits: /\b(?:pg_)?advisory/i.test(text),
+});
+
+const lockWords = /lock|FOR[ _]|ISOLATION|NX\b|WATCH|exclusive|acquire=|coordination|campaign/i;
+
+/** Quoted code is read as text. */
+function lockOfText(file: FileFacts, e: Expr): Lock | undefined {
+  const text = /^(?:string|charlist|sigil|quote|atom)$/.test(e.kind) ? textOf(file, e.range) : '';
+  const lock = lockWords.test(text) ? lockOfCommand(file, e, text) : undefined;
+  return lock && !isForPeople(file, e) && !isMatched(file, e) ? lock : undefined;
+}
+
+function lockOfCommand(file: FileFacts, e: Expr, text: string): Lock | undefined {
+  if (/\bpg_(?:try_)?advisory_(?:(?:xact_)?lock|#\{)|\bSELECT GET_LOCK\(|\bsp_getapplock\b/i.test(text)) return advisory(text);
+  if (e.kind === 'quote') return undefined;
+  if (lockRequests.test(text)) return { keeper: 'service', form: 'held' };
+  if (setsIfAbsent(file, e, text) && !ignoresReply(file, e)) return { keeper: 'redis', form: 'held' };
+  if (locksRows(file, e, text) || /^\W*LOCK TABLE/.test(text)) return { keeper: 'transaction', form: 'held', waits: true };
+  if (/ISOLATION LEVEL (?:SERIALIZABLE|REPEATABLE)/.test(text)) return { keeper: 'transaction', form: 'watched' };
+  if (/^"WATCH"$/i.test(text) && parentOf(file, e)?.kind === 'list') return { keeper: 'redis', form: 'watched' };
+  const isFile = isAtom(e, 'exclusive') && /^(?:File|:file)$/.test(enclosing(file, e, 'call')?.module ?? '');
+  return isFile ? { keeper: 'node', form: 'held' } : undefined;
+}
+
+/** In SQL, or as the `lock` of a query, also through an attribute. */
+function locksRows(file: FileFacts, e: Expr, text: string): boolean {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'pair' ? isAtom(parent.key, 'lock') : parent?.kind === 'call' && parent.name === 'lock')
+    return /\bFOR[ _](?:(?:NO KEY )?UPDATE|SHARE)\b|UPDLOCK/i.test(text);
+  const sql = text.replace(/--.*/g, '');
+  const endsQuery = /\bFOR (?:NO KEY )?UPDATE\s{0,40}(?:OF\b|SKIP\b|NOWAIT\b|LIMIT\b|[;)"])/i.test(sql);
+  return endsQuery && (sql.startsWith('"FOR ') || (/\bSELECT\s/i.test(sql) && /\sFROM\s/i.test(sql)));
+}
+
+const isForPeople = (file: FileFacts, e: Expr): boolean => isLogged(file, e) || enclosing(file, e, 'call')?.name === 'raise';
+
+/** Text in a pattern, a guard or a comparison is recognised by the code, not sent. */
+function isMatched(file: FileFacts, e: Expr): boolean {
+  let inner = e;
+  for (const outer of ancestorsOf(file, e)) {
+    if (outer.kind === 'clause') return outer.body !== inner;
+    if (outer.kind === 'match' || outer.kind === 'arrow') return outer.pattern === inner;
+    if (outer.kind === 'binary' && /^(?:[!=]==?|=~|in|not in)$/.test(outer.operator)) return true;
+    if (outer.kind === 'call') return outer.module === 'String' && outer.name.endsWith('?');
+    inner = outer;
+  }
+  return false;
+}
+
+/** A command whose reply is only matched against `{:ok, _}` does not tell who got the key. */
+function ignoresReply(file: FileFacts, e: Expr): boolean {
+  const call = [...ancestorsOf(file, e)].find(({ kind }) => kind === 'call');
+  const use = call && parentOf(file, call);
+  const reply = use?.kind === 'match' || use?.kind === 'arrow' ? tupleItems(use.pattern)[1] : undefined;
+  const isCommand = call?.kind === 'call' && /^(?:command!?|q)$/.test(call.name) && !/\.p?call\(/.test(textOf(file, e.range));
+  return isCommand && reply !== undefined && textOf(file, reply.range).startsWith('_');
+}
+
+/** `SETNX` and `SET … NX`, as a list, a `~w` sigil, one string or a Lua script. */
+function setsIfAbsent(file: FileFacts, e: Expr, text: string): boolean {
+  if (e.kind === 'atom' || !/NX\b/i.test(text) || isOnlyNamed(file, e)) return false;
+  if (/\bSETNX\b/i.test(text)) return true;
+  if (!/\bNX\b/i.test(text)) return false;
+  if (stringValue(e)?.toUpperCase() !== 'NX') return /\bSET\b/i.test(text) && /\bNX\b/.test(text.replace(/['"]nx['"]/g, ' NX '));
+  // `EXPIRE` and `ZADD` have the option too.
+  const parent = parentOf(file, e);
+  const verb = parent?.kind === 'list' ? stringValue(parent.items[0])?.toUpperCase() : undefined;
+  return verb === 'SET' || ((verb === undefined || /^(?:NX|EX|PX)$/.test(verb)) && /"SET"/i.test(file.text));
+}
+
+/** A command that a table of commands, a key of a map or a sentence names is not sent. */
+function isOnlyNamed(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'pair' && parent.key === e) return true;
+  const own = e.kind === 'sigil' ? e.text : (stringValue(e) ?? textOf(file, e.range).replace(/^["']+/, ''));
+  if (/\.p?call\(/.test(own)) return false;
+  const words = own.trim().split(/\s+/);
+  const isItem = words.length === 1 && parent?.kind === 'list';
+  // Options may be appended to a command that is built elsewhere.
+  if (words.length === 1 && /^NX$/i.test(words[0] ?? '')) return false;
+  if (isItem && parent.items[0] !== e) return true;
+  const [verb = '', ...args] = isItem ? parent.items.map((item) => stringValue(item) ?? '') : words;
+  return !/^SET(?:NX)?$/i.test(verb) || (args.length > 0 && args.every((word) => /^[A-Z]{3,}$/.test(word)));
+}

@@ -1,0 +1,79 @@
+/** Which part of a review a lock is. Names tell a lease in a table from other rows, and a lock in Redis from a claim. */
+
+import { lockOf } from '../../analysis/stores/lock-operations';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { isLogged } from '../../analysis/values/logging';
+import { wordsIn } from '../../analysis/values/name-words';
+import { type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
+import { type Call, descendants, type Expr, stringValue } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
+
+export type ExternalLock = 'sessionLock' | 'transactionLock' | 'rowLease' | 'redisLock' | 'redisClaim' | 'serviceLease';
+
+export function externalLockOf(file: FileFacts, e: Expr): ExternalLock | undefined {
+  const { keeper, form } = lockOf(file, e) ?? {};
+  if (form !== 'held') return e.kind === 'call' ? kindOfCall(file, e) : kindOfText(file, e);
+  if (keeper === 'redis') return namesExclusion(file, e) ? 'redisLock' : 'redisClaim';
+  return keeper === 'session' || keeper === 'transaction' ? `${keeper}Lock` : keeper === 'service' ? 'serviceLease' : undefined;
+}
+
+/** The words in the names of the module and the function around an expression. */
+export function namesAround(file: FileFacts, e: Expr): readonly string[] {
+  return wordsIn(`${moduleOf(file, e)?.name ?? ''} ${functionClauseOf(file, e)?.def.name ?? ''}`);
+}
+
+function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
+  const text = /^(?:string|charlist|sigil)$/.test(e.kind) && !isLogged(file, e) ? textOf(file, e.range) : '';
+  if (setsAfterCheck(text) && namesAround(file, e).some((word) => exclusion.test(word))) return 'redisLock';
+  const table = /\b(?:UPDATE|INSERT INTO)\s{1,20}"?([\w.]{1,80})/i.exec(text)?.[1];
+  if (table === undefined) return undefined;
+  return (isLeaseName(table) && /\b(?:SET|VALUES)\b/i.test(text)) || (/\bSET\b/.test(text) && leaseColumn.test(text))
+    ? 'rowLease'
+    : undefined;
+}
+
+/** Not `locked_until` or `locked_by`, which are also about accounts and moderators. */
+const leaseColumn = /\b(?:(?:lease|lock|claim)_(?:owner|holder|token|expires_at|until)|leased_(?:by|until)|claimed_until)\b/;
+
+/** A Lua script that looks at a key, and sets one with an expiry. */
+const setsAfterCheck = (script: string): boolean =>
+  [/redis\.p?call\(\W{1,4}(?:GET|EXISTS)\b/i, /redis\.p?call\(\W{1,4}P?SET(?:EX)?\b/i, /\b(?:PX|EX|P?SETEX|P?EXPIRE)\b/i].every((part) =>
+    part.test(script),
+  );
+
+function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
+  const isRedis = /Redi[sx]|Valkey/.test(call.module ?? '') && !call.local;
+  if (isRedis && /^(?:(?:with|try|acquire)_)?(?:lock|lease)!?$/.test(call.name)) return 'redisLock';
+  const [rows] = call.args;
+  if (!rows || !doesAny(call, 'inserts rows', 'changes rows') || !/^(?:insert|update_all)/.test(call.name)) return undefined;
+  const parts = ingredientsOf(file, rows).flatMap((e) => [...descendants(e)]);
+  const isOnLeases = parts.some((e) => isLeaseName(e.kind === 'alias' ? e.name : (stringValue(e) ?? '')));
+  const hasHolder = [...parts, ...call.args.flatMap((e) => ingredientsOf(file, e))].some(namesHolder);
+  const changes = textOf(file, call.range);
+  const takesRow =
+    leaseColumn.test(changes) || (/\b(?:locked|claimed)_by:/.test(changes) && /\bnode\(\)|Node\.self|worker_id|instance_id/.test(changes));
+  if (call.name === 'update_all' && takesRow) return 'rowLease';
+  return hasHolder && (isOnLeases || namesElection(file, call)) ? 'rowLease' : undefined;
+}
+
+/** A table or schema such as `leases` or `Shop.LeaderLock`. */
+const isLeaseName = (name: string): boolean => /^[\w.]+$/.test(name) && /^(?:lease|lock|leader)s?$/.test(wordsIn(name).at(-1) ?? '');
+
+/** This node, or a column for the holder: what tells a lease between nodes from the lease of a flat. */
+function namesHolder(e: Expr): boolean {
+  if (e.kind === 'call') return /^(?:Kernel\.node|Node\.self)$/.test(`${e.module}.${e.name}`);
+  const name = e.kind === 'atom' ? e.value : e.kind === 'field' || e.kind === 'variable' ? e.name : '';
+  return /^(?:holder|node|locked_by|held_by|instance)(?:_id|_name)?$/.test(name);
+}
+
+const namesElection = (file: FileFacts, e: Expr): boolean =>
+  namesAround(file, e).some((word) => /^(?:leader(?:ship)?|elect(?:ion|or)?)$/.test(word));
+
+function namesExclusion(file: FileFacts, e: Expr): boolean {
+  const clause = functionClauseOf(file, e)?.clause;
+  const words = [...namesAround(file, e), ...wordsIn(textOf(file, (clause ?? e).range))];
+  // In the body, `primary` and `master` may be about Redis itself, and `owner` about a user.
+  return words.some((word) => exclusion.test(word)) || namesAround(file, e).some((word) => /^(?:primary|master|owner|holder)$/.test(word));
+}
+
+const exclusion = /^(?:lock(?:s|ed|er)?|leases?|leader(?:ship)?|mutex|elect(?:ion|or)?|acquire)$/;
