@@ -2,8 +2,8 @@
 
 import { bindingOf, bindingsUsedIn, usesOf } from '../../analysis/values/bindings';
 import { calledFunction, everyCallSeen, localCallsOf } from '../../analysis/values/data-flow';
-import { type FileFacts, parentOf } from '../../elixir/facts';
-import { descendants, type Expr } from '../../elixir/ir';
+import { type FileFacts, type FunctionDef, parentOf } from '../../elixir/facts';
+import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { insertAt, replace } from './basic';
 import { removeWithSpaceAfter } from './code';
@@ -55,4 +55,19 @@ export function leavesUnusedVariable(file: FileFacts, e: Expr): boolean {
   return bindingsUsedIn(file, e).some(
     (binding) => !contains(e.range, binding.at.range) && usesOf(file, binding).every(({ range }) => contains(e.range, range)),
   );
+}
+
+/** Removes the private functions that only these calls use, and that the `edits` do not name again. */
+export function withoutHelpers(file: FileFacts, calls: readonly Call[], edits: readonly TextEdit[]): readonly TextEdit[] {
+  const [gone, unused] = [new Set(calls), new Set<FunctionDef>()];
+  for (const call of gone) {
+    const def = calledFunction(file, call);
+    if (!def || !everyCallSeen(file, def) || !localCallsOf(file, def).every((site) => gone.has(site))) continue;
+    if (edits.some(({ newText }) => new RegExp(String.raw`(?<![\w.])${def.name.replace('?', '\\?')}\(`).test(newText))) continue;
+    unused.add(def);
+    for (const inner of def.clauses.flatMap(({ clause }) => callsBelow(clause))) gone.add(inner);
+  }
+  const isOfOne = ({ range }: TextEdit): boolean =>
+    [...unused].some(({ clauses }) => clauses.some(({ nameRange }) => contains(range, nameRange)));
+  return unused.size > 0 ? withoutLeftovers(file, calls).filter(isOfOne) : [];
 }

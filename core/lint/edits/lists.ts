@@ -1,10 +1,13 @@
 /** Edits of Elixir lists and settings that need only text and ranges, so they also work in another file than the finding's. */
 
+import { definitionOf } from '../../analysis/values/data-flow';
+import type { FileFacts } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
 import type { Label } from '../../text/labels';
 import { indentationAt, type Place, type Range, type TextEdit } from '../../text/positions';
 import type { SuggestedEdit, Suggestion } from '../rule';
-import { insertAt, replace } from './basic';
+import { appendItem, insertAt, replace } from './basic';
 import { suggest } from './code';
 
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
@@ -107,4 +110,10 @@ export function suggestionOf(
   ownPath?: string,
 ): readonly Suggestion[] {
   return suggest(label, ...edits.map((edit) => (edit?.path === ownPath && edit ? { range: edit.range, newText: edit.newText } : edit)));
+}
+
+/** Adds an option to a keyword list, where that is written: also behind a variable or an attribute. */
+export function addOption(file: FileFacts, options: Expr | undefined, option: string): TextEdit | undefined {
+  const list = options && definitionOf(file, options);
+  return list?.kind === 'list' ? appendItem(file, list, option) : undefined;
 }

@@ -1,0 +1,32 @@
+/** Lets a function start over after it has lost a race. */
+
+import { isPureCall } from '../../analysis/stores/backing';
+import { type Code, onceInCode } from '../../analysis/summaries/project-code';
+import { bindingAt } from '../../analysis/values/bindings';
+import { nameInPattern } from '../../analysis/values/pattern-matching';
+import { callsIn, exprsIn, type FileFacts, type FunctionClause, groupBy, onceFor } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import { codeOf } from './code';
+
+/** The calls that a retry would repeat with an effect. */
+export const effectsIn = (clause: FunctionClause, code: Code, file: FileFacts): readonly Call[] =>
+  knownEffects(code, clause, () => callsIn(file, clause).filter((call) => !isPureCall(code, call)));
+
+const knownEffects = onceInCode<FunctionClause, readonly Call[]>();
+
+const bindingsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
+  groupBy(exprsIn(file, clause), (e) => (e.kind === 'variable' ? bindingAt(file, e)?.name : undefined)),
+);
+
+export const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
+  (bindingsIn(clause, file).get(name)?.length ?? 0) > 1;
+
+/** The call of the function with its own arguments. */
+export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
+  const args = own.clause.patterns.map((pattern) => {
+    if (/^(?:atom|integer|string)$/.test(pattern.kind)) return codeOf(file, pattern.range);
+    const name = nameInPattern(pattern);
+    return name && !isBoundTwice(file, own, name) ? name : undefined;
+  });
+  return args.includes(undefined) ? undefined : `${own.def.name}(${args.join(', ')})`;
+}

@@ -1,0 +1,73 @@
+/** The statements from a read to the write that depends on it, and how they move into a function. */
+
+import { isInTask } from '../../analysis/processes/entry-points';
+import { bindingsUsedIn, bindingsUsedOutside } from '../../analysis/values/bindings';
+import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { descendants, type Expr, hasPart } from '../../elixir/ir';
+import { contains, type Range, type TextEdit } from '../../text/positions';
+import { assigned, codeOf, replaceCode, spanOf, tupleCode } from './code';
+import { freshName } from './names';
+
+export interface Section {
+  readonly statements: readonly Expr[];
+  readonly range: Range;
+  /** Variables that it binds and later code uses. */
+  readonly exports: readonly string[];
+}
+
+/** From the first to the last of the calls. Undefined where they run in different processes. */
+export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | undefined {
+  const [first] = calls;
+  if (!first || new Set(calls.flatMap((e) => (e.kind === 'call' ? isInTask(file, e) : []))).size > 1) return undefined;
+  const holds = (e: Expr) => (call: Expr) => contains(e.range, call.range);
+  const common = [first, ...ancestorsOf(file, first)].find((e) => calls.every(holds(e)));
+  if (common?.kind !== 'block') return common && sectionWith(file, [statementOf(file, common)]);
+  const indexes = common.body.flatMap((statement, at) => (calls.some(holds(statement)) ? at : []));
+  return sectionWith(file, common.body.slice(indexes[0], (indexes.at(-1) ?? 0) + 1));
+}
+
+function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
+  const range = spanOf(statements);
+  return { statements, range, exports: bindingsUsedOutside(file, statements, range).map(({ name }) => name) };
+}
+
+export const exprsOf = ({ statements }: Section): readonly Expr[] => statements.flatMap((e) => [...descendants(e)]);
+
+/** With the block's result, where that only returns the section's variables: `{:ok, balance}`. */
+export function withResult(file: FileFacts, section: Section): Section {
+  const [result, ...more] = statementsAfter(file, section.statements.at(-1) as Expr);
+  const isPlain = result && more.length === 0 && !hasPart(result, 'call', 'apply');
+  return isPlain && section.exports.length > 0 ? sectionWith(file, [...section.statements, result]) : section;
+}
+
+export const exportsOf = ({ exports }: Section): string => tupleCode(exports);
+
+/** Whether the expression can be evaluated before the section starts. */
+export const isKnownBefore = (file: FileFacts, e: Expr, { range, statements }: Section): boolean =>
+  bindingsUsedIn(file, e).every(
+    ({ at }) =>
+      contains(e.range, at.range) ||
+      (at.range.end <= range.start && functionClauseOf(file, at) === functionClauseOf(file, statements[0] as Expr)),
+  );
+
+/** Puts the section into the function that `around` writes, and hands out the variables that later code needs. */
+export function wrap(file: FileFacts, given: Section, around: (body: string) => string, lastStep?: string): TextEdit {
+  const section = withResult(file, given);
+  const { statements, range } = section;
+  const last = statements.at(-1) as Expr;
+  if (section.exports.length > 0) {
+    const body = [codeOf(file, range), lastStep ?? [], exportsOf(section)].flat().join('\n');
+    return replaceCode(file, range, assigned(exportsOf(section), around(body)));
+  }
+  if (!lastStep) return replaceCode(file, range, around(codeOf(file, range)));
+  const isCast = last.kind === 'call' && last.name === 'cast';
+  const isPlain = !hasPart(last, 'call');
+  const result = freshName(file, last, 'result');
+  const [before, after] = isCast
+    ? ['', `\n${lastStep}\n:ok`]
+    : isPlain
+      ? [`${lastStep}\n`, '']
+      : [`${result} = `, `\n${lastStep}\n${result}`];
+  return replaceCode(file, range, around(codeOf(file, range, [replaceCode(file, last.range, before + codeOf(file, last.range) + after)])));
+}
