@@ -1,54 +1,32 @@
 /** `Agent.get`, then an `Agent.update` that overwrites the state, or one key of it, with what was computed in between. */
 
-import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
-import { type Call, type Clause, type Expr, isAtom, onlyClauseOf, type Variable } from '../../elixir/ir';
-import { bindingOf, parameterOf, pathOf } from '../values/bindings';
-import { clausesCalledBy, dependenciesOf, localCallsOf, sameValue } from '../values/data-flow';
+import { callsTo, collect, type FileFacts } from '../../elixir/facts';
+import { type Call, type Clause, calledName, children, descendants, type Expr, isAtom, onlyClauseOf, type Variable } from '../../elixir/ir';
+import { bindingOf, pathOf } from '../values/bindings';
+import { dependenciesOf, precedes, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
+import { type Site, sitesOf } from './helper-calls';
 import { changesValue, type LostUpdate, sameOrAbsent } from './lost-updates';
 
 export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
-  const writes = callsTo(file, ['Agent.update', 'Agent.cast']);
-  return [...directUpdates(file, writes), ...writes.flatMap((write) => updatesThroughClients(file, write))];
-}
-
-/** The same through the module's own functions, whatever their names: `save(room, [user | members(room)])`. */
-function updatesThroughClients(file: FileFacts, inner: Call): readonly LostUpdate[] {
-  const [store, fun] = inner.args;
-  const [writer, clause] = [functionClauseOf(file, inner), onlyClauseOf(fun)];
-  const [overwrite, other] = clause && writer?.clause.body === inner ? overwrittenBy(file, clause) : [];
-  if (!store || !writer || !overwrite || other || parameterOf(file, store) !== undefined) return [];
-  if (parameterOf(file, overwrite.value) === undefined) return [];
-  const argumentFor = (call: Call, e: Expr): Expr => call.args[parameterOf(file, e) ?? -1] ?? e;
-  return localCallsOf(file, writer.def).flatMap((call) => {
-    const [key, value] = [overwrite.key && argumentFor(call, overwrite.key), argumentFor(call, overwrite.value)];
-    const read = [...dependenciesOf(file, value)].find((e): e is Call => {
-      const [reader, second] = clausesCalledBy(file, e);
-      const get = reader?.body;
-      if (e.kind !== 'call' || second || get?.kind !== 'call' || `${get.module}.${get.name}` !== 'Agent.get') return false;
-      const isSameKey = key ? e.args.length === 1 && sameOrAbsent(file, e.args[0], key) : e.args.length === 0;
-      return isSameKey && sameOrAbsent(file, get.args[0], store) && changesValue(file, value, e);
-    });
-    return read ? { read: { call: read, store, key }, write: { call, store, key, value } } : [];
-  });
-}
-
-function directUpdates(file: FileFacts, writes: readonly Call[]): readonly LostUpdate[] {
-  return writes.flatMap((call) => {
-    const [store, fun] = call.args;
+  const [gets, writes] = [['Agent.get'], ['Agent.update', 'Agent.cast']].map((names) =>
+    callsTo(file, names).flatMap((call) => sitesOf(file, call)),
+  );
+  const reads = new Map<Expr, Site>(gets?.map((site) => [site.call, site]));
+  return collect(writes ?? [], ({ operation, call, given }) => {
+    const [store, fun] = operation.args.map(given);
     const clause = onlyClauseOf(fun);
     if (!store || isStartedHere(file, store)) return [];
-    for (const { key, value } of clause ? overwrittenBy(file, clause) : putByName(call)) {
+    for (const overwrite of clause ? overwrittenBy(file, clause) : putByName(operation)) {
+      const [key, value] = [overwrite.key && given(overwrite.key), given(overwrite.value)];
       const inputs = [...dependenciesOf(file, value)];
-      const read = inputs.find(
-        (e): e is Call =>
-          e.kind === 'call' &&
-          `${e.module}.${e.name}` === 'Agent.get' &&
-          sameOrAbsent(file, e.args[0], store) &&
-          changesValue(file, value, e) &&
-          (!key || inputs.some((input) => selects(file, input, key))),
-      );
-      if (read) return { read: { call: read, store, key }, write: { call, store, key, value } };
+      const isRead = (read: Site): boolean =>
+        precedes(file, read.call, call) &&
+        sameOrAbsent(file, read.operation.args.map(read.given)[0], store) &&
+        changesValue(file, value, read.call) &&
+        (!key || [...inputs, ...descendants(read.operation)].some((input) => selects(file, input, key, read)));
+      const read = inputs.flatMap((e) => reads.get(e) ?? []).find(isRead);
+      if (read) return { read: { call: read.call, store, key }, write: { call, store, key, value } };
     }
     return [];
   });
@@ -88,17 +66,20 @@ function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
 }
 
 /** Whether the expression takes this key out of a map. */
-function selects(file: FileFacts, e: Expr, key: Expr): boolean {
+function selects(file: FileFacts, e: Expr, key: Expr, { given }: Site): boolean {
   const name = key.kind === 'atom' ? key.value : key.kind === 'field' ? key.name : undefined;
+  const isKey = (other: Expr | undefined) => other && sameValue(file, given((other.kind === 'list' && other.items.at(-1)) || other), key);
   if (e.kind === 'field') return e.name === name;
-  if (e.kind === 'list') return sameOrAbsent(file, e.items[0], key);
-  if (e.kind === 'access') return sameValue(file, e.key, key);
-  if (e.kind === 'call') return /^(?:get|fetch!?|get_in)$/.test(e.name) && e.args[1] !== undefined && isKeyIn(file, e.args[1], key);
-  return pathOf(file, e).some((step) => step.step === 'key' && step.key === name);
+  const asked =
+    e.kind === 'list'
+      ? e.items[0]
+      : e.kind === 'access'
+        ? e.key
+        : /\.(?:get|fetch!?|get_in)$/.test(calledName(e))
+          ? children(e)[1]
+          : undefined;
+  return isKey(asked) ?? pathOf(file, e).some((step) => step.step === 'key' && step.key === name);
 }
-
-const isKeyIn = (file: FileFacts, path: Expr, key: Expr): boolean =>
-  sameValue(file, (path.kind === 'list' && path.items.at(-1)) || path, key);
 
 /** An agent that the function itself has started. */
 const isStartedHere = (file: FileFacts, agent: Expr): boolean =>

@@ -4,6 +4,7 @@ import type { Call } from '../../elixir/ir';
 import { clusterStores, modulesThat, splitName } from '../../libraries/functions';
 import { isOfMnesia } from '../../libraries/mnesia';
 import { type CallSite, calleesOf, depth, libraryOf, searchFor, stepAt } from '../calls/call-graph';
+import { hasEffect } from '../calls/external-effects';
 import { lastPart } from '../sources/project-sources';
 import { type Code, onceInCode } from '../summaries/project-code';
 import type { Step } from '../summaries/summary';
@@ -85,3 +86,9 @@ export function isPureCall(code: Code, { module, name, args }: Call): boolean {
   if (module === undefined || module === 'Process' || module === 'IO') return false;
   return module === 'Money' || backingOf(code, { calls: `${module}.${name}`, arity: args.length }).size === 0;
 }
+
+/** Calls whose effect stays when the sides of a partition meet: on a database, another service or the machine. */
+export const lastingEffects = searchFor(
+  /./,
+  (_, step) => hasEffect(step) || /^(?:File\.(?:write|rm|rename|cp)|System\.(?:cmd|shell))/.test(step.calls),
+);

@@ -5,8 +5,8 @@ import { atomOrTagOf, type Call, type Expr } from '../../elixir/ir';
 import { libraryFunctionOf, libraryModuleOf, servers } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import { plain } from '../summaries/summary';
-import { parameterOf } from '../values/bindings';
 import { clausesCalledBy, definitionOf } from '../values/data-flow';
+import { siteOf } from './helper-calls';
 
 export interface Operation {
   readonly call: Call;
@@ -56,15 +56,13 @@ export function operationsOf(file: FileFacts, call: Call): readonly Operation[] 
   const body = other ? undefined : clause?.body;
   const inner = body?.kind === 'binary' && body.operator === '||' ? body.left : body;
   const wrapped = inner?.kind === 'call' ? operationOf(file, inner) : undefined;
-  const given = (e: Expr): Expr => call.args[parameterOf(file, e) ?? -1] ?? e;
-  const unwrapped = wrapped && {
-    ...wrapped,
-    call,
-    target: wrapped.target && given(wrapped.target),
-    args: wrapped.args.map(given),
-    isWrapped: true as const,
-  };
-  return [operationOf(file, call), unwrapped].filter((operation) => operation !== undefined);
+  const own = operationOf(file, call) ?? [];
+  if (!wrapped) return [own].flat();
+  const { given } = siteOf(file, wrapped.call, call);
+  return [
+    own,
+    { ...wrapped, call, target: wrapped.target && given(wrapped.target), args: wrapped.args.map(given), isWrapped: true as const },
+  ].flat();
 }
 
 function operationOf(file: FileFacts, call: Call): Operation | undefined {

@@ -13,7 +13,7 @@ export const conditionsOf = (file: FileFacts, e: Expr): readonly Part[] =>
 
 const upTo = (clauses: readonly Clause[], own: Expr) => clauses.slice(0, clauses.indexOf(own as Clause) + 1);
 
-function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
+export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
   switch (above.kind) {
     case 'if':
       return below === above.condition ? [] : [above.condition];

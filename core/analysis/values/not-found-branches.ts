@@ -36,7 +36,9 @@ function branchesFor(file: FileFacts, answer: Expr, { absent }: Lookup): readonl
     case 'unary':
       return isFalsy && /^(?:not|!)$/.test(parent.operator) ? branchesOfTest(file, parent, '==') : [];
     case 'call':
-      return parent.name === 'is_nil' && absent === 'nil' ? branchesOfTest(file, parent, '==') : [];
+      return (absent === 'empty' ? parent.name === 'empty?' : parent.name === 'is_nil' && absent === 'nil')
+        ? branchesOfTest(file, parent, '==')
+        : [];
     default:
       return [];
   }

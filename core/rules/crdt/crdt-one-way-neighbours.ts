@@ -2,7 +2,7 @@ import { type FileFacts, groupBy, textOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { localReplica, type Neighbours, neighboursIn } from './analysis/neighbours';
-import { addMirrors, mirrorSuggestions } from './edits/neighbours';
+import { mirrorEdits } from './edits/neighbours';
 
 export default {
   id: 'crdt-one-way-neighbours',
@@ -20,12 +20,11 @@ export default {
     for (const set of all) {
       const missing = missingMirrors(file, received, set);
       if (missing.length === 0) continue;
-      const fix = addMirrors(file, byReplica, set, missing);
       const [from, to] = [textOf(file, set.crdt.range), missing.map((e) => `\`${textOf(file, e.range)}\``).join(' and ')];
       yield {
         range: set.call.callee,
         message: `One-way DeltaCrdt sync: \`${from}\` never receives writes made to ${to}. Set the neighbours of ${to} too.`,
-        ...(fix ? { fix } : { suggestions: () => mirrorSuggestions(file, byReplica, set, missing) }),
+        ...mirrorEdits(file, byReplica, set, missing),
       };
     }
   },

@@ -1,5 +1,5 @@
-import { type CallSite, callSiteOf, callSitesIn, placeOf, searchFor, stepAt } from '../../analysis/calls/call-graph';
-import { hasEffect } from '../../analysis/calls/external-effects';
+import { type CallSite, callSiteOf, callSitesIn, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { lastingEffects } from '../../analysis/stores/backing';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, precedes } from '../../analysis/values/data-flow';
 import { hasRealRequester } from '../../analysis/values/lock-arguments';
@@ -19,8 +19,8 @@ export default {
     const code = codeAround(file, project);
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       if (!hasRealRequester(file, call) || !asksAllVisible(file, call)) continue;
-      const at = findUnderLock(file, call, (site) => effects(code, site, 1));
-      const effect = at && effects(code, at, 1);
+      const at = findUnderLock(file, call, (site) => lastingEffects(code, site, 1));
+      const effect = at && lastingEffects(code, at, 1);
       if (!effect) continue;
       yield {
         range: call.callee,
@@ -30,9 +30,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-const onMachine = /^(?:File\.(?:write|rm|rename|cp)!?|System\.(?:cmd|shell))$/;
-const effects = searchFor(/./, (_, step) => hasEffect(step) || onMachine.test(step.calls));
 
 /** No nodes are given, or those that are visible. */
 function asksAllVisible(file: FileFacts, call: Call): boolean {

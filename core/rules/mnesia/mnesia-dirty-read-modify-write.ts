@@ -7,7 +7,6 @@ import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isAlone, rowUpdates } from './analysis/mnesia';
 import { claims } from './analysis/mnesia-claims';
-import { helperUpdates } from './analysis/mnesia-helper-updates';
 import { transactionSuggestions } from './edits/mnesia-transaction';
 
 export default {
@@ -21,11 +20,11 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const updates = [...rowUpdates(file), ...helperUpdates(file)];
+    const updates = rowUpdates(file);
     const claimed = claims(code, file).filter(({ read }) => !updates.some((update) => update.read === read));
     for (const update of [...updates, ...claimed]) {
       const { read, write, kind } = update;
-      const lost = update.isClaim ? { stake: { kind: 'ownership' } as const } : { value: write.args[write.args.length === 1 ? 0 : 1] };
+      const lost = update.isClaim ? { stake: { kind: 'ownership' } as const } : { value: update.record };
       const race = { read, write, isDirty: true, ...lost };
       yield ranked(file, project, race, {
         range: write.range,

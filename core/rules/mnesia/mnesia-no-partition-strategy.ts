@@ -1,3 +1,4 @@
+import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
@@ -49,7 +50,7 @@ interface Replicated {
 
 /** The first replicated table of the project, where it is in this file. */
 function firstReplicated(file: FileFacts, { code }: ProjectFacts): Replicated | undefined {
-  const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && !isTest(path));
+  const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && roleOf(path) === 'production');
   const earlier = others.filter(({ path }) => path < file.path);
   const [own] = replicationIn(file);
   if (own.created) return earlier.some(({ created }) => created) ? undefined : own.created;
@@ -76,8 +77,4 @@ function replicatedTable(file: FileFacts): Replicated | undefined {
 function addedCopy(file: FileFacts): Replicated | undefined {
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find(({ args: [table] }) => !isAtom(table, 'schema'));
   return call && { range: call.callee, kept: false };
-}
-
-function isTest(path: string): boolean {
-  return /(?:^|\/)(?:test|bench|priv)\//.test(path);
 }

@@ -2,12 +2,13 @@ import { mayBeCallback } from '../../analysis/processes/entry-points';
 import { ownProcessOf, ranked } from '../../analysis/ranking';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Rule } from '../../lint/rule';
+import { makesLineTooLong } from '../../lint/edits/basic';
+import { wholeLines } from '../../lint/edits/lists';
+import type { Fix, Rule } from '../../lint/rule';
 import { claimsIn } from './analysis/ets-claims';
 import { conditionalInserts, harmOf } from './analysis/ets-conditional-inserts';
 import { hasTableOption, isWritableByMany } from './analysis/stores';
-import { firstInsertSuggestions } from './edits/ets';
-import { insertFirst } from './edits/insert-new';
+import { firstInsertSuggestions, insertFirst } from './edits/insert-new';
 
 const harms = {
   'started twice': 'both start the same work',
@@ -43,7 +44,9 @@ export default {
         silencedBy: ownProcessOf(file, insert),
         message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : ' and check its result'}.`,
         related: [{ message: 'The key is checked here.', range: asked.range }],
-        ...(fix ? { fix } : { suggestions: () => firstInsertSuggestions(codeAround(file, project), file, found) }),
+        ...(fix && isLaidOut(file, fix)
+          ? { fix }
+          : { suggestions: () => (fix ? [fix] : firstInsertSuggestions(codeAround(file, project), file, found)) }),
       });
     }
     for (const { asked, write, table } of claimsIn(codeAround(file, project), file)) {
@@ -66,3 +69,7 @@ function makesPublicTables(file: FileFacts): boolean {
   const created = callsTo(file, [':ets.new/2']);
   return created.length > 0 && created.every((call) => hasTableOption(file, call, 'public'));
 }
+
+/** A fix is applied as it is, without the layout of a suggestion. */
+const isLaidOut = ({ text }: FileFacts, { edits }: Fix): boolean =>
+  edits.every(({ range }) => wholeLines(text, range) && text.endsWith('end', range.end)) && !makesLineTooLong(text, edits);

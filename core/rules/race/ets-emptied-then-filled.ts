@@ -25,8 +25,7 @@ export default {
     const seen = new Map<FunctionClause, Set<string | Call>>();
     for (const clear of callsTo(file, [':ets.delete_all_objects/1'])) {
       const clause = functionClauseOf(file, clear);
-      // A test double may stand in `lib`.
-      if (!clause || told.has(clause) || clause.def.module.name.endsWith('Test')) continue;
+      if (!clause || told.has(clause)) continue;
       // What is not filled after the first time is not filled after the second.
       const before = seen.get(clause) ?? new Set();
       const tables = tablesOf(file, clear).filter((table) => !before.has(table));
@@ -40,10 +39,11 @@ export default {
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
       const between = callsIn(file, clause).filter(({ range }) => clear.range.start < range.start && range.start < end);
+      const isSlow = project && between.some((call) => findIn(waits, project.code, file, call));
       yield {
         range: clear.range,
-        // From memory the rows are back in microseconds.
-        ...(!(project && between.some((call) => findIn(waits, project.code, file, call))) && { severity: 'info' as const }),
+        // From memory the rows are back in microseconds. A test double may stand in `lib`.
+        ...((!isSlow || clause.def.module.name.endsWith('Test')) && { severity: 'info' as const }),
         message:
           'Non-atomic ETS refresh: readers see missing rows between this delete and the last insert. Insert the new rows first, then delete the stale ones.',
         suggestions: () => refillSuggestions(file, clear, fill),
@@ -56,20 +56,9 @@ export default {
   },
 } satisfies Rule;
 
-const reads = [
-  'lookup',
-  'lookup_element',
-  'member',
-  'select',
-  'select_count',
-  'match',
-  'match_object',
-  'tab2list',
-  'foldl',
-  'first',
-  'last',
-].map((name) => `:ets.${name}`);
-
+const reads = 'lookup lookup_element member select select_count match match_object tab2list foldl first last'
+  .split(' ')
+  .map((name) => `:ets.${name}`);
 const inserts = [':ets.insert/2', ':ets.insert_new/2'];
 
 /** Calls that take long: another system or the database is asked for the new rows. */

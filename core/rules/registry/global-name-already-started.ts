@@ -1,6 +1,6 @@
 import { described } from '../../analysis/summaries/descriptions';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { atomsIn, type FileFacts, moduleOf } from '../../elixir/facts';
+import { atomsIn, type FileFacts } from '../../elixir/facts';
 import { isGuarded, registries, wordsFor } from '../../libraries/functions';
 import { singletonWrapper } from '../../libraries/highlander';
 import { placedIn, suggest } from '../../lint/edits/code';
@@ -158,7 +158,6 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const edits = standby?.edits.map((edit) => placedIn(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
-      cause: `children of ${moduleOf(file, e)?.name}`,
       severity: weightOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggest(standby.title, ...edits) : []),
       message:

@@ -5,12 +5,12 @@ import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
+import { addOption, removeItem } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
 import { startSiteOf, startsIn } from '../../project/sites';
 import { nearest } from '../../text/nearest';
 import type { Range } from '../../text/positions';
-import { addOption, removeOption } from './edits/options';
 
 export default {
   id: 'horde-invalid-option',
@@ -46,7 +46,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       yield {
         range: start.at,
         message: `Missing required option: Horde raises at startup without \`${known[0]}\`. Add it to the options.`,
-        suggestions: () => suggest(`Add ${required}`, addOption(file, start, required)),
+        suggestions: () => suggest(`Add ${required}`, addOption(file, start.options, required)),
       };
     for (const [name, { range }] of Object.entries(given)) {
       const unread = known.includes(name) ? undefined : adviceFor(name, known);
@@ -76,7 +76,7 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 
 /** `shutdown` and `restart` say something that belongs elsewhere, so they are not removed. */
 function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
-  if (name in ignoredOptions) return name === 'partitions' ? suggest('Remove partitions', removeOption(file, range)) : [];
+  if (name in ignoredOptions) return name === 'partitions' ? suggest('Remove partitions', removeItem(file.text, range)) : [];
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
   return meant ? suggest(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }

@@ -2,11 +2,11 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { quorumStrategy } from '../../libraries/horde';
 import { suggest } from '../../lint/edits/code';
+import { addOption } from '../../lint/edits/lists';
 import type { Related, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type Around, gatherAround, type StartSite, siteOf, startsIn, startsOf } from '../../project/sites';
 import { placeOfClusterName } from '../../project/usage/cluster-names';
-import { addOption } from './edits/options';
 
 export default {
   id: 'horde-members-missing',
@@ -46,7 +46,7 @@ function autoMembers(file: FileFacts, { what, given, range, callback }: StartSit
   // A child that every node starts under one name would keep the second node from booting.
   if (what === 'Horde.Registry' && [...project.children.keys()].some((child) => placeOfClusterName(file, project.code, child))) return [];
   const start = startsIn(file).find(({ at }) => at.start === range.start);
-  return suggest('Add members: :auto', start && addOption(file, start, 'members: :auto'));
+  return suggest('Add members: :auto', start && addOption(file, start.options, 'members: :auto'));
 }
 
 const alone = {

@@ -1,11 +1,12 @@
-import { definitionOf, ingredientsOf } from '../../analysis/values/data-flow';
+import { ingredientsOf } from '../../analysis/values/data-flow';
 import { constantOf, evaluate, numberOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { listOf } from '../../analysis/values/evaluation/value';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { arrowValuesOf, type Expr, isAlias, isEnumeration, tupleItems } from '../../elixir/ir';
 import { singletonWrapper } from '../../libraries/highlander';
-import { appendItem, replace } from '../../lint/edits/basic';
+import { replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
+import { addOption } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 
 const defaultRestarts = 3;
@@ -30,7 +31,7 @@ export default {
       const singletons = ingredientsOf(file, children).filter((e) => isAlias(tupleItems(e, 2)[0], singletonWrapper.module));
       const count = singletons.reduce((sum, child) => sum + copiesOf(file, child), 0);
       if (count <= allowed) continue;
-      const [list, raised] = [given && definitionOf(file, given), String(count + defaultRestarts)];
+      const raised = String(count + defaultRestarts);
       yield {
         range: call.callee,
         message: `Restart limit too low: a node that joins can lose all ${count} singletons at once, and this supervisor exits after ${allowed} restarts. Raise \`max_restarts\`.`,
@@ -38,7 +39,7 @@ export default {
         suggestions: () =>
           suggest(
             'Allow a restart for each singleton',
-            limit ? replace(limit.range, raised) : list?.kind === 'list' ? appendItem(file, list, `max_restarts: ${raised}`) : undefined,
+            limit ? replace(limit.range, raised) : addOption(file, given, `max_restarts: ${raised}`),
           ),
       };
     }

@@ -8,7 +8,8 @@ import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/e
 import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { wholeLines } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
-import type { Fix, Suggestion } from '../../../lint/rule';
+import { insertBefore } from '../../../lint/edits/statements';
+import type { Finding, Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { localReplica, type Neighbours } from '../analysis/neighbours';
 
@@ -52,43 +53,26 @@ function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[
 
 type ByReplica = ReadonlyMap<string | undefined, readonly Neighbours[]>;
 
-export function addMirrors(file: FileFacts, byReplica: ByReplica, { call, crdt }: Neighbours, missing: readonly Expr[]): Fix | undefined {
-  const self = textOf(file, crdt.range);
-  const edits: TextEdit[] = [];
-  const lines: string[] = [];
-  for (const other of missing) {
-    const theirs = byReplica.get(localReplica(file, other))?.[0];
-    const last = theirs?.neighbours?.items.at(-1);
-    if (theirs && functionClauseOf(file, theirs.call) !== functionClauseOf(file, call)) return undefined;
-    if (last) edits.push(insertAt(last.range.end, `, ${self}`));
-    else if (theirs) return undefined;
-    else lines.push(`${textOf(file, call.callee)}(${textOf(file, other.range)}, [${self}])`);
-  }
-  if (lines.length > 0) {
-    if (parentOf(file, call)?.kind !== 'block' || call.piped || !wholeLines(file.text, call.range)) return undefined;
-    edits.push(insertLinesAfter(file, call.range.end, lines, indentationAt(file.text, call.range.start)));
-  }
-  return { title: 'Set the neighbours of both', edits };
-}
-
-/** Where the fix does not reach: an empty list, a list in another function, and a call that is not alone on its lines. */
-export function mirrorSuggestions(
+/** A suggestion only for an empty list, a list in another function, and a call that is not alone on its lines. */
+export function mirrorEdits(
   file: FileFacts,
   byReplica: ByReplica,
   { call, crdt }: Neighbours,
   missing: readonly Expr[],
-): readonly Suggestion[] {
-  const self = codeOf(file, crdt.range);
-  const edits: TextEdit[] = [];
-  const lines: string[] = [];
+): Pick<Finding, 'fix' | 'suggestions'> {
+  const [self, edits, lines] = [codeOf(file, crdt.range), [] as TextEdit[], [] as string[]];
+  let isFix = true;
   for (const other of missing) {
     const theirs = byReplica.get(localReplica(file, other))?.[0];
-    const isInScope = crdt.kind !== 'variable' || !theirs || functionClauseOf(file, theirs.call) === functionClauseOf(file, call);
-    if (!isInScope) return [];
+    const isNear = !theirs || functionClauseOf(file, theirs.call) === functionClauseOf(file, call);
+    if (!isNear && crdt.kind === 'variable') return {};
+    isFix &&= isNear && (!theirs || theirs.neighbours?.items[0] !== undefined);
     if (theirs?.neighbours) edits.push(appendItem(file, theirs.neighbours, self) ?? replace(theirs.neighbours.range, `[${self}]`));
     else lines.push(`${textOf(file, call.callee)}(${codeOf(file, other.range)}, [${self}])`);
   }
-  const { range } = statementOf(file, call);
-  if (lines.length > 0) edits.push(replaceCode(file, range, [...lines, codeOf(file, range)].join('\n')));
-  return [{ title: 'Set the neighbours of both', edits }];
+  const isAlone = parentOf(file, call)?.kind === 'block' && !call.piped && wholeLines(file.text, call.range) !== undefined;
+  const margin = indentationAt(file.text, call.range.start);
+  if (lines[0]) edits.push(isAlone ? insertLinesAfter(file, call.range.end, lines, margin) : insertBefore(file, call, lines.join('\n')));
+  const fix = { title: 'Set the neighbours of both', edits };
+  return isFix && (isAlone || !lines[0]) ? { fix } : { suggestions: () => [fix] };
 }

@@ -1,78 +1,34 @@
 /** Claims: a row is written because a dirty read found it missing or free, and whoever finds it taken is refused. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
+import type { Site } from '../../../analysis/stores/helper-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { boundTo, parameterBehind } from '../../../analysis/values/bindings';
+import { boundTo } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { branchesOf, definitionOf, dependenciesOf, dependsOn, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { branchesOf, dependenciesOf, dependsOn, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { clauseMatches } from '../../../analysis/values/pattern-matching';
 import { isResultUsed } from '../../../analysis/values/result-branches';
-import {
-  callsIn,
-  callsTo,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  groupBy,
-  onceFor,
-  stepsUpFrom,
-} from '../../../elixir/facts';
+import { collect, type FileFacts, functionClauseOf, stepsUpFrom } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Clause, calledName, callsBelow, type Expr, isEmptyList, tupleItems } from '../../../elixir/ir';
-import { dirtyActivityAround, type RowUpdate, readsAgain, rowReads, sameTerm, transactionAround } from './mnesia';
-
-/** An operation of Mnesia, and the call that runs it: itself, or one of the function that it stands in. */
-interface Site {
-  readonly operation: Call;
-  readonly call: Call;
-}
+import { isDirty, type RowUpdate, rowReads, rowWrites, sameTerm, transactionAround, updateOf } from './mnesia';
 
 export function claims(code: Code, file: FileFacts): readonly RowUpdate[] {
-  const isDirty = (call: Call): boolean => call.name.startsWith('dirty_') || dirtyActivityAround(file, call) !== undefined;
-  const reads = rowReads(file)
-    .filter(({ call }) => isDirty(call))
-    .flatMap((read) => sitesOf(file, read.call).map((site) => ({ ...read, ...site })));
-  const readsOf = groupBy(reads, ({ call }): Expr => call);
-  const writes = reads.length > 0 ? callsTo(file, [':mnesia.dirty_write', ':mnesia.write']) : [];
-  return writes.flatMap((operation) =>
-    sitesOf(file, operation).flatMap((write): readonly RowUpdate[] => {
-      const record = operation.args[operation.args.length === 1 ? 0 : 1];
-      const row = record && definitionOf(file, given(file, write, record));
-      const transaction = isDirty(operation) ? undefined : transactionAround(file, operation);
-      if (!row || (!isDirty(operation) && (!transaction || readsAgain(file, transaction)))) return [];
-      const conditions = conditionsOf(file, write.call).flatMap(([condition]) => [...dependenciesOf(file, condition)]);
-      const tested = conditions.flatMap((e) => readsOf.get(e) ?? []);
-      const read = tested.find((each) => {
-        const [table, key] = [each.table, each.key ?? each.operation.args[1]].map((e) => e && given(file, each, e));
-        const items = tupleItems(row).map((item) => given(file, write, item));
-        const holders = items.length === 0 ? [...dependenciesOf(file, row)] : each.key ? items.slice(1, 2) : items;
-        const isSameRow =
-          table && key && (!items[0] || sameTerm(file, items[0], table)) && holders.some((item) => sameTerm(file, item, key));
-        return isSameRow && each.call !== write.call && precedes(file, each.call, write.call) && isClaim(code, file, each, write, items);
-      });
-      if (!read) return [];
-      const helped = [read, write].flatMap((site) => (site.call === site.operation ? [] : site.operation));
-      const kind = transaction ? 'outside' : 'dirty';
-      return [
-        { read: read.call, write: write.call, kind, isClaim: true, table: read.table, sets: undefined, ...(helped[0] && { helped }) },
-      ];
-    }),
-  );
-}
-
-/** A helper has one clause, and one such operation. */
-function sitesOf(file: FileFacts, operation: Call): readonly Site[] {
-  const own = functionClauseOf(file, operation);
-  const isHelper = own?.def.clauses.length === 1 && callsByName(own, file).get(calledName(operation))?.length === 1;
-  return [operation, ...(isHelper ? localCallsOf(file, own.def) : [])].map((call) => ({ operation, call }));
-}
-
-const callsByName = onceFor((clause: FunctionClause, file: FileFacts) => groupBy(callsIn(file, clause), calledName));
-
-/** What the caller passes for an expression of the helper. */
-function given(file: FileFacts, { operation, call }: Site, e: Expr): Expr {
-  const parameter = call === operation ? undefined : parameterBehind(file, e);
-  return (parameter?.clause === functionClauseOf(file, operation) && parameter && call.args[parameter.index]) || e;
+  const reads = rowReads(file);
+  return collect(reads.size > 0 ? rowWrites(file) : [], (write) => {
+    const { items, record, call } = write;
+    if (!write.transaction && !isDirty(file, write.operation)) return [];
+    const tested = conditionsOf(file, call).flatMap(([condition]) =>
+      [...dependenciesOf(file, condition)].flatMap((e) => reads.get(e) ?? []),
+    );
+    const read = tested.find((each) => {
+      const [table, key] = [each.table, each.key ?? each.operation.args.map(each.given)[1]];
+      const holders = items.length === 0 ? [...dependenciesOf(file, record)] : each.key ? items.slice(1, 2) : items;
+      const isSameRow = table && key && (!items[0] || sameTerm(file, items[0], table)) && holders.some((item) => sameTerm(file, item, key));
+      return isSameRow && isDirty(file, each.operation) && precedes(file, each.call, call) && isClaim(code, file, each, write, items);
+    });
+    return read ? { ...updateOf(read, write), isClaim: true as const } : [];
+  });
 }
 
 function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: readonly Expr[]): boolean {

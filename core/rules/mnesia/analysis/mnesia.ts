@@ -1,13 +1,15 @@
+import { type Site, sitesOf } from '../../../analysis/stores/helper-calls';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { definitionOf, dependenciesOf, dependsOn, precedes, sameValue } from '../../../analysis/values/data-flow';
+import { boundTo } from '../../../analysis/values/bindings';
+import { definitionOf, dependsOn, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isExempt } from '../../../analysis/values/lock-arguments';
-import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
+import { ancestorsOf, callsTo, collect, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
+import { type Call, calledName, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, healers, tableCreations } from '../../../libraries/mnesia';
 import type { ProjectFacts } from '../../../project/project';
-import { type Columns, columnsSet, isColumn, undoesNothing } from './columns';
+import { columnsSet, isColumn } from './columns';
 
 export interface MnesiaTable {
   /** `:mnesia.create_table/2`, `Memento.Table.create/2`. */
@@ -66,89 +68,101 @@ export interface RowUpdate {
   /** The row is not computed from the one that was read: it is written because that was missing or free. */
   readonly isClaim?: true;
   readonly table: Expr | undefined;
-  readonly sets: Columns | undefined;
+  readonly record: Expr;
+  /** The columns that it sets to values of its own, where it copies all others. */
+  readonly sets?: readonly number[] | undefined;
   /** Where `read` or `write` calls a helper: the operations of Mnesia in it. */
-  readonly helped?: readonly Call[];
+  readonly helped: readonly Call[];
 }
 
-interface RowRead {
-  readonly call: Call;
+export interface RowRead extends Site {
   readonly table: Expr | undefined;
   /** Absent where rows are looked up by something else. */
   readonly key: Expr | undefined;
 }
 
+interface RowWrite extends Site {
+  readonly record: Expr;
+  /** Of a record that is written as a tuple. */
+  readonly items: readonly Expr[];
+  /** Around the operation, unless that is dirty: a dirty write is one even in a transaction. */
+  readonly transaction: Call | undefined;
+}
+
+const readsByKey = ['dirty_read', 'read', 'wread'].map((name) => `:mnesia.${name}`);
+const readsByValue = [':mnesia.dirty_index_read/3', ':mnesia.dirty_match_object/2', ':mnesia.dirty_select/2'];
+
+/** By the call that runs them. */
+export const rowReads = onceFor((file: FileFacts): ReadonlyMap<Expr, RowRead> => {
+  const sites = callsTo(file, [...readsByKey, ...readsByValue]).flatMap((call) => sitesOf(file, call));
+  return new Map(
+    sites.map((site) => {
+      const args = site.operation.args.map(site.given);
+      const place = args.length === 1 && args[0] ? tupleItems(definitionOf(file, args[0])).map(site.given) : args;
+      return [
+        site.call,
+        { ...site, table: place[0] ?? args[0], key: readsByKey.includes(calledName(site.operation)) ? place[1] : undefined },
+      ];
+    }),
+  );
+});
+
+/** Those that are dirty, or in a transaction that does not read again. */
+export const rowWrites = (file: FileFacts): readonly RowWrite[] =>
+  callsTo(file, [':mnesia.dirty_write', ':mnesia.write']).flatMap((operation) => {
+    const written = operation.args[operation.args.length === 1 ? 0 : 1];
+    const transaction = isDirty(file, operation) ? undefined : transactionAround(file, operation);
+    if (!written || (transaction && readsAgain(file, transaction))) return [];
+    return sitesOf(file, operation).map((site) => {
+      const record = site.given(written);
+      return { ...site, record, items: tupleItems(definitionOf(file, record)).map(site.given), transaction };
+    });
+  });
+
+export const isDirty = (file: FileFacts, call: Call): boolean =>
+  call.name.startsWith('dirty_') || dirtyActivityAround(file, call) !== undefined;
+
+export const updateOf = (read: RowRead, write: RowWrite): RowUpdate => ({
+  read: read.call,
+  write: write.call,
+  record: write.record,
+  kind: write.transaction ? 'outside' : 'dirty',
+  table: read.table,
+  helped: [read, write].flatMap(({ call, operation }) => (call === operation ? [] : operation)),
+});
+
 /** Updates of rows that can get lost, in the order of their writes. */
 export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
   const reads = rowReads(file);
-  if (reads.length === 0) return [];
-  const readsOf = groupBy(reads, (read) => functionClauseOf(file, read.call));
-  const writes = callsTo(file, [':mnesia.dirty_write/1', ':mnesia.dirty_write/2', ':mnesia.write/1', ':mnesia.write/3']);
-  return writes.flatMap((write): RowUpdate[] => {
-    const record = write.args.length === 1 ? write.args[0] : write.args[1];
-    const clause = functionClauseOf(file, write);
-    const transaction = transactionAround(file, write);
-    if (!record || !clause) return [];
-    const inputs = dependenciesOf(file, definitionOf(file, record));
-    for (const read of readsOf.get(clause) ?? []) {
-      if (!inputs.has(read.call) || !precedes(file, read.call, write)) continue;
-      if (!changedValue(file, read, write, record)) continue;
-      // A dirty write is one even in a transaction.
-      const inTransaction = transaction !== undefined && !write.name.startsWith('dirty_');
-      if (inTransaction && (transaction === transactionAround(file, read.call) || readsAgain(file, transaction))) continue;
-      if (!inTransaction && !read.call.name.startsWith('dirty_') && !dirtyActivityAround(file, read.call)) continue;
-      const sets = columnsSet(file, record, read.call, 2);
-      const kind = inTransaction ? 'outside' : 'dirty';
-      return [{ read: read.call, write, kind, table: read.table, sets }];
-    }
-    return [];
+  return collect(reads.size > 0 ? rowWrites(file) : [], (write) => {
+    const { record, items, transaction } = write;
+    const isUnguarded = ({ call, operation }: RowRead): boolean =>
+      transaction && call === operation ? transaction !== transactionAround(file, call) : isDirty(file, operation);
+    const inputs = [...reachedFrom([record, ...items], (e) => inputsOf(file, e))].flatMap((e) => reads.get(e) ?? []);
+    const read = inputs.find((each) => precedes(file, each.call, write.call) && isUnguarded(each) && changesRow(file, each, write));
+    return read ? { ...updateOf(read, write), sets: read.call === read.operation ? columnsSet(file, record, read.call) : undefined } : [];
   });
 }
 
-/** Whether nothing that the other updates of the same table do is undone by this one. */
+/** Whether nothing that the other updates of the same table do is undone by this one: it sets values of its own, and they set no column that it copies. */
 export function isAlone(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
-  if (sets === undefined) return false;
-  const undone = updates.filter((other) => other.write !== write && !undoesNothing(sets, [other.sets]));
-  return !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
+  const undone = updates.filter((other) => other.write !== write && !other.sets?.every((column) => sets?.includes(column)));
+  return sets !== undefined && !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
 
-export function rowReads(file: FileFacts): readonly RowRead[] {
-  const byKey = callsTo(file, [
-    ':mnesia.dirty_read/2',
-    ':mnesia.read/2',
-    ':mnesia.read/3',
-    ':mnesia.wread/1',
-    ':mnesia.dirty_read/1',
-    ':mnesia.read/1',
-  ]);
-  const byValue = callsTo(file, [':mnesia.dirty_index_read/3', ':mnesia.dirty_match_object/2', ':mnesia.dirty_select/2']);
-  return [
-    ...byKey.map((call): RowRead => {
-      const place = call.args.length === 1 && call.args[0] ? definitionOf(file, call.args[0]) : undefined;
-      const [table, key] = place?.kind === 'tuple' ? place.items : call.args;
-      return { call, table, key: place && place.kind !== 'tuple' ? undefined : key };
-    }),
-    ...byValue.map((call): RowRead => ({ call, table: call.args[0], key: undefined })),
-  ];
-}
-
-/** What of the record is computed from the row that was read, where it is the same row. */
-function changedValue(file: FileFacts, read: RowRead, write: Call, record: Expr): Expr | undefined {
-  const value = definitionOf(file, record);
-  if (value.kind !== 'tuple') {
-    const sameTable = write.args.length === 1 || (read.table && write.args[0] && sameTerm(file, read.table, write.args[0]));
-    return sameTable && value !== read.call && isMadeFrom(file, value, read.call) ? value : undefined;
-  }
-  const [table, key, ...values] = value.items;
-  if (!table || !key || !read.table || !sameTerm(file, table, read.table)) return undefined;
+/** Whether the record is the row that was read, with something computed from that. */
+function changesRow(file: FileFacts, read: RowRead, { operation, record, items, given }: RowWrite): boolean {
+  const [table, key, ...values] = items;
+  const named = operation.args.length > 1 ? operation.args.map(given)[0] : table;
+  if (named && !(read.table && sameTerm(file, named, read.table))) return false;
+  if (isMadeFrom(file, boundTo(file, record) ?? record, read.call)) return true;
   // `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`
-  const isKeyOfRow = isColumn(file, key, 1) && dependsOn(file, key, read.call);
-  if (!(read.key && sameTerm(file, read.key, key)) && !isKeyOfRow) return undefined;
-  return values.map((v) => (dependsOn(file, v, read.call) ? definitionOf(file, v) : undefined)).find((v) => v !== undefined);
+  const isSameKey = key && ((read.key && sameTerm(file, read.key, key)) || (isColumn(file, key, 1) && dependsOn(file, key, read.call)));
+  return isSameKey === true && values.some((value) => dependsOn(file, value, read.call));
 }
 
 /** A call that is given the row, or a part of it: `put_elem(row, 2, value)`, `account(row, balance: 0)`. With another key it is another row. */
-export function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
+function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
   if (value.kind !== 'call' || value.args[0] === undefined || !dependsOn(file, value.args[0], read)) return false;
   for (let at: Expr = value; at.kind === 'call' && at.name === 'put_elem' && at.args[0]; at = definitionOf(file, at.args[0])) {
     const [, index] = at.args;
@@ -168,7 +182,7 @@ export const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
 export const dirtyActivityAround = (file: FileFacts, e: Expr): Call | undefined =>
   callsAround(file, e).find((call) => call.module === ':mnesia' && (isExempt(call) || dirtyActivities.includes(call.name)));
 
-export function readsAgain(file: FileFacts, transaction: Call): boolean {
+function readsAgain(file: FileFacts, transaction: Call): boolean {
   const clause = functionClauseOf(file, transaction);
   return clause !== undefined && readingTransactions(clause, file).has(transaction);
 }

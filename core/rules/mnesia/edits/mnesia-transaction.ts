@@ -1,15 +1,14 @@
 /** Puts the read and the write of a row into one transaction, with a write lock. */
 
-import { findIn, searchFor } from '../../../analysis/calls/call-graph';
-import { hasEffect } from '../../../analysis/calls/external-effects';
-import { isPureCall } from '../../../analysis/stores/backing';
+import { findIn } from '../../../analysis/calls/call-graph';
+import { isPureCall, lastingEffects } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { calledFunction, everyCallSeen, localCallsOf, precedes } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
-import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, soleStatementOf } from '../../../elixir/ir';
 import { clients, doesAny } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -25,12 +24,13 @@ import {
 } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
+import { sectionOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { dirtyActivityAround, type RowUpdate, transactionAround } from '../analysis/mnesia';
 
 export function transactionSuggestions(code: Code, file: FileFacts, update: RowUpdate): readonly Suggestion[] {
-  const inHelpers = (update.helped ?? []).map((call) => helperEdits(file, update, call));
+  const inHelpers = update.helped.map((call) => helperEdits(file, update, call));
   const all = inHelpers.flatMap((edits) => edits ?? []);
   const isInlined = ({ range }: TextEdit): boolean => contains(functionClauseOf(file, update.read)?.clause.range ?? range, range);
   const edits = inHelpers.includes(undefined) ? undefined : transactionEdits(code, file, update, all.filter(isInlined));
@@ -82,23 +82,11 @@ function transactionEdits(
     const edits = lockingEdits([activity], read);
     return edits && !activity.piped && !activity.applied ? [...edits, ...asTransaction(file, activity)] : undefined;
   }
-  const statements = activity ? undefined : statementsFrom(file, read, write);
+  const statements = activity ? undefined : sectionOf(file, [read, write])?.statements;
   if (!statements) return undefined;
   const wrapped = () => wrapInTransaction(code, file, statements, read, write, inlined);
   // A transaction in one branch becomes a nested one, which returns what it did before.
   return transaction ? (moveIntoTransaction(file, statements, read, transaction) ?? (isClaim && wrapped())) : wrapped();
-}
-
-/** The statements of one block from the one that holds the read to the one that holds the write. */
-function statementsFrom(file: FileFacts, read: Call, write: Call): readonly Expr[] | undefined {
-  for (const e of [read, ...ancestorsOf(file, read)]) {
-    if (e.kind === 'clause' || statementOf(file, e) !== e) continue;
-    const parent = parentOf(file, e);
-    const block = parent?.kind === 'block' ? parent.body : [e];
-    const last = block.findIndex(({ range }) => contains(range, write.range));
-    if (last >= 0) return block.slice(block.indexOf(e), last + 1);
-  }
-  return undefined;
 }
 
 const rangeOf = (file: FileFacts, statements: readonly Expr[]): Range => ({
@@ -118,7 +106,7 @@ function wrapInTransaction(
   const operations = [read, write, ...statements.flatMap(callsBelow).filter(({ module }) => module === ':mnesia')];
   const isEffect = (e: Expr): boolean => {
     if (e.kind !== 'call' || operations.includes(e)) return isUnsafeToRetry(e);
-    if (isUnsafeToRetry(e) || findIn(effectsBehind, code, file, e)) return !contains(e.range, write.range) || isUnsafeToRetry(e);
+    if (isUnsafeToRetry(e) || findIn(lastingEffects, code, file, e)) return !contains(e.range, write.range) || isUnsafeToRetry(e);
     const isInTail = !operations.some((each) => contains(e.range, each.range) || precedes(file, e, each));
     return isInTail && (e.name === 'raise' || !(isPureCall(code, e) || clockOf(e)));
   };
@@ -138,8 +126,6 @@ function wrapInTransaction(
       end)`;
   return [replaceCode(file, range, result ? `${transaction}\n\n${deferral.after(result, result)}` : transaction)];
 }
-
-const effectsBehind = searchFor(/./, (_, step) => hasEffect(step));
 
 function moveIntoTransaction(file: FileFacts, statements: readonly Expr[], read: Call, transaction: Call): readonly TextEdit[] | undefined {
   const [before, last] = [statements.slice(0, -1), statements.at(-1) as Expr];

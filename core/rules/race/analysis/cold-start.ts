@@ -14,8 +14,9 @@ import {
 import { acrossFiles, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
 import type { Code } from '../../../analysis/summaries/project-code';
 import type { Summary } from '../../../analysis/summaries/summary';
-import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
-import { arrowValuesOf, atomOrTagOf, type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { conditionsAt } from '../../../analysis/values/control-dependence';
+import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor, parentOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { environmentOf, environmentsAt } from '../../../project/environment';
 import { contains, type Range } from '../../../text/positions';
 
@@ -30,33 +31,13 @@ const readsTable = /^:ets\.(?:first|last|info|lookup|lookup_element|member|where
 const readsOtherState =
   /^(?::persistent_term\.get|:atomics\.\w+|:counters\.get|Agent\.get\w*|Process\.whereis|GenServer\.whereis|Registry\.(?:lookup|count\w*)|:global\.whereis_name|File\.exists\?)$/;
 
-/** Each branch of an expression, with the values that decide whether it runs. */
-function branchesOf(e: Expr): readonly (readonly [branch: Expr | undefined, tested: readonly Expr[]])[] {
-  switch (e.kind) {
-    case 'if':
-      return [e.consequent, e.alternative].map((branch) => [branch, [e.condition]]);
-    case 'case':
-      return e.clauses.length > 1 ? e.clauses.map((clause) => [clause, [e.subject]]) : [];
-    case 'cond': {
-      const conditions = e.clauses.slice(0, maxTests).flatMap(({ patterns }) => patterns);
-      return e.clauses.map(({ body }, at) => [body, conditions.slice(0, at + 1)]);
-    }
-    case 'with': {
-      const values = arrowValuesOf(e).slice(0, maxTests);
-      return [...e.steps, e.body, ...e.otherwise].map((part) => [part, values.filter(({ range }) => range.end <= part.range.start)]);
-    }
-    case 'binary':
-      return /^(?:&&|\|\||and|or)$/.test(e.operator) ? [[e.right, [e.left]]] : [];
-    default:
-      return [];
-  }
-}
-
 const maxTests = 20;
 
 const guardsIn = (file: FileFacts): readonly Guard[] =>
-  collect(file.exprs, branchesOf).flatMap(([branch, tested]) => {
-    if (!branch) return [];
+  collect(file.exprs, (branch) => {
+    const parent = parentOf(file, branch);
+    const tested = parent ? conditionsAt(parent, branch).slice(0, maxTests) : [];
+    if (tested.length === 0) return [];
     const environment = environmentOf(environmentsAt(file, branch));
     return { range: branch.range, tested: makeupOf(file, tested), skipsProduction: environment === 'dev' || environment === 'test' };
   });

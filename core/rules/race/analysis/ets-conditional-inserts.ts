@@ -1,20 +1,10 @@
 /** ETS: rows that are inserted because they were not there a moment ago. */
 
-import { definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
-import { callsTo, enclosing, type FileFacts, stepsUpFrom } from '../../../elixir/facts';
-import {
-  atomOrTagOf,
-  type Call,
-  type Clause,
-  calledName,
-  callsBelow,
-  descendants,
-  type Expr,
-  type If,
-  isAtom,
-  isEmptyList,
-  tupleItems,
-} from '../../../elixir/ir';
+import { sameOrAbsent } from '../../../analysis/stores/lost-updates';
+import { branchesOf, definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
+import { notFoundBranches } from '../../../analysis/values/not-found-branches';
+import { ancestorsOf, callsTo, collect, enclosing, type FileFacts } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, callsBelow, conditionOf, type Expr, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 
 /** A question for a row, and the insert in the branch for its absence. */
@@ -23,63 +13,26 @@ export interface ConditionalInsert {
   readonly insert: Call;
   readonly table: Expr;
   readonly key: Expr;
-  readonly branch: Branch;
+  /** The code that runs where the row is absent. */
+  readonly absent: Expr;
+  /** The `if` or `case` around it, and its other branch. */
+  readonly choice: Expr | undefined;
+  readonly present: Expr | undefined;
 }
-
-export type Branch =
-  | { readonly kind: 'if'; readonly at: If; readonly absent: Expr; readonly present: Expr | undefined }
-  | {
-      readonly kind: 'case';
-      readonly at: Expr;
-      readonly absent: Expr;
-      readonly present: Expr | undefined;
-      readonly clauses: readonly Clause[];
-    };
 
 /** Every insert under a branch that was taken because the row is not there. */
-export function conditionalInserts(file: FileFacts): readonly ConditionalInsert[] {
-  const inserts = callsTo(file, [':ets.insert/2']);
-  if (inserts.length === 0) return [];
-  return callsTo(file, [':ets.member/2', ':ets.lookup/2']).flatMap((asked): ConditionalInsert[] => {
+export const conditionalInserts = (file: FileFacts): readonly ConditionalInsert[] =>
+  collect(callsTo(file, [':ets.member/2', ':ets.lookup/2']), (asked) => {
     const [table, key] = asked.args;
-    const branch = branchOn(file, asked);
-    if (!table || !key || !branch) return [];
-    const within = new Set([...descendants(branch.absent)].map((e) => e.id));
-    const runsInBranch = (call: Call): boolean => within.has(call.id) && !within.has(enclosing(file, call, 'fn')?.id ?? -1);
-    const insert = inserts.find((call) => runsInBranch(call) && isOfRow(file, call, table, key));
-    return insert ? [{ asked, insert, table, key, branch }] : [];
+    const absent = notFoundBranches(file, { call: asked, absent: asked.name === 'member' ? 'false' : 'empty' }).at(-1);
+    if (!table || !key || !absent) return [];
+    const isOfRow = ({ args: [into, row] }: Call): boolean =>
+      sameOrAbsent(file, into, table) && sameOrAbsent(file, tupleItems(row && definitionOf(file, row))[0], key);
+    const isRun = (call: Call): boolean => enclosing(file, call, 'fn') === enclosing(file, absent, 'fn');
+    const insert = callsBelow(absent).find((call) => calledName(call) === ':ets.insert' && isRun(call) && isOfRow(call));
+    const choice = [...ancestorsOf(file, absent)].find((e) => conditionOf(e) && branchesOf(e).includes(absent));
+    return insert ? { asked, insert, table, key, absent, choice, present: choice && branchesOf(choice).find((e) => e !== absent) } : [];
   });
-}
-
-function isOfRow(file: FileFacts, insert: Call, table: Expr, key: Expr): boolean {
-  const [into, given] = insert.args;
-  const row = given && definitionOf(file, given);
-  const [first] = tupleItems(row);
-  return into !== undefined && first !== undefined && sameValue(file, into, table) && sameValue(file, first, key);
-}
-
-/** The branches on the answer, where they tell absence from presence. */
-function branchOn(file: FileFacts, asked: Call): Branch | undefined {
-  let negated = false;
-  for (const [at, below] of stepsUpFrom(file, asked)) {
-    if (at.kind === 'unary' && /^(?:not|!)$/.test(at.operator)) negated = !negated;
-    else if (at.kind === 'binary' && /^[!=]==?$/.test(at.operator) && asked.name === 'lookup' && isEmptyList(at.right))
-      negated = at.operator.startsWith('=') !== negated;
-    else if (at.kind === 'call' && at.module === 'Enum' && at.name === 'empty?') negated = !negated;
-    else if (at.kind === 'if' && at.condition === below) {
-      // A list that is looked up is truthy, also when it is empty.
-      if (asked.name === 'lookup' && below === asked) return undefined;
-      const [present, absent] = negated ? [at.alternative, at.consequent] : [at.consequent, at.alternative];
-      return absent && { kind: 'if', at, absent, present };
-    } else if (at.kind === 'case' && at.subject === asked) {
-      const isAbsent = ({ patterns: [p] }: Clause): boolean => (asked.name === 'member' ? isAtom(p, 'false') : isEmptyList(p));
-      const absent = at.clauses.find(isAbsent);
-      const present = at.clauses.find((clause) => clause !== absent);
-      return absent && { kind: 'case', at, absent: absent.body, present: present?.body, clauses: at.clauses };
-    } else return undefined;
-  }
-  return undefined;
-}
 
 const starting =
   /^(?:Kernel\.(?:spawn\w*|send)|(?:Dynamic|Task\.)?Supervisor\.(?:start_child|async\w*)|\w+Supervisor\.start_child|Task\.(?:start\w*|async\w*)|(?:GenServer|Agent)\.(?:start\w*|cast)|Process\.send\w*|Port\.open|:gen_tcp\.connect|:gen_udp\.open|:ets\.new)$/;
@@ -90,17 +43,17 @@ const startsWork = (call: Call): boolean =>
 /** What goes wrong when two callers both find the row absent; undefined where the second insert changes nothing of importance. */
 export function harmOf(
   file: FileFacts,
-  { insert, table, branch }: ConditionalInsert,
+  { insert, table, absent, present }: ConditionalInsert,
 ): 'started twice' | 'counts lost' | 'counter replaced' | 'two winners' | undefined {
-  const others = callsBelow(branch.absent).filter((e) => e !== insert);
+  const others = callsBelow(absent).filter((e) => e !== insert);
   if (others.some(startsWork)) return 'started twice';
   if (others.some((call) => /^:(?:atomics|counters)$/.test(call.module ?? '') && call.name === 'new')) return 'counter replaced';
-  if (!branch.present) return undefined;
-  const update = callsBelow(branch.present).find(
+  if (!present) return undefined;
+  const update = callsBelow(present).find(
     (e) => /^:ets\.update_(?:counter|element)$/.test(calledName(e)) && e.args[0] && sameValue(file, e.args[0], table),
   );
   if (update) return update.name === 'update_counter' ? 'counts lost' : undefined;
-  const [won, lost] = [resultsOf(branch.absent), resultsOf(branch.present)];
+  const [won, lost] = [resultsOf(absent), resultsOf(present)];
   return won.every((e) => e === insert || isYes(e)) && lost.every(isNo) ? 'two winners' : undefined;
 }
 

@@ -1,29 +1,17 @@
 /** An optimistic write that the function retries on a conflict. */
 
-import { isPureCall } from '../../../analysis/stores/backing';
 import type { NamedUpdate } from '../../../analysis/stores/named-updates';
-import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
-import { bindingAt } from '../../../analysis/values/bindings';
+import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { patternsAt, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import {
-  ancestorsOf,
-  callsIn,
-  enclosing,
-  exprsIn,
-  type FileFacts,
-  type FunctionClause,
-  functionClauseOf,
-  groupBy,
-  onceFor,
-  parentOf,
-} from '../../../elixir/facts';
+import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
+import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -112,29 +100,6 @@ const isAlternative = (call: Call, write: Call, rest: readonly Expr[]): boolean 
 function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
   const isResult = resultsOf(clause.body).some((result) => contains(e.range, result.range));
   return isResult && !enclosing(file, e, 'try');
-}
-
-/** The calls that a retry would repeat with an effect. */
-export const effectsIn = (clause: FunctionClause, code: Code, file: FileFacts): readonly Call[] =>
-  knownEffects(code, clause, () => callsIn(file, clause).filter((call) => !isPureCall(code, call)));
-
-const knownEffects = onceInCode<FunctionClause, readonly Call[]>();
-
-const bindingsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
-  groupBy(exprsIn(file, clause), (e) => (e.kind === 'variable' ? bindingAt(file, e)?.name : undefined)),
-);
-
-const isBoundTwice = (file: FileFacts, clause: FunctionClause, name: string): boolean =>
-  (bindingsIn(clause, file).get(name)?.length ?? 0) > 1;
-
-/** The call of the function with its own arguments. */
-export function retryOf(file: FileFacts, own: FunctionClause): string | undefined {
-  const args = own.clause.patterns.map((pattern) => {
-    if (/^(?:atom|integer|string)$/.test(pattern.kind)) return codeOf(file, pattern.range);
-    const name = nameInPattern(pattern);
-    return name && !isBoundTwice(file, own, name) ? name : undefined;
-  });
-  return args.includes(undefined) ? undefined : `${own.def.name}(${args.join(', ')})`;
 }
 
 /** The variable that holds the stored value: `value = read` or `{:ok, value} = read`. */

@@ -7,9 +7,9 @@ import { isResultUsed } from '../../../analysis/values/result-branches';
 import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, statementsOf, stringValue } from '../../../elixir/ir';
 import { codeOf, commentLinesIn, losesComment, replaceCode } from '../../../lint/edits/code';
+import type { Section } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
-import type { Section } from './critical-section';
 
 export interface Increment {
   readonly subtracts: boolean;

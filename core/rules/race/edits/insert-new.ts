@@ -1,60 +1,95 @@
-/** ETS: the fix that makes a check and an insert one `:ets.insert_new/2`. */
+/** ETS: an insert that only one process wins. */
 
-import { usesVariableBoundIn } from '../../../analysis/values/bindings';
+import { isRunByMany } from '../../../analysis/processes/entry-points';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingsUsedIn, usesVariableBoundIn } from '../../../analysis/values/bindings';
+import { precedes } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { type FileFacts, textOf } from '../../../elixir/facts';
-import { type Block, type Clause, descendants, type Expr, type If, isAtom } from '../../../elixir/ir';
+import { endsFunction, statementOf } from '../../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
+import { type Call, calledName, callsBelow, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { wholeLines } from '../../../lint/edits/lists';
-import type { Fix } from '../../../lint/rule';
-import { contains, type TextEdit } from '../../../text/positions';
+import {
+  codeOf,
+  codeRangeOf,
+  indented,
+  losesComment,
+  removeWithSpaceAfter,
+  renameCall,
+  replaceCode,
+  suggest,
+} from '../../../lint/edits/code';
+import { effectsIn, retryOf } from '../../../lint/edits/retries';
+import { isKnownBefore, sectionOf } from '../../../lint/edits/sections';
+import { restOfBlock } from '../../../lint/edits/statements';
+import type { Fix, Suggestion } from '../../../lint/rule';
+import { contains, lineEnding } from '../../../text/positions';
 import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
+import { hasOtherWriter } from '../analysis/other-writers';
+import { lockSuggestion } from './critical-section';
+
+/** `call` or `true = call`. */
+export const isBareCall = (statement: Expr, call: Call): boolean =>
+  statement === call ||
+  (statement.kind === 'match' && statement.value === call && (isAtom(statement.pattern, 'true') || statement.pattern.kind === 'variable'));
+
+function ifInserted(file: FileFacts, insert: Call, won: string, lost: string | undefined): string {
+  const otherwise = lost === undefined ? '' : `\nelse\n  ${indented(lost, '  ')}`;
+  return `if ${codeOf(file, insert.range, [renameCall(insert, 'insert_new')])} do\n  ${indented(won, '  ')}${otherwise}\nend`;
+}
 
 /** The insert takes the place of the question, where it is the first thing that its branch does. */
-export function insertFirst(file: FileFacts, { asked, insert, branch }: ConditionalInsert): Fix | undefined {
-  const [table, row] = insert.args;
-  const { absent } = branch;
-  if (!table || !row || absent.kind !== 'block' || absent.body[0] !== insert || absent.body.length < 2 || asked.piped || insert.piped)
-    return undefined;
-  const line = wholeLines(file.text, insert.range);
-  if (!line || !isPlain(row) || !isPlain(table) || usesVariableBoundIn(file, row, branch.at.range)) return undefined;
-  const insertNew = `:ets.insert_new(${textOf(file, table.range)}, ${textOf(file, row.range)})`;
-  const question =
-    branch.kind === 'if'
-      ? ifQuestion(file, branch.at, absent, insertNew, replace(line, ''))
-      : caseQuestion(branch.clauses, asked, insertNew, replace(line, ''));
-  return question && { title: 'Check and insert atomically with :ets.insert_new', edits: question };
+export function insertFirst(file: FileFacts, { asked, insert, absent, choice, present }: ConditionalInsert): Fix | undefined {
+  const [first] = statementsOf(absent);
+  const isTwoWay = choice?.kind === 'case' ? choice.clauses.length === 2 && !choice.clauses.some(({ guard }) => guard) : true;
+  if (!choice || !isTwoWay || !contains(choice.range, asked.range) || !first || !isBareCall(first, insert)) return undefined;
+  const isSelfContained = (e: Expr) =>
+    !bindingsUsedIn(file, e).some(({ at }) => contains(choice.range, at.range) && !contains(e.range, at.range));
+  const [rest, lost] = [restOfBlock(file, first), present && codeRangeOf(present)];
+  if (!insert.args.every(isPlain) || ![insert, present ?? insert].every(isSelfContained)) return undefined;
+  if (losesComment(file, choice.range, [rest.range, lost ?? rest.range])) return undefined;
+  const code = ifInserted(file, insert, rest.code || 'true', lost && codeOf(file, lost));
+  const { range, newText } = replaceCode(file, choice.range, code);
+  return {
+    title: 'Check and insert atomically with :ets.insert_new',
+    edits: [replace(range, newText.replaceAll('\n', lineEnding(file.text)))],
+  };
 }
 
 /** Whether it does no harm to make the value also when the row is there. */
-export function isPlain(value: Expr): boolean {
-  return [...descendants(value)].every(
-    (e) => e.kind !== 'call' || clockOf(e) !== undefined || (e.module === 'Kernel' && e.name === 'self'),
-  );
-}
+const isPlain = (value: Expr): boolean => callsBelow(value).every((call) => clockOf(call) || calledName(call) === 'Kernel.self');
 
-/** The branch for the absent row runs when the row was inserted, and comes first. */
-function ifQuestion(file: FileFacts, at: If, absent: Block, insertNew: string, withoutInsert: TextEdit): readonly TextEdit[] | undefined {
-  const question = replace({ start: at.range.start, end: at.condition.range.end }, `if ${insertNew}`);
-  // Of `unless` the branches are swapped.
-  const first = at.unless ? at.alternative : at.consequent;
-  if (first === absent) return [question, withoutInsert];
-  const rest = absent.body[1];
-  if (!first || !rest || file.comments.some(({ range }) => contains(at.range, range))) return undefined;
-  const restText = textOf(file, { start: rest.range.start, end: absent.range.end });
-  return [question, replace(first.range, restText), replace(absent.range, textOf(file, first.range))];
-}
-
-/** `true` for the absent row, `false` for the other; only where there are just these two clauses. */
-function caseQuestion(
-  clauses: readonly Clause[],
-  asked: Expr,
-  insertNew: string,
-  withoutInsert: TextEdit,
-): readonly TextEdit[] | undefined {
-  const [first, second, ...more] = clauses;
-  const [a, b] = [first?.patterns[0], second?.patterns[0]];
-  if (!a || !b || more.length > 0 || a.kind !== 'atom' || b.kind !== 'atom' || first?.guard || second?.guard) return undefined;
-  const turned = (pattern: Expr): TextEdit => replace(pattern.range, isAtom(pattern, 'false') ? 'true' : 'false');
-  return [replace(asked.range, insertNew), turned(a), turned(b), withoutInsert];
+/** Whoever loses `insert_new` starts over and finds the row. Where the row holds what was started, only a lock helps. */
+export function firstInsertSuggestions(code: Code, file: FileFacts, found: ConditionalInsert): readonly Suggestion[] {
+  const { asked, insert, table, key, absent, choice } = found;
+  const clause = functionClauseOf(file, insert);
+  const statement = statementOf(file, insert);
+  const retry = clause && retryOf(file, clause);
+  const rest = restOfBlock(file, statement);
+  if (rest.code === retry) return suggest('Use :ets.insert_new', renameCall(insert, 'insert_new'));
+  const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
+  if (retry && isBareCall(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
+    const attempt = ifInserted(file, insert, rest.code || 'true', `# Another process inserted the row first.\n${retry}`);
+    return suggest('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
+  }
+  const work = statementsOf(absent);
+  const isClaimable =
+    work.includes(statement) &&
+    isBareCall(statement, insert) &&
+    !usesVariableBoundIn(file, insert, absent.range) &&
+    endsFunction(file, statement);
+  if (retry && isClaimable && effectsIn(clause, code, file).every((call) => !precedes(file, call, asked))) {
+    const range = codeRangeOf(absent);
+    const without = work.at(-1) === statement ? replaceCode(file, statement.range, 'true') : removeWithSpaceAfter(file, statement.range);
+    const attempt = ifInserted(file, insert, codeOf(file, range, [without]), retry);
+    return suggest(
+      { title: 'Insert with :ets.insert_new before the work', caveat: 'If the work fails, the row stays.' },
+      replaceCode(file, range, attempt),
+    );
+  }
+  if (isRunByMany(code, file, insert) || hasOtherWriter(code, file, insert, (choice ?? absent).range)) return [];
+  const section = sectionOf(file, [asked, insert]);
+  const resource = `{${codeOf(file, table.range)}, ${codeOf(file, key.range)}}`;
+  const lock = section && isKnownBefore(file, key, section) ? lockSuggestion(code, file, section, { resource, isLocal: true }) : undefined;
+  return lock ? [lock] : [];
 }

@@ -10,6 +10,7 @@ import { type FileFacts, functionClauseOf, functionsIn } from '../../../elixir/f
 import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
+import { exprsOf, isKnownBefore, type Section, sectionOf, wrap } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { evidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
@@ -17,7 +18,7 @@ import { isCounter, isRate } from '../analysis/ets-counters';
 import { hasOtherWriter } from '../analysis/other-writers';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
-import { exprsOf, isKnownBefore, lockSuggestion, type Section, sectionOf, wrap } from './critical-section';
+import { lockSuggestion } from './critical-section';
 import { type Increment, incrementInWith, incrementSuggestion } from './increment';
 import { oneRequestSuggestion } from './one-request';
 import { selectReplaceSuggestion } from './select-replace';

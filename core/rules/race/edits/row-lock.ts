@@ -12,11 +12,11 @@ import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, indented, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
+import { exportsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
-import { exportsOf, type Section, sectionOf, withResult } from './critical-section';
 import { queryMacro, schemaOfRow } from './ecto-query';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));

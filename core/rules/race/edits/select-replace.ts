@@ -9,13 +9,14 @@ import { type Call, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
+import { withoutHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
+import { effectsIn, retryOf } from '../../../lint/edits/retries';
+import { isKnownBefore, sectionOf } from '../../../lint/edits/sections';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy } from '../analysis/ets-columns';
-import { effectsIn, retryOf } from './compare-and-set';
-import { isKnownBefore, sectionOf, withoutHelpers } from './critical-section';
 
 /** The guard is for maps, which as patterns also match larger maps. */
 const swapRow = elixir`

@@ -21,11 +21,12 @@ import {
 } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, codeRangeOf, indented, losesComment, removeWithSpaceAfter, replaceCode } from '../../../lint/edits/code';
+import { withoutHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
+import { isKnownBefore, type Section, sectionOf } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { beforeStep, columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy, type Step } from '../analysis/ets-columns';
-import { isKnownBefore, type Section, sectionOf, withoutHelpers } from './critical-section';
 
 export interface CounterEdit extends Suggestion {
   /** It adds a constant, and nothing uses what was read. */

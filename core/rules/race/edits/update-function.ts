@@ -9,9 +9,9 @@ import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, isAtom, isVariable, statementsOf } from '../../../elixir/ir';
 import { assigned, codeOf, commentLinesIn, fnOf, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
+import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
-import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from './critical-section';
 
 export interface UpdateFunctions {
   /** Both return what the write returns, or else what their function does. */

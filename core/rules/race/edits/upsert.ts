@@ -12,13 +12,13 @@ import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, keywordVal
 import { replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
+import { effectsIn, retryOf } from '../../../lint/edits/retries';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
-import { effectsIn, retryOf } from './compare-and-set';
 
 /** Replacing a column with itself changes nothing, and makes the database return the row. MySQL has neither a conflict target nor `RETURNING`. */
 export function upsertSuggestions(

@@ -7,9 +7,10 @@ import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
 import { singletonWrapper } from '../../../libraries/highlander';
-import { appendItem, insertAt, replace } from '../../../lint/edits/basic';
+import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, losesComment, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
+import { addOption } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -66,7 +67,7 @@ function temporarySuggestions(file: FileFacts, module: ModuleDef): readonly Sugg
   const restart = keywordValue(options, 'restart');
   if (restart) return suggest(title, replace(restart.range, ':temporary'));
   if (!options) return suggest(title, insertAt(range.end, ', restart: :temporary'));
-  return suggest(title, options.kind === 'list' ? appendItem(file, options, 'restart: :temporary') : undefined);
+  return suggest(title, addOption(file, options, 'restart: :temporary'));
 }
 
 function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string, readsPid: boolean): Edits {

@@ -4,11 +4,12 @@ import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, indented, replaceCode, suggest } from '../../../lint/edits/code';
+import { retryOf } from '../../../lint/edits/retries';
+import { sectionOf, wrap } from '../../../lint/edits/sections';
 import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { starterOf } from '../../../project/usage/cluster-names';
-import { contains } from '../../../text/positions';
 
 export interface Race {
   readonly lookup: Call;
@@ -47,23 +48,19 @@ function acceptAlreadyStarted(file: FileFacts, start: Call): readonly Suggestion
 function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call): readonly Suggestion[] {
   const [own, statement, pid] = [functionClauseOf(file, start), statementOf(file, registration), registration.args[1]];
   if (!own || registration.module !== ':global' || pid?.kind !== 'variable' || !endsFunction(file, statement)) return [];
-  const params = own.clause.patterns.map((e) => (e.kind === 'variable' && !e.name.startsWith('_') ? e.name : undefined));
+  const retry = retryOf(file, own);
   const first = statementsOf(own.clause.body)[0];
   const stop = stopCodeFor(file, starterOf(file, registration), pid.name);
-  if (!stop || params.includes(undefined) || first !== statementOf(file, lookup) || !isWholeOf(statement, registration)) return [];
+  if (!stop || !retry || first !== statementOf(file, lookup) || !isWholeOf(statement, registration)) return [];
   const rest = restOfBlock(file, statement);
-  const lost = `# Another caller was faster: use its process.\n${stop}\n${own.def.name}(${params.join(', ')})`;
+  const lost = `# Another caller was faster: use its process.\n${stop}\n${retry}`;
   const code = caseOn(file, registration, [clauseOf(':yes', rest.code || ':yes'), clauseOf(':no', lost)]);
   return suggest('Stop the new process if the name is taken', replaceCode(file, rest.range, code));
 }
 
 function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): string | undefined {
   if (!start) return undefined;
-  const {
-    module,
-    name,
-    args: [supervisor],
-  } = start;
+  const [{ module, name }, [supervisor]] = [start, start.args];
   if (name === 'spawn') return `Process.exit(${pid}, :kill)`;
   if (name === 'start_link' || name === 'start') return module === 'Task' ? undefined : `GenServer.stop(${pid})`;
   if (module !== 'DynamicSupervisor' || !supervisor) return undefined;
@@ -73,15 +70,8 @@ function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): str
 /** Only `:global` has registered a name on every node by the time that the lock is released. */
 function underLock(file: FileFacts, { lookup, start }: Race): readonly Suggestion[] {
   const name = textOf(file, lookup.callee) === ':global.whereis_name' ? lookup.args[0] : undefined;
-  const first = statementOf(file, lookup);
-  const last = [first, ...statementsAfter(file, first)].find(({ range }) => contains(range, start.range));
-  // What the statements bind would not be visible behind the function.
-  const leaks = last && statementsAfter(file, last).length > 0 && (last !== first || first.kind === 'match');
-  if (!name || !last || leaks || isInCapture(file, lookup)) return [];
-  const range = { start: first.range.start, end: last.range.end };
-  const code = elixir`
-    :global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->
-      ${codeOf(file, range)}
-    end)`;
-  return suggest('Look it up and start it under a cluster-wide lock', replaceCode(file, range, code));
+  const section = sectionOf(file, [lookup, start]);
+  if (!name || !section || isInCapture(file, lookup)) return [];
+  const locked = (body: string) => `:global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->\n  ${indented(body, '  ')}\nend)`;
+  return suggest('Look it up and start it under a cluster-wide lock', wrap(file, section, locked));
 }
