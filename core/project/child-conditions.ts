@@ -2,6 +2,7 @@
 
 import { inFile, sitesLeadingTo } from '../analysis/solver/ways';
 import { usesOfPattern } from '../analysis/values/bindings';
+import { conditionsAt } from '../analysis/values/control-dependence';
 import { calledFunction, dependenciesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../analysis/values/data-flow';
 import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
@@ -51,26 +52,15 @@ function conditionsOf(file: FileFacts, child: Expr): readonly Expr[] {
   return sitesLeadingTo([child], { callers, limits: { hops: 4 } }).flatMap((e) => {
     const def = functionClauseOf(file, e)?.def;
     const choices = def && def.clauses.length > 1 ? localCallsOf(file, def).flatMap(({ args }) => args) : [];
-    return [...[...stepsUpFrom(file, e)].flatMap(([parent, at]) => conditionsAt(file, parent, at)), ...choices];
+    return [
+      ...[...stepsUpFrom(file, e)].flatMap(([parent, at]) => [...conditionsAt(parent, at), ...choicesAt(file, parent, at)]),
+      ...choices,
+    ];
   });
 }
 
-function conditionsAt(file: FileFacts, parent: Expr, at: Expr): readonly Expr[] {
-  switch (parent.kind) {
-    case 'if':
-      return at === parent.condition ? [] : [parent.condition];
-    case 'case':
-      return at === parent.subject ? [] : [parent.subject];
-    case 'cond':
-      return parent.clauses.flatMap(({ patterns }) => patterns);
-    case 'binary':
-      return at === parent.right && (parent.operator === '&&' || parent.operator === 'and') ? [parent.left] : [];
-    case 'call': {
-      // `children |> maybe_add(Child, primary?())`
-      const isChoice = at !== parent.args[0] && resultsOfFunction(calledFunction(file, parent)).length > 1;
-      return isChoice ? parent.args.slice(1).filter((arg) => arg !== at) : [];
-    }
-    default:
-      return [];
-  }
+/** The other arguments of `children |> maybe_add(Child, primary?())`. */
+function choicesAt(file: FileFacts, call: Expr, at: Expr): readonly Expr[] {
+  const isChoice = call.kind === 'call' && at !== call.args[0] && resultsOfFunction(calledFunction(file, call)).length > 1;
+  return isChoice ? call.args.slice(1).filter((arg) => arg !== at) : [];
 }

@@ -1,11 +1,9 @@
 /** Children that only one node of the cluster runs. */
 
-import { modulesThat, singletons, takesOver } from '../libraries/functions';
+import { onOneNode } from '../analysis/processes/instances';
 import type { Place } from '../text/positions';
 import { contains } from '../text/positions';
 import type { ProjectFacts } from './project';
-
-const onOneNode = [...singletons, ...modulesThat('starts child').filter(takesOver)];
 
 /** Whether the child stands in a supervisor that runs it on one node. */
 export function isOnOneNode(project: ProjectFacts, { path, range }: Place): boolean {

@@ -88,7 +88,7 @@ interface Start {
   readonly how: 'singleton' | 'listed' | 'conditional' | 'dynamic';
 }
 
-const onOneNode = [...singletons, ...modulesThat('starts child').filter(takesOver)];
+export const onOneNode = [...singletons, ...modulesThat('starts child').filter(takesOver)];
 
 /** Where a module is named as a child may be: `Poller`, `{Poller, options}`. */
 const startsIn = (file: FileFacts): readonly Start[] =>

@@ -13,6 +13,7 @@ export const conditionsOf = (file: FileFacts, e: Expr): readonly Part[] =>
 
 const upTo = (clauses: readonly Clause[], own: Expr) => clauses.slice(0, clauses.indexOf(own as Clause) + 1);
 
+/** The values that `above` tests before it runs its part `below`. */
 export function conditionsAt(above: Expr, below: Expr): readonly Expr[] {
   switch (above.kind) {
     case 'if':

@@ -1,6 +1,6 @@
 /** Maps in the state of a GenServer or an Agent: stores of one node, as tables are. */
 import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, calledName, type Expr } from '../../elixir/ir';
+import { calledName, type Expr } from '../../elixir/ir';
 import type { Range } from '../../text/positions';
 import { type Binding, bindingOf, parameterBehind } from './bindings';
 import { definitionOf, onlyCallOf } from './data-flow';
@@ -77,9 +77,12 @@ export function usualName(file: FileFacts, given: Expr, hops = 4): Expr {
   const name = definitionOf(file, given);
   const parameter = parameterBehind(file, name);
   const written = parameter?.clause.def.clauses.map(({ defaults }) => defaults.get(parameter.index)).find(Boolean);
-  const otherwise = name.kind === 'binary' && name.operator === '||' ? name.right : name.kind === 'call' ? optionDefault(name) : written;
+  const otherwise = optionDefault(name) ?? written;
   return otherwise && hops > 0 ? usualName(file, otherwise, hops - 1) : name;
 }
 
-const optionDefault = (call: Call): Expr | undefined =>
-  /^(?:Keyword\.|(?:Map\.get|Application\.get_env)$)/.test(calledName(call)) ? call.args[2] : undefined;
+/** What stands for an option that is not given: `Keyword.get(options, :name, default)`, `options[:name] || default`. */
+export function optionDefault(e: Expr): Expr | undefined {
+  if (e.kind === 'binary') return e.operator === '||' ? e.right : undefined;
+  return e.kind === 'call' && /^(?:Keyword\.(?:get|pop)|Map\.get|Application\.get_env)$/.test(calledName(e)) ? e.args[2] : undefined;
+}

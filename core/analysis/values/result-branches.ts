@@ -1,7 +1,7 @@
 /** What becomes of the result of a call: its statement, its uses, and what runs for each shape of it. */
 
 import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, type Clause, type Expr, isUnderscored, tagOf } from '../../elixir/ir';
+import { type Call, type Clause, type Expr, isEnumeration, isUnderscored, tagOf } from '../../elixir/ir';
 import { bindingAt, usesOf, usesOfPattern } from './bindings';
 import { resultsOf } from './data-flow';
 
@@ -64,6 +64,12 @@ export function isUnread(file: FileFacts, call: Call): boolean {
   const fn = enclosing(file, call, 'fn');
   const each = fn?.clauses.some(({ body }) => resultsOf(body).includes(call)) ? parentOf(file, fn) : undefined;
   return isStatement(file, call) || (each?.kind === 'call' && each.name === 'each');
+}
+
+/** The list for whose items a captured function is called. */
+export function listGivenTo(file: FileFacts, capture: Expr): Expr | undefined {
+  const loop = parentOf(file, capture);
+  return loop?.kind === 'call' && isEnumeration(loop) && loop.args[0] !== capture ? loop.args[0] : undefined;
 }
 
 /** `if call()`, `if value = call()`, `call() && …`. */

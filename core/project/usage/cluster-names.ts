@@ -7,7 +7,8 @@ import { containedIn } from '../../analysis/values/contained-values';
 import { definitionOf, resultsOfFunction } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { namesProcess } from '../../analysis/values/name-words';
-import { mayComeFrom, originsOf } from '../../analysis/values/origins';
+import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
+import { optionDefault } from '../../analysis/values/process-state';
 import {
   callsIn,
   callsTo,
@@ -57,16 +58,10 @@ interface MadeName extends Place {
 export function clusterNameOf(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
   const at = definitionOf(file, e);
   if (at.kind === 'tuple') return writtenName(at);
-  const otherwise = defaultOf(at);
+  const otherwise = optionDefault(at);
   if (otherwise) return clusterNameOf(file, otherwise, project);
   const made = project && at.kind === 'call' ? described(file, project.code, calleeOf(at), madeNamesIn) : undefined;
   return made && { registry: made.registry, term: at, at, made };
-}
-
-/** What stands for an option that is not given: `Keyword.get(options, :name, default)`, `options[:name] || default`. */
-function defaultOf(e: Expr): Expr | undefined {
-  if (e.kind === 'binary') return e.operator === '||' ? e.right : undefined;
-  return e.kind === 'call' && e.module === 'Keyword' && /^(?:get|pop)$/.test(e.name) ? e.args[2] : undefined;
 }
 
 const madeNamesIn = (file: FileFacts) =>
@@ -218,7 +213,7 @@ const ownRegistrations = onceFor((_: ModuleDef) => new WeakMap<object, Memo<OwnR
 
 function findOwnRegistration(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): OwnRegistration | undefined {
   for (const { call, registry, process } of registrationsIn(file, module, project)) {
-    if (moduleOf(file, call) === module && (!process || isSelf(file, process))) return { registry, at: call };
+    if (moduleOf(file, call) === module && (!process || comesOnlyFrom(file, process, 'self'))) return { registry, at: call };
   }
   for (const call of callsIn(file, module)) {
     if (moduleOf(file, call) !== module || !call.args.slice(0, 2).some((arg) => isAlias(arg, module.name))) continue;
@@ -226,11 +221,6 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
     if (name) return { registry: name.registry, at: name.at };
   }
   return undefined;
-}
-
-function isSelf(file: FileFacts, e: Expr): boolean {
-  const value = definitionOf(file, e);
-  return value.kind === 'call' && value.name === 'self' && value.args.length === 0;
 }
 
 /** A search for the process that has a name in the whole cluster. */

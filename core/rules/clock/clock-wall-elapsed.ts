@@ -1,26 +1,18 @@
+import { bindingOf, boundTo, usesOfPattern } from '../../analysis/values/bindings';
 import { resultsOfFunction, sameValue } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
+import { isLogged } from '../../analysis/values/logging';
 import { comesOnlyFrom, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, fullNameOf, functionsIn, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import {
-  type Difference,
-  differencesIn,
-  differenceText,
-  directReading,
-  isReading,
-  isWallElapsed,
-  leaves,
-  readersOf,
-  readingOf,
-} from './analysis/clocks';
+import { comparisonsIn, type Difference, differencesIn, differenceText, isReading, isWallElapsed, readingOf } from './analysis/clocks';
 import { decidesLease } from './analysis/lease-words';
 import { decidesLiveness } from './analysis/liveness';
 import { purposeOf } from './analysis/purposes';
 import { timeCheckAt } from './analysis/time-checks';
-import { elapsedSuggestions, helperSuggestions } from './edits/elapsed';
-import { useMonotonicTime } from './edits/monotonic-fix';
+import { elapsedSuggestions, helperSuggestions, useMonotonicTime } from './edits/elapsed';
 
 /** A public function that only reads the clock: the difference may be taken in another file. */
 const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
@@ -89,9 +81,10 @@ function messageFor(file: FileFacts, difference: Difference): string {
 
 /** Whether the reading is also stored, sent or shown as the date that it is. */
 function isKept(file: FileFacts, side: Expr): boolean {
-  const reading = directReading(file, side);
-  const readers = reading && reading !== side ? readersOf(file, reading) : [];
-  return readers?.some((reader) => leaves(file, reader)) ?? false;
+  const isMeasuring = (by: Expr) =>
+    by.kind === 'binary' || comparisonsIn(file, by).length > 0 || (by.kind === 'call' && doesAny(by, 'subtracts time', 'shifts time'));
+  const uses = boundTo(file, side) ? usesOfPattern(file, bindingOf(file, side)?.at) : [];
+  return uses.some((use) => !isMeasuring(parentOf(file, use) ?? use) && !isLogged(file, use));
 }
 
 const sharedMessage =

@@ -1,8 +1,8 @@
 import { supervisor } from '../../libraries/libcluster';
+import { addChildren } from '../../lint/edits/children';
 import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
-import { addChildren } from './edits/child';
 
 export default {
   id: 'dns-cluster-not-started',

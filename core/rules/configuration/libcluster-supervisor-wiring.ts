@@ -1,7 +1,7 @@
-import { branchesAround, localCallsOf } from '../../analysis/values/data-flow';
+import { branchesAround, onlyCallOf } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
-import { callsTo, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { callsTo, collect, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../elixir/ir';
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
@@ -45,15 +45,10 @@ export default {
 // --- the argument of the supervisor
 
 /** What `Cluster.Supervisor` is started with, in child specifications and calls. */
-function* argumentsIn(file: FileFacts): Iterable<Expr> {
-  for (const call of callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1'])) {
-    if (call.args[0]) yield call.args[0];
-  }
-  for (const e of file.exprs) {
-    const [module, argument] = tupleItems(e, 2);
-    if (isAlias(module, 'Cluster.Supervisor') && argument) yield argument;
-  }
-}
+const argumentsIn = (file: FileFacts): readonly Expr[] => [
+  ...callsTo(file, ['Cluster.Supervisor.start_link/1', 'Cluster.Supervisor.child_spec/1']).flatMap(({ args }) => args),
+  ...collect(file.exprs, (e) => (isAlias(tupleItems(e, 2)[0], 'Cluster.Supervisor') ? tupleItems(e).slice(1) : [])),
+];
 
 function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
   const value = evaluate(file, argument);
@@ -151,8 +146,7 @@ function areAlternatives(file: FileFacts, a: Expr, b: Expr): boolean {
 /** Where the children of a private function are used, when one place calls it; else where they stand. */
 function usedAt(file: FileFacts, child: Expr): Expr {
   const def = functionClauseOf(file, child)?.def;
-  const [caller, ...others] = def?.kind === 'defp' ? localCallsOf(file, def) : [];
-  return caller && others.length === 0 ? caller : child;
+  return (def && onlyCallOf(file, def)) ?? child;
 }
 
 // --- functions

@@ -1,4 +1,5 @@
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { listGivenTo } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom } from '../../elixir/ir';
 import { byHosts } from '../../libraries/libcluster';
@@ -7,7 +8,7 @@ import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { isUnread, topologiesIn } from '../../project/topologies';
 import { contains } from '../../text/positions';
-import { listGivenTo, type Shape, stringsIn } from './analysis/string-names';
+import { type Shape, stringsIn } from './analysis/string-names';
 import { atomSuggestions } from './edits/node-atoms';
 
 const named = (module: string, names: string): readonly string[] => names.split(' ').map((name) => `${module}.${name}`);

@@ -3,7 +3,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
-import { firstMembers, isScript, serverStarts } from './analysis/ra';
+import { callsInProject, firstMembers, isScript, serverStarts } from './analysis/ra';
 import { configuredMembersSuggestions, dataDirSuggestions } from './edits/ra-startup';
 
 /** What brings members of a cluster to life on this node. */
@@ -30,12 +30,13 @@ export default {
         ...(seen.range.start < members.range.start && { related: [{ message: 'The connected nodes are read here.', range: seen.range }] }),
       };
     }
-    if (project && !isScript(file.path) && !startsOf(project).some(({ path }) => path < file.path)) yield* withoutDirectory(file, project);
+    if (project && !isScript(file.path) && !callsInProject(project, servers).some(({ path }) => path < file.path))
+      yield* withoutDirectory(file, project);
   },
 
   *checkProject(project) {
     const named = usesRa(project) ? addressedName(project) : undefined;
-    const [start] = named ? startsOf(project) : [];
+    const [start] = named ? callsInProject(project, servers) : [];
     if (!named || !start || !namesDirectory(project)) return;
     yield {
       path: named.path,
@@ -81,8 +82,4 @@ function addressedName(project: ProjectFacts): Place | undefined {
     ({ name, value }) =>
       /^(?:RELEASE_NODE|-name)$/.test(name) && /@[^@]*(?:\b|_)(?:POD_?|HOST_?|CONTAINER_?|PRIVATE_)?IPV?[46]?\b|hostname -[iI]/.test(value),
   );
-}
-
-function startsOf(project: ProjectFacts): readonly Place[] {
-  return servers.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !isScript(path));
 }

@@ -2,12 +2,11 @@ import { usesOfPattern } from '../../analysis/values/bindings';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, type Expr, tagOf, tupleItems } from '../../elixir/ir';
+import { type Call, type Expr, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import { insertAt } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
-import { addLeader, matchQueryResult } from './edits/ra-result';
 import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
 const triples = [':ra.process_command', ':ra.consistent_query', ':ra.members', ':ra.add_member', ':ra.remove_member'];
@@ -41,16 +40,24 @@ export default {
 
 const replyIn = (pattern: Expr, size: number): Expr | undefined => (tagOf(pattern) === 'ok' ? tupleItems(pattern, size)[1] : undefined);
 
+const withIndexAndTerm = ({ range }: Expr, rest = '') => [insertAt(range.start, '{_index_and_term, '), insertAt(range.end, `}${rest}`)];
+
 function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Finding> {
   if (use.patterns.some((p) => replyIn(p, 3))) return;
   for (const pattern of use.patterns) {
     const reply = replyIn(pattern, 2);
     if (!reply) continue;
-    const fix = addLeader(reply, indexed.includes(`:ra.${call.name}`));
+    const isIndexed = indexed.includes(`:ra.${call.name}`);
+    // A pair that begins with a pair or an ignored variable is taken to match `{{index, term}, reply}` already.
+    const [first] = tupleItems(reply, 2);
+    const wrapping = isIndexed && first?.kind !== 'tuple' && !isUnderscored(first) ? withIndexAndTerm(reply, ', _leader') : undefined;
+    const edits = wrapping ?? [insertAt(reply.range.end, ', _leader')];
     yield {
       range: pattern.range,
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, reply, leader}\`, so a success crashes or is treated as a failure. Match all three elements.`,
-      ...(fix ? { fix } : { suggestions: () => [matchQueryResult(reply)] }),
+      ...(!isIndexed || reply.kind === 'variable'
+        ? { fix: { title: 'Match the leader too', edits } }
+        : { suggestions: () => suggest('Match {:ok, {{index, term}, reply}, leader}', ...edits) }),
     };
   }
 }
@@ -67,8 +74,7 @@ function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'ma
     yield {
       range: reply.range,
       message: `Wrong result shape: \`:ra.${call.name}\` binds \`${reply.name}\` to \`{{index, term}, reply}\`, not to the reply. Match \`{_index_and_term, ${reply.name}}\`.`,
-      suggestions: () =>
-        suggest('Match the index and term too', insertAt(reply.range.start, '{_index_and_term, '), insertAt(reply.range.end, '}')),
+      suggestions: () => suggest('Match the index and term too', ...withIndexAndTerm(reply)),
     };
   }
 }

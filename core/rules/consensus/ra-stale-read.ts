@@ -1,7 +1,8 @@
-import { branchesAround, dependsOn, precedes } from '../../analysis/values/data-flow';
+import { conditionsOf } from '../../analysis/values/control-dependence';
+import { dependsOn, precedes } from '../../analysis/values/data-flow';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import { arrowValuesOf, type Call, conditionOf, type Expr, keywordValue } from '../../elixir/ir';
+import { type Call, type Expr, keywordValue } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 
@@ -40,19 +41,12 @@ function decidedBy(file: FileFacts, read: Call): Call | undefined {
     if (command.id < read.id) return false;
     const [, sent] = command.args;
     if (sent && comesFrom(file, sent, read)) return true;
-    const conditions = precedes(file, read, command) ? [...branchesAround(file, command)].flatMap(({ branch }) => asked(branch)) : [];
-    return conditions.some((e) => comesFrom(file, e, read));
+    return precedes(file, read, command) && conditionsOf(file, command).some(([condition]) => comesFrom(file, condition, read));
   });
 }
 
 function comesFrom(file: FileFacts, e: Expr, read: Call): boolean {
   return dependsOn(file, e, read) || originsOf(file, e).some((origin) => origin.kind === 'remote' && origin.at === read);
-}
-
-/** What decides which branch runs. */
-function asked(branch: Expr): readonly Expr[] {
-  if (branch.kind === 'cond') return branch.clauses.flatMap((clause) => clause.patterns[0] ?? []);
-  return branch.kind === 'with' ? arrowValuesOf(branch) : [conditionOf(branch) ?? []].flat();
 }
 
 function whatItAnswers(read: Call): string {

@@ -3,7 +3,7 @@ import { type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
-import { isScript, serverStarts } from './analysis/ra';
+import { callsInProject, isScript, serverStarts } from './analysis/ra';
 import { keepRunningSuggestions, startSystemSuggestions } from './edits/ra-startup';
 
 export default {
@@ -26,7 +26,8 @@ export default {
       };
     }
     const [first] = callsTo(file, serverStarts);
-    if (!first || !project || isScript(file.path) || startsSystem(project) || !isFirst(file, project)) return;
+    if (!first || !project || isScript(file.path) || startsSystem(project)) return;
+    if (callsInProject(project, serverStarts).some(({ path }) => path < file.path)) return;
     yield {
       range: first.callee,
       about: 'the project',
@@ -50,10 +51,4 @@ function namesStart(e: Expr): boolean {
     const next = parts[i + 1];
     return isAtom(part, 'ra') && next?.kind === 'atom' && /^start(?:_in)?$/.test(next.value);
   });
-}
-
-/** Once for a project, in the first file. */
-function isFirst(file: FileFacts, project: ProjectFacts): boolean {
-  const places = serverStarts.flatMap((name) => project.code.callsTo(name)).filter(({ path }) => !/(?:^|\/)test\//.test(path));
-  return !places.some(({ path }) => path < file.path);
 }

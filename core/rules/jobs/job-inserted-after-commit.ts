@@ -3,8 +3,9 @@ import { isRunBy } from '../../analysis/solver/ways';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { capturesOf, dependenciesOf, precedes } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../elixir/facts';
-import { type Call, callsBelow, descendants, type Expr } from '../../elixir/ir';
+import { type Call, callsBelow, type Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { contains } from '../../text/positions';
 
 export default {
   id: 'job-inserted-after-commit',
@@ -43,10 +44,8 @@ function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
   const places = new Set(callSitesIn(file, body).flatMap((site) => (jobs(code, site, 2) ? [placeOf(site).range.end] : [])));
   if (places.size === 0) return [];
   const found = callsBelow(body).filter((e) => places.has(e.callee.end));
-  return found.filter((call) => !found.some((other) => other !== call && isWithin(other, call)));
+  return found.filter((call) => !found.some((other) => other !== call && contains(call.range, other.range)));
 }
-
-const isWithin = (inner: Expr, outer: Expr): boolean => [...descendants(outer)].includes(inner);
 
 /** The call that has inserted the row which the job is about, in the same function. */
 function insertedBefore(code: Code, file: FileFacts, job: Call): Call | undefined {

@@ -1,11 +1,12 @@
 import { branchesOf, ingredientsOf } from '../../analysis/values/data-flow';
 import { evaluatorWhere, type Taken } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, lookUp, type Value } from '../../analysis/values/evaluation/value';
-import { addToGroup, type FileFacts, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { addToGroup, type FileFacts, moduleOf, stepsUpFrom, textOf } from '../../elixir/facts';
 import type { Call, Expr, If } from '../../elixir/ir';
 import { cron } from '../../libraries/oban';
 import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
+import { contains } from '../../text/positions';
 import { hasCrontab, isProduction, optionsOfPlugin } from './analysis/oban';
 import { withEntryOnAllNodes, withoutLeadership } from './edits/oban';
 
@@ -135,12 +136,8 @@ function obansWhere(file: FileFacts, taken: Taken): ReadonlyMap<string, Oban> {
   return found;
 }
 
-function isReached(file: FileFacts, call: Call, taken: Taken): boolean {
-  const around = new Set<Expr>();
-  for (let at: Expr | undefined = call; at; at = parentOf(file, at)) {
-    const branch = taken(at);
-    if (branch !== undefined && !(branch && around.has(branch))) return false;
-    around.add(at);
-  }
-  return true;
-}
+const isReached = (file: FileFacts, call: Call, taken: Taken): boolean =>
+  [...stepsUpFrom(file, call)].every(([above]) => {
+    const branch = taken(above);
+    return branch === undefined || (branch !== null && contains(branch.range, call.range));
+  });

@@ -1,17 +1,21 @@
+import { defineFlow } from '../../analysis/solver/flow';
 import { boundTo } from '../../analysis/values/bindings';
-import { ingredientsOf } from '../../analysis/values/data-flow';
 import { constantOf, evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { settings } from '../../analysis/values/known-functions';
+import { optionDefault } from '../../analysis/values/process-state';
 import type { FileFacts } from '../../elixir/facts';
+import { firstFound } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
+import { calledName } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
-import { configIn, settingOf } from '../../project/config';
-import type { ConfigEntry, ProjectFacts } from '../../project/project';
+import { settingOf } from '../../project/config';
+import type { ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
-import { contains, type Place } from '../../text/positions';
+import { contains } from '../../text/positions';
 
 export default {
   id: 'pubsub-pool-size-varies',
@@ -29,7 +33,7 @@ export default {
       for (const [name, value] of options) {
         const source = /^(?:broadcast_)?pool_size$/.test(name) && varyingSource(file, value, project);
         if (!source) continue;
-        const { isVariable, path, range } = source;
+        const [isVariable, { path, range }] = [source.found === 'variable', source.at];
         yield {
           range: value.range,
           message: isVariable
@@ -53,39 +57,33 @@ function literalSuggestions(file: FileFacts, size: Expr): readonly Suggestion[] 
   return leavesUnusedVariable(file, value) ? [] : suggest(label, replace(value.range, tabStop('1')));
 }
 
-interface Source extends Place {
-  /** A variable of the environment; else the machine itself. */
-  readonly isVariable: boolean;
-}
+type Input = 'machine' | 'variable' | { readonly app: string; readonly keys: readonly string[] };
 
-const varyingSettingsIn = (file: FileFacts) =>
-  configIn(file).map(({ range, value }) => ({ start: range.start, source: varyingSource(file, value, undefined) }));
+/** What a size is computed from: the machine, a variable of the environment, or a setting. */
+const inputs = defineFlow<Input>('inputs of a pool size', {
+  isComputed: true,
+  crosses: ['result', 'caller'],
+  from(file, e, path) {
+    if (e.kind !== 'call') return undefined;
+    if (isMachine(e)) return 'machine';
+    if (e.module === 'System') return settings.has(calledName(e)) && 'variable';
+    const read = e.module === 'Application' ? evaluate(file, e) : undefined;
+    if (read?.kind !== 'unknown' || read.source?.kind !== 'configuration') return undefined;
+    return { app: read.source.app, keys: [read.source.key, ...path.flatMap((key) => (key.startsWith('.') ? key.slice(1) : []))] };
+  },
+});
 
-/** A call that the size is computed from, here or in the configuration, and that differs from machine to machine; a variable last. */
-function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | undefined): Source | undefined {
-  let variable: Source | undefined;
-  for (const next of ingredientsOf(file, size)) {
-    if (next.kind === 'call') {
-      if (isMachine(next)) return { path: file.path, range: next.range, isVariable: false };
-      if (next.module === 'System' && /^(?:get_env|fetch_env!?)$/.test(next.name))
-        variable ??= { path: file.path, range: next.range, isVariable: true };
-    }
-    const setting = project && settingRead(file, next, project.config);
-    const configured =
-      setting && project.code.gatherIn(setting.path, varyingSettingsIn).find(({ start }) => start === setting.range.start)?.source;
-    if (configured && !configured.isVariable) return configured;
-    variable ??= configured;
-  }
-  return variable;
-}
-
-/** The entry that `Application.get_env(app, key)`, or `[:name]` of it, reads in production. */
-function settingRead(file: FileFacts, e: Expr, config: readonly ConfigEntry[]): ConfigEntry | undefined {
-  const inside = e.kind === 'access' && e.key.kind === 'atom' ? e.key.value : undefined;
-  const read = evaluate(file, e.kind === 'access' ? e.subject : e);
-  if (read.kind !== 'unknown' || read.source?.kind !== 'configuration') return undefined;
-  const { app, key } = read.source;
-  return settingOf(config, app, inside === undefined ? [key] : [key, inside]);
+/** The input that differs from machine to machine, here or in the configuration; a variable last. */
+function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | undefined) {
+  const sources = inputs.into(file, size, project?.code).sources.flatMap((source) => {
+    const { found, expr } = source;
+    if (typeof found === 'string') return source;
+    const setting = project && settingOf(project.config, found.app, found.keys);
+    if (setting) return inputs.at(project.code, setting.path, setting.value.id);
+    const fallback = expr && optionDefault(expr);
+    return fallback ? inputs.into(file, fallback).sources : [];
+  });
+  return firstFound(['machine', 'variable'], (kind) => sources.find(({ found }) => found === kind));
 }
 
 function isMachine({ module, name, args }: Call): boolean {

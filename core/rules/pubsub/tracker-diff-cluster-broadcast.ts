@@ -1,6 +1,7 @@
 import { namesThisNode } from '../../analysis/values/known-functions';
-import { functionClauseOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { usesOfValue } from '../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
@@ -18,7 +19,7 @@ export default {
   *check(file) {
     for (const { def, calls: all } of diffCallbacks(file)) {
       const calls = all.filter((call) => call.kind === 'call');
-      if (calls.some(namesThisNode)) continue;
+      const filter = calls.find((call) => namesThisNode(call) && isCompared(file, call));
       const broadcasts = calls.filter((call) => doesAny(call, 'tells all nodes'));
       const isInCallback = (call: Call): boolean => functionClauseOf(file, call)?.def === def;
       for (const call of broadcasts.slice(0, 1)) {
@@ -29,6 +30,7 @@ export default {
         yield {
           range: call.callee,
           message: `Duplicate broadcasts: \`${def.name}/${def.arity}\` runs on every node, so subscribers receive each event once per node. Use \`local_broadcast\`.`,
+          silencedBy: filter && { message: 'Only the changes of this node are picked.', range: filter.range },
           ...(!isOwn && { related: [{ message: 'Called for each change on every node.', range: def.nameRange }] }),
           ...(fix ? { fix } : { suggestions: () => localSuggestions(file, def, broadcasts) }),
         };
@@ -36,3 +38,6 @@ export default {
     }
   },
 } satisfies Rule;
+
+const isCompared = (file: FileFacts, e: Expr): boolean =>
+  usesOfValue(file, e).some((use) => use.kind === 'matched' || (use.kind === 'operand' && use.by.kind !== 'call'));

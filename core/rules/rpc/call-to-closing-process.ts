@@ -32,19 +32,22 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    const reused = new Set(code.gather([/already_started|\.whereis|\.lookup\(/, /start_child|GenServer\.start/], reusedIn));
-    for (const call of reused.size > 0 ? callsTo(file, ['GenServer.call']) : []) {
+    for (const call of callsTo(file, ['GenServer.call'])) {
       const [target, message] = call.args;
       const own = moduleOf(file, call);
-      const isServer = own?.functions.some(({ name, callback }) => callback && name === 'handle_call');
-      if (!own || !target || !message || (isServer && !described(file, code, own.name, closingsIn))) continue;
-      if (isServer && !reused.has(own.name) && !reused.has('')) continue;
+      if (!own || !target || !message) continue;
+      const closingOf = (server: string | undefined) => {
+        const closing = described(file, code, server, closingsIn);
+        return closing?.requests.includes(tagIn(definitionOf(file, message))) ? closing : undefined;
+      };
+      // A server's own file tells whether it stops, so no other is read for one that stays.
+      const isServer = own.functions.some(({ name, callback }) => callback && name === 'handle_call');
+      if (isServer && !closingOf(own.name)) continue;
       const start = started.into(file, target, code).sources[0] ?? startBefore(file, call, target);
       const server = isServer ? own.name : start?.found;
-      const closing = start && described(file, code, server, closingsIn);
+      const closing = start && closingOf(server);
       const site = closing && callSiteOf(file, call);
-      if (!closing?.requests.includes(tagIn(definitionOf(file, message))) || !start || !site || (start.found && start.found !== server))
-        continue;
+      if (!start || !closing || !site || (start.found && start.found !== server)) continue;
       const { found } = someWay(site, {
         ...inProject(code),
         stopAt: (at) => stepAt(at).under.includes('catch') || undefined,
@@ -84,9 +87,6 @@ function reuses(file: FileFacts, start: Call): boolean {
     (e) => tagOf(e) === 'already_started' || /\.(?:whereis(?:_name)?|lookup)$/.test(calledName(e)),
   );
 }
-
-/** The modules that a file starts unless they are running. */
-const reusedIn = (file: FileFacts) => file.exprs.flatMap((e) => (isStart(e) && reuses(file, e) ? childOf(file, e) : []));
 
 const started = defineFlow<string>('processes that are found or started', {
   crosses: ['result', 'caller', 'argument'],

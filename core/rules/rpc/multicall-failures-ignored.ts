@@ -1,6 +1,6 @@
 import { isStatement } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, type Fn, isAtom, isUnderscored, tupleItems } from '../../elixir/ir';
+import { type Call, type Expr, type Fn, isAtom, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { suggest } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
@@ -49,7 +49,7 @@ function ignoredPart(parent: Expr | undefined, call: Call): Range | undefined {
 
 /** Only `{:ok, value}` is taken from the list. */
 function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined {
-  if (parent?.kind === 'arrow') return isOk(parent.pattern) ? call.callee : undefined;
+  if (parent?.kind === 'arrow') return tagOf(parent.pattern) === 'ok' ? call.callee : undefined;
   if (parent?.kind !== 'call' || parent.args[0] !== call) return undefined;
   const [, second] = parent.args;
   if (parent.module === 'Keyword' && parent.name === 'get_values') return isAtom(second, 'ok') ? parent.callee : undefined;
@@ -57,15 +57,5 @@ function ignoredResults(parent: Expr | undefined, call: Call): Range | undefined
 }
 
 /** No clause is for a failure: each matches `{:ok, value}`, or takes the value whatever its tag is. */
-function takesOnlyOk(fn: Fn): boolean {
-  return fn.clauses.every(({ patterns: [pattern] }) => pattern !== undefined && (isOk(pattern) || ignoresTag(pattern)));
-}
-
-function isOk(pattern: Expr): boolean {
-  return isAtom(tupleItems(pattern, 2)[0], 'ok');
-}
-
-function ignoresTag(pattern: Expr): boolean {
-  const [tag, value] = tupleItems(pattern, 2);
-  return isUnderscored(tag) && value?.kind === 'variable';
-}
+const takesOnlyOk = ({ clauses }: Fn): boolean =>
+  clauses.every(({ patterns: [pattern] }) => tagOf(pattern) === 'ok' || isUnderscored(tupleItems(pattern, 2)[0]));

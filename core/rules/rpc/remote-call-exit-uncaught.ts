@@ -1,9 +1,10 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
-import { waiterOf } from '../../analysis/processes/entry-points';
+import { exitTrapOf, waiterOf } from '../../analysis/processes/entry-points';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
+import { picksItem } from '../../analysis/values/flow/containers';
 import { mayComeFrom } from '../../analysis/values/origins';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, calledName, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
@@ -32,7 +33,8 @@ export default {
       const supervisor = call.args[0] && definitionOf(file, call.args[0]);
       const waiter =
         supervisor?.kind === 'tuple' && remotenessOf(file, supervisor) ? waiterOf(codeAround(file, undefined), file, call) : undefined;
-      if (waiter?.kind !== 'process' || file.calls.has('Process.flag')) continue;
+      const module = moduleOf(file, call);
+      if (waiter?.kind !== 'process' || (module && exitTrapOf(file, module))) continue;
       yield {
         range: call.callee,
         severity: 'warning',
@@ -43,13 +45,11 @@ export default {
   },
 } satisfies Rule;
 
-const choosing = /^(?:Enum\.(?:random|at|find|min_by|max_by)|Kernel\.hd|List\.(?:first|last))$/;
-
 /** `{name, node}` with a node that comes from `Node.list()`. */
 function asksVisibleNode(file: FileFacts, call: Call): boolean {
   const target = call.args[0] && definitionOf(file, call.args[0]);
   const node = tupleItems(target, 2)[1];
   const chosen = node && definitionOf(file, node);
-  const of = chosen?.kind === 'call' && choosing.test(calledName(chosen)) ? chosen.args[0] : node;
+  const of = chosen?.kind === 'call' && picksItem.test(calledName(chosen)) ? chosen.args[0] : node;
   return of !== undefined && mayComeFrom(file, of, 'nodes');
 }

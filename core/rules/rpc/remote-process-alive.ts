@@ -3,6 +3,7 @@ import type { Source } from '../../analysis/solver/flow';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, sameValue } from '../../analysis/values/data-flow';
 import { mayComeFrom, originsOf } from '../../analysis/values/origins';
+import { listGivenTo } from '../../analysis/values/result-branches';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf } from '../../elixir/facts';
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
@@ -38,36 +39,22 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     const isLocal = (source: Source<string> | undefined) => project && source?.found === hordeRegistry && areRegistriesAlone(project);
-    for (const call of callsTo(file, [...raising, terminating])) {
-      const pid = call.args[call.name === 'terminate_child' ? 1 : 0];
-      if (!pid || runnersOf(file, call).includes('rescue') || tellsNodesApart(file, call)) continue;
-      if (call.name === 'terminate_child' && !isLocalName(file, call.args[0])) continue;
-      const [source] = foundProcesses.into(file, pid, code).sources;
-      const evidence = source ? found(source) : evidenceFor(file, pid, project);
-      if (!evidence || isLocal(source) || (call.name === 'terminate_child' && mayBeOfHorde(file, call, project))) continue;
+    for (const use of [...callsTo(file, [...raising, terminating]), ...raising.flatMap((name) => file.captures.get(name) ?? [])]) {
+      const stop = use.kind === 'call' && use.name === 'terminate_child' ? use : undefined;
+      const given = use.kind === 'call' ? use.args[stop ? 1 : 0] : listGivenTo(file, use);
+      if (!given || runnersOf(file, use).includes('rescue') || tellsNodesApart(file, use)) continue;
+      if (stop && !isLocalName(file, stop.args[0])) continue;
+      const [source] = foundProcesses.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
+      const evidence = source ? found(source) : use.kind === 'call' && evidenceFor(file, given, project);
+      if (!evidence || isLocal(source) || (stop && mayBeOfHorde(file, stop, project))) continue;
       yield {
-        range: call.callee,
-        message: message(call, call.args.length),
-        ...weightOf(source),
+        range: use.kind === 'call' ? use.callee : use.range,
+        message: message(use, use.kind === 'call' ? use.args.length : use.arity),
+        // Few tasks are started from another node, so that `$callers` seldom names one.
+        ...(source?.found === 'Process' && { severity: 'info' }),
         related: [evidence],
-        suggestions: () => onOwnNodeSuggestions(file, call, project),
+        suggestions: () => onOwnNodeSuggestions(file, use, project),
       };
-    }
-    for (const capture of raising.flatMap((name) => file.captures.get(name) ?? [])) {
-      const parent = parentOf(file, capture);
-      const list = parent?.kind === 'call' && parent.module === 'Enum' ? parent.args[0] : undefined;
-      const source =
-        list && list !== capture && !runnersOf(file, capture).includes('rescue')
-          ? foundProcesses.into(file, list, code, ['item']).sources[0]
-          : undefined;
-      if (source && !isLocal(source) && !tellsNodesApart(file, capture))
-        yield {
-          range: capture.range,
-          message: message(capture, capture.arity),
-          ...weightOf(source),
-          related: [found(source)],
-          suggestions: () => onOwnNodeSuggestions(file, capture, project),
-        };
     }
   },
 } satisfies Rule;
@@ -93,9 +80,6 @@ function mayBeOfHorde(file: FileFacts, { args: [supervisor] }: Call, project: Pr
     hordeSupervisors.some((module) => startsOf(module, { project, file }).some(({ given }) => !given.name?.constants[0]))
   );
 }
-
-/** Few tasks are started from another node, so that `$callers` seldom names one. */
-const weightOf = (source: Source<string> | undefined) => (source?.found === 'Process' ? { severity: 'info' as const } : {});
 
 function message({ module, name }: Call | Capture, arity: number): string {
   const written = `\`${module}.${name}/${arity}\``;

@@ -1,8 +1,9 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
 import { callBehind } from '../../analysis/values/bindings';
+import { isLogged } from '../../analysis/values/logging';
 import { statementsAfter } from '../../analysis/values/result-branches';
 import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
-import { type Call, callsBelow, type Expr } from '../../elixir/ir';
+import { type Call, callsBelow } from '../../elixir/ir';
 import { servers } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { stopIfRunningSuggestions } from './edits/exit';
@@ -35,9 +36,6 @@ function isFound(file: FileFacts, { args: [target] }: Call): boolean {
   return /^(?:whereis|lookup)(?:_|$)/.test(callBehind(file, target)?.name ?? '');
 }
 
-/** Whether the function has something left to do, and not only to say. */
-function hasMore(file: FileFacts, call: Call): boolean {
-  return [call, ...ancestorsOf(file, call)].some((e) => statementsAfter(file, e).some(acts));
-}
-
-const acts = (e: Expr): boolean => callsBelow(e).some((part) => !/^(?:IO|Logger)$/.test(part.module ?? ''));
+/** Whether the function has more left to do than to log. */
+const hasMore = (file: FileFacts, call: Call): boolean =>
+  [call, ...ancestorsOf(file, call)].flatMap((e) => statementsAfter(file, e).flatMap(callsBelow)).some((next) => !isLogged(file, next));

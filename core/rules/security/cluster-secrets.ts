@@ -2,8 +2,9 @@ import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
+import { descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import type { Context, Finding, Rule } from '../../lint/rule';
+import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { environmentsOfPath, runsInProduction } from '../../project/environment';
 import { isForTrial } from '../../project/manifests';
 import { readMix } from '../../project/mix';
@@ -111,7 +112,6 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
 }
 
 function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]): Iterable<Finding> {
-  if (comparesIn(functionClauseOf(file, call) ?? file, file)) return;
   const named = indices.flatMap((index, position) => {
     const argument = call.args[index];
     const source = argument && untrustedSource(file, argument);
@@ -128,12 +128,19 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
         : 'Remote code execution: a request chooses the code that runs on another node. Look it up in an allowlist.',
     severity: 'error',
     related: [{ message: 'The untrusted value enters here.', range: first.source.at.range }],
+    silencedBy: allowListIn(functionClauseOf(file, call) ?? file, file),
     suggestions: () => withAllowList(file, named),
   };
 }
 
-/** Whether the function looks something up in a list first, which may be what it calls. */
-const comparesIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts) => {
-  const exprs = exprsIn(file, about);
-  return exprs.some((e) => (e.kind === 'binary' && e.operator === 'in') || (e.kind === 'call' && /^(?:member\?|has_key\?)$/.test(e.name)));
+/** Where the function looks untrusted data up in a list. */
+const allowListIn = onceFor((about: FunctionClause | FileFacts, file: FileFacts): Related | undefined => {
+  const test = exprsIn(file, about).find((e) => {
+    const sought =
+      e.kind === 'binary' && /^(?:not )?in$/.test(e.operator)
+        ? e.left
+        : e.kind === 'call' && /^(?:member|has_key)\?$/.test(e.name) && e.args[1];
+    return sought && [...descendants(sought)].some((part) => untrustedSource(file, part));
+  });
+  return test && { message: 'The value is looked up in a list here.', range: test.range };
 });

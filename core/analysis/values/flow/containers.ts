@@ -20,7 +20,7 @@ export function returnedBy(file: FileFacts, given: Expr | undefined): readonly E
 export const keepsItems =
   /^(?:(?:Enum|Stream|Map|MapSet|List|Keyword)\.(?:filter|reject|delete|drop|take|take_while|drop_while|take_random|slice|sort|sort_by|shuffle|reverse|uniq|uniq_by|dedup|to_list|keydelete|from_struct|flatten|wrap|validate!)|Kernel\.(?:tl|tap|dbg)|:lists\.(?:u?sort|reverse)|Task\.await(?:_many)?)$/;
 export const picksItem = /^(?:Enum\.(?:find|at|fetch!|min|max|min_by|max_by|random)|List\.(?:first|last|keyfind)|Kernel\.hd)$/;
-export const dropsItems =
+const dropsItems =
   /^(?:Enum\.(?:each|any\?|all\?|count|empty\?)|Map\.has_key\?|Kernel\.(?:map_size|length|is_nil|is_integer|is_map|is_map_key|is_list))$/;
 
 const setsField = (call: Call): boolean =>

@@ -34,7 +34,7 @@ export function underKey(key: Expr | undefined): Selectors {
   return name === undefined ? values : [`.${name}`];
 }
 
-export function positionIn(tuple: Expr & { kind: 'tuple' }, item: Expr): Selector {
+function positionIn(tuple: Expr & { kind: 'tuple' }, item: Expr): Selector {
   const tag = tagOf(tuple);
   return `${tuple.items.indexOf(item)}/${tuple.items.length}${tag === undefined ? '' : `:${tag}`}`;
 }

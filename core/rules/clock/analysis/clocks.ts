@@ -1,11 +1,9 @@
 /** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
 
-import { boundTo, usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
-import { type Clock, clockOf } from '../../../analysis/values/known-functions';
+import type { Clock } from '../../../analysis/values/known-functions';
 import { allOrigins, type Origin, originsOf } from '../../../analysis/values/origins';
-import { isStatement } from '../../../analysis/values/result-branches';
-import { collect, type FileFacts, functionClauseOf, onceFor, parentOf, stepsUpFrom } from '../../../elixir/facts';
+import { collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Binary, type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny, modulesThat } from '../../../libraries/functions';
 
@@ -85,34 +83,3 @@ function isPassedReading(file: FileFacts, e: Expr): boolean {
   const isGiven = (o: Origin): boolean => o.kind === 'parameter' && !(o.clause.def.callback && o.index === o.clause.def.arity - 1);
   return origins.some(isWall) && origins.every((o) => isWall(o) || isGiven(o) || o.kind === 'message');
 }
-
-/** The clock reading that the expression is: written right here, or bound whole to the variable that it is. */
-export function directReading(file: FileFacts, e: Expr): Call | undefined {
-  if (e.kind === 'call') return clockOf(e) ? e : undefined;
-  const value = boundTo(file, e);
-  return value?.kind === 'call' && clockOf(value) && functionClauseOf(file, value) === functionClauseOf(file, e) ? value : undefined;
-}
-
-/** Everything that reads the variable to which a clock reading is bound; none when it is used where it stands. */
-export function readersOf(file: FileFacts, reading: Call): readonly Expr[] | undefined {
-  const parent = parentOf(file, reading);
-  if (parent?.kind !== 'match' || parent.pattern.kind !== 'variable') return [];
-  return isStatement(file, parent) ? usesOfPattern(file, parent.pattern) : undefined;
-}
-
-/** Whether something else than arithmetic, comparison or logging is done with the value: it is sent, stored, shown. */
-export const leaves = (file: FileFacts, e: Expr): boolean => knownLeaving(e, file);
-
-const knownLeaving = onceFor((e: Expr, file: FileFacts): boolean => {
-  for (const [parent, below] of stepsUpFrom(file, e)) {
-    if ((parent.kind === 'call' && doesAny(parent, 'subtracts time')) || comparisonCalls.test(calledName(parent))) return false;
-    if (parent.kind === 'binary' && (comparisons.has(parent.operator) || /^[-=!]/.test(parent.operator))) return false;
-    if (parent.kind === 'call')
-      return !new RegExp(`^(?:Logger|Kernel|Process|System|${dates}|:telemetry|:erlang)\\.`).test(calledName(parent));
-    if (parent.kind === 'tuple' || parent.kind === 'list' || parent.kind === 'pair') return true;
-    if (parent.kind === 'block' || parent.kind === 'clause' || parent.kind === 'fn')
-      return parent.kind === 'block' && parent.body.at(-1) === below;
-    if (parent.kind === 'if' || parent.kind === 'case' || parent.kind === 'cond') return false;
-  }
-  return true;
-});

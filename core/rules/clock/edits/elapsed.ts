@@ -1,19 +1,53 @@
-/** Suggestions for a difference of two wall-clock readings that has no safe fix. */
+/** Edits for a difference of two wall-clock readings. */
 
-import { bindingOf, usesOf } from '../../../analysis/values/bindings';
+import { bindingOf, boundTo, usesOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { type FileFacts, parentOf } from '../../../elixir/facts';
-import type { Expr } from '../../../elixir/ir';
+import { clockOf } from '../../../analysis/values/known-functions';
+import { isStatement } from '../../../analysis/values/result-branches';
+import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { freshName } from '../../../lint/edits/names';
-import type { Suggestion } from '../../../lint/rule';
+import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt } from '../../../text/positions';
 import type { Difference } from '../analysis/clocks';
+import { differencesIn, isWallElapsed } from '../analysis/clocks';
 import type { Operation } from '../analysis/time-checks';
 import { wallReadingIn } from '../analysis/time-flow';
 import { switchBothEnds } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
+
+/** Replaces a measurement whose readings are all taken in its function, and used for nothing else. */
+export function useMonotonicTime(file: FileFacts, start: Difference): Fix | undefined {
+  const [differences, readings] = [new Set([start]), new Set<Call>()];
+  for (const { expr, left, right } of differences) {
+    for (const side of [left, right]) {
+      const reading = boundTo(file, side) ?? side;
+      if (reading.kind !== 'call' || !clockOf(reading)) return undefined;
+      if ((expr.kind === 'binary') !== (integerUnitOf(file, reading) !== undefined)) return undefined;
+      if (readings.has(reading)) continue;
+      readings.add(reading);
+      const binding = bindingOf(file, side);
+      if (binding && !isStatement(file, parentOf(file, binding.at) as Expr)) return undefined;
+      for (const reader of binding ? usesOf(file, binding) : []) {
+        const difference = elapsedBySide(file).get(reader);
+        if (!difference) return undefined;
+        differences.add(difference);
+      }
+    }
+  }
+  const operations = [...differences].map((difference) => ({ ...difference, isDifference: true }));
+  const rewrite = new MonotonicRewrite(file, operations, []);
+  for (const reading of readings) rewrite.set(reading, rewrite.clock(reading));
+  return rewrite.isComplete ? { title: 'Measure with System.monotonic_time', edits: rewrite.edits() } : undefined;
+}
+
+/** The differences of two readings of the wall clock, by either side. */
+const elapsedBySide = onceFor((file: FileFacts) => {
+  const elapsed = differencesIn(file).filter((difference) => isWallElapsed(file, difference));
+  return new Map(elapsed.flatMap((d) => [[d.left, d] as const, [d.right, d] as const]).reverse());
+});
 
 export function elapsedSuggestions(file: FileFacts, difference: Difference, project: ProjectFacts | undefined): readonly Suggestion[] {
   const operation = { ...difference, isDifference: true };

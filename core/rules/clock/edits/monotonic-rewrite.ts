@@ -3,13 +3,14 @@
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { isUnderscored } from '../../../elixir/ir';
+import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { Operation } from '../analysis/time-checks';
 import { shiftedTime, wallReadingIn } from '../analysis/time-flow';
-import { parenthesised } from './monotonic-fix';
 
 const microseconds: Readonly<Record<string, number>> = {
+  nanosecond: 1e-3,
   microsecond: 1,
   millisecond: 1e3,
   second: 1e6,
@@ -29,11 +30,12 @@ export function integerUnitOf(file: FileFacts, reading: Call): string | undefine
 }
 
 /** The unit in which `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2` counts. */
-function unitOfCall({ module, name, args }: Call): string | undefined {
+function unitOfCall(call: Call): string | undefined {
+  const { module, name, args } = call;
   const unit = args[name === 'to_unix' ? 1 : 2];
   if (module === ':timer') return 'microsecond';
-  if (!/^(?:Naive)?(?:Date)?Time$/.test(module ?? '') || name === 'shift') return undefined;
-  const written = unit ? (unit.kind === 'atom' ? unit.value.replace(/s$/, '') : '') : 'second';
+  if (name !== 'diff' && (!/^(?:Naive)?(?:Date)?Time$/.test(module ?? '') || name === 'shift')) return undefined;
+  const written = unit ? (unit.kind === 'atom' ? unit.value.replace(/s$/, '') : '') : (libraryFunctionOf(call)?.unit ?? 'second');
   return written in microseconds ? written : undefined;
 }
 
@@ -65,7 +67,7 @@ export class MonotonicRewrite {
     const units = new Set(calls.map(unitOfCall));
     const onlySeconds = units.size === 1 && units.has('second') && moved.length === 0;
     const [unix, otherUnix] = new Set(moved.filter(({ name }) => name === 'to_unix').map(unitOfCall));
-    this.unit = unix ?? (units.has('microsecond') ? 'microsecond' : onlySeconds ? 'second' : 'millisecond');
+    this.unit = unix ?? ['nanosecond', 'microsecond'].find((fine) => units.has(fine)) ?? (onlySeconds ? 'second' : 'millisecond');
     this.isComplete = !units.has(undefined) && !otherUnix && calls.every((call) => this.factor(call) >= 1);
     for (const call of moved) this.shift(call);
     for (const operation of operations) this.operation(operation);
@@ -196,3 +198,14 @@ function operatorOf(test: Expr | undefined): string | undefined {
 
 /** As `mix format` writes it. */
 const numeral = (value: number): string => (value < 1e5 ? `${value}` : value.toLocaleString('en-US').replaceAll(',', '_'));
+
+/** Arithmetic in the place of `e`, in parentheses where an operator or a pipe would take it apart. */
+export function parenthesised(file: FileFacts, e: Expr, text: string): string {
+  const parent = parentOf(file, e);
+  const tight =
+    parent?.kind === 'binary'
+      ? !/^(?:[<>]=?|[=!]==?|=~|and|or|&&|\|\||in|not in)$/.test(parent.operator)
+      : /^(?:unary|field|access)$/.test(parent?.kind ?? '');
+  const piped = parent?.kind === 'call' && parent.piped && parent.args[0] === e;
+  return tight || piped ? `(${text})` : text;
+}

@@ -11,7 +11,7 @@ import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 import { connectedTo, operationsIn, readingsOf } from '../analysis/time-checks';
 import { isDuration, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { parenthesised } from './monotonic-fix';
+import { parenthesised } from './monotonic-rewrite';
 
 export const toSystemTime = (file: FileFacts, { callee }: Call): TextEdit =>
   replace(callee, textOf(file, callee).replace('monotonic_time', 'system_time'));

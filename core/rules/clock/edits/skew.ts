@@ -14,8 +14,7 @@ import { tabStop } from '../../../lint/suggestion';
 import { isReading, readingOf } from '../analysis/clocks';
 import type { TimeCheck } from '../analysis/time-checks';
 import { shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { parenthesised } from './monotonic-fix';
-import { integerUnitOf } from './monotonic-rewrite';
+import { integerUnitOf, parenthesised } from './monotonic-rewrite';
 
 /** One second in each unit, and the suffix of a variable in that unit. */
 const margins: Readonly<Record<string, readonly [string, string]>> = {

@@ -4,8 +4,8 @@ import { defineFlow } from '../../../analysis/solver/flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { parameterAt } from '../../../analysis/values/flow/backward';
 import type { Selectors } from '../../../analysis/values/flow/parts';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
-import { calledName, type Expr, isAtom, isEnumeration } from '../../../elixir/ir';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
+import { calledName, type Expr, isAtom } from '../../../elixir/ir';
 import { configIn, settingOf } from '../../../project/config';
 import type { ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
@@ -69,12 +69,6 @@ function settingRead(file: FileFacts, e: Expr, path: Selectors): Setting | undef
 const asksForType = onceFor((about: FunctionClause | FileFacts, file: FileFacts): boolean =>
   exprsIn(file, about).some((e) => /\.is_(?:atom|binary)$/.test(calledName(e))),
 );
-
-/** The list for whose items a captured function is called. */
-export function listGivenTo(file: FileFacts, capture: Expr): Expr | undefined {
-  const loop = parentOf(file, capture);
-  return loop?.kind === 'call' && isEnumeration(loop) && loop.args[0] !== capture ? loop.args[0] : undefined;
-}
 
 const settingsIn = (file: FileFacts) =>
   configIn(file).map(({ range, value }) => ({

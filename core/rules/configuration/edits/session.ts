@@ -4,13 +4,13 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, moduleOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordPair, keywordValue } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
+import { addChildren } from '../../../lint/edits/children';
 import { addConfigAfter, addItemAfter, addItems, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
-import { addChildren } from './child';
 
 export function withSharedStore(file: FileFacts, project: ProjectFacts, call: Call): readonly Suggestion[] {
   const [plug, given] = call.args;

@@ -1,11 +1,14 @@
 /** Suggestions that complete or correct a libcluster topology, and the supervisor that starts it. */
 
+import { lastPart } from '../../../analysis/sources/project-sources';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import type { Entry } from '../../../analysis/values/evaluation/value';
+import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordPair, type List, type Pair, pairsOf } from '../../../elixir/ir';
 import { baseNames, strategies } from '../../../libraries/libcluster';
 import { replace } from '../../../lint/edits/basic';
+import { addChildren } from '../../../lint/edits/children';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addItemAfter, addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import type { Fix, Suggestion } from '../../../lint/rule';
@@ -14,7 +17,6 @@ import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import type { Range, TextEdit } from '../../../text/positions';
-import { addChildren } from './child';
 
 function configOf(file: FileFacts, { config }: TopologyExpr): List | undefined {
   const list = config && evaluate(file, config.value).expr;
@@ -124,10 +126,7 @@ export function withStrategy(
 
 /** After its strategy, where that tells the two apart. */
 export function withOwnName(file: FileFacts, { name, strategyName = '' }: TopologyExpr, range: Range): readonly Suggestion[] {
-  const kind = strategyName
-    .replace(/^.*\./, '')
-    .replace(/(?<=[a-z])(?=[A-Z])/g, '_')
-    .toLowerCase();
+  const kind = snakeCaseOf(lastPart(strategyName));
   const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
   const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
   return suggestionOf('Give this topology its own name', [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);

@@ -5,7 +5,8 @@ import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, t
 import { type Call, calledName, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
 import { machineTags } from '../../../libraries/ra';
-import type { ProjectContext } from '../../../project/project';
+import type { ProjectContext, ProjectFacts } from '../../../project/project';
+import type { Place } from '../../../text/positions';
 
 /** Modules that are `:ra` machines: by behaviour, or named as one where a server is started in this file or the project. */
 export function machinesIn(file: FileFacts, context: ProjectContext): readonly ModuleDef[] {
@@ -86,3 +87,7 @@ export function firstMembers(file: FileFacts): readonly Expr[] {
 }
 
 export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:^|\/)(?:test|bench)\//.test(path);
+
+/** Where the project calls one of the functions, scripts aside. */
+export const callsInProject = ({ code }: ProjectFacts, names: readonly string[]): readonly Place[] =>
+  names.flatMap((name) => code.callsTo(name)).filter(({ path }) => !isScript(path));

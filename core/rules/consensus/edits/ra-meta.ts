@@ -4,12 +4,11 @@ import { sitesLeadingTo } from '../../../analysis/solver/ways';
 import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
-import { variablesNaming } from '../../../analysis/values/pattern-matching';
 import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, descendants, type Expr, hasPart, isAtom, isUnderscored, isVariable } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { placedIn } from '../../../lint/edits/code';
-import { freshName } from '../../../lint/edits/names';
+import { freshName, variableOfPattern } from '../../../lint/edits/names';
 import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
@@ -85,15 +84,11 @@ function passMeta(
     calls.flatMap((call) => functionClauseOf(file, call) ?? []),
     { callers: (clause) => callingClausesOf(file, clause.def), stopAt: (clause) => isApply(clause) || undefined },
   );
-  const nameIn = (clause: FunctionClause): string => metaVariable(clause) ?? freshName(file, clause.clause.body, 'meta');
+  const metaOf = (clause: FunctionClause) => variableOfPattern(file, clause.clause.patterns[0] as Expr, 'meta');
+  const nameIn = (clause: FunctionClause): string => (isApply(clause) ? metaOf(clause).name : freshName(file, clause.clause.body, 'meta'));
   const nameAt = (e: Expr): string => nameIn(functionClauseOf(file, e) as FunctionClause);
-  const edits: TextEdit[] = [];
-  for (const clause of needing.filter(isApply)) {
-    const [first] = clause.clause.patterns;
-    if (!first || clause.def.module !== machine) return undefined;
-    if (metaVariable(clause)) continue;
-    edits.push(first.kind === 'variable' ? replace(first.range, nameIn(clause)) : insertAt(first.range.end, ` = ${nameIn(clause)}`));
-  }
+  if (needing.some((clause) => isApply(clause) && clause.def.module !== machine)) return undefined;
+  const edits = needing.filter(isApply).flatMap((clause) => metaOf(clause).edits);
   for (const def of new Set(needing.filter((clause) => !isApply(clause)).map(({ def }) => def))) {
     const hasSpec = textOf(file, machine.range).includes(`@spec ${def.name}(`);
     const isTaken = machine.functions.some(({ name, arity }) => name === def.name && arity === def.arity + 1);
@@ -116,9 +111,6 @@ function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code
   if (last) return insertAt(last.range.end, `, ${code}`);
   return file.text[nameEnd] === '(' ? insertAt(nameEnd + 1, code) : insertAt(nameEnd, `(${code})`);
 }
-
-const metaVariable = (clause: FunctionClause): string | undefined =>
-  isApply(clause) ? variablesNaming(clause.clause.patterns[0]).find((e) => !isUnderscored(e))?.name : undefined;
 
 /** The literal commands that a file sends, also through a function of its own. */
 function commandsIn(file: FileFacts) {
@@ -170,26 +162,12 @@ function nameFor({ module = '', name }: Call): string {
   return /uuid|make_ref|unique|generate/i.test(module + name) ? 'id' : /rand/.test(module + name) ? 'random' : 'input';
 }
 
-/** For all readings of the clock at once. */
+/** Safe where every call is `System.system_time(:millisecond)` in a clause of `apply/3` itself: that is what `meta.system_time` holds. */
 export function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Fix | undefined {
-  const fixes = calls.flatMap((call) => useMetaAt(file, machine, call) ?? []);
-  const [first] = fixes;
-  // Calls in one clause share the edit of its head.
-  const edits = new Map(fixes.flatMap((fix) => fix.edits).map((edit) => [edit.range.start, edit]));
-  return first && fixes.length === calls.length ? { ...first, edits: [...edits.values()] } : undefined;
-}
-
-/** `System.system_time(:millisecond)` in a clause of `apply/3` itself becomes `meta.system_time`. */
-function useMetaAt(file: FileFacts, machine: ModuleDef, call: Call): Fix | undefined {
-  const clause = functionClauseOf(file, call);
-  const [unit] = call.args;
-  const millis = isAtom(unit, 'millisecond') && /^(?:System|:os|:erlang)\.(?:system_time|os_time)$/.test(calledName(call));
-  if (!millis || call.piped || clause?.def.module !== machine || clause.def.name !== 'apply') return undefined;
-  const [meta] = clause.clause.patterns;
-  if (meta?.kind !== 'variable') return undefined;
-  const name = meta.name.replace(/^_+/, '') || 'meta';
-  const isTaken = [...descendants(clause.clause)].some((e) => e !== meta && isVariable(e, name));
-  if (name !== meta.name && isTaken) return undefined;
-  const edits = [replace(call.range, `${name}.system_time`), ...(name === meta.name ? [] : [replace(meta.range, name)])];
-  return { title: 'Use system_time from the metadata', edits };
+  const isSame = (call: Call): boolean =>
+    /\.(?:system|os)_time$/.test(calledName(call)) &&
+    isAtom(call.args[0], 'millisecond') &&
+    functionClauseOf(file, call)?.def.name === 'apply';
+  const suggestion = calls.every(isSame) ? fromMeta(file, machine, calls) : undefined;
+  return suggestion && { title: 'Use system_time from the metadata', edits: suggestion.edits };
 }

@@ -190,8 +190,11 @@ export function isNearMiss(pattern: Shape, message: Message): boolean {
   return 'tag' in message && typeof tag === 'string' && stemOf(tag) === stemOf(message.tag);
 }
 
-export const shown = (message: Message): string => {
-  if ('event' in message) return `\`"${message.event}"\``;
-  if ('struct' in message) return `\`%${lastPart(message.struct)}{}\``;
-  return message.size === 0 ? `\`${message.tag}\`` : `\`{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}\``;
-};
+export function patternOf(message: Message): string {
+  if ('event' in message) return `%{event: ${JSON.stringify(message.event)}}`;
+  if ('struct' in message) return `%${message.struct}{}`;
+  return message.size === 0 ? message.tag : `{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}`;
+}
+
+export const shown = (message: Message): string =>
+  `\`${'event' in message ? `"${message.event}"` : patternOf('struct' in message ? { struct: lastPart(message.struct) } : message)}\``;

@@ -3,9 +3,10 @@
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/edits/basic';
+import { replace } from '../../../lint/edits/basic';
+import { addChildren } from '../../../lint/edits/children';
 import { codeOf, elixir, placedIn, removeWithSpaceAfter, replaceCode, suggest } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
@@ -14,27 +15,10 @@ import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
-const scopeChild = '%{id: :pg, start: {:pg, :start_link, []}}';
-
-/** Where the first child of an application's supervisor goes, and what separates it from the next one. */
-function firstChildIn(file: FileFacts) {
-  return callsTo(file, ['Supervisor.start_link/2']).flatMap((call) => {
-    let list = call.args[0] && definitionOf(file, call.args[0]);
-    while (list?.kind === 'binary' && list.operator === '++') list = list.left;
-    if (list?.kind !== 'list' || functionClauseOf(file, call)?.def.callback !== 'Application.start/2') return [];
-    const at = list.range.start + 1;
-    const lineBreak = /^\r?\n[ \t]*/.exec(file.text.slice(at, at + 200))?.[0] ?? '';
-    const separator = list.items.length === 0 ? '' : lineBreak ? ',' : ', ';
-    return { path: file.path, at, text: `${lineBreak.replace('\r', '')}${scopeChild}${separator}` };
-  });
-}
-
 /** A child, because `start_pg` only takes effect in a release: under Mix the kernel runs before the configuration is read. */
 function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
-  const all = project.code.gather([/\buse Application\b/], firstChildIn);
-  const root = appAt(project.apps, file.path)?.root ?? '';
-  const child = all.find(({ path }) => path.startsWith(root));
-  return child && placedIn(file, child.path, insertAt(child.at, child.text));
+  const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => ['%{id: :pg, start: {:pg, :start_link, []}}']);
+  return edit && placedIn(file, edit.path ?? file.path, replace(edit.range, edit.newText));
 }
 
 export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {

@@ -22,12 +22,7 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import type { Message } from '../analysis/broadcasts';
-
-function patternOf(message: Message): string {
-  if ('event' in message) return `%{event: ${JSON.stringify(message.event)}}`;
-  if ('struct' in message) return `%${message.struct}{}`;
-  return message.size === 0 ? message.tag : `{${[message.tag, ...Array(message.size - 1).fill('_')].join(', ')}}`;
-}
+import { patternOf } from '../analysis/broadcasts';
 
 /** What comes before the state in a result that lets the process go on. Stages also return a list of events. */
 function replyOf(def: FunctionDef): string | undefined {

@@ -1,14 +1,14 @@
 /** Edits that add a child to the supervision tree of an application. */
 
-import { definitionOf } from '../../../analysis/values/data-flow';
-import { callsTo, type FileFacts, findFunction } from '../../../elixir/facts';
-import type { Expr, List } from '../../../elixir/ir';
-import { supervisor } from '../../../libraries/libcluster';
-import { insertAt } from '../../../lint/edits/basic';
-import { addItems, editIn } from '../../../lint/edits/lists';
-import type { SuggestedEdit } from '../../../lint/rule';
-import type { ProjectFacts } from '../../../project/project';
-import { indentationAt, type Place, type Range } from '../../../text/positions';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { callsTo, type FileFacts, findFunction } from '../../elixir/facts';
+import type { Expr, List } from '../../elixir/ir';
+import { supervisor } from '../../libraries/libcluster';
+import type { ProjectFacts } from '../../project/project';
+import { indentationAt, type Place, type Range } from '../../text/positions';
+import type { SuggestedEdit } from '../rule';
+import { insertAt } from './basic';
+import { addItems, editIn } from './lists';
 
 interface ChildList extends Place {
   /** The application's module. */
