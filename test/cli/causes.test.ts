@@ -4,17 +4,17 @@ import test from 'node:test';
 import { oneCause, zones } from '../support/one-cause';
 import { directory, netsplit, read, write } from './netsplit';
 
-const rule = 'global-name-already-started';
+const rule = 'child-uses-later-sibling';
 
 interface Place {
   range: { start: { line: number } };
   related: Place[];
-  suggestions: { edits: { path: string }[] }[];
+  suggestions: { edits: object[] }[];
 }
 
 async function reported(cwd: string, ...flags: string[]) {
   const { findings, summary } = JSON.parse((await netsplit(['check', '--format', 'json', ...flags], { cwd })).stdout);
-  const places: Place[][] = findings.map((finding: Place) => [finding, ...finding.related]);
+  const places: Place[][] = findings.map((finding: Place) => [finding, ...finding.related.filter((place) => place.suggestions)]);
   return { findings, summary, places, lines: places.map((all) => all.map(({ range }) => range.start.line)) };
 }
 
@@ -22,17 +22,14 @@ test('the places of one cause are one finding, also from the cache, and each has
   const cwd = directory(t, oneCause);
   for (const _run of ['cold', 'cached']) {
     const { findings, summary, places, lines } = await reported(cwd);
-    assert.deepEqual([lines, summary.warning], [[[7, 8, 9]], 1]);
+    assert.deepEqual([lines, summary.info], [[[7, 8, 9]], 1]);
     assert.match(findings[0].message, / Also in 2 more places\.$/);
-    assert.deepEqual(
-      places[0]?.map(({ suggestions }) => suggestions[0]?.edits[0]?.path),
-      ['lib/north.ex', 'lib/south.ex', 'lib/west.ex'],
-    );
+    assert.equal(new Set(places[0]?.map(({ suggestions }) => JSON.stringify(suggestions[0]?.edits))).size, 3);
   }
   const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd });
   assert.match(stdout, /= see: The same cause\.\n +--> lib\/zones\.ex:8:\d+\n[^=]+= suggestion: /);
   const [result, ...more] = JSON.parse((await netsplit(['check', '--format', 'sarif'], { cwd })).stdout).runs[0].results;
-  assert.deepEqual([result.relatedLocations.length, more], [2, []]);
+  assert.deepEqual([result.relatedLocations.length, more], [3, []]);
 });
 
 test('the edit of a related place is applied there, and the finding stays until the last place is fixed', async (t) => {
@@ -41,14 +38,14 @@ test('the edit of a related place is applied there, and the finding stays until 
     assert.equal((await netsplit(['check', '--apply-suggestion', `lib/zones.ex:${line}`], { cwd })).status, 0);
     return (await reported(cwd)).lines;
   };
-  assert.deepEqual(await apply(8), [[7, 9]]);
-  assert.notEqual(read(cwd, 'lib/south.ex'), oneCause['lib/south.ex']);
-  assert.deepEqual(await apply(7), [[9]]);
-  assert.deepEqual(await apply(9), []);
+  assert.deepEqual(await apply(8), [[7, 8]]);
+  assert.match(read(cwd, 'lib/zones.ex'), /Ledger,\n +\{South/);
+  assert.deepEqual(await apply(7), [[7]]);
+  assert.deepEqual(await apply(7), []);
 });
 
 test('a comment turns off its own place, and is not unused', async (t) => {
-  const disabled = (text: string, name: string) => text.replace(`:${name}}},`, `$& # netsplit:disable-for-this-line ${rule} -- known`);
+  const disabled = (text: string, name: string) => text.replace(`:${name}},`, `$& # netsplit:disable-for-this-line ${rule} -- known`);
   const cwd = directory(t, { ...oneCause, 'lib/zones.ex': disabled(zones, 'south') });
   assert.deepEqual((await reported(cwd)).lines, [[7, 9]]);
   write(cwd, { 'lib/zones.ex': disabled(disabled(zones, 'south'), 'north') });
@@ -61,6 +58,15 @@ test('a baseline has an entry for each place, so a further place is new', async 
   await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
   assert.equal(JSON.parse(read(cwd, 'known.json')).findings.length, 3);
   assert.deepEqual((await reported(cwd, '--baseline', 'known.json')).lines, []);
-  write(cwd, { 'lib/zones.ex': zones.replace(':west}}', ':west}},\n      {West, name: {:global, :far_west}}') });
+  write(cwd, { 'lib/zones.ex': zones.replace(':west}', ':west},\n      {West, name: :far_west}') });
   assert.deepEqual((await reported(cwd, '--baseline', 'known.json')).lines, [[10]]);
+});
+
+test('children with global names each need their own edit, so each is a finding', async (t) => {
+  const named = zones.replace(/name: (:\w+)/g, 'name: {:global, $1}').replace(',\n      Ledger', '');
+  const { findings } = await reported(directory(t, { ...oneCause, 'lib/zones.ex': named }));
+  assert.deepEqual(
+    findings.map(({ rule, range }: Place & { rule: string }) => `${rule} ${range.start.line}`),
+    [7, 8, 9].map((line) => `global-name-already-started ${line}`),
+  );
 });

@@ -144,15 +144,15 @@ test('one cause is one diagnostic, and the light bulb of each related place has 
   const uri = uriOf(folder, 'lib/zones.ex');
   await editor.open(uri, zones);
   const [diagnostic, ...more] = await editor.diagnostics(uri);
-  assert.deepEqual([diagnostic?.relatedInformation?.map(({ location }) => location.range.start.line), more], [[7, 8], []]);
-  const [action] = await editor.codeActions(uri, rangeOf(zones, '{:global, :south}'), { only: ['quickfix'] });
+  assert.deepEqual([diagnostic?.relatedInformation?.slice(1).map(({ location }) => location.range.start.line), more], [[7, 8], []]);
+  const [action] = await editor.codeActions(uri, rangeOf(zones, 'South'), { only: ['quickfix'] });
   assert.deepEqual(action?.diagnostics, [diagnostic]);
-  assert.equal(changesOf(action)[0].textDocument.uri, uriOf(folder, 'lib/south.ex'));
+  assert.match(applied(zones, changesOf(action)[0].edits), /Ledger,\n {6}\{South/);
 
   // The rule finds the children by their places in the project, which a comment moves.
-  const actions = await editor.codeActions(uri, rangeOf(zones, '{:global, :south}'), { only: ['quickfix'] });
+  const actions = await editor.codeActions(uri, rangeOf(zones, 'South'), { only: ['quickfix'] });
   const [line, file] = actions.filter(({ title }) => title.startsWith('Disable'));
-  assert.match(applied(zones, changesOf(line)[0].edits), /disable-for-next-line global-name-already-started\n {6}\{South/);
+  assert.match(applied(zones, changesOf(line)[0].edits), /disable-for-next-line child-uses-later-sibling\n {6}\{South/);
   await editor.apply(file!);
   assert.deepEqual(await editor.diagnostics(uri), []);
 });

@@ -3,7 +3,7 @@ const zone = (name: string) => `defmodule ${name} do
   use GenServer
 
   def start_link(opts), do: GenServer.start_link(__MODULE__, nil, opts)
-  def init(_), do: {:ok, %{}}
+  def init(_), do: {:ok, GenServer.call(Ledger, :all)}
 end
 `;
 
@@ -13,9 +13,10 @@ export const zones = `defmodule Zones do
   def init(_) do
     children = [
       Clock,
-      {North, name: {:global, :north}},
-      {South, name: {:global, :south}},
-      {West, name: {:global, :west}}
+      {North, name: :north},
+      {South, name: :south},
+      {West, name: :west},
+      Ledger
     ]
 
     Supervisor.init(children, strategy: :one_for_one)

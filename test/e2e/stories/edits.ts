@@ -131,21 +131,21 @@ step('one cause is one problem, and each of its places keeps its edit', async ()
   await workbench.open('zones.ex');
   await workbench.run('Problems: Focus on Problems View');
   await problem('Also in 2 more places').waitFor();
-  assert.equal(await problem('Global name conflict').count(), 1);
+  assert.equal(await problem('Startup order race').count(), 1);
   await workbench.picture('one cause');
   await problem('[Ln 8,').dblclick();
   await workbench.bulb().click();
   await workbench.page.locator('.action-widget .action', { hasText: 'Disable' }).first().waitFor();
   await workbench.picture('bulb at another place');
-  await workbench.choose('Stand by');
+  await workbench.choose('Start it after');
   await untilSaved('zones', await byCommandLine(oneCause, 'lib/zones.ex', 8));
   await problem('Also in 1 more place.').waitFor();
 });
 
 step('a comment at the first place leaves the last one as the problem', async () => {
-  await goTo(oneCause['lib/zones.ex'], ':north');
+  await goTo(oneCause['lib/zones.ex'], 'North');
   await workbench.quickFix('for this line');
-  await problem(/Global name conflict.*Ln 10,/).waitFor();
+  await problem(/Startup order race.*Ln 9,/).waitFor();
   assert.equal(await problem(/Also in|The same cause/).count(), 0);
 });
 
