@@ -13,6 +13,9 @@ export type Category = 'consistency' | 'availability' | 'partition-tolerance' | 
 /** A safe fix changes nothing but the defect; an unsafe one needs a person's eyes. */
 export type Safety = 'safe' | 'unsafe';
 
+/** A use case of the CAP design wizard, as `netsplit decide --kind` names it. */
+export type DesignKind = 'leader' | 'entity' | 'job' | 'lock' | 'session' | 'files' | 'cache';
+
 /** Its rationale and examples are its page, `docs/rules/ID.md`. */
 export interface Rule {
   /** Kebab-case, names the pattern: file name, page, `Diagnostic.code`, settings key and comment. */
@@ -20,6 +23,8 @@ export interface Rule {
   /** One sentence without a final explanation: what is wrong. */
   readonly summary: string;
   readonly category: Category;
+  /** Where another design may be the remedy: the use case at which *Design this…* opens the wizard. */
+  readonly designKind?: DesignKind;
   readonly severity: Severity;
   /** Only in the strict profile, or where the user gives it a severity. */
   readonly strict?: true;
@@ -116,6 +121,8 @@ export interface Finding {
   readonly basis?: Basis;
   /** Where this finding differs from its rule in needing a second node. */
   readonly onlyInCluster?: boolean;
+  /** Where this finding is about another use case than its rule. */
+  readonly designKind?: DesignKind;
   /** True, but nothing to act on: only in the strict profile. */
   readonly strict?: boolean;
   readonly related?: readonly Related[];

@@ -23,6 +23,7 @@ export default {
   id: 'clock-wall-lease',
   summary: 'The expiry of a lease, lock or leadership is checked against the wall clock.',
   category: 'time',
+  designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
   triggers: {

@@ -13,6 +13,7 @@ export default {
   id: 'scheduler-runs-on-every-node',
   summary: 'A Quantum scheduler runs on every node, so each job runs once per node.',
   category: 'consistency',
+  designKind: 'job',
   severity: 'info',
   hasSuggestions: true,
   triggers: { words: ['global', 'Supervisor', 'Application'], when: (_, { dependencies }) => dependencies.has('quantum') },

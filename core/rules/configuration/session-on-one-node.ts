@@ -19,6 +19,7 @@ export default {
   id: 'session-on-one-node',
   summary: 'A session or login code is stored on one node, but the next request may reach another.',
   category: 'availability',
+  designKind: 'session',
   severity: 'warning',
   hasSuggestions: true,
   readsSummaries: true,

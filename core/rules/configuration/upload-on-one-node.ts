@@ -13,6 +13,7 @@ export default {
   id: 'upload-on-one-node',
   summary: "An upload is stored in one node's static files.",
   category: 'availability',
+  designKind: 'files',
   severity: 'info',
   strict: true,
   triggers: { calls: copying, pattern: /["/]static["/]/ },

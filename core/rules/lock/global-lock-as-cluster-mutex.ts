@@ -12,6 +12,7 @@ export default {
   id: 'global-lock-as-cluster-mutex',
   summary: 'A `:global` lock guards a side effect outside the cluster.',
   category: 'partition-tolerance',
+  designKind: 'lock',
   severity: 'info',
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 

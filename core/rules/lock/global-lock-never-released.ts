@@ -9,6 +9,7 @@ export default {
   id: 'global-lock-never-released',
   summary: 'A `:global` lock is acquired for some work and never released.',
   category: 'availability',
+  designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
   triggers: { calls: [':global.set_lock'] },

@@ -13,6 +13,7 @@ export default {
   id: 'global-lock-result-ignored',
   summary: 'The failure of a `:global` lock with limited retries is not handled.',
   category: 'consistency',
+  designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
   triggers: { calls: [':global.trans/4', ':global.set_lock/3'] },

@@ -13,6 +13,7 @@ export default {
   id: 'global-lock-shared-requester',
   summary: 'A `:global` lock uses the same requester for every caller.',
   category: 'consistency',
+  designKind: 'lock',
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,

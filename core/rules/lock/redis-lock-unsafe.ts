@@ -9,6 +9,7 @@ export default {
   id: 'redis-lock-unsafe',
   summary: 'A Redis lock is not acquired atomically, never expires, or is released without checking its owner.',
   category: 'availability',
+  designKind: 'lock',
   severity: 'error',
   hasSuggestions: true,
   triggers: { words: ['SETNX', 'NX', 'setnx', 'nx', 'SET'] },

@@ -23,6 +23,7 @@ export default {
   id: 'election-by-node-order',
   summary: 'The leader is picked as the first of the visible nodes.',
   category: 'partition-tolerance',
+  designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
   triggers: {

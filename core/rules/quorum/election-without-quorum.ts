@@ -17,6 +17,7 @@ export default {
   id: 'election-without-quorum',
   summary: 'A node makes itself the leader without a quorum when the leader seems to be down.',
   category: 'partition-tolerance',
+  designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
   triggers: {

@@ -12,6 +12,7 @@ export default {
   id: 'leader-never-steps-down',
   summary: 'A leader checks for a quorum when it takes over, but keeps leading after it has lost the quorum.',
   category: 'partition-tolerance',
+  designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
   triggers: {

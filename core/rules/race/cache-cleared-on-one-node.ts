@@ -7,6 +7,7 @@ export default {
   id: 'cache-cleared-on-one-node',
   summary: 'A row is written and evicted from the local cache, but other nodes keep their stale copy.',
   category: 'consistency',
+  designKind: 'cache',
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,

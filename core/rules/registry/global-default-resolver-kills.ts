@@ -10,6 +10,7 @@ export default {
   id: 'global-default-resolver-kills',
   summary: 'The default `:global` resolver kills one of two processes with the same name after a partition.',
   category: 'partition-tolerance',
+  designKind: 'leader',
   severity: 'info',
   yieldsTo: ['global-name-already-started'],
   hasSuggestions: true,

@@ -20,6 +20,7 @@ export default {
   id: 'global-name-already-started',
   summary: 'A supervisor starts a process with a cluster-wide name and fails when another node already has that name.',
   category: 'availability',
+  designKind: 'leader',
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
@@ -70,6 +71,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
       return {
         range: taken.at === start.call ? start.call.callee : taken.at.range,
         ...dies(taken, started, start.name.registry),
+        designKind: 'entity',
         related,
         suggestions,
       };
@@ -149,7 +151,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const child = staticChildren(project, module.name).find((p) => p.path === file.path && p.range.start === e.range.start);
     const started = child ? undefined : onDemand(file, module.name, name.registry, shared, project);
     if (started?.path === file.path && started.argument?.start === options.range.start && !isGuarded(name.registry)) {
-      yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry) };
+      yield { range: value.range, ...dies({ kind: 'error' }, started, name.registry), designKind: 'entity' };
     }
     if (!child || shared !== 'same') continue;
     // Where the module is started in other ways too, those callers would get the task.

@@ -13,6 +13,7 @@ export default {
   id: 'global-singleton-no-takeover',
   summary: 'A singleton returns `:ignore` when another node runs it, so there is no failover when that node goes down.',
   category: 'availability',
+  designKind: 'leader',
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,

@@ -13,6 +13,7 @@ export default {
   id: 'horde-name-conflict-swallowed',
   summary: "A process that traps exits ignores Horde's `:name_conflict` exit signal.",
   category: 'partition-tolerance',
+  designKind: 'entity',
   severity: 'warning',
   hasSuggestions: true,
   triggers: { words: ['trap_exit'], pattern: /\bHorde\b|\bvia(?:_\w+)?\(/ },

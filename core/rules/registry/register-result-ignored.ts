@@ -11,6 +11,7 @@ export default {
   id: 'register-result-ignored',
   summary: 'The result of a cluster-wide name registration is ignored.',
   category: 'consistency',
+  designKind: 'leader',
   severity: 'info',
   strict: true,
   yieldsTo: ['election-without-quorum'],

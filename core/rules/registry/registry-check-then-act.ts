@@ -42,6 +42,7 @@ export default {
         silencedBy: alone ?? lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}.`,
         ...(lookup.registry === ':global' && !namedLockOver(file, start) && { severity: 'warning' as const }),
+        ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
         related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],
         suggestions: () => startRaceSuggestions(file, { lookup: call, start, registration }),
       };

@@ -15,6 +15,7 @@ export default {
   id: 'singletons-exhaust-restarts',
   summary: 'A supervisor has more cluster singletons than it allows restarts, so it exits when nodes meet.',
   category: 'availability',
+  designKind: 'leader',
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
