@@ -12,7 +12,12 @@ export const functions: Functions = [
   [':ets', 'clears cache', 'delete delete_all_objects match_delete select_delete delete_object', { store: 0 }],
   [':ets', 'clears cache', 'take', { store: 0, key: 1 }],
   [':persistent_term', 'reads cache', 'get', { store: 0, key: 0 }],
-  [':persistent_term', 'fills cache', 'put', { store: 0, key: 0, value: 1, settled: true, atomic: 'one process that owns the value' }],
+  [
+    ':persistent_term',
+    'fills cache',
+    'put',
+    { store: 0, key: 0, value: 1, settled: true, atomic: 'a lock, or one process that owns the value' },
+  ],
   [':persistent_term', 'clears cache', 'erase', { store: 0 }],
   [':ets', 'isolates', 'update_counter'],
   ['Registry', 'reads store', 'meta', { store: 0, key: 1 }],

@@ -179,10 +179,18 @@ function breakItems(line: Line, node: SyntaxNode, nesting: number): Step | undef
   ];
 }
 
-/** A tuple fills its lines: it breaks before the first item that does not fit. */
+/** A tuple fills its lines: it breaks before the first item that does not fit. Its keywords are one item, and break only on a line of their own. */
 function breakTuple(line: Line, node: SyntaxNode): Step | undefined {
   const { page } = line;
-  const items = itemsOf(node.kids);
+  const [items, last] = [node.kids, node.kids.at(-1)];
+  if (
+    last?.kind === 'keywords' &&
+    last.kids.length > 1 &&
+    isOn(line, last.start) &&
+    isOn(line, last.end) &&
+    !isOn(line, items.at(-2)?.end ?? last.start)
+  )
+    return last.kids.slice(1).flatMap((pair) => moveToNewLine(page, pair, columnOf(page, last.start)));
   const item = items.find(({ start, end }) => isOn(line, start) && !fitsUpTo(line, Math.min(end + 1, line.end)));
   const before = item && items[items.indexOf(item) - 1];
   if (!item || !before || !onOneLine(page, before.end, item.start) || lineStart(page.text, item.start) !== line.start) return undefined;

@@ -29,7 +29,7 @@ export default {
       if (test && key?.generated)
         yield {
           range: test.range,
-          message: `Insert conflict not detected: \`${key.name}\` is set even on a conflict, so duplicates look new. Use \`Repo.insert_all\`, whose count is 0 for a duplicate.`,
+          message: `Insert conflict not detected: \`${key.name}\` is set even on a conflict, so duplicates look new. Reload the row, or count with \`Repo.insert_all\`.`,
           suggestions: () => reloadSuggestions(file, insert, key.name),
           related,
         };
@@ -37,7 +37,7 @@ export default {
         yield {
           range: lookup.callee,
           message:
-            'Insert conflict not detected: `on_conflict: :nothing` returns `{:ok, struct}` with an unsaved struct, not an error. Always look the row up after the insert.',
+            'Insert conflict not detected: `on_conflict: :nothing` returns `{:ok, struct}` with an unsaved struct, not an error. Upsert with `returning: true`.',
           suggestions: () => upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()]),
           related,
         };

@@ -42,7 +42,7 @@ export default {
       yield ranked(file, project, race, {
         range: insert.range,
         silencedBy: ownProcessOf(file, insert),
-        message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : ' and check its result'}.`,
+        message: `Check-then-insert race: two processes can both find the key missing, and ${harms[harm]}. Use \`:ets.insert_new/2\`${harm === 'counts lost' ? ' or `:ets.update_counter/4`' : harm === 'two winners' ? ' and check its result' : ', or a lock'}.`,
         related: [{ message: 'The key is checked here.', range: asked.range }],
         ...(fix && isLaidOut(file, fix)
           ? { fix }

@@ -31,14 +31,15 @@ export default {
       const { read, write } = update;
       const counting = updateCounter(code, file, update);
       const fix = counting?.isPlain && { title: counting.title, edits: counting.edits };
-      const remedy = counter ? '`:ets.update_counter/4`' : '`:ets.select_replace/2` with a retry';
+      const swap = `\`:ets.select_replace/2\` with a retry, or ${counter ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
+      const remedy = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
       const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);
       const stake = mayLoseData ? stakeOfValue(code, file, read.call, write.call, write.value) : undefined;
       const race = { ...write, read: read.call, write: write.call, stake, isApproximate: isRate(file, update) };
       yield ranked(file, project, race, {
         range: write.call.range,
         about: `write ${write.call.id}`,
-        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}, or let one process write.`,
+        message: `Lost update: \`${read.call.name}\` followed by \`${write.call.name}\` is not atomic. Use ${remedy}.`,
         ...(!counter && { severity: 'info' }),
         ...(!sum && (!mayLoseData || (stake && 'at' in stake)) && { strict: true }),
         related: [{ message: 'The value is looked up here.', range: read.call.range }],

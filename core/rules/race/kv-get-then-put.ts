@@ -14,7 +14,7 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isHarmless, isNamedHarmless } from './analysis/harmless-updates';
 import { mayLoseUpdate, writesStore } from './analysis/store-words';
-import { libraryStores, overwriting, redisCommandOf } from './analysis/stores';
+import { atomicRemedyOf, libraryStores, overwriting, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 
@@ -45,7 +45,7 @@ export default {
         ? [update.reading, update.writing].map(({ name, call }) => (call.name === `${name}!` ? call.name : name))
         : [read, write].map(({ call }) => redisCommandOf(file, call)?.verb ?? call.name);
       const expected = isNamed(update) ? update.expected : undefined;
-      const remedy = write.call.module === 'Agent' ? '`Agent.get_and_update/3`' : libraryFunctionOf(write.call)?.atomic;
+      const remedy = atomicRemedyOf(file, update);
       const defect = `Lost update: \`${got}\` followed by \`${put}\` is not atomic.`;
       const race = { ...write, read: read.call, write: write.call };
       yield ranked(file, project, race, {

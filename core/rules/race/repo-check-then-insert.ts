@@ -45,9 +45,9 @@ export default {
         message: `Check-then-insert race: ${consequenceOf(index)}`,
         // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.
         suggestions: () =>
-          index && index.kind !== 'unique'
+          (project || index) && index?.kind !== 'unique'
             ? []
-            : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }),
+            : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }, index !== undefined),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
         ...(project && { unless: callSitesIn(file, insert).map((call) => ({ unless: 'only scripts run it', call }) as const) }),
       });
@@ -83,7 +83,7 @@ function uniquenessOf(
   key: string | undefined,
 ): Uniqueness | undefined {
   if (table === undefined || !columns) return undefined;
-  if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique' };
+  if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique', columns: [key ?? 'id'] };
   const found = project && uniquenessIn(project, table, columns);
   // A query, or the repository itself, may ask for the other columns of the index.
   return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? { kind: 'other' } : found;
@@ -98,7 +98,7 @@ function consequenceOf(index: Uniqueness | undefined): string {
     case 'partial':
       return 'two requests can both find no row, and the unique index covers only some rows. Pass `on_conflict:`, with its condition in the target.';
     case 'unique':
-      return 'two requests can both find no row, and the second insert raises. Pass `on_conflict:`.';
+      return 'two requests can both find no row, and the second insert raises. Pass `on_conflict:`, or handle the error of the unique constraint.';
     case 'other':
     case undefined:
       return 'two requests can both find no row, and the second insert raises or adds a duplicate. Pass `on_conflict:`, with a unique index.';

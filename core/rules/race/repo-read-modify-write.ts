@@ -1,12 +1,14 @@
 import { isInOwnProcess } from '../../analysis/processes/entry-points';
 import { asOneOff, ranked } from '../../analysis/ranking';
 import { optimisticLockOf } from '../../analysis/stores/guards';
-import { stakeOfField } from '../../analysis/stores/stakes';
+import { stakeOfField, valuableIn } from '../../analysis/stores/stakes';
 import { codeAround } from '../../analysis/summaries/project-code';
+import { wordsIn } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
+import { checksOf, unguardedIncrements } from './analysis/row-checks';
 import { fieldUpdates, isWorth, readsOf, spendable } from './analysis/row-updates';
-import { rowIncrementSuggestions } from './edits/row-increment';
+import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
 const field = String.raw`\w{0,30}(?:${spendable.join('|')})\w{0,30}`;
@@ -20,7 +22,9 @@ export default {
   triggers: {
     words: ['Repo'],
     parts: spendable,
-    pattern: new RegExp(String.raw`(?:[Rr]epo|Multi)\.update\b|\.${field}(?: \|\| 0\))?\s[-+]\s|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${field}`),
+    pattern: new RegExp(
+      String.raw`(?:[Rr]epo|Multi)\.update\b|\binc:|\.${field}(?: \|\| 0\))?\s[-+]\s|\.(?:add|sub\w*)!?\([\w.]{1,60}\.${field}`,
+    ),
   },
 
   *check(file, { project }) {
@@ -29,7 +33,8 @@ export default {
     for (const [first, ...others] of groupBy(fieldUpdates(file, project), ({ update }) => update).values()) {
       if (!first) continue;
       const { update, row, field, value, read } = first;
-      const increments = rowIncrementSuggestions(file, project, first);
+      const checks = [first, ...others].flatMap((sum) => checksOf(code, file, update, sum.field));
+      const increments = rowIncrementSuggestions(file, project, first, checks);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
       const race = { write: update, checked: [...readsOf(file, row), ...(read ? [read] : [])], field, stake };
@@ -39,17 +44,36 @@ export default {
         // One lock on the read covers every update that is computed from it.
         ...(read && { about: `${field} ${read.id}` }),
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
-        message: `Lost update: this read-modify-write can overwrite a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])}. Use \`Repo.update_all\` with \`inc:\`, or lock the row.`,
+        message: `Lost update: a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])} can be overwritten. ${remedyOf(increments.length > 0, checks.length > 0)}`,
         suggestions: () => [
           ...increments,
-          ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read }) : []),
+          ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : []),
         ],
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });
       yield asOneOff(file, update, finding);
     }
+    for (const found of unguardedIncrements(code, file)) {
+      const { update, field, test } = found;
+      const race = { write: update, checked: readsOf(file, test), field, stake: { kind: valuableIn(wordsIn(field)) ?? 'amount' } as const };
+      const finding = ranked(file, project, race, {
+        range: update.callee,
+        ...(isWorth({ field, isMoney: false }) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
+        message: `Check-then-update race: two requests can both pass the check of \`${field}\`, and both change it. Put the check into the \`where\`, and handle 0 updated rows.`,
+        suggestions: () => guardedIncrementSuggestions(code, file, found),
+        related: [{ message: 'The old value is checked here.', range: test.range }],
+      });
+      yield asOneOff(file, update, finding);
+    }
   },
 } satisfies Rule;
+
+function remedyOf(canIncrement: boolean, isChecked: boolean): string {
+  if (!canIncrement) return `Read the row with \`FOR UPDATE\`, and ${isChecked ? 'check and ' : ''}update it in the same transaction.`;
+  return isChecked
+    ? 'Use `update_all` with `inc:` and the check in its `where`, and handle 0 updated rows.'
+    : 'Use `Repo.update_all` with `inc:`, or lock the row.';
+}
 
 function nounFor(fields: readonly string[]): string {
   const [first, second, third] = fields.map((field) => `\`${field}\``);

@@ -34,7 +34,7 @@ export default {
         range: e.callee,
         message:
           "Shared table wiped at startup: every start or restart of this process deletes rows that other nodes still use. Delete only this node's rows, or stale ones.",
-        suggestions: () => ownRowsOnly(file, e),
+        suggestions: () => ownRowsOnly(code, file, e),
         ...((place.path !== file.path || place.range.start !== e.range.start) && {
           related: [{ message: 'The rows are deleted here.', ...place }],
         }),

@@ -38,7 +38,7 @@ export default {
 function finding(range: Finding['range'], end: Related | undefined): Finding {
   return {
     range,
-    message: `When a partition heals, \`:global\` kills one of two processes with this name${end ? ' without cleanup' : ''}. Register with \`&:global.random_notify_name/3\` and stop it cleanly.`,
+    message: `When a partition heals, \`:global\` kills one of two processes with this name${end ? ' without cleanup' : ''}. Register with a resolver that lets it stop cleanly.`,
     ...(end && { related: [end] }),
   };
 }

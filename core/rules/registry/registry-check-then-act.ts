@@ -35,12 +35,12 @@ export default {
       const who = lookup.registry === undefined ? 'callers' : 'nodes';
       const registration = isRegistration(start) ? start : registrationAfter(file, start);
       const remedy = registration
-        ? 'If registration fails, stop the new process and use the registered one'
+        ? 'Stop the new process if its registration fails'
         : 'Treat `{:error, {:already_started, pid}}` as success';
       yield {
         range: call.callee,
         silencedBy: alone ?? lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
-        message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}.`,
+        message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
         ...(lookup.registry === ':global' && !namedLockOver(file, start) && { severity: 'warning' as const }),
         ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
         related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],

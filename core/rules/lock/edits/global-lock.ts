@@ -1,12 +1,13 @@
 /** Releases a lock of `:global`, and handles its refusal. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
-import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { type FileFacts, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
+import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
 import { type Call, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
 import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 
 /** For `set_lock` as the subject of a `case` or the condition of an `if`. None where that only reports the lock: the work is done elsewhere. */
@@ -48,7 +49,10 @@ export function refusalSuggestions(
   const statement = statementOf(file, call);
   const failure = failureAt(file, statement, ':locked', 'Could not acquire the lock');
   const parent = parentOf(file, call);
-  if (!logged && parent?.kind === 'case') return suggest(title, addCaseClause(file, parent, `${refusal} -> ${failure}`));
+  // The complaint is a crash here, so the new clause does not raise. A callback has no result for a failure.
+  const isCallback = functionClauseOf(file, call)?.def.callback !== undefined && endsFunction(file, statement);
+  if (!logged && parent?.kind === 'case')
+    return isCallback ? [] : suggest(title, addCaseClause(file, parent, `${refusal} -> ${tabStop('{:error, :locked}')}`));
   const rest = restOfBlock(file, statement);
   const needsRelease = call.name === 'set_lock' && !isReleasedElsewhere(file, call, project);
   const work = (needsRelease && withRelease(file, call, statementsAfter(file, statement), rest.code)) || rest.code;

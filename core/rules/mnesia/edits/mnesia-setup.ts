@@ -66,7 +66,7 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find((each) => each.callee.start === callee.start);
   const [table] = call?.args ?? [];
   if (!call || !table) return [];
-  const code = `{:atomic, :ok} = :mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
+  const code = `:mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
   return suggest(
     { title: 'Require a majority for writes to the table', caveat: 'It takes three replicas to survive a failure.' },
     insertBefore(file, call, code),

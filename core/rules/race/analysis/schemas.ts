@@ -3,7 +3,7 @@
 import { perModule } from '../../../analysis/summaries/descriptions';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import type { FileFacts, ModuleDef } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
+import { type Call, callsBelow, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
 
 /** The schema that a queryable or a changeset is of: the struct or source at its beginning, else the module that makes it. */
 export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefined {
@@ -24,7 +24,18 @@ export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefin
 export const schemasDefinedIn = (file: FileFacts) =>
   perModule(file, (module) => {
     const definition = module.body.find((e): e is Call => e.kind === 'call' && /schema$/.test(e.name));
-    return { table: stringValue(definition?.args[0]), key: primaryKeyOf(module) };
+    const parts = definition ? callsBelow(definition) : [];
+    const stamps = parts.find(({ name }) => name === 'timestamps');
+    const options = [stamps?.args[0], ...(module.attributes.get('timestamps_opts') ?? [])];
+    return {
+      table: stringValue(definition?.args[0]),
+      key: primaryKeyOf(module),
+      isKeyless: isAtom(module.attributes.get('primary_key')?.[0], 'false'),
+      fields: parts.flatMap(({ name, args: [first] }) => (name === 'field' && first?.kind === 'atom' ? first.value : [])),
+      hasUpdatedAt: stamps !== undefined && !options.some((each) => keywordValue(each, 'updated_at')),
+      /** A row has more than its columns: associations, or virtual fields. */
+      hasExtras: parts.some(({ name, args }) => /^(?:belongs_to|has_\w+|many_to_many)$/.test(name) || keywordValue(args.at(-1), 'virtual')),
+    };
   });
 
 interface PrimaryKey {

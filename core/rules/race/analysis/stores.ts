@@ -1,7 +1,7 @@
 /** How tables, caches, agents and storage modules are read and written. */
 
 import { stepsIn } from '../../../analysis/calls/call-graph';
-import type { Api } from '../../../analysis/stores/lost-updates';
+import { type Api, isSumOf, type LostUpdate } from '../../../analysis/stores/lost-updates';
 import { type Code, onceInCode } from '../../../analysis/summaries/project-code';
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { constantOf, evaluate } from '../../../analysis/values/evaluation/evaluate';
@@ -78,3 +78,10 @@ const namedTables = onceInCode<string, readonly string[]>();
 /** The named tables that a module makes. */
 export const namedTablesOf = (code: Code, module: string): readonly string[] =>
   namedTables(code, module, () => stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' && args[0]?.constant) || []));
+
+/** The atomic operations that the store itself has for this update, as a message names them. */
+export function atomicRemedyOf(file: FileFacts, { read, write }: LostUpdate): string | undefined {
+  if (write.call.module === 'Agent') return '`Agent.get_and_update/3`';
+  if (!/command!?$/.test(write.call.name) || !redisCommandOf(file, write.call)) return libraryFunctionOf(write.call)?.atomic;
+  return isSumOf(file, write.value, read.call) ? '`INCRBY`, or a Lua script' : 'a Lua script, or `WATCH` with `MULTI`';
+}

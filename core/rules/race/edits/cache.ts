@@ -2,18 +2,21 @@
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
-import { callsAt, type FileFacts, type FunctionClause } from '../../../elixir/facts';
-import { type Expr, hasPart } from '../../../elixir/ir';
+import { callsAt, collect, type FileFacts, type FunctionClause } from '../../../elixir/facts';
+import { calledName, type Expr, hasPart, keywordValue, tupleItems } from '../../../elixir/ir';
 import { argumentCodeOf, codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
 import type { Range } from '../../../text/positions';
 import { argumentsBehind, askedFor } from '../analysis/cache-keys';
 import { hasTableOption, tableOf } from '../analysis/stores';
 
-/** The key with each argument that the query uses and the key lacks; of `user.id` only that field. */
+/** The key with each argument that the query uses and the key lacks; of `user.id` only that field. Withheld where other code evicts or writes the old key. */
 export function widerKey(
+  project: ProjectFacts | undefined,
   file: FileFacts,
   clause: FunctionClause,
   key: Expr,
@@ -32,8 +35,31 @@ export function widerKey(
   const added = [...new Set(missing)];
   const parts = (key.kind === 'tuple' ? key.items : [key]).map(({ range }) => codeOf(file, range));
   const title = { title: 'Add the missing arguments to the key', caveat: 'Change the key also where the entry is evicted.' };
-  return takesKey || added.length === 0 ? [] : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
+  const shape = shapeOfKey(file, key);
+  const others =
+    shape === '' || !project
+      ? evictedIn(file)
+      : project.code.gather([/cache_(?:evict|put)|\.(?:del|delete|put)!?\(/, shape.replace(/^\d+ (?:[\w.]*[.:])?/, '')], evictedIn);
+  return takesKey || added.length === 0 || others.includes(shape)
+    ? []
+    : suggest(title, replaceCode(file, key.range, `{${[...parts, ...added].join(', ')}}`));
 }
+
+/** The size and the tag of a tuple; empty for any other key. */
+function shapeOfKey(file: FileFacts, key: Expr): string {
+  const items = tupleItems(key);
+  const tag = constantOf(file, items[0]);
+  return tag === undefined ? '' : `${items.length} ${tag}`;
+}
+
+const evictedIn = (file: FileFacts): readonly string[] =>
+  collect(file.exprs, (e) => {
+    if (e.kind !== 'call' || !/^(?:cache_(?:evict|put)|del|delete|put)!?$/.test(e.name) || !/cache/i.test(calledName(e))) return [];
+    const keys = e.name.startsWith('cache_')
+      ? [keywordValue(e.args.at(-1), 'key'), keywordValue(e.args.at(-1), 'keys')]
+      : e.args.slice(0, 2);
+    return keys.flatMap((key) => (key?.kind === 'list' ? key.items : (key ?? []))).map((key) => shapeOfKey(file, key));
+  });
 
 export function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestion[] {
   const call = callsAt(file, callee.start).at(-1);

@@ -1,5 +1,6 @@
 /** An optimistic write that the function retries on a conflict. */
 
+import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { NamedUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
@@ -9,32 +10,54 @@ import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionCl
 import { type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, renameCall, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, indented, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import { type Label, labelOf } from '../../../text/labels';
 import { contains, type TextEdit } from '../../../text/positions';
 
-export function compareAndSetSuggestion(
-  code: Code,
-  file: FileFacts,
-  update: NamedUpdate,
-  defined: string | undefined,
-): Suggestion | undefined {
-  const { read, write, reading, writing, place } = update;
+export interface CompareAndSet extends Label {
+  /** What stands above the attempt. */
+  before(expected: string): string;
+  /** The conditional write, after `edits` within the old one. */
+  attempt(expected: string, edits: readonly TextEdit[]): string | undefined;
+  /** The pattern of its reply to a conflict. */
+  readonly conflict: string;
+}
+
+/** Through the function `defined` of the store, or else one that the user has to supply. */
+export function namedCompareAndSet(code: Code, file: FileFacts, update: NamedUpdate, defined: string | undefined): Suggestion | undefined {
+  const { reading, writing, write, place } = update;
+  // A default in place of a missing key would never equal what is stored.
+  if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
+  const [isRaft, conflict] = [writing.via === 'raft', defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}'];
+  const name = tabStop(defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set'));
+  return compareAndSetSuggestion(code, file, update, {
+    title: 'Write with a compare-and-set, and retry on a conflict',
+    caveat: defined
+      ? `Check what \`${defined}\` returns for a conflict.`
+      : `The ${isRaft ? 'state machine' : 'store'} must supply the compare-and-set.`,
+    before: (expected) => `# Must return {:error, :conflict} if the stored value is no longer \`${expected}\`.`,
+    attempt: (expected, edits) => attemptOf(file, update, name, expected, edits),
+    conflict: isRaft ? `{:ok, ${conflict}, _leader}` : conflict,
+  });
+}
+
+export function compareAndSetSuggestion(code: Code, file: FileFacts, update: LostUpdate, how: CompareAndSet): Suggestion | undefined {
+  const { read, write } = update;
   const clause = functionClauseOf(file, write.call);
   const parent = parentOf(file, write.call);
   const piped = pipeInto(file, update);
   const statement = piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
   const rest = statementsAfter(file, statement);
   if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
-  // A default in place of a missing key would never equal what is stored, and a retry repeats whatever ran before the write.
-  if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
+  // A retry repeats whatever ran before the write.
   const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call && call !== piped?.pipe);
   if (others.some((call) => precedes(file, call, write.call) || isAlternative(call, write.call, rest))) return undefined;
   const retry = retryOf(file, clause);
-  const bound = boundValueOf(file, read.call);
+  const bound = boundValueOf(file, read.call, write.call);
   const expected = bound ?? freshName(file, read.call, 'current');
   const reads = statementOf(file, read.call);
   const around = [...ancestorsOf(file, read.call)].filter((e) => contains(reads.range, e.range));
@@ -46,13 +69,7 @@ export function compareAndSetSuggestion(
 
   const hoisted = bound ? [] : [replace(read.call.range, expected)];
   const updated = freshName(file, statement, 'updated');
-  const attempt = attemptOf(
-    file,
-    update,
-    tabStop(defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set')),
-    expected,
-    piped ? [replace(write.value.range, updated)] : reads === statement ? hoisted : [],
-  );
+  const attempt = how.attempt(expected, piped ? [replace(write.value.range, updated)] : reads === statement ? hoisted : []);
   if (!attempt) return undefined;
   const last = rest.at(-1) ?? statement;
   const result = freshName(file, statement, 'result');
@@ -62,29 +79,20 @@ export function compareAndSetSuggestion(
     rest.length > 0
       ? `${pattern ?? '_'} ->\n  ${after.replace(/\n(?=.)/g, '\n  ')}`
       : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
-  const conflict = defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}';
   const computed = piped ? `${assigned(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
-  const written =
-    computed +
-    elixir`
-    # Must return {:error, :conflict} if the stored value is no longer ${`\`${expected}\``}.
-    case ${attempt} do
-      ${writing.via === 'raft' ? `{:ok, ${conflict}, _leader}` : conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}
-      ${success}
-    end`;
+  const clauses = `${how.conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}\n${success}`;
+  const written = `${computed}${how.before(expected)}\ncase ${attempt} do\n  ${indented(clauses, '  ')}\nend`;
   const binding = bound ? '' : `${assigned(expected, codeOf(file, read.call.range))}\n`;
   const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
   const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
   const rewritten = () => (reads === statement ? written : codeOf(file, whole, [inner, ...hoisted]));
   const edits = [bound ? inner : replaceCode(file, whole, binding + rewritten())];
-  const supplier = writing.via === 'raft' ? 'state machine' : 'store';
-  const caveat = defined ? `Check what \`${defined}\` returns for a conflict.` : `The ${supplier} must supply the compare-and-set.`;
-  return { title: 'Write with a compare-and-set, and retry on a conflict', caveat, edits };
+  return { ...labelOf(how), edits };
 }
 
 /** `value |> then(&Store.put(key, &1))`. */
-function pipeInto(file: FileFacts, { write }: NamedUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
+function pipeInto(file: FileFacts, { write }: LostUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
   const call = enclosing(file, write.call, 'call');
   const [value, fun] = call?.module === 'Kernel' && call.name === 'then' ? call.args : [];
   const clause = fun && onlyClauseOf(fun);
@@ -103,8 +111,9 @@ function isTail(file: FileFacts, { clause }: FunctionClause, e: Expr): boolean {
 }
 
 /** The variable that holds the stored value: `value = read` or `{:ok, value} = read`. */
-function boundValueOf(file: FileFacts, read: Call): string | undefined {
-  const patterns = patternsAt(file, read);
+function boundValueOf(file: FileFacts, read: Call, write: Call): string | undefined {
+  const isInScope = (holder: Expr | undefined) => holder?.kind !== 'clause' || contains(holder.range, write.range);
+  const patterns = patternsAt(file, read).filter((pattern) => isInScope(parentOf(file, pattern)));
   const held = patterns.find((pattern) => tagOf(pattern) === 'ok') ?? patterns.at(-1);
   if (held?.kind === 'tuple' && held.items.length !== (libraryFunctionOf(read)?.raft ? 3 : 2)) return undefined;
   return nameInPattern(tagOf(held) === 'ok' ? tupleItems(held)[1] : held);

@@ -1,47 +1,70 @@
 /** Queries in suggestions: how they call the macros of `Ecto.Query`, and name a schema. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { described } from '../../../analysis/summaries/descriptions';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingOf, callBehind, usesOf } from '../../../analysis/values/bindings';
+import { sameValue } from '../../../analysis/values/data-flow';
+import { hasWord } from '../../../analysis/values/name-words';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { addDirective } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
+import { schemaOf, schemasDefinedIn } from '../analysis/schemas';
 
 /** The name to call, and the edits that make it available. A new `import … only:` would narrow an import that a `use` brings. */
 export function queryMacro(
   file: FileFacts,
   near: Expr,
-  name: 'from' | 'lock',
+  name: 'from' | 'lock' | 'where',
 ): { readonly name: string; readonly edits: readonly TextEdit[] } {
   const module = moduleOf(file, near);
+  const arity = name === 'where' ? 3 : 2;
   const imported = module?.imports.find((each) => each.module === 'Ecto.Query');
   const isDefined = module?.functions.some((def) => def.name === name);
-  const isImported = imported ? (imported.only?.includes(`${name}/2`) ?? true) : file.calls.has(`?.${name}`);
+  const isImported = imported ? (imported.only?.includes(`${name}/${arity}`) ?? true) : file.calls.has(`?.${name}`);
   if (isImported && !isDefined) return { name, edits: [] };
   if (imported || isDefined || module?.uses.some((use) => use.module !== 'GenServer')) {
     return { name: `Ecto.Query.${name}`, edits: imported ? [] : addDirective(file, module, 'require Ecto.Query') };
   }
-  return { name, edits: addDirective(file, module, `import Ecto.Query, only: [${name}: 2]`) };
+  return { name, edits: addDirective(file, module, `import Ecto.Query, only: [${name}: ${arity}]`) };
 }
 
-/** Code for the schema of a row: as its pattern or its query names it, or else asked of the struct. */
-export function schemaOfRow(file: FileFacts, row: Expr): string {
+/** The schema of a row, as its pattern, its query or the function that changes it names it. `name` is code, and asks the struct where none does. */
+export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
   const binding = bindingOf(file, row);
   const head = binding && parentOf(file, binding.at);
   const struct = head?.kind === 'match' ? [head.pattern, head.value].find((e) => e.kind === 'map')?.struct : undefined;
-  const read = binding?.source.from === 'value' ? binding.source.expr : undefined;
-  const named = struct ?? (read?.kind === 'call' && /^get(?:_by)?!?$/.test(read.name) ? read.args[0] : undefined);
-  return named?.kind === 'alias' ? textOf(file, named.range) : `${textOf(file, row.range)}.__struct__`;
+  const read = callBehind(file, row);
+  const named = struct ?? (read && isRepo(read) && /^get(?:_by)?!?$/.test(read.name) ? read.args[0] : undefined);
+  const changer = (binding ? usesOf(file, binding) : [])
+    .map((use) => parentOf(file, use))
+    .find(
+      (e): e is Call =>
+        e?.kind === 'call' &&
+        !e.local &&
+        e.args[0]?.kind === 'variable' &&
+        code.moduleNamed(e.module ?? '')?.schema === true &&
+        sameValue(file, e.args[0], row),
+    );
+  const [module, name] =
+    named?.kind === 'alias' ? [named.name, textOf(file, named.range)] : changer ? [changer.module, writtenModuleOf(file, changer)] : [];
+  const schema = described(file, code, module ?? (read && schemaOf(file, isRepo(read) ? read.args[0] : undefined)), schemasDefinedIn);
+  return { ...schema, name: name ?? `${textOf(file, row.range)}.__struct__`, key: schema?.key?.name ?? 'id' };
 }
 
-export function ownRowsOnly(file: FileFacts, call: Call): readonly Suggestion[] {
+/** Withheld where the schema shows that no column names the node. */
+export function ownRowsOnly(code: Code, file: FileFacts, call: Call): readonly Suggestion[] {
   const [schema] = call.args;
   if (!isRepo(call) || schema?.kind !== 'alias') return [];
+  const fields = described(file, code, schema.name, schemasDefinedIn)?.fields;
+  const column = fields ? fields.find((field) => hasWord(field, /^node$/)) : 'node';
+  if (!column) return [];
   const from = queryMacro(file, call, 'from');
-  const query = `${from.name}(r in ${codeOf(file, schema.range)}, where: r.${tabStop('node')} == ^to_string(node()))`;
+  const query = `${from.name}(r in ${codeOf(file, schema.range)}, where: r.${tabStop(column)} == ^to_string(node()))`;
   return suggest(
     { title: 'Delete only the rows of this node', caveat: 'It needs a column that names the node.' },
     ...from.edits,

@@ -3,7 +3,7 @@
 import { sameValue } from '../../../analysis/values/data-flow';
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, onceFor, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr } from '../../../elixir/ir';
+import { type Call, descendants, type Expr, onlyClauseOf } from '../../../elixir/ir';
 import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
@@ -26,11 +26,19 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
   if (isLoop ? given.kind !== 'tuple' || (isUsed && filled.kind === 'for') : !isBareCall(filled, fill)) return [];
 
   const name = codeOf(file, table.range);
-  const rows = !isLoop && given.kind === 'variable' ? given.name : freshName(file, fill, 'rows');
+  const rows =
+    !isLoop && given.kind === 'variable'
+      ? given.name
+      : freshName(file, fill, freshName(file, fill, 'rows') === 'rows' ? 'rows' : 'new_rows');
   const renamed = filled.kind === 'call' ? [renameCall(filled, 'map')] : [];
-  const built = isLoop
-    ? codeOf(file, filled.range, [...renamed, replaceCode(file, fill.range, codeOf(file, given.range))])
-    : codeOf(file, given.range);
+  const [items, fun] = filled.kind === 'call' && isLoop ? filled.args : [];
+  const isAsGiven =
+    items?.kind === 'variable' && textOf(file, (onlyClauseOf(fun)?.patterns[0] ?? fill).range) === textOf(file, given.range);
+  const built = isAsGiven
+    ? `Enum.to_list(${items.name})`
+    : isLoop
+      ? codeOf(file, filled.range, [...renamed, replaceCode(file, fill.range, codeOf(file, given.range))])
+      : codeOf(file, given.range);
   const [old, stale] = ['old_rows', 'stale'].map((wanted) => freshName(file, fill, wanted));
   const insert = (what: string) =>
     `${filled.kind === 'match' ? `${textOf(file, filled.pattern.range)} = ` : ''}:ets.insert(${name}, ${what})`;

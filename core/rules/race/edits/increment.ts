@@ -10,6 +10,7 @@ import { codeOf, commentLinesIn, losesComment, replaceCode } from '../../../lint
 import type { Section } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
+import { amountOf } from './update-counter';
 
 export interface Increment {
   readonly subtracts: boolean;
@@ -82,7 +83,7 @@ export function incrementInWith(
 }
 
 /** The written value as the stored number plus or minus an amount. */
-function additionOf(file: FileFacts, { read, write }: LostUpdate) {
+export function additionOf(file: FileFacts, { read, write }: LostUpdate) {
   const through = (e: Expr, conversions: RegExp): Expr => {
     const [inner, other] = e.kind === 'variable' || (e.kind === 'call' && conversions.test(e.name)) ? inputsOf(file, e) : [];
     return inner && !other ? through(inner, conversions) : e;
@@ -103,10 +104,16 @@ function additionOf(file: FileFacts, { read, write }: LostUpdate) {
   const [stored, by] = sum.operator === '+' && dependsOn(file, sum.right, read.call) ? [sum.right, sum.left] : [sum.left, sum.right];
   if (!isStored(stored) || dependsOn(file, by, read.call) || by.kind === 'float') return undefined;
 
-  const subtracts = sum.operator === '-';
-  const amount = codeOf(file, by.range);
-  const signed = !subtracts ? amount : by.kind === 'binary' || by.kind === 'unary' ? `-(${amount})` : `-${amount}`;
-  return { sum, subtracts, amount, signed };
+  const step = { by, subtracts: sum.operator === '-' };
+  const isSum = (e: Expr | undefined): boolean => e !== undefined && through(e, /^$/) === sum;
+  return {
+    ...step,
+    sum,
+    amount: codeOf(file, by.range),
+    signed: amountOf(file, step),
+    isSum,
+    isOld: (e: Expr | undefined) => through(stored, /^$/) === (e && through(e, /^$/)),
+  };
 }
 
 const isZero = (e: Expr): boolean => (e.kind === 'integer' && e.value === 0) || stringValue(e) === '0';

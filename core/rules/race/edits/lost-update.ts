@@ -6,21 +6,23 @@ import { backingOf, isExternal } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
+import { snakeCaseOf } from '../../../analysis/values/name-words';
+import { isResultUsed } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, functionsIn } from '../../../elixir/facts';
-import type { Call, Expr } from '../../../elixir/ir';
-import { replace } from '../../../lint/edits/basic';
-import { codeOf, elixir, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
+import type { Expr } from '../../../elixir/ir';
+import { codeOf, indented, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
 import { exprsOf, isKnownBefore, type Section, sectionOf, wrap } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { evidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
 import { isCounter, isRate } from '../analysis/ets-counters';
 import { hasOtherWriter } from '../analysis/other-writers';
-import { redisCommandOf } from '../analysis/stores';
-import { compareAndSetSuggestion } from './compare-and-set';
+import { atomicRemedyOf } from '../analysis/stores';
+import { namedCompareAndSet } from './compare-and-set';
 import { lockSuggestion } from './critical-section';
-import { type Increment, incrementInWith, incrementSuggestion } from './increment';
+import { incrementSuggestion } from './increment';
 import { oneRequestSuggestion } from './one-request';
+import { redisSuggestion } from './redis';
 import { selectReplaceSuggestion } from './select-replace';
 import { requestOf } from './state-requests';
 import { updateCounter } from './update-counter';
@@ -61,22 +63,23 @@ export function lostUpdateSuggestions(
     oneRequestSuggestion(code, file, [update, ...together.filter((each) => each !== update)], section),
   ].flatMap((each) => each ?? []);
   // Where the store has an atomic step that cannot be written here, a lock is still the wrong remedy.
-  const hasAtomicStep =
-    update.write.call.module === ':ets' ? isCounter(file, update) : requestOf(code, file, update.write.call) !== undefined;
-  if (atomic.length > 0 || hasAtomicStep || readsCache(subject)) return atomic;
+  const { call } = update.write;
+  const hasAtomicStep = call.module === ':ets' ? isCounter(file, update) : atomicRemedyOf(file, update) || requestOf(code, file, call);
+  if (atomic.length > 0 || (hasAtomicStep && call.module !== ':persistent_term') || readsCache(subject)) return atomic;
 
   const isOneKey = together.every((each) => keysOf(each).every((key, at) => sameOrAbsent(file, key, keysOf(update)[at])));
-  const { call } = update.write;
   if (call.module === ':ets') {
     const isHot = together.some((each) => isRate(file, each)) || isRunByMany(code, file, call);
     return [isHot ? undefined : lockFor(subject, isOneKey)].flatMap((each) => each ?? []);
   }
-  // Nodes that are not connected each get the lock. A store that the project does not define may be external too.
-  const isOutside = isExternal(code, callSiteOf(file, call));
   const isUnknown = isNamed(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
-  const mayBeApart = (isOutside || isUnknown) && (!project || evidenceOf(project) !== 'signs');
-  const optimistic = isAlone && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
-  const lock = mayBeApart && isOutside && !optimistic ? undefined : lockFor(subject, isOneKey, mayBeApart);
+  // Nodes that are not connected each get the lock, and all reach a store outside of the cluster. One that the project does not define may be such.
+  const mayBeApart = isUnknown && (!project || evidenceOf(project) !== 'signs');
+  // No function can be added to a dependency.
+  const isOwn = !isUnknown || !project?.dependencies.has(snakeCaseOf(call.module?.split('.')[0] ?? ''));
+  const optimistic = isAlone && isOwn && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
+  const isUnsound = isExternal(code, callSiteOf(file, call)) || (mayBeApart && !isOwn);
+  const lock = isUnsound ? undefined : lockFor(subject, isOneKey, mayBeApart);
   return [optimistic, lock].flatMap((each) => each ?? []);
 }
 
@@ -86,7 +89,7 @@ function optimisticSuggestion({ code, file }: Subject, update: NamedUpdate): Sug
   if (/^(?::(?:counters|atomics|dets)|Application)$/.test(module)) return undefined;
   const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
   const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || call.local));
-  return isMissing ? undefined : compareAndSetSuggestion(code, file, update, defined?.name);
+  return isMissing ? undefined : namedCompareAndSet(code, file, update, defined?.name);
 }
 
 const caching = searchFor(
@@ -190,40 +193,17 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
         return { title: `Use ${name}`, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
       });
   }
-  if (!isNamed(update)) {
-    return (
-      increment((by) => redisIncrement(file, call, by)) ?? incrementInWith(file, update, section, (by) => redisIncrement(file, call, by))
-    );
-  }
+  if (!isNamed(update)) return redisSuggestion(code, file, update, section);
   if (update.writing.via !== 'function') return undefined;
   if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache')) return ownFunction(subject, update);
   const prefix = prefixOf(file, call);
   if (code.versions?.('nebulex', '3.0.0')) return within(`${prefix}transaction`, `[keys: [${key}]], fn`);
-  const transaction = (body: string) => elixir`
-    with {:ok, result} <-
-           ${prefix}transaction(
-             fn ->
-               ${body}
-             end,
-             keys: [${key ?? ''}]
-           ) do
-      result
-    end`;
+  const transaction = (body: string) => {
+    const run = `${prefix}transaction(\n  fn ->\n    ${indented(body, '    ')}\n  end,\n  keys: [${key}]\n)`;
+    const isRead = section.exports.length > 0 || isResultUsed(file, section.statements.at(-1) as Expr);
+    return isRead ? `with {:ok, result} <-\n       ${indented(run, '       ')} do\n  result\nend` : run;
+  };
   return { title: 'Read and write in one transaction of the cache', edits: [wrap(file, section, transaction)] };
-}
-
-function redisIncrement(file: FileFacts, call: Call, { subtracts, amount, signed, sum, isResultUsed }: Increment) {
-  const { verb, words = [] } = redisCommandOf(file, call) ?? {};
-  const list = call.args.find(({ kind }) => kind === 'list');
-  // More words are an expiry or a condition.
-  if (!list || !verb || call.name.startsWith('noreply') || words.length !== (verb === 'SET' ? 3 : verb === 'HSET' && !isResultUsed ? 4 : 0))
-    return undefined;
-  const [name, by] = verb === 'HSET' ? ['HINCRBY', signed] : [subtracts ? 'DECRBY' : 'INCRBY', amount];
-  const place = words.slice(1, -1).map(({ range }) => codeOf(file, range));
-  const command = codeOf(file, call.range, [replace(list.range, `["${name}", ${place.join(', ')}, ${by}]`)]);
-  const raising = `${sum ? `${sum} = ` : ''}${command}${isResultUsed ? '\n"OK"' : ''}`;
-  const returning = isResultUsed ? `with {:ok, _count} <- ${command} do\n  {:ok, "OK"}\nend` : `{:ok, ${sum ?? '_count'}} = ${command}`;
-  return { title: `Use ${name}`, command, code: call.name.endsWith('!') ? raising : returning };
 }
 
 /** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */

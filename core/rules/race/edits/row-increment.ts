@@ -1,62 +1,176 @@
 /** Ecto: lets the database add to a field, with `update_all` and `inc:`. */
 
-import { described } from '../../../analysis/summaries/descriptions';
-import { sameValue } from '../../../analysis/values/data-flow';
-import { isResultUsed, statementOf } from '../../../analysis/values/result-branches';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, groupBy, onceFor, textOf } from '../../../elixir/facts';
-import { type Expr, hasPart, pairsOf } from '../../../elixir/ir';
-import { codeOf, elixir, losesComment, prefixOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { isPureCall } from '../../../analysis/stores/backing';
+import { type Code, codeAround } from '../../../analysis/summaries/project-code';
+import { boundTo } from '../../../analysis/values/bindings';
+import { dependenciesOf, sameValue } from '../../../analysis/values/data-flow';
+import { clockOf } from '../../../analysis/values/known-functions';
+import { isResultUsed, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { asOperand } from '../../../analysis/values/templates';
+import { exprsIn, type FileFacts, functionClauseOf, parentOf } from '../../../elixir/facts';
+import {
+  calledName,
+  callsBelow,
+  children,
+  type Expr,
+  isUnderscored,
+  pairsOf,
+  statementsOf,
+  tagOf,
+  tupleItems,
+  valueOfPair,
+} from '../../../elixir/ir';
+import { appendItem } from '../../../lint/edits/basic';
+import { assigned, clauseOf, codeOf, codeRangeOf, indented, losesComment, prefixOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { leavesUnusedVariable, withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
+import { passedThrough } from '../../../lint/edits/pipes';
+import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
+import { contains, type TextEdit } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
+import { fieldOf, type Guard, guardOf, readsField, type UnguardedIncrement } from '../analysis/row-checks';
 import type { FieldUpdate } from '../analysis/row-updates';
-import { schemaOf, schemasDefinedIn } from '../analysis/schemas';
 import { queryMacro, schemaOfRow } from './ecto-query';
+import { amountOf } from './update-counter';
 
-const fieldsIn = onceFor((clause: FunctionClause, file: FileFacts) =>
-  groupBy(exprsIn(file, clause), (e) => (e.kind === 'field' ? textOf(file, e.range) : undefined)),
-);
-
-/** Only for a bare `change/2` of the one field. Validations, and a check of the old value, need the row locked. */
+/** Only for a bare `change/2` of the one field, whose `checks` a query can make. Anything else needs the row locked. */
 export function rowIncrementSuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
-  { update, field, value, read }: FieldUpdate,
+  { update, field, value }: FieldUpdate,
+  [test, otherTest]: readonly Expr[],
 ): readonly Suggestion[] {
-  const [changeset, options] = update.args;
+  const [code, [changeset, options], statement] = [codeAround(file, project), update.args, statementOf(file, update)];
   const [row, changes] = changeset?.kind === 'call' && changeset.name === 'change' ? changeset.args : [];
-  const clause = functionClauseOf(file, update);
   const [pair, other] = pairsOf(changes);
-  if (!row || !clause || options || other || !value || pair?.value !== value || !isRepo(update) || statementOf(file, update) !== update)
+  if (row?.kind !== 'variable' || options || other || !value || pair?.value !== value || !isRepo(update) || !isWholeOf(statement, update))
     return [];
-  const isDecimal = value.kind === 'call' && value.module === 'Decimal' && /^(?:add|sub)$/.test(value.name);
-  const [old, by] = isDecimal ? value.args : value.kind === 'binary' && /^[-+]$/.test(value.operator) ? [value.left, value.right] : [];
-  const isOld = (e: Expr) => e.kind === 'field' && e.name === field && sameValue(file, e.subject, row);
-  if (
-    !old ||
-    !by ||
-    !isOld(old) ||
-    (fieldsIn(clause, file).get(textOf(file, old.range))?.length ?? 0) > 1 ||
-    losesComment(file, update.range)
-  )
-    return [];
-  if (hasPart(row, 'call')) return [];
+  const [old, by, subtracts] = termsOf(boundTo(file, value) ?? value) ?? [];
+  const guard = test && guardOf(file, update, test, field);
+  if (!old || !by || fieldOf(file, old) !== field || otherTest || (test && !guard) || losesComment(file, statement.range)) return [];
+  // Any other use of the old or the new value would be stale.
+  const isReplaced = (e: Expr) =>
+    [update, test, guard?.refusal, boundTo(file, value)].some((part) => part && contains(part.range, e.range));
+  const isStale = (e: Expr) =>
+    fieldOf(file, e) === field ? e.kind !== 'field' || sameValue(file, e.subject, row) : e.kind === 'variable' && sameValue(file, e, value);
+  const isTested = (e: Expr) => valueOfPair(e, field)?.kind === 'integer';
+  if (exprsIn(file, functionClauseOf(file, update) ?? file).some((e) => (isStale(e) || isTested(e)) && !isReplaced(e))) return [];
+  const schema = schemaOfRow(code, file, row);
+  const target =
+    statement.kind === 'match'
+      ? update.name === 'update' && tagOf(statement.pattern) === 'ok'
+        ? tupleItems(statement.pattern)[1]
+        : statement.pattern
+      : undefined;
+  const isUsed = (target && !isUnderscored(target)) || isResultUsed(file, statement);
+  const conditions = guard ? conditionOfQuery(file, guard, field, 'r', old) : '';
+  if (schema.isKeyless || conditions === undefined || (isUsed && project?.dependencies.has('myxql'))) return [];
+  if (target && !statementsAfter(file, statement)[0]) return [];
+  const [macro, fresh] = [queryMacro(file, update, 'from'), freshName(file, update, freshName(file, update, field) === field ? field : `new_${field}`)];
+  const isDecimal = (boundTo(file, value) ?? value).kind === 'call';
+  const amount =
+    subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : amountOf(file, { by, subtracts: subtracts === true });
+  const query = `${macro.name}(r in ${schema.name}, where: r.${schema.key} == ^${row.name}.${schema.key}${conditions && ` and ${conditions}`}${isUsed ? `, select: r.${field}` : ''})`;
+  const counted = `${query}\n|> ${prefixOf(file, update)}update_all(inc: [${field}: ${amount}]${schema.hasUpdatedAt ? ', set: [updated_at: DateTime.utc_now()]' : ''})`;
+  const [success, updated] = [isUsed ? `{1, [${fresh}]}` : '{1, _}', `%{${row.name} | ${field}: ${fresh}}`];
+  const returned = update.name === 'update' && (!target || parentOf(file, target) === statement) ? `{:ok, ${updated}}` : updated;
+  const result = !isUsed ? '' : target ? assigned(codeOf(file, target.range), returned) : returned;
+  const edit = guard
+    ? onRowCount(code, file, statement, guard, counted, success, result)
+    : replaceCode(file, statement.range, [assigned(success, counted), result || []].flat().join('\n\n'));
+  const replaced = [update, ...(test && edit && contains(edit.range, test.range) ? [test] : [])];
+  const kept = [row, by, ...(guard?.bounds.map(({ right }) => right) ?? [])];
+  const title = guard ? 'Check and increment in one update_all' : 'Increment in the database with update_all and inc:';
+  const caveat = schema.table === undefined ? 'It does not set `updated_at`.' : undefined;
+  return suggest({ title, caveat }, ...macro.edits, ...withoutLeftovers(file, replaced, kept), edit);
+}
 
-  const amount = codeOf(file, by.range);
-  const subtracts = value.kind === 'binary' ? value.operator === '-' : value.kind === 'call' && value.name === 'sub';
-  const signed = !subtracts ? amount : isDecimal ? `Decimal.negate(${amount})` : by.kind === 'binary' ? `-(${amount})` : `-${amount}`;
-  const key = described(file, project?.code, read && schemaOf(file, read.args[0]), schemasDefinedIn)?.key?.name ?? 'id';
-  const name = codeOf(file, row.range);
-  const isUsed = isResultUsed(file, update);
-  const macro = queryMacro(file, update, 'from');
-  const fresh = freshName(file, update, field);
-  const counted = elixir`
-    {1, ${isUsed ? `[${fresh}]` : '_'}} =
-      ${macro.name}(r in ${schemaOfRow(file, row)}, where: r.${key} == ^${name}.${key}${isUsed ? `, select: r.${field}` : ''})
-      |> ${prefixOf(file, update)}update_all(inc: [${field}: ${signed}])`;
-  const updated = `%{${name} | ${field}: ${fresh}}`;
-  const code = isUsed ? `${counted}\n\n${update.name === 'update' ? `{:ok, ${updated}}` : updated}` : counted;
-  const title = { title: 'Increment in the database with update_all and inc:', caveat: 'It does not set `updated_at`.' };
-  return suggest(title, ...macro.edits, replaceCode(file, update.range, code));
+/** Of `old + by`, `old - by`, and the same with `Decimal`. */
+function termsOf(e: Expr): readonly [old: Expr | undefined, by: Expr | undefined, subtracts: boolean] | undefined {
+  const operator = e.kind === 'binary' ? e.operator : { 'Decimal.add': '+', 'Decimal.sub': '-' }[calledName(e)];
+  return operator === '+' || operator === '-' ? [children(e)[0], children(e)[1], operator === '-'] : undefined;
+}
+
+/** The check as the condition of a query whose rows are named `row`. Undefined where it computes what SQL cannot, or is not about `old`. */
+function conditionOfQuery(file: FileFacts, { bounds }: Guard, field: string, row: string, old?: Expr): string | undefined {
+  const isOfRow = (e: Expr) =>
+    e.kind === 'field' &&
+    bounds.some(({ left }) =>
+      [...dependenciesOf(file, left)].some(
+        (each) => each.kind === 'field' && each.name === field && sameValue(file, each.subject, e.subject),
+      ),
+    );
+  const termOf = (e: Expr): string | undefined => {
+    if (fieldOf(file, e) === field)
+      return old?.kind === 'field' && e.kind === 'field' && !sameValue(file, e, old) ? undefined : `${row}.${field}`;
+    if (isOfRow(e)) return `${row}.${fieldOf(file, e)}`;
+    if (!readsField(file, e, field)) return e.kind === 'integer' ? codeOf(file, e.range) : `^${asOperand(codeOf(file, e.range))}`;
+    const [first, second, subtracts] = termsOf(boundTo(file, e) ?? e) ?? [];
+    const [left, right] = [first && termOf(first), second && termOf(second)];
+    return left && right && `${left} ${subtracts ? '-' : '+'} ${asOperand(right)}`;
+  };
+  const conditions = bounds.map(({ left, operator, right }) => [termOf(left), operator, termOf(right)]);
+  return conditions.flat().includes(undefined) ? undefined : conditions.map((parts) => parts.join(' ')).join(' and ');
+}
+
+/** Goes on after `counted` only if it has updated a row, and else refuses as the check does. Undefined where something has been done by then. */
+function onRowCount(
+  code: Code,
+  file: FileFacts,
+  statement: Expr,
+  { body, refusal, choice }: Guard,
+  counted: string,
+  success: string,
+  result: string,
+): TextEdit | undefined {
+  const statements = statementsOf(body);
+  const before = statements.slice(0, statements.indexOf(statement));
+  if (
+    !statements.includes(statement) ||
+    !before.flatMap(callsBelow).every((call) => isPureCall(code, call) || clockOf(call) || call.name === 'from')
+  )
+    return undefined;
+  const [rest, name] = [restOfBlock(file, statement), freshName(file, statement, 'updated')];
+  const refused = refusal && codeRangeOf(refusal);
+  const clauses = [
+    clauseOf('{0, _}', refused ? codeOf(file, refused) : 'nil'),
+    clauseOf(success, [result, rest.code].filter(Boolean).join('\n') || ':ok'),
+  ];
+  const isWhole =
+    choice && !before[0] && statementOf(file, choice) === choice && !losesComment(file, choice.range, [rest.range, refused ?? rest.range]);
+  const [binding, subject] = /\n|\|>/.test(counted) ? [`${assigned(name, counted)}\n\n`, name] : ['', counted];
+  return replaceCode(
+    file,
+    isWhole ? choice.range : rest.range,
+    `${binding}case ${subject} do\n  ${indented(clauses.join('\n'), '  ')}\nend`,
+  );
+}
+
+/** Adds the check to the query of an `update_all`. */
+export function guardedIncrementSuggestions(
+  code: Code,
+  file: FileFacts,
+  { update, field, guard }: UnguardedIncrement,
+): readonly Suggestion[] {
+  const [statement, [query]] = [statementOf(file, update), update.args];
+  const [source, clauses] = query?.kind === 'call' && query.name === 'from' ? query.args : [];
+  const own =
+    source?.kind === 'binary' && source.left.kind === 'variable' && clauses?.kind === 'list'
+      ? { row: source.left.name, clauses }
+      : undefined;
+  const conditions = guard && conditionOfQuery(file, guard, field, own?.row ?? 'r');
+  if (!conditions || !isRepo(update) || !isWholeOf(statement, update)) return [];
+  const macro = queryMacro(file, update, 'where');
+  const added = own
+    ? appendItem(file, own.clauses, `where: ${conditions}`)
+    : passedThrough(file, update, 0, macro.name, `[r], ${conditions}`);
+  const [isLast, name] = [!statementsAfter(file, statement)[0], freshName(file, update, 'result')];
+  if (!added || (isLast && statement.kind === 'match')) return [];
+  const success = statement.kind === 'match' ? codeOf(file, statement.pattern.range) : isLast ? name : '_';
+  // The check stays where nothing else uses the row that was read.
+  const choice = guard.bounds.some(({ left }) => leavesUnusedVariable(file, left)) ? undefined : guard.choice;
+  const edit = onRowCount(code, file, statement, { ...guard, choice }, codeOf(file, update.range, [added]), success, isLast ? name : '');
+  return suggest('Put the check into the where', ...(own ? [] : macro.edits), edit);
 }

@@ -4,7 +4,7 @@ import { findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph
 import { isPureCall } from '../../../analysis/stores/backing';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
-import { precedes } from '../../../analysis/values/data-flow';
+import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart } from '../../../elixir/ir';
@@ -12,7 +12,7 @@ import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, indented, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
-import { exportsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
+import { exportsOf, exprsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
@@ -51,10 +51,13 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
   const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
+  const [code, name] = [codeAround(file, project), textOf(file, row.range)];
+  const schema = schemaOfRow(code, file, row);
   // A reloaded row has lost what was preloaded.
   const usesAssociation = (use: Expr): boolean =>
     [...ancestorsOf(file, use)].slice(0, 2).filter(({ kind }) => kind === 'field').length === 2;
-  if (uses.length > mostUses || uses.some(usesAssociation)) return [];
+  const keepsExtras = schema.hasExtras ?? uses.some(usesAssociation);
+  if (uses.length > mostUses || (read ? ingredientsOf(file, read).some(refusesLock) : schema.isKeyless)) return [];
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
   if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
@@ -62,17 +65,25 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const prefix = prefixOf(file, repo);
   const macro = queryMacro(file, update, 'lock');
   const locking = read && lockedRead(file, read, macro.name, lock);
-  const name = textOf(file, row.range);
-  const reload = read ? '' : `${name} = ${prefix}get!(${macro.name}(${schemaOfRow(file, row)}, "${lock}"), ${name}.id)\n`;
+  const [locked, current] = [
+    `${prefix}get!(${macro.name}(${schema.name}, "${lock}"), ${name}.${schema.key})`,
+    freshName(file, update, 'locked'),
+  ];
+  const merged = `${current} = ${locked}\n${name} = Map.merge(${name}, Map.take(${current}, ${schema.name}.__schema__(:fields)))\n`;
+  const reload = read ? '' : keepsExtras ? merged : `${name} = ${locked}\n`;
   const edits = locking ? [locking.edit] : [];
   const directives = locking?.needsMacro === false ? [] : macro.edits;
   const label = read
     ? { title: `Lock the row with ${lock} in a transaction` }
-    : { title: `Reload the row with ${lock} in a transaction`, caveat: 'Preload its associations again.' };
+    : {
+        title: `Reload the row with ${lock} in a transaction`,
+        caveat: keepsExtras || schema.table ? undefined : 'Preload its associations again.',
+      };
   if ([...ancestorsOf(file, read ?? update)].some((e) => e.kind === 'call' && transactionOf(file, e).length > 0)) {
     return [{ ...label, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
   }
-  const code = codeAround(file, project);
+  // The reason of a rollback in a nested transaction would be lost.
+  if (exprsOf(section).some((e) => e.kind === 'call' && isRepo(e) && /^transact/.test(e.name))) return [];
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   // What follows the update in another module may do anything.
   const mayActLater = (call: Call): boolean =>
@@ -87,6 +98,10 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
     { ...label, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral))] },
   ];
 }
+
+/** PostgreSQL locks no rows of such a query. */
+const refusesLock = (e: Expr): boolean =>
+  /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
 function lockedRead(file: FileFacts, read: Call, macro: string, lock: string): { readonly edit: TextEdit; readonly needsMacro: boolean } {
   const query = read.args[0] as Expr;
@@ -137,9 +152,6 @@ function inTransaction(
     if (section.statements.length === 1) return transaction(unwrapped);
     return transaction(codeOf(file, section.range, [...edits, replaceCode(file, last.range, unwrapped)]));
   }
-  return elixir`
-    outcome =
-      ${transaction(codeOf(file, section.range, edits))}
-
-    with {:ok, result} <- outcome, do: result`;
+  const name = freshName(file, last, 'outcome');
+  return `${assigned(name, transaction(codeOf(file, section.range, edits)))}\n\nwith {:ok, result} <- ${name}, do: result`;
 }

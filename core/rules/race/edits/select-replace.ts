@@ -8,7 +8,7 @@ import { callsIn, type FileFacts, findFunction, functionClauseOf, parentOf } fro
 import { type Call, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
-import { addFunction } from '../../../lint/edits/definitions';
+import { addFunction, addFunctionClause } from '../../../lint/edits/definitions';
 import { withoutHelpers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
@@ -17,12 +17,12 @@ import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy } from '../analysis/ets-columns';
+import { hasTableOption, tableOf } from '../analysis/stores';
+
+const swapMissing = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
 
 /** The guard is for maps, which as patterns also match larger maps. */
-const swapRow = elixir`
-  # Writes the row, unless another process has changed it since the lookup.
-  defp swap_row(table, [], row), do: :ets.insert_new(table, row)
-
+const swapFound = elixir`
   defp swap_row(table, [old], row) do
     :ets.select_replace(table, [{old, [{:"=:=", :"$_", {:const, old}}], [{:const, row}]}]) == 1
   end`;
@@ -31,7 +31,9 @@ const swapRow = elixir`
 export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { call: read }, write }: LostUpdate): Suggestion | undefined {
   const [clause, own] = [functionClauseOf(file, read), rowWrittenBy(code, file, write.call)];
   const retry = clause && retryOf(file, clause);
-  if (!retry || !own) return undefined;
+  const table = write.store && tableOf(file, write.store);
+  if (!retry || !own || (table && ['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, table, option))))
+    return undefined;
   const inserts = callsIn(file, clause).filter(
     (call) => call.name === write.call.name || /^:ets\.(?:insert|update_\w+)$/.test(calledName(call)),
   );
@@ -41,6 +43,7 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
   const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent.pattern.name : undefined;
   const found = bound ?? freshName(file, read, 'found');
   const edits: TextEdit[] = [];
+  let mayBeMissing = false;
   for (const insert of inserts) {
     const [row, statement] = [rowWrittenBy(code, file, insert), statementOf(file, insert)];
     if (!row || !(row.inserts || isLookup) || row.table !== own.table || row.key !== own.key || !precedes(file, read, insert))
@@ -49,6 +52,7 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
     if (effects.some((call) => call !== insert && (precedes(file, call, insert) || contains(insert.range, call.range)))) return undefined;
     const [expected, before] = isLookup ? [found] : expectedRows({ code, file, read }, insert, row);
     if (!expected) return undefined;
+    mayBeMissing ||= isLookup ? row.inserts : expected === '[]';
     const rest = restOfBlock(file, statement);
     const written = rowCodeOf(file, insert, row, found);
     const conditional = elixir`
@@ -66,7 +70,12 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
     const hoisted = `${found} = ${codeOf(file, read.range)}\n${codeOf(file, reads.range, [replace(read.range, found), ...inner])}`;
     edits.splice(0, edits.length, ...edits.filter((edit) => !inner.includes(edit)), replaceCode(file, reads.range, hoisted));
   }
-  const helper = findFunction(clause.def.module, 'swap_row', 3) ? undefined : addFunction(file, read, `${swapRow}`);
+  // The compiler warns of a clause that no call can reach.
+  const def = findFunction(clause.def.module, 'swap_row', 3);
+  const comment = '# Writes the row, unless another process has changed it since the lookup.';
+  const helper = def
+    ? mayBeMissing && def.clauses.length === 1 && addFunctionClause(file, def, swapMissing)
+    : addFunction(file, read, `${comment}\n${mayBeMissing ? `${swapMissing}\n\n` : ''}${swapFound}`);
   return {
     title: 'Swap the row with :ets.select_replace, and retry',
     edits: [...edits, ...withoutHelpers(file, inserts, edits), ...(helper ? [helper] : [])],

@@ -1,13 +1,18 @@
 /** Creates a named table in `Application.start/2`, whose process lives as long as the application. */
 
+import { isPureCall } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
-import { type Call, descendants, statementsOf } from '../../../elixir/ir';
+import { isLogging } from '../../../analysis/values/logging';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { callsIn, enclosing, type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
+import { type Call, callsBelow, descendants, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
+import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
 
 const placeholder = 'create_table()';
@@ -20,15 +25,28 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   const options = creation.args[1];
   if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || limitsForEver(file)) return [];
   const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
-  const isSetup = def.kind === 'def' && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
-  if (!isSetup && !isLiteral) return [];
+  // The old creation stays, so it has to expect the table.
+  if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try')) return [];
+  const [own, second] = def.clauses;
+  const isPlain =
+    def.kind === 'def' ||
+    (own && !own.oneLine && callsIn(file, own).every((call) => call.module === ':ets' || isLogging(call) || isPureCall(code, call)));
+  const isSetup = isPlain && !second && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
+  // What follows the creation, such as the first rows, would no longer run.
+  const isAlone = statementsAfter(file, statementOf(file, creation)).flatMap(callsBelow).every(isLogging);
+  if (!isSetup && !(isLiteral && isAlone)) return [];
+  const { start: at } = own?.clause.range ?? creation.range;
+  const exported =
+    isSetup && def.kind === 'defp'
+      ? [replace({ start: at, end: at + 'defp'.length }, `@doc false\n${indentationAt(file.text, at)}def`)]
+      : [];
   const items = options.kind === 'list' ? options.items.map(({ range }) => textOf(file, range)) : [];
   const call = isSetup ? `${def.module.name}.${def.name}()` : `:ets.new(${name}, [${items.join(', ')}])`;
   const edit = replace(
     start.range,
     start.newText.replace(placeholder, () => call),
   );
-  return suggest('Create the table when the application starts', placedIn(file, start.path, edit));
+  return suggest('Create the table when the application starts', placedIn(file, start.path, edit), ...exported);
 }
 
 /** Whether the functions that use the table add to a count and compare it, while none of them reads a clock, subtracts or deletes. */

@@ -27,6 +27,7 @@ import { isKnownBefore, type Section, sectionOf } from '../../../lint/edits/sect
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { beforeStep, columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy, type Step } from '../analysis/ets-columns';
+import { mirrored, negated } from '../analysis/row-checks';
 
 export interface CounterEdit extends Suggestion {
   /** It adds a constant, and nothing uses what was read. */
@@ -143,10 +144,10 @@ const takesAnyRow = (pattern: Expr | undefined): boolean =>
   pattern !== undefined &&
   ![...descendants(pattern)].some((e) => /^(?:integer|string|map)$/.test(e.kind) || (e.kind === 'atom' && e.value !== 'ok'));
 
-const amountOf = (file: FileFacts, { by, subtracts }: Step): string =>
+export const amountOf = (file: FileFacts, { by, subtracts }: Step): string =>
   subtracts ? `-${asOperand(codeOf(file, by.range))}` : codeOf(file, by.range);
 
-const undone = (file: FileFacts, sum: string, { by, subtracts }: Step): string =>
+export const undone = (file: FileFacts, sum: string, { by, subtracts }: Step): string =>
   `${sum} ${subtracts ? '+' : '-'} ${asOperand(codeOf(file, by.range))}`;
 
 const counting = ({ row, ifMissing }: Counter, operation: string): string =>
@@ -277,9 +278,6 @@ function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefine
   if (!contains(reads.range, read.range) || losesComment(file, reads.range)) return undefined;
   return [replaceCode(file, reads.range, `[${old.name}, _] = ${counting(counter, operation)}`), ...withoutWrite(counter, write)];
 }
-
-const negated: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<' };
-const mirrored: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=' };
 
 /** Code for the last number that the check lets the counter reach. */
 function limitOf(counter: Counter, [condition, holds]: Test): string | undefined {

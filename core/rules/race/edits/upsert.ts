@@ -4,7 +4,15 @@ import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { isRunBy } from '../../../analysis/solver/ways';
 import { isPureCall } from '../../../analysis/stores/backing';
 import { codeAround } from '../../../analysis/summaries/project-code';
-import { branchesOf, calledFunction, definitionOf, precedes, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import {
+  branchesOf,
+  calledFunction,
+  definitionOf,
+  onlyCallOf,
+  precedes,
+  resultsOf,
+  resultsOfFunction,
+} from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
@@ -26,10 +34,13 @@ export function upsertSuggestions(
   project: ProjectFacts | undefined,
   given: Call,
   columns: readonly string[] | undefined,
+  isIndexed = false,
 ): readonly Suggestion[] {
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
   const [insert] = helper ? resultsOfFunction(helper) : [given];
   if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return [];
+  // Other callers of the helper may count on its error.
+  if (helper && !onlyCallOf(file, helper)) return [];
   const options = insert.args[1];
   if (options && options.kind !== 'list') return [];
   const written = keywordValue(options, 'conflict_target');
@@ -47,7 +58,7 @@ export function upsertSuggestions(
     `conflict_target: ${written ? codeOf(file, written.range) : `[${names.join(', ')}]`}`,
     'returning: true',
   ];
-  const caveat = named?.length ? (written ? undefined : indexCaveat(named)) : 'Name the columns of the unique index.';
+  const caveat = named?.length ? (written || isIndexed ? undefined : indexCaveat(named)) : 'Name the columns of the unique index.';
   return suggest(
     { title: 'Upsert, and return the stored row', caveat },
     spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]),
@@ -57,7 +68,12 @@ export function upsertSuggestions(
 const indexCaveat = (columns: readonly string[]): string => `Check that there is a unique index on exactly \`${columns.join('`, `')}\`.`;
 
 /** An upsert lets the loser of the race go on as if it had inserted the row. Where the two branches do different things, it starts over instead. */
-export function firstRowSuggestions(file: FileFacts, project: ProjectFacts | undefined, found: ConditionalInsert): readonly Suggestion[] {
+export function firstRowSuggestions(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  found: ConditionalInsert,
+  isIndexed: boolean,
+): readonly Suggestion[] {
   const [code, { asked, insert, columns }] = [codeAround(file, project), found];
   if (!columns?.[0]) return [];
   const branch = [...ancestorsOf(file, insert)]
@@ -67,7 +83,8 @@ export function firstRowSuggestions(file: FileFacts, project: ProjectFacts | und
   const acts = (call: Call): boolean => !isPureCall(code, call) && !/^(?:preload|reload!?)$/.test(call.name) && !clockOf(call);
   const later = branch ? callsBelow(branch).filter((call) => precedes(file, insert, call)) : [];
   const refuses = others.flatMap(resultsOf).some((e) => /^(?:error|false)$/.test(atomOrTagOf(e) ?? '') || calledName(e) === 'Kernel.raise');
-  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, insert, columns);
+  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts))
+    return upsertSuggestions(file, project, insert, columns, isIndexed);
 
   const clause = functionClauseOf(file, insert);
   const [retry, [row, options], site] = [clause && retryOf(file, clause), insert.args, callSiteOf(file, insert)];
@@ -104,7 +121,7 @@ export function firstRowSuggestions(file: FileFacts, project: ProjectFacts | und
       ${insert.name === 'insert' ? 'result -> result' : unwrapped}
     end`;
   return suggest(
-    { title: 'Start over if another request inserted the row first', caveat: indexCaveat(columns) },
+    { title: 'Start over if another request inserted the row first', caveat: isIndexed ? undefined : indexCaveat(columns) },
     replaceCode(file, insert.range, retrying),
   );
 }

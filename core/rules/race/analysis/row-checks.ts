@@ -1,0 +1,208 @@
+/** Ecto: the checks in Elixir that decide whether a number of a row is changed, and the increments that rely on them. */
+
+import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { bindingOf, pathOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
+import { conditionsOf, statementsBefore, valuesIn } from '../../../analysis/values/control-dependence';
+import {
+  branchesAround,
+  branchesOf,
+  clausesOf,
+  dependenciesOf,
+  ingredientsOf,
+  inputsOf,
+  reachedFrom,
+} from '../../../analysis/values/data-flow';
+import { collect, exprsIn, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import {
+  type Call,
+  type Clause,
+  calledName,
+  children,
+  descendants,
+  type Expr,
+  type If,
+  isAtom,
+  pairsOf,
+  stringValue,
+  valueOfPair,
+} from '../../../elixir/ir';
+import { isRepo } from './commits';
+import { leaves } from './row-transitions';
+
+/** The conditions on the way to a write that compare the field, themselves or in a function of the project. */
+export function checksOf(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {
+  const exits = statementsBefore(file, write).flatMap((e) =>
+    e.kind === 'if' && branchesOf(e).some(leaves) ? e.condition : e.kind === 'match' && valuesIn(e.pattern)[0] ? e.value : [],
+  );
+  const compares = (e: Expr): boolean =>
+    fieldsComparedBy(file, e).includes(field) ||
+    (e.kind === 'call' && !isRepo(e) && described(file, code, calleeOf(e), comparedIn)?.includes(field) === true);
+  return [...conditionsOf(file, write).map(([test]) => test), ...exits].filter((test) => [...partsOf(file, test)].some(compares));
+}
+
+const partsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
+
+/** `balance` of `account.balance`, and of a variable that `%{balance: …}` binds. */
+export function fieldOf(file: FileFacts, e: Expr): string | undefined {
+  const last = pathOf(file, e).at(-1);
+  return e.kind === 'field' ? e.name : last?.step === 'key' ? last.key : undefined;
+}
+
+function fieldsComparedBy(file: FileFacts, e: Expr): readonly string[] {
+  const isZeroTest = e.kind === 'binary' && /^[=!]==?$/.test(e.operator) && e.right.kind === 'integer';
+  const isComparison = e.kind === 'binary' ? /^[<>]=?$/.test(e.operator) : /\.(?:compare|cmp|[gl]te?\?|negative\?)$/.test(calledName(e));
+  return isComparison || isZeroTest ? ingredientsOf(file, e).flatMap((part) => fieldOf(file, part) ?? []) : [];
+}
+
+const comparedIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }) => [
+    ...new Set(clauses.flatMap((clause) => exprsIn(file, clause).flatMap((e) => fieldsComparedBy(file, e)))),
+  ]);
+
+/** A comparison that holds on the way to the write, with the field on its left. */
+export interface Bound {
+  readonly left: Expr;
+  readonly operator: string;
+  readonly right: Expr;
+}
+
+/** A check that a query can make. */
+export interface Guard {
+  readonly bounds: readonly Bound[];
+  /** What runs where it fails; absent for an `if` without `else`. */
+  readonly refusal: Expr | undefined;
+  /** The `if` that tests nothing else. */
+  readonly choice: If | undefined;
+  /** The code that it guards. */
+  readonly body: Expr;
+}
+
+/** Undefined unless the test is that of the nearest `if`, `cond`, `case` or function head around the write. */
+export function guardOf(file: FileFacts, write: Call, test: Expr, field: string): Guard | undefined {
+  const [around] = branchesAround(file, write);
+  const own = functionClauseOf(file, write);
+  const { branch, within = own?.clause } = around ?? {};
+  const made = (holds: boolean, refusal: Expr | undefined, body: Expr): Guard | undefined => {
+    const parts = conjunctsOf(test, holds);
+    const bounds = parts.flatMap(([e, isTrue]) => (readsField(file, e, field) ? [boundOf(file, e, isTrue, field)] : []));
+    const choice = branch?.kind === 'if' && bounds.length === parts.length ? branch : undefined;
+    return bounds[0] && bounds.every((bound) => bound !== undefined) ? { bounds, refusal, choice, body } : undefined;
+  };
+  if (branch?.kind === 'if' && within)
+    return branch.condition === test
+      ? made(
+          within === branch.consequent,
+          branchesOf(branch).find((e) => e !== within),
+          within,
+        )
+      : undefined;
+  const clauses = branch ? (branch.kind === 'case' || branch.kind === 'cond' ? branch.clauses : []) : clausesOf(own?.def);
+  const tested = clauses.find(({ guard, patterns }) => (branch?.kind === 'cond' ? patterns[0] : guard) === test);
+  const other = tested === within && tested ? clauses[clauses.indexOf(tested) + 1] : tested;
+  if (!other || within?.kind !== 'clause') return undefined;
+  // The other clause must take what this one takes, and its code must mean the same here.
+  const textsIn = (all: readonly Expr[]) => all.map(({ range }) => textOf(file, range));
+  const asked = (clause: Clause) => (branch?.kind === 'cond' ? [] : textsIn(clause.patterns.flatMap(valuesIn)));
+  const isFallback = other === tested || (branch?.kind === 'cond' ? isAtom(other.patterns[0], 'true') : !other.guard);
+  const known = textsIn(within.patterns.flatMap((pattern) => [...descendants(pattern)]));
+  const isOwn = (e: Expr) => other.patterns.some(({ range }) => usesVariableBoundIn(file, e, range));
+  const needed = [...descendants(other.body), ...[...descendants(test)].filter((e) => fieldOf(file, e) !== field)];
+  const isKnown = (e: Expr) => e.kind !== 'variable' || !isOwn(e) || known.includes(e.name);
+  return isFallback && asked(other).every((value) => asked(within).includes(value)) && needed.every(isKnown)
+    ? made(tested === within, other.body, within.body)
+    : undefined;
+}
+
+export const readsField = (file: FileFacts, e: Expr, field: string): boolean =>
+  [...dependenciesOf(file, e)].some((part) => fieldOf(file, part) === field);
+
+/** The parts that must all be true, or false, for the condition to be. */
+function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, boolean])[] {
+  if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return conjunctsOf(e.operand, !holds);
+  const isSplit = e.kind === 'binary' && (holds ? /^(?:and|&&)$/ : /^(?:or|\|\|)$/).test(e.operator);
+  return isSplit ? [e.left, e.right].flatMap((part) => conjunctsOf(part, holds)) : [[e, holds]];
+}
+
+export const negated: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<', '==': '!=', '!=': '==' };
+export const mirrored: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '==': '==', '!=': '!=' };
+
+/** By what `Decimal.compare/2` is tested for, or by the name of a predicate of `Decimal`. */
+const ofDecimal: Readonly<Record<string, string>> = {
+  ...{ '== :lt': '<', '!= :lt': '>=', '== :gt': '>', '!= :gt': '<=', 'in :eq :gt': '>=', 'in :eq :lt': '<=' },
+  ...{ 'lt?': '<', 'lte?': '<=', 'gt?': '>', 'gte?': '>=' },
+};
+
+function boundOf(file: FileFacts, e: Expr, holds: boolean, field: string): Bound | undefined {
+  const call = e.kind === 'binary' ? e.left : e;
+  const isDecimal = call.kind === 'call' && call.module === 'Decimal' && /^(?:compare|cmp)$|\?$/.test(call.name);
+  const written =
+    e.kind === 'binary'
+      ? [
+          e.operator,
+          ...(isDecimal
+            ? valuesIn(e.right)
+                .map(({ range }) => textOf(file, range))
+                .sort()
+            : []),
+        ].join(' ')
+      : '';
+  const given = isDecimal ? ofDecimal[written || call.name] : written;
+  const [left, right] = children(isDecimal ? call : e);
+  const operator = negated[holds ? (negated[given ?? ''] ?? '') : (given ?? '')];
+  if (!operator || !left || !right) return undefined;
+  return readsField(file, left, field) ? { left, operator, right } : { left: right, operator: mirrored[operator] as string, right: left };
+}
+
+/** An `update_all` with `inc:` whose query lacks the check that decides whether it runs. */
+export interface UnguardedIncrement {
+  readonly update: Call;
+  readonly field: string;
+  readonly test: Expr;
+  readonly guard: Guard | undefined;
+}
+
+export const unguardedIncrements = (code: Code, file: FileFacts): readonly UnguardedIncrement[] =>
+  collect(file.text.includes('inc:') ? file.exprs : [], (update) => {
+    if (update.kind !== 'call' || update.name !== 'update_all' || !(isRepo(update) || update.module === 'Ecto.Multi')) return [];
+    const made = update.args.slice(isRepo(update) ? 0 : 2).flatMap((arg) => ingredientsOf(file, arg, isPin));
+    const pinned = new Set(made.filter(isPin).flatMap((pin) => rootsOf(file, pin)));
+    const found = made
+      .flatMap((e) => pairsOf(valueOfPair(e, 'inc')))
+      .flatMap(({ key, value }) => {
+        const field = key.kind === 'atom' ? key.value : '';
+        const isInQuery = made.some(
+          (e) =>
+            (e.kind === 'binary' && children(e).some((side) => isColumn(file, side, field))) ||
+            (e.kind === 'string' && stringValue(e)?.includes('?')),
+        );
+        const takes = ingredientsOf(file, value).some(
+          (e) =>
+            (e.kind === 'unary' && e.operator === '-') ||
+            (e.kind === 'integer' && e.value < 0) ||
+            /\.(?:negate|minus|neg)$/.test(calledName(e)),
+        );
+        return (isInQuery ? [] : checksOf(code, file, update, field)).flatMap((test) => {
+          const guard = guardOf(file, update, test, field);
+          const old = [...partsOf(file, test)].find((e) => fieldOf(file, e) === field) ?? test;
+          // A step away from the limit cannot pass it.
+          const nears =
+            guard?.bounds.some(({ left, operator }) => left !== old || operator === '!=' || operator.startsWith('>') === takes) ?? takes;
+          return nears && rootsOf(file, old).some((root) => pinned.has(root)) ? { update, field, test, guard } : [];
+        });
+      });
+    return found.slice(0, 1);
+  });
+
+const isPin = (e: Expr): boolean => e.kind === 'unary' && e.operator === '^';
+
+/** `a.balance` of a query's own variable. */
+const isColumn = (file: FileFacts, e: Expr, field: string): boolean =>
+  e.kind === 'field' && e.name === field && !bindingOf(file, e.subject);
+
+/** The parameters and results that a value is made of. */
+const rootsOf = (file: FileFacts, e: Expr): readonly (Expr | number)[] =>
+  [...dependenciesOf(file, e)].flatMap((part) => {
+    const source = bindingOf(file, part)?.source;
+    return source?.from === 'parameter' || source?.from === 'argument' ? source.index : source && 'expr' in source ? source.expr : [];
+  });
