@@ -101,6 +101,30 @@ test('a time that leaves its module gets no edit', () => {
   for (const [title, , name, code, caller] of escaping) assert.deepEqual(check(name, code, caller).results, [], title);
 });
 
+const age = 'def age(job), do: DateTime.diff(DateTime.utc_now(), job.at)';
+
+for (const [title, code, caller] of [
+  ['in a public struct', `defstruct [:at]\ndef new, do: %Job{at: DateTime.utc_now()}\n${age}`],
+  ['sent to another node by a caller', `def new, do: %{at: DateTime.utc_now()}\n${age}`, 'send({Peer, x}, Job.new())'],
+  ['also set by a call', `def new, do: %{at: DateTime.utc_now()}\ndef touch(job), do: Map.put(job, :at, DateTime.utc_now())\n${age}`],
+] as const) {
+  test(`a date gets no monotonic edit: ${title}`, () =>
+    assert.deepEqual(check('Job', code, caller), { severities: ['info'], results: [] }));
+}
+
+test('a date in a map that callers hold stays a date', () => {
+  const [result = ''] = check('Job', `def new, do: %{at: DateTime.utc_now()}\n${age}`).results;
+  assert.match(result, /%\{at: DateTime\.utc_now\(\), at_monotonic: /);
+});
+
+test('a table that another module reads keeps its clock', () => {
+  assert.equal(check('Prices', cache('at')).results.length, 1);
+  assert.deepEqual(
+    check('Prices', cache('at'), ':ets.lookup(:table, x)').results.filter((text) => !text.includes(`at: ${now}`)),
+    [],
+  );
+});
+
 test('a date that a public function returns stays a date', () => {
   const [result = ''] = check('Pause', pause).results;
   assert.ok(result.includes(`ends: ${now} + seconds`), result);

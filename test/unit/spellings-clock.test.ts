@@ -155,19 +155,20 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     end`,
   ],
   [
-    'a struct with dates',
+    'dates in the struct of a server',
     'warning',
     `
     defmodule Lease do
+      use GenServer
       defstruct [:holder, :expires_at]
-      @type t :: %__MODULE__{holder: node(), expires_at: «DateTime.t()¦integer()»}
+      @type t :: %__MODULE__{holder: pid(), expires_at: «DateTime.t()¦integer()»}
 
-      def new(holder, ttl) do
+      def init({holder, ttl}) do
         ends = «DateTime.add(DateTime.utc_now(), ttl)¦System.monotonic_time(:millisecond) + :timer.seconds(ttl)»
-        %__MODULE__{holder: holder, expires_at: ends}
+        {:ok, %__MODULE__{holder: holder, expires_at: ends}}
       end
 
-      def expired?(%__MODULE__{expires_at: at}) do
+      defp expired?(%__MODULE__{expires_at: at}) do
         «DateTime.compare(DateTime.utc_now(), at) != :lt¦System.monotonic_time(:millisecond) >= at»
       end
     end`,
@@ -292,15 +293,21 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     end`,
   ],
   [
-    'a struct that others fill, where nil must raise',
+    'an opaque struct whose date is also shown, where nil must raise',
     'warning',
     `
     defmodule Lease do
       defstruct [:expiry«¦, :expiry_monotonic»]
+      @opaque t :: %__MODULE__{}
+
+      def new(ttl) do
+        %Lease{expiry: System.os_time() + ttl«¦, expiry_monotonic: System.monotonic_time() + ttl»}
+      end
+
+      def describe(lease), do: "until #{lease.expiry}"
 
       def valid?(lease) do
-    «¦    # Set expiry_monotonic on this node: System.monotonic_time(:second) + ttl
-    »    «System.os_time(:second) < lease.expiry¦System.monotonic_time(:second) - lease.expiry_monotonic < 0»
+        «System.os_time() < lease.expiry¦System.monotonic_time() - lease.expiry_monotonic < 0»
       end
     end`,
   ],
@@ -316,12 +323,13 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     end`,
   ],
   [
-    'a struct that starts at zero',
+    'an opaque struct that starts at zero',
     'warning',
     `
     defmodule Coordinator do
     «¦  # Monotonic time is usually negative, so 0 cannot stand for "long ago".
     »  defstruct lease_until: «0¦-Integer.pow(2, 63)»
+      @opaque t :: %__MODULE__{}
 
       def take(state) do
         now = System.«os¦monotonic»_time(:second)
@@ -436,13 +444,33 @@ const sharedLeases: Readonly<Record<string, readonly [code: string, ...others: s
   'loaded by a caller': [reader, 'defmodule Job do\ndef run(id), do: Lease.valid?(App.Repo.get!(Row, id))\nend'],
 };
 
-for (const [title, [code, ...others]] of Object.entries(sharedLeases)) {
+const grant = 'def grant(holder), do: %{holder: holder, expiry: System.os_time(:second) + 5}';
+const caller = (body: string) => `defmodule Job do\ndef run(peer), do: ${body}\nend`;
+/** The module itself keeps no store and sends nothing, so these stay warnings. */
+const travellingLeases: typeof sharedLeases = {
+  'a public struct': [`defstruct [:expiry]\ndef grant, do: %Lease{expiry: System.os_time(:second) + 5}\n${reader}`],
+  'a struct of another module': [`def grant, do: %Term{expiry: System.os_time(:second) + 5}\n${reader}`],
+  'held by this node': [`${grant}\ndef valid?(lease), do: lease.holder == node() and System.os_time(:second) < lease.expiry`],
+  'held by this node, in a guard': [`${grant}\ndef valid?(%{holder: h, expiry: at}) when h == node(), do: System.os_time(:second) < at`],
+  'signed with the node': [`def grant, do: %{by: node(), expiry: System.os_time(:second) + 5}\n${reader}`],
+  'sent by a caller': [`${grant}\n${reader}`, caller('GenServer.cast({Worker, peer}, {:lease, Lease.grant(peer)})')],
+  'stored by a caller': [`${grant}\n${reader}`, caller(':mnesia.dirty_write({:leases, peer, Lease.grant(peer)})')],
+  'granted on another node': [`${grant}\n${reader}`, caller(':erpc.call(peer, Lease, :grant, [self()], 500)')],
+  'the reply of a global server': [
+    `use GenServer
+    def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: {:global, __MODULE__})
+    def handle_call(:grant, _from, state), do: {:reply, %{expiry: System.os_time(:second) + 5}, state}\n${reader}`,
+  ],
+  'also set from an argument': [`${grant}\ndef restore(at), do: %{expiry: at}\n${reader}`],
+};
+
+for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...travellingLeases })) {
   test(`a shared lease gets a margin and no monotonic time: ${title}`, () => {
     const text = `defmodule Lease do\n${code}\nend`;
     const findings = findingsIn(text, others);
     assert.deepEqual(
       findings.map(({ severity }) => severity),
-      ['info'],
+      [title in sharedLeases ? 'info' : 'warning'],
     );
     const results = resultsOfSuggestions(findings[0]!, {}, text).map(({ files }) => files?.['lib/example.ex'] ?? '');
     assert.equal(results.length, 2);

@@ -133,6 +133,10 @@ export function usesOfValue(file: FileFacts, e: Expr): readonly Use[] {
 
 export const isResultUsed = (file: FileFacts, e: Expr): boolean => usesOfValue(file, e).some(({ kind }) => kind !== 'unused');
 
+/** Whether a pattern or an operator tests the value. */
+export const isCompared = (file: FileFacts, e: Expr): boolean =>
+  usesOfValue(file, e).some((use) => use.kind === 'matched' || (use.kind === 'operand' && use.by.kind !== 'call'));
+
 /** The patterns that the value is matched against. */
 export const patternsMatching = (file: FileFacts, e: Expr): readonly Expr[] =>
   usesOfValue(file, e).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));

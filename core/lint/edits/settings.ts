@@ -1,8 +1,12 @@
 import type { FileFacts } from '../../elixir/facts';
+import { firstFound } from '../../elixir/facts';
+import { statementsOf } from '../../elixir/ir';
 import { formationOf } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
 import { appAt } from '../../project/project';
+import type { SuggestedEdit } from '../rule';
 import { tabStop } from '../suggestion';
+import { insertAt } from './basic';
 
 /** The OTP application of a file as an atom; a tab stop where it is not known. */
 export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): string {
@@ -33,4 +37,25 @@ export function configuredNodes(file: FileFacts, project: ProjectFacts | undefin
   // The configuration of a package is not shipped with it.
   if (project?.package || (!known && !mayFixMembers(project))) return undefined;
   return `Application.fetch_env!(${app}, ${tabStop(`:${known ?? key}`)})`;
+}
+
+/** Where a setting for production goes: at the end of `if config_env() == :prod`, else at the end of the file. */
+function productionEndIn({ script, text }: FileFacts) {
+  const statements = statementsOf(script);
+  const branch = statements.find((e) => e.kind === 'if' && /^if config_env\(\) == :prod do\b/.test(text.slice(e.range.start, e.range.end)));
+  const isInBranch = branch?.kind === 'if' && !branch.alternative;
+  return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
+}
+
+/** Adds a `config` call to what production reads at boot; undefined where the project has no such file. */
+export function addRuntimeSetting({ code }: ProjectFacts, setting: string): SuggestedEdit | undefined {
+  return firstFound(['config/runtime.exs', 'config/releases.exs'], (path) => {
+    const [end] = code.gatherIn(path, productionEndIn);
+    const text = end?.isInBranch
+      ? `  ${setting}`
+      : path.endsWith('runtime.exs')
+        ? `if config_env() == :prod do\n  ${setting}\nend`
+        : setting;
+    return end && { ...insertAt(end.at, `\n\n${text}`), path };
+  });
 }

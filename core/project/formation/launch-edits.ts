@@ -208,8 +208,16 @@ function adding(target: Target, { mode, name, flag }: Additions): Edits {
   const command = needsShell ? inStartCommand(target, `export RELEASE_NODE=${whole}; `) : undefined;
   const edits = needsShell ? [command && { ...command, ...confirm }] : [];
   if (constants.length === 0) return edits;
-  if (image)
-    return [...edits, appending(image, constants.map(([key, text]) => `\nENV ${key}=${text.includes(' ') ? `"${text}"` : text}`).join(''))];
+  if (image) {
+    const lines = constants.map(([key, text]) => `ENV ${key}=${text.includes(' ') ? `"${text}"` : text}`).join('\n');
+    // A later stage inherits them from the stage of the command, which may be built alone.
+    const from = image.facts.commands[0]?.range.start ?? image.text.length;
+    const isInherited = /^FROM /im.test(image.text.slice(from));
+    return [
+      ...edits,
+      isInherited ? insertion(image.path, image.text.lastIndexOf('\n', from) + 1, `${lines}\n`) : appending(image, `\n${lines}`),
+    ];
+  }
   if (container?.platform !== 'fly') return [undefined];
   const file = wholeFile(target, container.place.path);
   const lines = constants.map(([key, text]) => `\n  ${key} = "${text}"`).join('');

@@ -27,7 +27,7 @@ export default {
         const deadline = isDeadline(file, value);
         const advice =
           deadline && /(?:broadcast|sent) to (?:an)?other node/.test(sink.what)
-            ? 'Send the remaining duration instead.'
+            ? 'Use `System.system_time/1`, or send a duration.'
             : 'Use `System.system_time/1`.';
         const elsewhere = !contains(sink.call.range, value.range);
         yield {

@@ -1,5 +1,6 @@
 import { defineFlow } from '../../analysis/solver/flow';
-import { dependenciesOf } from '../../analysis/values/data-flow';
+import { fieldWritesIn } from '../../analysis/summaries/field-writes';
+import { dependenciesOf, localCallsOf } from '../../analysis/values/data-flow';
 import { each, everything } from '../../analysis/values/flow/parts';
 import { clockReads } from '../../analysis/values/known-functions';
 import { hasWord } from '../../analysis/values/name-words';
@@ -15,7 +16,8 @@ import { decidesLease } from './analysis/lease-words';
 import { isStoredByProject } from './analysis/persisted-fields';
 import { purposeOf } from './analysis/purposes';
 import { recordedTimeOf, type TimeCheck, timeChecksIn } from './analysis/time-checks';
-import { isDuration, traceAll } from './analysis/time-flow';
+import { isDuration, isRecorded, traceAll } from './analysis/time-flow';
+import { holderNodeOf, travelOf } from './analysis/travels';
 import { monotonicSuggestions } from './edits/monotonic';
 import { marginIn, skewSuggestions } from './edits/skew';
 
@@ -48,24 +50,30 @@ export default {
       const strict = isDuration(file, check.time);
       if (query) {
         yield { range: expr.range, message: sharedMessage, silencedBy: { message: 'The lease is kept in a database.', ...query } };
-      } else if (isLocal && !isSetByCallers(file, check, project)) {
-        yield { range: expr.range, about, strict, message: localMessage, suggestions: () => monotonicSuggestions(file, check, project) };
-      } else {
-        // Only names tell a longer margin from the duration of the lease, and a duration from a deadline.
-        const namesMargin = [...dependenciesOf(file, expr)].some((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
-        const margin = marginIn(file, expr);
-        const silencedBy = margin && { message: 'This margin enters the comparison.', range: margin.range };
-        const suggestions = () => [...skewSuggestions(file, check), ...(isLocal ? monotonicSuggestions(file, check, project) : [])];
-        yield {
-          range: expr.range,
-          about,
-          severity: 'info',
-          strict: strict || namesMargin,
-          silencedBy,
-          message: isLocal ? givenMessage : sharedMessage,
-          suggestions,
-        };
+        continue;
       }
+
+      const isOwn = isLocal && !isSetByCallers(file, check, project);
+      const travel = isLocal ? (holderNodeOf(file, check) ?? travelOf(file, expr, check.trace, project)) : undefined;
+      const monotonic = () => (isLocal && !travel ? monotonicSuggestions(file, check, project) : []);
+      if (isOwn && !travel && !isOfUnknownOrigin(file, check)) {
+        yield { range: expr.range, about, strict, message: localMessage, suggestions: monotonic };
+        continue;
+      }
+
+      // Only names tell a longer margin from the duration of the lease, and a duration from a deadline.
+      const namesMargin = [...dependenciesOf(file, expr)].some((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
+      const margin = marginIn(file, expr);
+      yield {
+        range: expr.range,
+        about,
+        ...(!isOwn && { severity: 'info' }),
+        strict: strict || namesMargin,
+        silencedBy: margin && { message: 'This margin enters the comparison.', range: margin.range },
+        message: isLocal ? givenMessage : sharedMessage,
+        ...(travel && { related: [travel] }),
+        suggestions: () => [...skewSuggestions(file, check), ...monotonic()],
+      };
     }
   },
 } satisfies Rule;
@@ -76,13 +84,21 @@ const sharedMessage =
   'Shared lease checked against the local wall clock: with clock skew two nodes can hold it. Allow a margin for skew, and use a fencing token.';
 
 const givenMessage =
-  'Lease checked against the wall clock: a clock step makes it expire early or late. Use monotonic time if it stays on this node, or add a skew margin.';
+  'Lease checked against the wall clock: a clock step makes it expire early or late. Add a skew margin, or use monotonic time if it stays on this node.';
 
 /** Whether other files pass in a deadline that this module never sets. It may then come from a database or from another node. */
 function isSetByCallers(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
   const def = functionClauseOf(file, expr)?.def;
   if (!def || !project || trace.readings.size > 0) return false;
   return project.code.callsTo(fullNameOf(def)).some(({ path }) => path !== file.path);
+}
+
+/** Whether the module also takes the deadline from somewhere that cannot be followed, so that no edit can switch its clock. */
+function isOfUnknownOrigin(file: FileFacts, { expr, trace }: TimeCheck): boolean {
+  const def = functionClauseOf(file, expr)?.def;
+  if (!def || isRecorded(trace)) return false;
+  const isWritten = trace.readings.size > 0 || [...trace.fields.keys()].some((name) => fieldWritesIn(file, def.module, name).length > 0);
+  return isWritten || def.callback !== undefined || localCallsOf(file, def).length > 0;
 }
 
 /** Whether the deadline is stored, shared or comes from outside. */

@@ -27,7 +27,10 @@ export default {
       outer === undefined
         ? `Application.get_env(:${query.app}, :dns_cluster_query)`
         : `Application.get_env(:${query.app}, ${/^[A-Z]/.test(outer) ? '' : ':'}${outer})[:dns_cluster_query]`;
-    const child = query.keys.length > 2 ? undefined : addChildren(project, query.app, () => [`{DNSCluster, query: ${read} || :ignore}`]);
+    // A child that is commented out was removed on purpose.
+    const isRemoved = project.code.filesWith([/#[^\n]{0,80}\{DNSCluster\b/]).length > 0;
+    const child =
+      isRemoved || query.keys.length > 2 ? undefined : addChildren(project, query.app, () => [`{DNSCluster, query: ${read} || :ignore}`]);
     yield {
       range: query.keyRange,
       message:

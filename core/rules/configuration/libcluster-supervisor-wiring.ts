@@ -34,9 +34,9 @@ export default {
         range: place.keyRange,
         message:
           '`Cluster.Supervisor` is never started: these topologies are unused and the nodes never connect. Add it to a supervision tree.',
-        // No code names it, so it is commented out.
+        // No code names it, so it is commented out, on purpose.
         severity: context.project.code.mentions('Cluster.Supervisor') ? 'info' : 'warning',
-        suggestions: () => (context.project ? withSupervisor(context.project) : []),
+        suggestions: () => (context.project?.code.mentions('Cluster.Supervisor') === false ? withSupervisor(context.project) : []),
       };
     }
   },

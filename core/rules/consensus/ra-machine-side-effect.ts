@@ -46,16 +46,20 @@ const services = [...clients, ...functionsWhere(({ commands }) => commands).map(
 const effects: readonly (Effect & { readonly call: RegExp })[] = [
   { call: /^(?:Kernel|:erlang)\.send$|^Process\.send$/, instead: 'Return a `{:send_msg, pid, message}` effect' },
   {
-    call: /^Process\.send_after$|^:timer\.|^:erlang\.(?:send_after|start_timer)$/,
-    instead: 'Return a `{:timer, name, milliseconds}` effect',
+    call: /^Process\.send_after$|^:timer\.(?:sleep|(?:send|apply|exit|kill)_\w+)$|^:erlang\.(?:send_after|start_timer)$/,
+    instead: 'Return a `{:mod_call, …}` effect, or `{:timer, …}` for the machine itself',
   },
-  { call: /^Process\.monitor$|^:erlang\.monitor$|^Node\.monitor$/, instead: 'Return a `{:monitor, :process, pid}` effect' },
+  { call: /^Process\.monitor$|^:erlang\.monitor$/, instead: 'Return a `{:monitor, :process, pid}` effect' },
+  { call: /^Node\.monitor$/, instead: 'Return a `{:monitor, :node, node}` effect' },
   { call: new RegExp(`^(?:${servers.join('|')}|:gen_statem)\\.(?:cast|call|reply|abcast|multi_call)$`), instead: modCall },
   { call: /(?:^|\.)(?:PubSub|Endpoint)\.(?:local_|direct_)?broadcast\w*!?$/, instead: modCall },
   { call: new RegExp(`^(?:${services.join('|')})\\.`), instead: modCall },
   { call: /^File\.(?:write|rm|mkdir|cp|rename|touch)\w*!?$/, instead: modCall },
   { call: new RegExp(`^(?:${modulesThat('starts child').join('|')})\\.(?:start|terminate)_child$`), instead: modCall },
-  { call: /^:ra\.(?:process_command|pipeline_command)$/, instead: 'Return an `{:append, command}` effect' },
+  {
+    call: /^:ra\.(?:process_command|pipeline_command)$/,
+    instead: 'Return a `{:mod_call, :ra, :pipeline_command, [server, command]}` effect',
+  },
   {
     call: /^:ets\.(?:insert\w*|delete\w*|update_\w+)$/,
     instead: "Keep the data in the machine's state, or return a `{:mod_call, …}` effect",

@@ -32,7 +32,7 @@ export default {
         yield {
           range: pattern.range,
           message: retried
-            ? 'Non-idempotent retry after a timeout: the first `:ra` command may still be applied, so it can run twice. Add a unique id and deduplicate in `apply/3`.'
+            ? 'Non-idempotent retry after a timeout: the `:ra` command may still be applied, and run twice. Return `{:error, :timeout}`, or deduplicate by a unique id.'
             : 'Timeout treated as failure: the `:ra` command may still be applied. Return `{:error, :timeout}`, and treat the outcome as unknown.',
           silencedBy: id && { message: 'The command has a unique id.', range: id.range },
           // Names say nothing certain about what the machine does with a command that comes twice.

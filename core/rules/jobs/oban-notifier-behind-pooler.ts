@@ -31,6 +31,7 @@ export default {
       const pooled = poolerOf(project, moduleIn(entry.evaluated));
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;
+      const isConnected = alwaysConnects(project);
       const given = settings.filter(isSetting('notifier'));
       const edits =
         given.length > 0
@@ -39,9 +40,9 @@ export default {
       yield {
         range: entry.value.range,
         ...(!twice && { severity: 'info' }),
-        message: `${pooled.isNamed ? 'Oban behind a pooler (`prepare: :unnamed`)' : 'If `prepare: :unnamed` means a pooler, Oban'} gets no LISTEN/NOTIFY: ${twice ? 'two leaders can insert each cron job twice' : 'nodes miss cancelled jobs and paused queues'}. ${alwaysConnects(project) && project.signs.some(({ what }) => !onlyNamesNodes.test(what)) ? 'Set `notifier: Oban.Notifiers.PG`.' : 'Give Oban a repo that bypasses the pooler.'}`,
+        message: `${pooled.isNamed ? 'Oban behind a pooler (`prepare: :unnamed`)' : 'If `prepare: :unnamed` means a pooler, Oban'} gets no LISTEN/NOTIFY: ${twice ? 'two leaders can insert each cron job twice' : 'nodes miss cancelled jobs and paused queues'}. ${isConnected ? 'Set `notifier: Oban.Notifiers.PG`.' : 'Give Oban a repo that bypasses the pooler.'}`,
         related: [{ message: 'This setting is usual for a transaction pooler.', path: pooled.path, range: pooled.range }],
-        suggestions: () => (alwaysConnects(project) ? suggestionOf(title, edits, file.path) : []),
+        suggestions: () => (isConnected ? suggestionOf(title, edits, file.path) : []),
       };
     }
   },
@@ -52,7 +53,7 @@ const onlyNamesNodes = /^(?:-name|RELEASE_DISTRIBUTION=name|\d+ replicas)$/;
 
 function alwaysConnects({ signs, code }: ProjectFacts): boolean {
   const starts = code.gather([/Supervisor/], discoveryStartsIn);
-  return signs.length > 0 && (starts.length === 0 || starts.includes(true));
+  return signs.some(({ what }) => !onlyNamesNodes.test(what)) && (starts.length === 0 || starts.includes(true));
 }
 
 /** Whether another notifier may be set, or be the default of the engine. */

@@ -1,7 +1,7 @@
 import { namesThisNode } from '../../analysis/values/known-functions';
-import { usesOfValue } from '../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { isCompared } from '../../analysis/values/result-branches';
+import { functionClauseOf } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
@@ -38,6 +38,3 @@ export default {
     }
   },
 } satisfies Rule;
-
-const isCompared = (file: FileFacts, e: Expr): boolean =>
-  usesOfValue(file, e).some((use) => use.kind === 'matched' || (use.kind === 'operand' && use.by.kind !== 'call'));

@@ -19,7 +19,7 @@ export default {
         yield {
           range: pattern.range,
           message:
-            'Dead clause: `:erpc.call` raises instead of returning `{:badrpc, _}`, so an unreachable node crashes the caller. Catch `:error, {:erpc, reason}`.',
+            'Dead clause: `:erpc.call` raises instead of returning `{:badrpc, _}`, so an unreachable node crashes the caller. Catch the error, or use `:rpc.call`.',
           related: [{ message: 'This call raises on failure.', range: call.callee }],
           suggestions: () => erpcSuggestions(file, call, pattern),
         };

@@ -9,6 +9,7 @@ import { replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
 import type { Related, Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
+import { isInProduction } from '../../project/environment';
 import type { ProjectFacts } from '../../project/project';
 
 export default {
@@ -75,12 +76,16 @@ function visibleOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly 
   return suggest('Exclude hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
 }
 
-/** Only in configuration: elsewhere it may be the default of a library, which cannot know the nodes. */
+/** Only with the hosts that the configuration lists already: on made-up nodes the job would never run. */
 function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const nodes = strategy.kind === 'tuple' && file.path.endsWith('.exs') ? strategy.items[1] : undefined;
-  const app = /^config :(\w+)/m.exec(file.text)?.[1] ?? project?.apps[0]?.name ?? 'app';
-  const listed = tabStop(`[:"${app}@host-1", :"${app}@host-2"]`);
-  return suggest('List the nodes that may run the job', nodes && replace(nodes.range, listed));
+  const nodes = file.path.endsWith('.exs') ? tupleItems(strategy)[1] : undefined;
+  const hosts = project?.config.filter((entry) => entry.keys.at(-1) === 'hosts' && isInProduction(entry)).at(-1)?.evaluated;
+  const names = hosts?.kind === 'list' && !hosts.open ? hosts.items.map((host) => host.kind === 'atom' && `:"${host.value}"`) : [];
+  const isKnown = names.length > 0 && !names.includes(false);
+  return suggest(
+    'List the nodes that may run the job',
+    nodes && isKnown ? replace(nodes.range, tabStop(`[${names.join(', ')}]`)) : undefined,
+  );
 }
 
 /** The list of which the node is an element: of `node` or `{name, node}`. */

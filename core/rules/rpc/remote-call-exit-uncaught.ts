@@ -18,7 +18,7 @@ export default {
   hasSuggestions: true,
   triggers: { calls: ['GenServer.call', 'Task.Supervisor.async'], pattern: /\bNode\.list\b|\bnodes\(|\bSupervisor\.async\b/ },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const call of callsTo(file, ['GenServer.call'])) {
       if (!asksVisibleNode(file, call) || runnersOf(file, call).includes('catch')) continue;
       const waiter = waiterOf(codeAround(file, undefined), file, call);
@@ -26,7 +26,7 @@ export default {
       yield {
         range: call.callee,
         message: `Uncaught exit from a remote call: if the node is down or does not run the server, this process crashes in \`${waiter.callback}\`. Catch \`:exit\`.`,
-        suggestions: () => catchExitSuggestions(file, call),
+        suggestions: () => catchExitSuggestions(file, call, project),
       };
     }
     for (const call of callsTo(file, ['Task.Supervisor.async'])) {

@@ -19,7 +19,7 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['noproc', 'nodedown'], pattern: /\bexit\b/ },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const e of file.exprs) {
       if (e.kind !== 'try') continue;
       const [first] = exitClauses(e);
@@ -34,7 +34,7 @@ export default {
         range: pattern.range,
         message: `Incomplete \`catch\`: a remote call can also exit with ${missing.map((reason) => exits[reason]).join(' and ')}, which crashes the caller. Catch every exit reason.`,
         related: [{ message: 'This call can go to another node.', range: call.callee }],
-        suggestions: () => missingExitSuggestions(file, e, exitClauses(e), named.has('noproc') ? 'nodedown' : 'noproc'),
+        suggestions: () => missingExitSuggestions(file, e, exitClauses(e), missing, project),
       };
     }
   },

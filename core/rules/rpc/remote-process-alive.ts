@@ -85,9 +85,7 @@ function message({ module, name }: Call | Capture, arity: number): string {
   const written = `\`${module}.${name}/${arity}\``;
   if (name === 'terminate_child')
     return `Possibly remote pid: ${written} finds only local children, so the process keeps running. Call the supervisor on \`node(pid)\`.`;
-  const instead = /alive/.test(name)
-    ? 'Run it on `node(pid)` with `:erpc.call`, or monitor the process.'
-    : 'Check `node(pid) == node()` first.';
+  const instead = name === 'register' ? 'Check `node(pid) == node()` first.' : 'Run it on `node(pid)` with `:erpc.call`.';
   return `Possibly remote pid: ${written} raises for a process on another node. ${instead}`;
 }
 

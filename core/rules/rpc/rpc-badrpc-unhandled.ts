@@ -6,10 +6,16 @@ import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixi
 import { type Call, type Expr, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
 import { isLocal, isWrapper } from '../../project/usage/remote';
 import { misuseOf, namesBadrpc } from './analysis/collected-results';
-import { badrpcClauseSuggestions, checkedCallSuggestions, failedResultsSuggestions, skippedFailureSuggestions } from './edits/badrpc';
+import {
+  badrpcClauseSuggestions,
+  checkedCallSuggestions,
+  failedResultsSuggestions,
+  isPredicate,
+  skippedFailureSuggestions,
+  truthSuggestions,
+} from './edits/badrpc';
 
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
@@ -30,11 +36,11 @@ export default {
       const uses = usesOfValue(file, call);
       if (uses.some((use) => looksAt(use))) continue;
       if (isTruthTest(file, call)) {
-        yield { range: call.range, message: truthy, suggestions: () => checkedCallSuggestions(file, call, context.project) };
+        yield takenForTrue(file, call);
         continue;
       }
       if (uses.every((use) => use.kind === 'returned' || (use.kind === 'operand' && use.by.kind === 'for' && use.by.body === use.at))) {
-        yield* misusedLater(file, call, context.project);
+        yield* misusedLater(file, call);
         continue;
       }
       for (const use of uses) {
@@ -44,7 +50,9 @@ export default {
           yield {
             ...finding,
             suggestions: () =>
-              branching ? badrpcClauseSuggestions(file, call, branching) : checkedCallSuggestions(file, call, context.project),
+              branching
+                ? badrpcClauseSuggestions(file, call, branching, context.project)
+                : checkedCallSuggestions(file, call, context.project),
           };
           break;
         }
@@ -59,27 +67,29 @@ export default {
         message:
           'Unhandled `{:badrpc, reason}` in multicall results: a remote crash is returned among the replies and used as a value here. Check each reply for it.',
         related: [{ message: 'The result is used as a value here.', range: use.range }],
-        suggestions: () => failedResultsSuggestions(file, call),
+        suggestions: () => failedResultsSuggestions(file, use),
       };
     }
   },
 } satisfies Rule;
 
 /** The result is misused further on: as an element of a collection, or by a caller in the file. */
-function misusedLater(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Finding[] {
+function misusedLater(file: FileFacts, call: Call): readonly Finding[] {
   const misuse = misuseOf(file, call, takesApart);
   if (!misuse) return [];
   const { effect, by } = misuse;
+  const related = [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }];
+  if (effect === 'is truthy') return [{ ...takenForTrue(file, call), related }];
   const outcome = effect === 'raises' ? 'and a later use of it raises' : 'which `Enum.max` ranks above any number';
-  return [
-    {
-      range: call.range,
-      ...(effect === 'is truthy' ? { message: truthy } : { message: `${failed}, ${outcome}. Handle it first.`, severity: 'info' }),
-      related: [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }],
-      suggestions: () => [...skippedFailureSuggestions(file, misuse), ...checkedCallSuggestions(file, call, project)],
-    },
-  ];
+  const suggestions = () => skippedFailureSuggestions(file, call, misuse);
+  return [{ range: call.range, message: `${failed}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions }];
 }
+
+const takenForTrue = (file: FileFacts, call: Call): Finding => ({
+  range: call.range,
+  message: `Unhandled RPC failure: a node that is down gives \`{:badrpc, reason}\`, which is truthy and counts as success here. ${isPredicate(call) ? 'Compare with `true`.' : 'Take a failure for `nil`.'}`,
+  suggestions: () => truthSuggestions(file, call),
+});
 
 const hasOperands = (by: Expr): boolean =>
   by.kind === 'binary' ? /^(?:[-+*/<>]|<=|>=|\+\+|--|<>)$/.test(by.operator) : /^(?:field|access|for|arrow)$/.test(by.kind);
@@ -142,11 +152,8 @@ function unhandled(call: Call, use: Use): Finding | undefined {
 
 const failed = 'Unhandled RPC failure: if the node is down or the call fails, the result is `{:badrpc, reason}`';
 
-const truthy =
-  'Unhandled RPC failure: a node that is down gives `{:badrpc, reason}`, which is truthy and counts as success here. Compare with `true`, or match on it first.';
-
 const blindMatch =
-  'Unhandled RPC failure: this pattern also matches `{:badrpc, reason}` and binds the failure reason as the value. Match the expected tag, such as `:ok`.';
+  'Unhandled RPC failure: this pattern also matches `{:badrpc, reason}` and binds the failure reason as the value. Match on the failure first.';
 
 /** `{_, value}`: the tag is not looked at. */
 function takesReasonForValue(pattern: Expr): boolean {

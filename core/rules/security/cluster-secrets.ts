@@ -107,7 +107,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
     message:
       'Gossip without a secret: any datagram is decoded with `binary_to_term`, and libcluster connects to the node that it names. Set `secret:` under `config:`.',
-    suggestions: () => withGossipSecret(file, topology),
+    suggestions: () => withGossipSecret(file, topology, context.project),
   };
 }
 

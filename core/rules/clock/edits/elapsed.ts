@@ -14,7 +14,8 @@ import { indentationAt } from '../../../text/positions';
 import type { Difference } from '../analysis/clocks';
 import { differencesIn, isWallElapsed } from '../analysis/clocks';
 import type { Operation } from '../analysis/time-checks';
-import { wallReadingIn } from '../analysis/time-flow';
+import { traceOf, wallReadingIn } from '../analysis/time-flow';
+import { travelOf } from '../analysis/travels';
 import { switchBothEnds } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 
@@ -51,7 +52,8 @@ const elapsedBySide = onceFor((file: FileFacts) => {
 
 export function elapsedSuggestions(file: FileFacts, difference: Difference, project: ProjectFacts | undefined): readonly Suggestion[] {
   const operation = { ...difference, isDifference: true };
-  const suggestion = switchBothEnds(file, operation, project) ?? measureBeside(file, operation);
+  const isLocal = !travelOf(file, difference.expr, traceOf(file, difference.right), project);
+  const suggestion = (isLocal ? switchBothEnds(file, operation, project) : undefined) ?? measureBeside(file, operation);
   return suggestion ? [suggestion] : [];
 }
 

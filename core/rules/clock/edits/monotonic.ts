@@ -1,13 +1,20 @@
 /** Suggestions that move a recorded time to the monotonic clock. Changing only the reader would leave a deadline that never passes. */
 
 import { lastPart } from '../../../analysis/sources/project-sources';
+import type { Words } from '../../../analysis/sources/text-searches';
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, isOnlyUse } from '../../../analysis/values/bindings';
 import { calledFunction, definitionOf, localCallsOf } from '../../../analysis/values/data-flow';
+import { each, everything } from '../../../analysis/values/flow/parts';
+import { tableOf } from '../../../analysis/values/flow/places';
 import { statementOf } from '../../../analysis/values/result-branches';
 import {
+  callsIn,
+  callsTo,
+  collect,
   exprsIn,
   type FileFacts,
+  findFunction,
   functionClauseOf,
   isProcess,
   type ModuleDef,
@@ -23,7 +30,8 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
 import { connectedTo, exposedReadings, type Operation, type TimeCheck } from '../analysis/time-checks';
-import { isRecorded, shiftedTime, type Trace, traceOf, wallReadingIn } from '../analysis/time-flow';
+import { convertsShiftedDate, isRecorded, shiftedTime, type Trace, traceAll, traceOf, wallReadingIn } from '../analysis/time-flow';
+import { heldReadings, travelOf } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 
 /** Before every monotonic time, and known at compile time. */
@@ -31,6 +39,7 @@ const longAgo = '-Integer.pow(2, 63)';
 
 /** Both ends where the module owns them, else a monotonic field beside the date. Not for a time that is shared. */
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
+  if (travelOf(file, check.expr, check.trace, project)) return [];
   const suggestion = switchBothEnds(file, check, project) ?? readMonotonicField(file, check);
   return suggestion ? [suggestion] : [];
 }
@@ -45,8 +54,12 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
   const exposed = exposedReadings(module, file);
-  if (!first || [...readings].some((reading) => exposed.has(reading))) return undefined;
-  const rewrite = new MonotonicRewrite(file, operations, new Set(traces.flatMap(({ shifts }) => [...shifts])));
+  // Callers may hold an integer and pass it back, but a date must stay one.
+  const shifts = new Set(traces.flatMap((trace) => [...trace.shifts]));
+  const isUnix = [...shifts].some((e) => e.kind === 'call' && convertsShiftedDate(e));
+  const isHeldDate = (reading: Call) => !isUnix && integerUnitOf(file, reading) === undefined && heldReadings(module, file).has(reading);
+  if (!first || [...readings].some((reading) => exposed.has(reading) || isHeldDate(reading))) return undefined;
+  const rewrite = new MonotonicRewrite(file, operations, shifts);
   const helpers: string[] = [];
   for (const reading of readings) {
     const helper = calledFunction(file, reading);
@@ -87,13 +100,26 @@ function retyped(file: FileFacts, module: ModuleDef, traces: readonly Trace[], h
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'integer' && e.value === 0 && patternIds(file).has(e.id));
 
-/** Whether other files pass such a time in, or name a field that holds it. */
+/** Whether other files pass such a time in, or name a field or a table that holds it; or a template may show it. */
 function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
-  if (!project) return false;
+  const fields = [...trace.fields.keys()];
+  const isInTemplate = (field: string) =>
+    !findFunction(module, 'render', 1) || new RegExp(String.raw`[@.]${field}\b`).test(templatesIn(file));
+  if (callsIn(file, module).some(({ name }) => name === 'assign') && fields.some(isInTemplate)) return true;
+
   const name = lastPart(module.name);
-  const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : trace.fields.keys())];
-  return words.some((word) => project.code.filesWith([name, word]).some(({ path }) => path !== file.path));
+  const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : fields)];
+  const inserts = trace.isStored ? callsTo(file, [':ets.insert', ':ets.insert_new'], module) : [];
+  const holdsIt = ({ args }: Call) => [...traceAll(file, each(args, [everything])).readings].some((reading) => trace.readings.has(reading));
+  const tables = inserts.filter(holdsIt).flatMap(({ args: [table] }) => (table && tableOf(file, table).name) || []);
+  const searches = [
+    ...words.map((word): Words => [name, word]),
+    ...tables.map((table): Words => [':ets.', /^[A-Z]/.test(table) ? lastPart(table) : `:${table}`]),
+  ];
+  return searches.some((search) => project?.code.filesWith(search).some(({ path }) => path !== file.path));
 }
+
+const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e) => (e.kind === 'sigil' ? e.text : [])).join());
 
 /** The time that an operand moves by durations, through variables, and the shifts on the way. */
 function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
@@ -105,7 +131,7 @@ function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
 }
 
 /**
- * Reads `expiry_monotonic` in place of `expiry`, and sets it where the module sets that. Where others set it, the code raises until they set the
+ * Reads `expiry_monotonic` in place of `expiry`, and sets it where the module sets that. Where only others set it, the code raises until they set the
  * new field too.
  */
 function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | undefined {
@@ -130,6 +156,9 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
     .filter(({ base }) => base?.kind !== 'call' || !isOfOtherRecord(base));
   const setsAll =
     isRecorded(check.trace) && besides.length > 0 && besides.every(({ write, base }) => base && parentOf(file, write)?.kind === 'pair');
+  // A writer of the module that is left out would make the check raise.
+  if (!setsAll && (writes.length > 0 || check.trace.readings.size > 0)) return undefined;
+
   const rewrite = new MonotonicRewrite(file, [check], shifts);
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
   const isOnlyForThis = helper?.kind === 'defp' && localCallsOf(file, helper).length === 1;

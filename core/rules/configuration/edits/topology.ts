@@ -50,7 +50,9 @@ export function withKeys(
   const pairs = keys.map((key) => samplePair(key, project));
   // Without a timeout, `Epmd` connects only once.
   if (keys.includes('hosts') && !keywordPair(configOf(file, topology), 'timeout')) pairs.push('timeout: 30_000');
-  return suggestionOf(keys.length > 1 ? 'Add the missing keys' : `Add ${keys[0]}`, [addToConfig(file, topology, pairs)]);
+  return suggestionOf({ title: keys.length > 1 ? 'Add the missing keys' : `Add ${keys[0]}`, caveat: `Fill in ${listed(keys)}.` }, [
+    addToConfig(file, topology, pairs),
+  ]);
 }
 
 /** Replaces a value with an atom. The mode `:hostname` also needs the name of the service. */

@@ -2,12 +2,13 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, statementsOf } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
+import { editIn } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodes } from '../../../lint/edits/settings';
+import { addRuntimeSetting, configuredNodes } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -53,33 +54,14 @@ export function configuredMembersSuggestions(file: FileFacts, project: ProjectFa
   return suggest({ title: 'Take the members from the configuration', caveat: 'Set the same nodes on every member.' }, edit);
 }
 
-/** Where a setting for production goes: at the end of `if config_env() == :prod`, else at the end of the file. */
-function productionEndIn({ script, text }: FileFacts) {
-  const statements = statementsOf(script);
-  const branch = statements.find((e) => e.kind === 'if' && /^if config_env\(\) == :prod do\b/.test(text.slice(e.range.start, e.range.end)));
-  const isInBranch = branch?.kind === 'if' && !branch.alternative;
-  return [{ isInBranch, at: text.slice(0, isInBranch ? branch.range.end - 'end'.length : undefined).trimEnd().length }];
-}
-
-export function dataDirSuggestions({ code }: ProjectFacts): readonly Suggestion[] {
-  const setting = `config :ra, data_dir: String.to_charlist(System.fetch_env!("${tabStop('RA_DATA_DIR')}"))`;
+export function dataDirSuggestions(project: ProjectFacts): readonly Suggestion[] {
   const title = 'Set data_dir in production';
-  for (const path of ['config/runtime.exs', 'config/releases.exs']) {
-    const [end] = code.gatherIn(path, productionEndIn);
-    if (!end) continue;
-    const text = end.isInBranch
-      ? `  ${setting}`
-      : path === 'config/runtime.exs'
-        ? `if config_env() == :prod do\n  ${setting}\nend`
-        : setting;
-    const caveat = 'Point the variable at a volume, and move an existing log there.';
-    return [{ title, caveat, edits: [{ ...insertAt(end.at, `\n\n${text}`), path }] }];
-  }
-  const [end] = code.gatherIn('config/prod.exs', productionEndIn);
+  const read = addRuntimeSetting(project, `config :ra, data_dir: String.to_charlist(System.fetch_env!("${tabStop('RA_DATA_DIR')}"))`);
+  if (read) return suggest({ title, caveat: 'Point the variable at a volume, and move an existing log there.' }, read);
   const literal = `\n\nconfig :ra, data_dir: ~c"${tabStop('/var/lib/ra')}"`;
   return suggest(
     { title, caveat: 'Name a path on a volume, and move an existing log there.' },
-    end && { ...insertAt(end.at, literal), path: 'config/prod.exs' },
+    editIn(project, 'config/prod.exs', (text) => insertAt(text.trimEnd().length, literal)),
   );
 }
 

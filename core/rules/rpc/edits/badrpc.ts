@@ -1,114 +1,132 @@
 /** Handles the failure of `:rpc.call` before its result is used, and repairs a `{:badrpc, _}` clause for `:erpc.call`. */
 
 import { runnersOf } from '../../../analysis/calls/call-graph';
-import { bindingOf } from '../../../analysis/values/bindings';
+import { resultsOf } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import { endsFunction, isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Case, type Expr, type Match, tupleItems } from '../../../elixir/ir';
-import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, insertAfter, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
-import { requireLogger } from '../../../lint/edits/definitions';
+import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Case, calledName, type Expr, tupleItems } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { passedThrough } from '../../../lint/edits/pipes';
-import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
+import { passedThrough, wrappedIn } from '../../../lint/edits/pipes';
+import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import { contains } from '../../../text/positions';
+import type { TextEdit } from '../../../text/positions';
 import type { Misuse } from '../analysis/collected-results';
-import { continuesAfter, fallbackFor, hasErpc, runsFirst } from './failure-flow';
-
-const handle = 'Handle {:badrpc, reason}';
+import { constantResultOf, type Failure, failureIn, failureOf, runsFirst, skippedNodeOf } from './failure-flow';
 
 const failureHead = (call: Call, reason: string): string =>
   call.module === ':rpc' ? `{:badrpc, ${reason}}` : `{tag, ${reason}} when tag in [:badrpc, :badtcp]`;
 
-/** The clause for a failed call, whose result takes the place of `statement`. */
-const failureClause = (file: FileFacts, call: Call, statement: Expr): string =>
-  `${failureHead(call, 'reason')} -> ${failureAt(file, statement, 'reason', 'Remote call failed: #{inspect(reason)}')}`;
+const logOf = (reason: string): string => `Logger.error("Remote call failed: #{inspect(${reason})}")`;
 
-export const badrpcClauseSuggestions = (file: FileFacts, call: Call, branching: Case): readonly Suggestion[] =>
-  suggest(handle, addCaseClause(file, branching, failureClause(file, call, branching)));
-
-/** For a result that is used without a `case`. Where the function would raise anyway, `:erpc.call` is the shorter way. */
-export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const statement = statementOf(file, call);
-  const isMatched = statement.kind === 'match' && statement.value === call;
-  if (isMatched && !mayMatch(statement.pattern, ['badrpc', undefined]))
-    return runsFirst(file, call, statement) ? returnedFailureSuggestions(file, call, statement) : [];
-  const raising =
-    textOf(file, call.callee) === ':rpc.call' && hasErpc(project)
-      ? suggest('Use :erpc.call, which raises on failure', replace(call.callee, ':erpc.call'))
-      : [];
-  const failure = failureClause(file, call, statement);
-  if (!runsFirst(file, call, statement) || (raising.length > 0 && failure.includes('raise "'))) return raising;
-  const rest = restOfBlock(file, statement);
-  const parent = parentOf(file, call);
-  const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent : undefined;
-  const name = bound ? codeOf(file, bound.pattern.range) : freshName(file, call, 'value');
-  const success =
-    isMatched && rest.code
-      ? clauseOf(codeOf(file, statement.pattern.range), rest.code)
-      : clauseOf(name, codeOf(file, rest.range, [replace((bound ?? call).range, name)]));
-  return [...suggest(handle, replaceCode(file, rest.range, caseOn(file, call, [failure, success]))), ...raising];
-}
-
-/** A match that already crashes on `{:badrpc, reason}` gains nothing from another exception: the failure is logged and returned. */
-function returnedFailureSuggestions(file: FileFacts, call: Call, match: Match): readonly Suggestion[] {
-  const last = statementsAfter(file, match).at(-1) ?? match;
-  const skipsNode = isInLoopOverNodes(file, call, match);
-  if (!skipsNode && (!endsFunction(file, match) || continuesAfter(file, last))) return [];
-  const [rest, pattern] = [restOfBlock(file, match), codeOf(file, match.pattern.range)];
-  const [reason, result] = [freshName(file, call, 'reason'), freshName(file, call, 'value')];
-  const node = skipsNode && call.args[0] ? `to #{${codeOf(file, call.args[0].range)}} ` : '';
-  const log = `Logger.error("Remote call ${node}failed: #{inspect(${reason})}")`;
-  const failure = clauseOf(failureHead(call, reason), `${log}\n${tabStop(fallbackFor(file, match, reason))}`);
-  const success =
-    rest.code || match.pattern.kind === 'atom' ? clauseOf(pattern, rest.code || pattern) : clauseOf(`${pattern} = ${result}`, result);
+/** `build` puts the clause for the failure in its place. */
+function handling(file: FileFacts, call: Call, failure: Failure | undefined, build: (clause: string) => TextEdit | undefined) {
+  const reason = freshName(file, call, 'reason');
+  if (!failure) return [];
+  const isPassedOn = failure.code === tabStop(`{:error, ${reason}}`) && !failure.caveat;
+  const body = isPassedOn ? failure.code : `${logOf(reason)}\n${failure.code}`.trimEnd();
   return suggest(
-    skipsNode
-      ? 'Log {:badrpc, reason} and skip this node'
-      : { title: 'Log {:badrpc, reason} and return an error', caveat: 'Check that the callers handle the error.' },
-    ...requireLogger(file, moduleOf(file, call)),
-    replaceCode(file, rest.range, caseOn(file, call, [success, failure])),
+    { title: 'Handle {:badrpc, reason}', caveat: failure.caveat },
+    ...(isPassedOn ? [] : requireLogger(file, moduleOf(file, call))),
+    ...failure.edits,
+    build(clauseOf(failureHead(call, reason), body)),
   );
 }
 
-/** Whether the statement stands directly in a loop that binds the node of the call. */
-function isInLoopOverNodes(file: FileFacts, { args: [node] }: Call, statement: Expr): boolean {
-  const binding = bindingOf(file, node);
-  const holder = [...ancestorsOf(file, statement)].find(({ kind }) => kind !== 'block');
-  const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
-  const loop = fn ? parentOf(file, fn) : holder;
-  const isLoop = loop?.kind === 'for' || (loop?.kind === 'call' && /^(?:each|map)$/.test(loop.name));
-  return isLoop && binding?.source.from === 'element' && contains(loop.range, binding.at.range);
+/** Where the function returns no errors, a failed call gets the result of the clause for a miss. */
+export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: Case, project?: ProjectFacts): readonly Suggestion[] {
+  const reason = freshName(file, call, 'reason');
+  const miss = branching.clauses.find(({ patterns }) => /^(?:error|nil|undefined|not_found)$/.test(atomOrTagOf(patterns[0]) ?? ''));
+  // A clause that raises for an error shows that the caller must not go on.
+  if (miss && resultsOf(miss.body).every((e) => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e)))) return [];
+  const isLast = statementOf(file, branching) === branching && statementsAfter(file, branching).length === 0;
+  const own = failureIn(file, branching, reason, project) ?? (isLast ? skippedNodeOf(file, call, branching, reason, project) : undefined);
+  const code = own && !own.caveat ? undefined : constantResultOf(file, miss);
+  const failure = code ? { code: tabStop(code), edits: [], caveat: 'A node that is down then looks like a miss.' } : own;
+  return handling(file, call, failure, (clause) => addCaseClause(file, branching, clause));
 }
 
+/** For a result that is used without a `case`: the rest of the block runs only after a success. */
+export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const [statement, reason] = [statementOf(file, call), freshName(file, call, 'reason')];
+  if (!runsFirst(file, call, statement)) return [];
+  const failure = skippedNodeOf(file, call, statement, reason, project) ?? failureOf(file, statement, reason, project);
+
+  const [rest, parent] = [restOfBlock(file, statement), parentOf(file, call)];
+  const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent : undefined;
+  const name = bound ? codeOf(file, bound.pattern.range) : freshName(file, call, 'value');
+  const pattern = statement.kind === 'match' && statement.value === call ? statement.pattern : undefined;
+  const head = pattern && codeOf(file, pattern.range);
+  const success = !head
+    ? clauseOf(name, codeOf(file, rest.range, [replace((bound ?? call).range, name)]))
+    : rest.code || bound || pattern.kind === 'atom'
+      ? clauseOf(head, rest.code || head)
+      : clauseOf(`${head} = ${name}`, name);
+  const isOpen = mayMatch(pattern, ['badrpc', undefined]);
+  return handling(file, call, failure, (clause) =>
+    replaceCode(file, rest.range, caseOn(file, call, isOpen ? [clause, success] : [success, clause])),
+  );
+}
+
+/** Whether the name of the remote function says that it returns a boolean. */
+export const isPredicate = ({ args }: Call): boolean => args.some((arg) => arg.kind === 'atom' && /\?$|^is_/.test(arg.value));
+
+/** Makes a failed call of a predicate count as `false`. */
+export function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit[] {
+  const parent = parentOf(file, call);
+  const { start, end } = call.range;
+  if (parent?.kind === 'unary' && parent.range.end === end && parentOf(file, parent)?.kind !== 'unary')
+    return [replace({ start: parent.range.start, end: start }, ''), insertAt(end, ' != true')];
+  const isTight = parent?.kind === 'unary' || /&\s*$/.test(file.text.slice(Math.max(0, start - 2), start).replace('&&', ''));
+  const isPiped = parent?.kind === 'call' && parent.piped && parent.args[0] === call;
+  return isTight || isPiped ? [insertAt(start, '('), insertAt(end, ' == true)')] : [insertAt(end, ' == true')];
+}
+
+/** For a result that is tested for truth. */
+export const truthSuggestions = (file: FileFacts, call: Call): readonly Suggestion[] =>
+  isPredicate(call) ? suggest('Compare with true', ...comparedWithTrue(file, call)) : fallbackSuggestions(file, call, 'nil');
+
+/** Passes the result through a function that logs a failure and returns `fallback` for it. */
+export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil' | '[]'): readonly Suggestion[] {
+  const isThere = textOf(file, moduleOf(file, call)?.range ?? call.range).includes(
+    `defp result_or(${failureHead(call, 'reason').split(' when')[0]}`,
+  );
+  const name = isThere ? 'result_or' : freshName(file, call, 'result_or');
+  const [pattern, guard] = failureHead(call, 'reason').split(/(?= when )/);
+  const helper = elixir`
+    defp ${name}(${pattern ?? ''}, fallback)${guard ?? ''} do
+      ${logOf('reason')}
+      fallback
+    end
+
+    defp ${name}(result, _fallback), do: result`;
+  const added = isThere ? [] : [...requireLogger(file, moduleOf(file, call)), addFunction(file, call, helper)];
+  return suggest(`Log a failed call and take it for ${fallback}`, wrappedIn(file, call, name, fallback), ...added);
+}
+
+const leaveOut = { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' };
+
 /** Drops the failures from the collected results before they are used. */
-export function skippedFailureSuggestions(file: FileFacts, { over }: Misuse): readonly Suggestion[] {
+export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, by }: Misuse): readonly Suggestion[] {
+  if (!over && calledName(by) === 'Enum.flat_map') return fallbackSuggestions(file, call, '[]');
   if (!over || over.layers.some((layer) => !/^\d/.test(layer)) || isInCapture(file, over.call)) return [];
   const pattern = over.layers.reduceRight((inside, layer) => {
     const [index, length = 0] = layer.split(/[/:]/).map(Number);
     return `{${Array.from({ length }, (_, at) => (at === index ? inside : '_')).join(', ')}}`;
   }, '{:badrpc, _}');
-  return suggest(
-    { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' },
-    passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`),
-  );
+  return suggest(leaveOut, passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`));
 }
 
-/** For `{results, bad_nodes} = :rpc.multicall(…)`. */
-export function failedResultsSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
-  const match = parentOf(file, call);
-  const results = match?.kind === 'match' ? tupleItems(match.pattern)[0] : undefined;
-  if (!match || !results || !isStatement(file, match)) return [];
-  const reason = freshName(file, call, 'reason');
-  const check = elixir`
-    for {:badrpc, ${reason}} <- ${codeOf(file, results.range)} do
-      ${tabStop(`raise "Remote call failed: #{inspect(${reason})}"`)}
-    end`;
-  return suggest('Raise if the function failed on a node', insertAfter(file, match.range, check));
+/** For a `use` of the results of `:rpc.multicall`. One that needs a result would crash without the failed ones too. */
+export function failedResultsSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
+  const by = parentOf(file, use);
+  if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by)) return [];
+  return suggest(leaveOut, passedThrough(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
 }
 
 /** For a `{:badrpc, _}` pattern on the result of `:erpc.call`. */

@@ -1,11 +1,11 @@
 /** Catches the exit of a call to a process that may be gone. */
 
 import { runnersOf } from '../../../analysis/calls/call-graph';
-import { bindingOf, usesOfPattern } from '../../../analysis/values/bindings';
+import { bindingOf, callBehind, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
-import { isStatement, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, type Try, tagOf, tupleItems } from '../../../elixir/ir';
+import { type Call, type Clause, descendants, type Expr, isAtom, type Try, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, endOfLastLine, indented, insertAfter, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
@@ -13,8 +13,9 @@ import { freshName } from '../../../lint/edits/names';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { continuesAfter, fallbackFor } from './failure-flow';
+import { continuesAfter, failureIn, failureOf, skippedNodeOf } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
   try do
@@ -24,7 +25,7 @@ const tryCatch = (body: string, clauses: string): string => elixir`
   end`;
 
 /** For a call in a process that has to survive it. What depends on the reply moves into the `try`. */
-export function catchExitSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
+export function catchExitSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const statement = statementOf(file, call);
   const holder = parentOf(file, statement);
   const fn = holder && parentOf(file, holder);
@@ -32,11 +33,15 @@ export function catchExitSuggestions(file: FileFacts, call: Call): readonly Sugg
   const reason = freshName(file, call, 'reason');
   const log = `Logger.warning("Call to another node failed: #{inspect(${reason})}")`;
   const isAlone = statement.kind !== 'match' && isStatement(file, statement);
-  if (!isAlone && continuesAfter(file, statementsAfter(file, statement).at(-1) ?? statement)) return [];
+  const failure = isAlone
+    ? { code: '', edits: [], caveat: 'Check that the code below may run after a failure.' }
+    : (skippedNodeOf(file, call, statement, reason, project) ?? failureOf(file, statement, reason, project));
+  if (!failure) return [];
   const { range } = isAlone ? statement : restOfBlock(file, statement);
-  const body = isAlone ? log : `${log}\n${tabStop(fallbackFor(file, statement, reason))}`;
+  const body = `${log}\n${failure.code}`.trimEnd();
   return suggest(
-    { title: 'Catch the exit and log it', caveat: isAlone ? 'Check that the code below may run after a failure.' : undefined },
+    { title: 'Catch the exit and log it', caveat: failure.caveat },
+    ...failure.edits,
     ...requireLogger(file, moduleOf(file, call)),
     replaceCode(file, range, tryCatch(codeOf(file, range), clauseOf(`:exit, ${reason}`, body))),
   );
@@ -88,31 +93,33 @@ export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Sug
   );
 }
 
-/** Adds the missing clause. An unreachable node never gets the result of a missing process: that process may still be running. */
+const exitPatterns: Readonly<Record<string, string>> = { noproc: ':noproc', nodedown: '{:nodedown, _node}', timeout: ':timeout' };
+
+/** Adds the missing clauses. A node that does not answer never gets the result of a missing process: that process may still be running. */
 export function missingExitSuggestions(
   file: FileFacts,
   attempt: Try,
   clauses: readonly Clause[],
-  missing: 'noproc' | 'nodedown',
+  missing: readonly string[],
+  project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
+  const unreachable = clauses.find(({ patterns }) => tagOf(tupleItems(patterns[1], 2)[0]) === 'nodedown');
+  const [down] = tupleItems(unreachable?.patterns[1], 2);
+  const isCopied = unreachable && down && ![...descendants(down)].some((e) => usesOfPattern(file, e).length > 0);
+  const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => isAtom(e, 'true') || isAtom(e, 'false')));
+  const failureFor = (reason: string) => (isBoolean ? undefined : failureIn(file, attempt, `:${reason}`, project));
+  const added = missing.map((reason) => {
+    if (isCopied) return codeOf(file, unreachable.range, [replace(down.range, `:${reason}`)]).trimEnd();
+    const failure = failureFor(reason);
+    return failure && clauseOf(`:exit, {${exitPatterns[reason]}, _call}`, failure.code);
+  });
   const last = clauses.at(-1);
-  if (!last) return [];
-  const result = tabStop(fallbackFor(file, attempt, `:${missing}`));
-  if (missing === 'nodedown') {
-    // A boolean has no value for "unknown", and an error tuple would count as `true`.
-    const isBoolean = clauses.some(({ body }) => resultsOf(body).some((e) => /^(?:true|false)$/.test(textOf(file, e.range))));
-    if (isBoolean || continuesAfter(file, attempt)) return [];
-    const title = { title: 'Handle an unreachable node', caveat: 'Its process may still be running.' };
-    return suggest(title, insertAfter(file, last.range, `:exit, {{:nodedown, _node}, _call} -> ${result}`));
-  }
-  const isRead = (e: Expr) => usesOfPattern(file, e).length > 0;
-  for (const clause of clauses) {
-    const [reason] = tupleItems(clause.patterns[1], 2);
-    if (!reason || tagOf(reason) !== 'nodedown' || [...descendants(reason)].some(isRead)) continue;
-    const copy = codeOf(file, clause.range, [replace(reason.range, ':noproc')]).trimEnd();
-    return suggest('Handle a missing process in the same way', insertAfter(file, clause.range, copy));
-  }
-  return suggest('Handle a missing process too', insertAfter(file, last.range, `:exit, {:noproc, _call} -> ${result}`));
+  if (!last || added.includes(undefined)) return [];
+  return suggest(
+    { title: 'Handle the other exit reasons', caveat: 'A process that did not answer may still be running.' },
+    ...((!isCopied && failureFor('')?.edits) || []),
+    insertAfter(file, last.range, added.join('\n')),
+  );
 }
 
 /** Turns the `rescue` between the body and its first pattern into `catch`. */
@@ -162,13 +169,13 @@ export function stopIfRunningSuggestions(file: FileFacts, call: Call): readonly 
   const name = freshName(file, call, 'stop_if_running');
   const params = ['pid', 'reason', 'timeout'].slice(0, others.length + 1).join(', ');
   const wrapped = (reason: string) => (call.module?.startsWith(':') ? reason : `{${reason}, _call}`);
+  const isOwnNode = /^(?:Registry|Process)$/.test(callBehind(file, pid)?.module ?? '');
+  const unreachable = `\n# The process may still run on the unreachable node.\n:exit, ${wrapped('{{:nodedown, _node}, _request}')} -> ${tabStop(':ok')}`;
   const helper = elixir`
     defp ${name}(${params}) do
       ${textOf(file, call.callee)}(${params})
     catch
-      :exit, ${wrapped(':noproc')} -> :ok
-      # The process may still run on the unreachable node.
-      :exit, ${wrapped('{{:nodedown, _node}, _request}')} -> ${tabStop(':ok')}
+      :exit, ${wrapped(':noproc')} -> :ok${isOwnNode ? '' : unreachable}
     end`;
   return suggest('Continue if the process is gone', replace(call.callee, name), addFunction(file, call, helper));
 }

@@ -1,11 +1,48 @@
-/** Where a suggestion can handle a failed call, and what becomes of the error that it returns. */
+/** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
 
+import { usesVariableBoundIn } from '../../../analysis/values/bindings';
+import { capturesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { timers } from '../../../analysis/values/known-functions';
 import { isLogging } from '../../../analysis/values/logging';
-import { variablesNaming } from '../../../analysis/values/pattern-matching';
-import { endsFunction, isStatement, statementsAfter } from '../../../analysis/values/result-branches';
-import { callsIn, type FileFacts, type FunctionDef, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../../elixir/facts';
-import { callsBelow, type Expr, isUnderscored } from '../../../elixir/ir';
+import { mayMatch } from '../../../analysis/values/pattern-matching';
+import type { Use } from '../../../analysis/values/result-branches';
+import {
+  endsFunction,
+  isResultUsed,
+  isStatement,
+  statementOf,
+  statementsAfter,
+  takesError,
+  usesOfValue,
+} from '../../../analysis/values/result-branches';
+import {
+  ancestorsOf,
+  callsIn,
+  callsTo,
+  type FileFacts,
+  type FunctionDef,
+  fullNameOf,
+  functionClauseOf,
+  parentOf,
+  stepsUpFrom,
+  textOf,
+} from '../../../elixir/facts';
+import {
+  atomOrTagOf,
+  type Call,
+  type Clause,
+  calledName,
+  callsBelow,
+  type Expr,
+  hasPart,
+  isUnderscored,
+  statementsOf,
+} from '../../../elixir/ir';
+import { codeOf, spanOf } from '../../../lint/edits/code';
+import { variableOfPattern } from '../../../lint/edits/names';
+import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+import type { TextEdit } from '../../../text/positions';
 
 /** `:erpc` was added in OTP 23. */
 export const hasErpc = (project: ProjectFacts | undefined): boolean => (project?.otp?.major ?? 23) >= 23;
@@ -24,15 +61,93 @@ export function runsFirst(file: FileFacts, call: Expr, statement: Expr): boolean
   return true;
 }
 
-/** A callback keeps its state; any other function returns the error. */
-export function fallbackFor(file: FileFacts, statement: Expr, reason: string): string {
-  const own = functionClauseOf(file, statement);
-  const error = `{:error, ${reason}}`;
-  if (!own?.def.callback || !endsFunction(file, statement)) return error;
+export interface Failure {
+  /** The statements that run in place of the rest of the block. */
+  readonly code: string;
+  readonly edits: readonly TextEdit[];
+  readonly caveat?: string | undefined;
+}
 
-  if (own.def.name === 'init') return `{:stop, ${reason}}`;
-  const name = variablesNaming(own.clause.patterns.at(-1))[0]?.name ?? 'state';
-  return own.def.name === 'handle_call' ? `{:reply, ${error}, ${name}}` : `{:noreply, ${name}}`;
+/**
+ * What takes the place of `statement` and of the rest of its block after a failure. A callback keeps its state and its timer, and another function
+ * returns an error. Undefined where no such value is right for the callers.
+ */
+export function failureOf(file: FileFacts, statement: Expr, reason: string, project?: ProjectFacts): Failure | undefined {
+  const own = functionClauseOf(file, statement);
+  const skipped = [statement, ...statementsAfter(file, statement)];
+  const timer = own && endsFunction(file, statement) ? timerIn(file, skipped) : undefined;
+  if (!own || timer === undefined) return undefined;
+
+  const { def, clause } = own;
+  const returning = (result: string, edits: readonly TextEdit[] = []): Failure => ({ code: timer + tabStop(result), edits });
+  const error = `{:error, ${reason}}`;
+  if (def.callback === 'GenServer.init/1') return { code: tabStop(`{:stop, ${reason}}`), edits: [] };
+  if (/^(?:GenServer|Phoenix\.(?:Live\w+|Channel))\.handle_(?!metas)/.test(def.callback ?? '')) {
+    const { name, edits } = variableOfPattern(
+      file,
+      clause.patterns.at(-1) as Expr,
+      def.callback?.startsWith('Phoenix') ? 'socket' : 'state',
+    );
+    return returning(def.name === 'handle_call' ? `{:reply, ${error}, ${name}}` : `{:noreply, ${name}}`, edits);
+  }
+  if (continuesAfter(file, skipped.at(-1) as Expr) || !mayReturnError(file, def, project)) return undefined;
+  return { ...returning(error), caveat: resultsOfFunction(def).some(takesError) ? undefined : 'Check that the callers handle the error.' };
+}
+
+/** The line that starts the next round of a poll, which must not be skipped. Empty without one; undefined if it cannot be repeated. */
+function timerIn(file: FileFacts, skipped: readonly Expr[]): string | undefined {
+  if (callsTo(file, timers).length === 0) return '';
+  const starts = skipped.flatMap(callsBelow).filter((call) => exprsRunBy(file, [call]).some((e) => timers.includes(calledName(e))));
+  const isFree = (call: Call) => isStatement(file, call) && !usesVariableBoundIn(file, call, spanOf(skipped));
+  const [line = '', other] = new Set(starts.map(({ range }) => `${codeOf(file, range)}\n`));
+  return other === undefined && starts.every(isFree) ? line : undefined;
+}
+
+/** Whether `{:error, reason}` fits what the function returns already, or it has no caller yet; and no caller in the file crashes on it. */
+function mayReturnError(file: FileFacts, def: FunctionDef, project: ProjectFacts | undefined): boolean {
+  const isTagged = resultsOfFunction(def).some((e) => /^(?:ok|error)$/.test(atomOrTagOf(e) ?? ''));
+  const spec = new RegExp(String.raw`@spec ${def.name.replace('?', '\\?')}\b(?:(?!\n\s*(?:def|@))[\s\S])*`).exec(
+    textOf(file, def.module.range),
+  );
+  if (/[?!]$/.test(def.name) || (spec && !/:error,/.test(spec[0]))) return false;
+  const isHandled = (use: Use): boolean => {
+    if (use.kind !== 'matched') return use.kind === 'unused' || (use.kind === 'returned' && isTagged);
+    return use.at.kind === 'arrow' || use.patterns.some((pattern) => mayMatch(pattern, ['error', 'badrpc']));
+  };
+  const isUsedByOthers =
+    def.callback !== undefined ||
+    (def.kind === 'def' && project?.package) ||
+    capturesOf(file, def).length > 0 ||
+    project?.code.callsTo(fullNameOf(def)).some(({ path }) => path !== file.path);
+  return (isTagged || !isUsedByOthers) && localCallsOf(file, def).every((call) => usesOfValue(file, call).every(isHandled));
+}
+
+/** The same in a loop over the nodes, which goes on with the next one. Its results must be dropped, or go to callers that can take an error. */
+export function skippedNodeOf(file: FileFacts, call: Call, statement: Expr, reason: string, project?: ProjectFacts): Failure | undefined {
+  const holder = [...ancestorsOf(file, statement)].find(({ kind }) => kind !== 'block');
+  const fn = holder?.kind === 'clause' ? parentOf(file, holder) : undefined;
+  const loop = fn ? parentOf(file, fn) : holder;
+  const isLoop = loop?.kind === 'for' || (loop?.kind === 'call' && /^(?:each|map)$/.test(loop.name));
+  if (!isLoop || !call.args[0] || !usesVariableBoundIn(file, call.args[0], loop.range)) return undefined;
+  if (calledName(loop) === 'Enum.each' || !isResultUsed(file, loop)) return { code: '', edits: [] };
+  const def = functionClauseOf(file, loop)?.def;
+  const isReturned = def && resultsOfFunction(def).includes(loop) && mayReturnError(file, def, project);
+  return isReturned
+    ? { code: tabStop(`{:error, ${reason}}`), edits: [], caveat: 'Check that the callers handle an error in the list.' }
+    : undefined;
+}
+
+/** What a clause that is added to `branching` can return. Unlike `failureOf`, it skips nothing behind it. */
+export const failureIn = (file: FileFacts, branching: Expr, reason: string, project?: ProjectFacts): Failure | undefined =>
+  statementOf(file, branching) === branching && statementsAfter(file, branching).length === 0
+    ? failureOf(file, branching, reason, project)
+    : undefined;
+
+/** The constant that a clause returns, where it does nothing else but log. */
+export function constantResultOf(file: FileFacts, clause: Clause | undefined): string | undefined {
+  const [result, other] = clause ? statementsOf(clause.body).filter((e) => !isLogging(e)) : [];
+  if (!clause || other || (result && hasPart(result, 'variable', 'call', 'apply'))) return undefined;
+  return result ? codeOf(file, result.range) : ':ok';
 }
 
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */

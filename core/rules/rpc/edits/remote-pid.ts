@@ -37,8 +37,9 @@ export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture, proje
     defp ${name}(${params}) do
       ${remote}
     catch
-      # As with a monitor, a process on an unreachable node counts as down. It may still be running.
+      # As for a monitor, an unreachable node counts as down. The process may still be running.
       :error, {:erpc, :noconnection} -> ${dead}
+      :error, {:erpc, :timeout} -> ${/alive/.test(use.name) ? 'true' : dead}
     end`;
   const unregistered = absent && absent !== 'empty' ? `defp ${name}(${notFound}), do: ${dead}\n\n` : '';
   return suggest(title, renamed, addFunction(file, use, unregistered + helper));

@@ -1,25 +1,27 @@
 /** Adds a timeout to a remote call, and handles the failure that it brings where the code would mistake or lose it. */
 
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
-import { mayMatch, namesTag } from '../../../analysis/values/pattern-matching';
+import { hasWord } from '../../../analysis/values/name-words';
+import { clauseMatches, mayMatch, namesTag, type Shape } from '../../../analysis/values/pattern-matching';
 import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } from '../../../analysis/values/result-branches';
-import { enclosing, type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Case, type Expr, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
+import { enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Case, type Clause, type Expr, isAlias, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { assigned, clauseOf, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { addCaseClause, failureAt } from '../../../lint/edits/statements';
+import { addCaseClause } from '../../../lint/edits/statements';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
-import { contains, type TextEdit } from '../../../text/positions';
-import { hasErpc } from './failure-flow';
+import { contains, type Range, type TextEdit } from '../../../text/positions';
+import { comparedWithTrue, isPredicate } from './badrpc';
+import { constantResultOf, failureIn, hasErpc } from './failure-flow';
 
 /** The name of the function that runs on the other node. */
-export function remoteFunctionOf(call: Call): string {
+function remoteFunctionOf(call: Call): string {
   const name = call.args.at(-2);
   return name?.kind === 'atom' ? name.value : '';
 }
@@ -28,17 +30,53 @@ export function remoteFunctionOf(call: Call): string {
 const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(call));
 
 /** A timeout that is longer than the one that the remote function is given. */
-export function timeoutAbove(file: FileFacts, inner: Expr): string {
+function timeoutAbove(file: FileFacts, inner: Expr): string {
   const known = numberOf(file, inner);
   return known === undefined ? `${codeOf(file, inner.range)} + 5_000` : (known + 5_000).toLocaleString('en-US').replaceAll(',', '_');
 }
 
-/** A limit for a named function, where a clause takes the failure that it brings. */
-export function timeoutFix(file: FileFacts, call: Call): Fix | undefined {
-  const [module, name] = call.args.slice(-3, -1);
-  const isNamed = name?.kind === 'atom' && (module?.kind === 'alias' || module?.kind === 'atom') && name.value !== 'apply';
-  const isTaken = patternsMatching(file, call).some(takesEveryFailure);
-  return isNamed && isTaken && !checksLiveness(call) ? appendArgument(file, call, '5_000', 'Add a 5-second timeout') : undefined;
+/** Work that grows with the data, or that a caller chooses: no number is right for it. */
+export const isOpenEnded = (name: string): boolean =>
+  hasWord(
+    name,
+    /^(?:apply|run|exec(?:ute)?|eval|(?:re)?sync|backup|restore|migrate|copy|transfer|import|export|compact|(?:re)?build|reindex|snapshot|drain|compile|deploy|install)$/,
+  );
+
+/** A timeout for the call; undefined where the code shows no bound for its work. */
+function limitFor(file: FileFacts, call: Call, project?: ProjectFacts): string | undefined {
+  const [module, name, last] = call.args.slice(-3);
+  const args = last?.kind === 'list' ? last.items : [];
+  const isSlow = /start|stop|load(?!ed)|wait/.test(remoteFunctionOf(call));
+  // A large number is as likely a size, unless the function waits.
+  const own = args.find((e) => isLimit(e) && (e.kind !== 'integer' || isSlow));
+  if (own) return timeoutAbove(file, own);
+  if (call.module !== 'GenServer' && call.args.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn') return undefined;
+  if (isOpenEnded(remoteFunctionOf(call))) return undefined;
+  // A server that is called over there has five seconds itself, unless it is given more.
+  const steps =
+    module?.kind === 'alias' ? project?.code.functionsNamed(`${module.name}.${remoteFunctionOf(call)}`).flatMap((fn) => fn.steps) : [];
+  const asked = steps?.flatMap(({ calls, arity }) => (calls === 'GenServer.call' ? arity : [])) ?? [];
+  if (isAlias(module, 'GenServer') && isAtom(name, 'call')) asked.push(args.length);
+  return asked.includes(3) ? undefined : isSlow ? '60_000' : asked.length > 0 ? '10_000' : '5_000';
+}
+
+/** Whether the called function is told how long it may take. */
+function isLimit(e: Expr): boolean {
+  if (e.kind === 'integer') return e.value >= 5_000;
+  if (e.kind === 'call') return e.module === ':timer';
+  return (e.kind === 'variable' || e.kind === 'attribute' || e.kind === 'field') && /timeout|_ms$/.test(e.name);
+}
+
+/** A limit for calls of named functions, where a clause takes the failure that it brings. */
+export function timeoutFix(file: FileFacts, calls: readonly Call[]): Fix | undefined {
+  const title = 'Add a 5-second timeout';
+  const edits = calls.map((call) => {
+    const isNamed = /^(?:alias|atom)$/.test(call.args.at(-3)?.kind ?? '') && !checksLiveness(call) && limitFor(file, call) === '5_000';
+    return isNamed && patternsMatching(file, call).some(takesEveryFailure)
+      ? appendArgument(file, call, '5_000', title)?.edits[0]
+      : undefined;
+  });
+  return edits.every((edit) => edit !== undefined) ? { title, edits } : undefined;
 }
 
 /** `{:badrpc, reason}`. */
@@ -46,48 +84,60 @@ function takesEveryFailure(pattern: Expr): boolean {
   return tagOf(pattern) === 'badrpc' && tupleItems(pattern)[1]?.kind === 'variable';
 }
 
-export function timeoutSuggestions(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
+/** `calls` stand in one function, which hangs as long as one of them has no timeout. */
+export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
+  const each = calls.map((call) => boundedCall(file, call, project)[0]);
+  if (!each.every((one) => one !== undefined)) return [];
+  // Several of them may need the same `require` or `catch` clause.
+  const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
+  const isApart = edits.every((edit) => edits.every((other) => other === edit || !isInside(edit.range, other.range)));
+  return each.length > 1 && isApart ? suggest('Add a timeout to each remote call of this function', ...edits) : each.slice(0, 1);
+}
+
+const isInside = (inner: Range, outer: Range): boolean => outer.start < inner.end && inner.start < outer.end;
+
+function boundedCall(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const title = 'Add a timeout';
-  const added = withTimeout(file, call, tabStop(timeout));
+  const timeout = limitFor(file, call, project);
+  const added = timeout && withTimeout(file, call, tabStop(timeout));
+  if (!added) return [];
   const known = libraryFunctionOf(call);
-  if (known?.failures === 'pair') {
-    const logged = added ? logBadNodes(file, call, [added]) : [];
-    if (logged.length > 0) return suggest('Add a timeout and log the nodes that do not reply', ...logged);
-  }
+  const logged = known?.failures === 'pair' ? logBadNodes(file, call, [added]) : [];
+  if (logged.length > 0) return suggest('Add a timeout and log the nodes that do not reply', ...logged);
   if (call.module === ':erpc' && call.name === 'call') {
     const caught = catchTimeout(file, call);
-    return caught ? suggest(handled, added, caught) : suggest(title, added);
+    return caught ? suggest(handled, added, caught) : suggest({ title, caveat: 'The call raises after it.' }, added);
   }
   if (!known?.badrpc) return suggest(title, added);
-  if (added && isTakenForData(file, call))
-    return [...raisingCall(file, call, timeout, project), ...(checksLiveness(call) ? [] : suggest(title, added))];
+  if (isTruthTest(file, call) && !checksLiveness(call))
+    return isPredicate(call)
+      ? suggest('Add a timeout and compare with true', added, ...comparedWithTrue(file, call))
+      : suggest(title, added);
+  if (isTakenForData(file, call) && hasErpc(project) && textOf(file, call.callee) === ':rpc.call' && added.range.start > call.callee.end)
+    return suggest('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added);
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
   const index = branching && indexForTimeout(branching, checksLiveness(call));
   if (!branching || index === undefined) return checksLiveness(call) && !isReturned(file, call) ? [] : suggest(title, added);
-  const failure = failureAt(file, branching, ':timeout', 'Remote call timed out');
-  return suggest(handled, added, addCaseClause(file, branching, `{:badrpc, :timeout} -> ${failure}`, index));
+
+  // A slow node is as good as one that is down, except that its processes live.
+  const whenDown = constantResultOf(file, clauseFor(branching, ['badrpc', 'nodedown']));
+  const failure = failureIn(file, branching, ':timeout', project);
+  const same = checksLiveness(call) ? (whenDown === 'false' ? 'true' : undefined) : whenDown;
+  const result = failure && !failure.caveat ? failure : same ? { code: tabStop(same), edits: [] } : failure;
+  return result
+    ? suggest(handled, added, ...result.edits, addCaseClause(file, branching, clauseOf('{:badrpc, :timeout}', result.code), index))
+    : [];
 }
 
 const handled = 'Add a timeout and handle it';
 
-/** Whether `{:badrpc, :timeout}` would count as true, or go from a variable into a collection or a function of Erlang or `Enum`. */
-function isTakenForData(file: FileFacts, call: Call): boolean {
-  const [, match, ...uses] = answersOf(file, call);
-  const takesData = (by: Expr | undefined) => by?.kind === 'list' || (by?.kind === 'call' && /^(?::|Enum$)/.test(by.module ?? ''));
-  return isTruthTest(file, call) || (match !== undefined && uses.length > 0 && uses.every((use) => takesData(parentOf(file, use))));
-}
+const clauseFor = ({ clauses }: Case, value: Shape): Clause | undefined => clauses.find((clause) => clauseMatches(clause, value) !== false);
 
-function raisingCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const title = 'Add a timeout and raise if the call fails';
-  const added = spliceArguments(file, call, call.args.length, 0, [tabStop(timeout)]);
-  if (!added) return [];
-  if (hasErpc(project) && added.newText.startsWith(':rpc.call('))
-    return suggest(title, { ...added, newText: added.newText.replace(':rpc', ':erpc') });
-  const match = parentOf(file, call);
-  if (match?.kind !== 'match' || !isStatement(file, match)) return [];
-  const name = codeOf(file, match.pattern.range);
-  const check = `if match?({:badrpc, _}, ${name}), do: raise("Remote call failed: #{inspect(${name})}")`;
-  return suggest(title, added, insertAfter(file, match.range, check));
+/** Whether `{:badrpc, :timeout}` would go from a variable into a collection or a function of Erlang or `Enum`. */
+function isTakenForData(file: FileFacts, call: Call): boolean {
+  const [, , ...uses] = answersOf(file, call);
+  const takesData = (by: Expr | undefined) => by?.kind === 'list' || (by?.kind === 'call' && /^(?::|Enum$)/.test(by.module ?? ''));
+  return uses.length > 0 && uses.every((use) => takesData(parentOf(file, use)));
 }
 
 /** A clause for the error that `:erpc` raises, in a `catch` that handles other failures of the call but not this one. */

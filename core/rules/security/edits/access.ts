@@ -5,20 +5,37 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { children, type Expr, keywordValue } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf } from '../../../lint/edits/code';
+import { codeOf, suggest } from '../../../lint/edits/code';
 import { addItemAfter, addItems, suggestionOf } from '../../../lint/edits/lists';
+import { addRuntimeSetting } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
 import type { TopologyExpr } from '../../../project/topologies';
 import type { TextEdit } from '../../../text/positions';
 
-export function withGossipSecret(file: FileFacts, { strategy, config, environment }: TopologyExpr): readonly Suggestion[] {
+export function withGossipSecret(
+  file: FileFacts,
+  { name, strategy, config, environment }: TopologyExpr,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
   const isConfig = file.path.endsWith('.exs');
   const read = 'System.fetch_env!("CLUSTER_SECRET")';
   const current = /^import Config\b/m.test(file.text) ? 'config_env()' : file.text.includes('Mix.Config') && 'Mix.env()';
   // Development and tests go on without the variable.
   const secret = current && environment === undefined ? `if(${current} == :prod, do: ${read})` : read;
   const isReadAtBuild = isConfig && !/(?:runtime|releases)\.exs$/.test(file.path);
+  // The configuration is merged by key, so a build needs no secret.
+  const isMerged = project?.config.some(
+    ({ app, keys, path }) => path === file.path && `${app} ${keys.join()}` === `libcluster topologies,${name},strategy`,
+  );
+  const atBoot =
+    isReadAtBuild &&
+    isMerged &&
+    project &&
+    addRuntimeSetting(project, `config :libcluster, topologies: [${name}: [config: [secret: ${read}]]]`);
+  if (atBoot) return suggest({ title: 'Give Gossip a secret', caveat: 'Set `CLUSTER_SECRET` on every node.' }, atBoot);
+
   const title = { title: 'Give Gossip a secret', caveat: `Set \`CLUSTER_SECRET\` ${isReadAtBuild ? 'at build time' : 'on every node'}.` };
   if (!config) return suggestionOf(title, [strategy && addItemAfter(file.text, strategy.range, `config: [secret: ${secret}]`)]);
   const list = evaluate(file, config.value).expr;

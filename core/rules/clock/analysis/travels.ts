@@ -1,0 +1,123 @@
+import { defineOnward } from '../../../analysis/solver/flow-onward';
+import { lastPart } from '../../../analysis/sources/project-sources';
+import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { each, everything } from '../../../analysis/values/flow/parts';
+import { namesThisNode } from '../../../analysis/values/known-functions';
+import { mayComeFrom } from '../../../analysis/values/origins';
+import { isCompared } from '../../../analysis/values/result-branches';
+import {
+  callsIn,
+  callsTo,
+  enclosing,
+  type FileFacts,
+  type FunctionDef,
+  findModule,
+  firstFound,
+  fullNameOf,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+} from '../../../elixir/facts';
+import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import { doesAny, functionsThat, splitName } from '../../../libraries/functions';
+import type { Related } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
+import { ownRegistration } from '../../../project/usage/cluster-names';
+import { sinksIn } from '../../../project/usage/sinks';
+import type { Place } from '../../../text/positions';
+import { readingsReturnedBy } from './escapes';
+import type { TimeCheck } from './time-checks';
+import { publicResultsOf, type Trace, traceAll } from './time-flow';
+/** What shows that a recorded time gets to another VM in the hands of its module's callers. Monotonic time means nothing there. */
+
+/** The place that shows it, if there is one. */
+export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): Related | undefined {
+  const module = moduleOf(file, at);
+  if (!module) return undefined;
+  const here = (message: string, e: Expr | undefined) => e && { message, range: e.range };
+  const makers = module.functions.filter(
+    ({ kind, clauses }) =>
+      kind === 'def' && clauses.some((clause) => [...trace.readings].some((reading) => readingsReturnedBy(clause, file).has(reading))),
+  );
+  // The functions that an Agent is given read the clock of their caller too.
+  const isAsked = makers.some(({ callback }) => callback) || callsIn(file, module).some((call) => call.module === 'Agent');
+  return (
+    here('The time is a field of a public struct.', publicFieldIn(file, module, trace, makers)) ??
+    here('The table is written to disk here.', callsTo(file, [':ets.tab2file', ':ets.to_dets'], module)[0]) ??
+    here('Processes of any node call this one.', isAsked ? ownRegistration(file, module, project)?.at : undefined) ??
+    (project &&
+      sentBy(
+        project.code,
+        makers.filter(({ callback }) => !callback),
+        functionClauseOf(file, at)?.def,
+      ))
+  );
+}
+
+/** A struct is private where it is the state of a process in its file, or has an opaque type. */
+function publicFieldIn(file: FileFacts, module: ModuleDef, { fields }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
+  const isState = module.functions.some(({ callback }) => callback) && makers.every(({ callback }) => callback);
+  const isPrivate = (name: string) => findModule(file, name) && (isState || /^\s*@opaque /m.test(file.text));
+  return firstFound(fields, ([name, [read]]) => {
+    if (module.struct?.has(name) && !isPrivate(module.name)) return read;
+    return fieldWritesIn(file, module, name).find((write) => {
+      const struct = enclosing(file, write, 'map')?.struct;
+      return struct?.kind === 'alias' && !isPrivate(struct.name);
+    });
+  });
+}
+
+/** Where a caller sends or stores what one of the `makers` returns, or has another node run one of them or the check. */
+function sentBy(code: Code, makers: readonly FunctionDef[], check: FunctionDef | undefined): Related | undefined {
+  const names = [...makers, ...(check?.kind === 'def' && !check.callback ? [check] : [])].map(fullNameOf);
+  const remote = firstFound(names, (name) =>
+    code.gather([lastPart(splitName(name).module), `:${lastPart(name)}`], remoteFunctionsIn).find(({ runs }) => runs === name),
+  );
+  if (remote) return { message: 'Another node runs the function here.', path: remote.path, range: remote.range };
+  const calls = makers.flatMap((def) => code.callsTo(fullNameOf(def))).slice(0, callLimit);
+  const sink = firstFound(calls, (call) => leaving(code, call).sinks[0]);
+  return sink && { message: 'The time leaves the VM here.', ...sink };
+}
+
+const callLimit = 10;
+
+const remoteFunctionsIn = (file: FileFacts) =>
+  callsTo(file, functionsThat('runs on other nodes')).flatMap(({ args, callee }) =>
+    args.flatMap((module, at) => {
+      const name = args[at + 1];
+      return module.kind === 'alias' && name?.kind === 'atom'
+        ? { runs: `${module.name}.${name.value}`, path: file.path, range: callee }
+        : [];
+    }),
+  );
+
+const sinkCallsIn = onceFor((file: FileFacts) => new Set<Expr>(sinksIn(file).map(({ call }) => call)));
+
+const leaving = defineOnward<Place>('times that leave the VM', {
+  stopAt: (file, by) => sinkCallsIn(file).has(by),
+  to(file, { by }) {
+    const isLeaving =
+      by.kind === 'call' && (sinkCallsIn(file).has(by) || doesAny(by, 'encodes') || calledName(by) === ':erlang.term_to_binary');
+    return isLeaving ? { path: file.path, range: by.callee } : undefined;
+  },
+});
+
+/** Where a lease that callers hold names a node as its holder: it is compared with `node()`, or made with it. */
+export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Related | undefined {
+  const module = moduleOf(file, expr);
+  if (!module || trace.publicFunctions.size + trace.fields.size === 0 || functionClauseOf(file, expr)?.def.callback) return undefined;
+  if (trace.readings.size > 0 && ![...trace.readings].some((reading) => heldReadings(module, file).has(reading))) return undefined;
+  const records = [...trace.fields.keys()]
+    .flatMap((name) => fieldWritesIn(file, module, name))
+    .flatMap((write) => enclosing(file, write, 'map') ?? []);
+  const named = records.flatMap(({ pairs }) => pairs).find(({ value }) => mayComeFrom(file, value, 'this-node', 'nodes'));
+  const holder = named ?? callsIn(file, module).find((call) => namesThisNode(call) && isCompared(file, call));
+  return holder && { message: 'The holder is a node, so other nodes see the lease.', range: holder.range };
+}
+
+/** The readings in what the public functions of a module return. */
+export const heldReadings = onceFor(
+  (module: ModuleDef, file: FileFacts): ReadonlySet<Call> => traceAll(file, each(publicResultsOf(module), [everything])).readings,
+);
