@@ -56,9 +56,9 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
   );
 }
 
-/** A struct is private where it is the state of a process in its file, or has an opaque type. */
-function publicFieldIn(file: FileFacts, module: ModuleDef, { fields }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
-  const isState = module.functions.some(({ callback }) => callback) && makers.every(({ callback }) => callback);
+/** A struct is private where its file sets the time and never returns it, or where it has an opaque type. */
+function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
+  const isState = readings.size > 0 && makers.length === 0;
   const isPrivate = (name: string) => findModule(file, name) && (isState || /^\s*@opaque /m.test(file.text));
   return firstFound(fields, ([name, [read]]) => {
     if (module.struct?.has(name) && !isPrivate(module.name)) return read;
