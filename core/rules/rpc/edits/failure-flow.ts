@@ -35,8 +35,10 @@ import {
   callsBelow,
   type Expr,
   hasPart,
+  isAtom,
   isUnderscored,
   statementsOf,
+  tupleItems,
 } from '../../../elixir/ir';
 import { codeOf, spanOf } from '../../../lint/edits/code';
 import { variableOfPattern } from '../../../lint/edits/names';
@@ -82,12 +84,10 @@ export function failureOf(file: FileFacts, statement: Expr, reason: string, proj
   const returning = (result: string, edits: readonly TextEdit[] = []): Failure => ({ code: timer + tabStop(result), edits });
   const error = `{:error, ${reason}}`;
   if (def.callback === 'GenServer.init/1') return { code: tabStop(`{:stop, ${reason}}`), edits: [] };
-  if (/^(?:GenServer|Phoenix\.(?:Live\w+|Channel))\.handle_(?!metas)/.test(def.callback ?? '')) {
-    const { name, edits } = variableOfPattern(
-      file,
-      clause.patterns.at(-1) as Expr,
-      def.callback?.startsWith('Phoenix') ? 'socket' : 'state',
-    );
+  const keepsState =
+    def.callback?.startsWith('GenServer.handle_') || resultsOfFunction(def).some((e) => isAtom(tupleItems(e, 2)[0], 'noreply'));
+  if (def.callback && keepsState) {
+    const { name, edits } = variableOfPattern(file, clause.patterns.at(-1) as Expr, 'state');
     return returning(def.name === 'handle_call' ? `{:reply, ${error}, ${name}}` : `{:noreply, ${name}}`, edits);
   }
   if (continuesAfter(file, skipped.at(-1) as Expr) || !mayReturnError(file, def, project)) return undefined;
