@@ -69,7 +69,7 @@ export default {
 } satisfies Rule;
 
 function remedyOf(canIncrement: boolean, isChecked: boolean): string {
-  if (!canIncrement) return `Read the row with \`FOR UPDATE\`, and ${isChecked ? 'check and ' : ''}update it in the same transaction.`;
+  if (!canIncrement) return `Read the row with \`FOR UPDATE\`${isChecked ? ' before the check' : ''}, in one transaction with the update.`;
   return isChecked
     ? 'Use `update_all` with `inc:` and the check in its `where`, and handle 0 updated rows.'
     : 'Use `Repo.update_all` with `inc:`, or lock the row.';

@@ -1,11 +1,12 @@
 /** Suggestions for a cache: a wider key, and the same change on every node. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { dependenciesOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsAt, collect, type FileFacts, type FunctionClause } from '../../../elixir/facts';
-import { calledName, type Expr, hasPart, keywordValue, tupleItems } from '../../../elixir/ir';
+import { calledName, callsBelow, type Expr, hasPart, keywordValue, tupleItems } from '../../../elixir/ir';
 import { argumentCodeOf, codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -66,6 +67,8 @@ export function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestio
   if (!call || call.local || call.module === 'Map') return [];
   const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
   if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];
+  // The other nodes may lack a table that this one has to look for.
+  if (conditionsOf(file, call).some(([test]) => callsBelow(test).some((e) => /^:ets\.(?:whereis|info)$/.test(calledName(e))))) return [];
   const statement = statementOf(file, call);
   // The arguments are evaluated twice.
   const isRepeatable = call.args.every((arg) => !hasPart(arg, 'call', 'fn'));

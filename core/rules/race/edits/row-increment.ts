@@ -68,7 +68,10 @@ export function rowIncrementSuggestions(
   const conditions = guard ? conditionOfQuery(file, guard, field, 'r', old) : '';
   if (schema.isKeyless || conditions === undefined || (isUsed && project?.dependencies.has('myxql'))) return [];
   if (target && !statementsAfter(file, statement)[0]) return [];
-  const [macro, fresh] = [queryMacro(file, update, 'from'), freshName(file, update, freshName(file, update, field) === field ? field : `new_${field}`)];
+  const [macro, fresh] = [
+    queryMacro(file, update, 'from'),
+    freshName(file, update, freshName(file, update, field) === field ? field : `new_${field}`),
+  ];
   const isDecimal = (boundTo(file, value) ?? value).kind === 'call';
   const amount =
     subtracts && isDecimal ? `Decimal.negate(${codeOf(file, by.range)})` : amountOf(file, { by, subtracts: subtracts === true });

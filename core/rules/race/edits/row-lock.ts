@@ -37,6 +37,8 @@ const outside = searchFor(/./, (code, step) =>
   /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(libraryOf(code, step)?.does ?? ''),
 );
 
+const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
+
 /** Withheld for SQLite, which has no row locks. Mail, requests, broadcasts and cleared caches follow the commit; withheld where they cannot. */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
   const { row, update, guarded = [], lock = 'FOR UPDATE' } = use;
@@ -84,6 +86,9 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   }
   // The reason of a rollback in a nested transaction would be lost.
   if (exprsOf(section).some((e) => e.kind === 'call' && isRepo(e) && /^transact/.test(e.name))) return [];
+  // An insert that fails in another branch would abort the transaction, and lose its error.
+  const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
+  if (exprsOf(section).some((e) => isAlternative(e) && findIn(inserts, code, file, e))) return [];
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   // What follows the update in another module may do anything.
   const mayActLater = (call: Call): boolean =>

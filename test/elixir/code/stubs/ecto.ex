@@ -11,6 +11,9 @@ defmodule Ecto.Query do
     quote(do: {unquote(source), unquote(pinned)})
   end
 
+  defmacro where(source, [row], condition),
+    do: quote(do: Ecto.Query.from(unquote(row) in unquote(source), where: unquote(condition)))
+
   defmacro lock(source, clause) when is_binary(clause), do: quote(do: {unquote(source), []})
 end
 
