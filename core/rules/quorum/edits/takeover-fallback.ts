@@ -1,7 +1,7 @@
 /** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
-import { definitionsOf, exprsRunBy, localCallsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
@@ -9,6 +9,7 @@ import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
+import { contains } from '../../../text/positions';
 import { lossMessageOf, reasonOf, timersFor } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 
@@ -22,7 +23,7 @@ export function namedState({ def, clause }: FunctionClause, fallback: string): r
 /** Whether the code can be copied to another function of the module. */
 const isClosed = (e: Expr): boolean => !hasPart(e, 'variable');
 
-/** The `else` for the statements of a takeover, the last of `all` in their branch; empty where it needs none, undefined where the state has no name. */
+/** The `else` for the statements of a takeover, the last of `all` in their branch; empty where it needs none, undefined where the state has no name or the timer cannot be repeated. */
 export function fallbackOf(
   file: FileFacts,
   clause: FunctionClause,
@@ -33,7 +34,9 @@ export function fallbackOf(
   const last = statements.at(-1) as Expr;
   const [result = last] = resultsOf(last);
   const state = stateOf(file, clause, result);
-  const { before, next = state } = restartedTimer(file, clause, statements, all, state);
+  const timer = restartedTimer(file, clause, statements, all, state);
+  if (!timer) return undefined;
+  const { before, next = state } = timer;
   const lines = (...all: readonly (string | undefined)[]): string => all.filter(Boolean).join('\n');
   const holder = branch && parentOf(file, branch);
   if (holder?.kind === 'block' && holder.body.at(-1) !== branch) return lines(before);
@@ -112,7 +115,7 @@ function restartedTimer(
   statements: readonly Expr[],
   all: readonly Expr[],
   state: string | undefined,
-): { readonly before?: string; readonly next?: string } {
+): { readonly before?: string; readonly next?: string } | undefined {
   const message = clause.def.name === 'handle_info' ? (lossMessageOf(file, clause) ?? clause.clause.patterns[0]) : undefined;
   const starts = message ? timersFor(file, clause, message) : [];
   const { body } = clause.clause;
@@ -129,11 +132,37 @@ function restartedTimer(
     return { next: `${helper.name}(${state})` };
   }
   const start = calls.find(isClosed) ?? starts.find(isClosed) ?? calls[0] ?? timer;
-  const code = isClosed(start) ? codeOf(file, start.range) : tabStop(codeOf(file, start.range));
+  const code = copiedInto(file, clause, start, statements, state);
+  if (code === undefined) return undefined;
   const stored = exprsIn(file, clause.def.module).find(
     (e) => e.kind === 'pair' && [...starts, ...calls].some((call) => call === e.value || definitionsOf(file, e.value).includes(call)),
   );
   return state && stored?.kind === 'pair' && stored.key.kind === 'atom'
     ? { next: `%{${state} | ${stored.key.value}: ${code}}` }
     : { before: code };
+}
+
+/** The code of `e` for the place of the statements. What another clause takes from its state is read from `state`; any other variable is unbound there. */
+function copiedInto(
+  file: FileFacts,
+  clause: FunctionClause,
+  e: Expr,
+  statements: readonly Expr[],
+  state: string | undefined,
+): string | undefined {
+  const edits: TextEdit[] = [];
+  for (const use of descendants(e)) {
+    const { at, source } = bindingOf(file, use) ?? {};
+    if (!at || !source || contains(e.range, at.range)) continue;
+    if (functionClauseOf(file, at) === clause && statements[0] && precedes(file, at, statements[0])) continue;
+    if (!state || source.from !== 'parameter') return undefined;
+    const { def, clause: head } = source.clause;
+    const isState = def.callback
+      ? source.index === def.arity - 1 && def.name !== 'init'
+      : nameInPattern(head.patterns[source.index]) === state;
+    const keys = source.path.flatMap((part) => (part.step === 'key' ? part.key : []));
+    if (!isState || keys.length < source.path.length) return undefined;
+    edits.push(replace(use.range, [state, ...keys].join('.')));
+  }
+  return isClosed(e) ? codeOf(file, e.range) : tabStop(codeOf(file, e.range, edits));
 }
