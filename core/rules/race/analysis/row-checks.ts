@@ -135,7 +135,7 @@ const ofDecimal: Readonly<Record<string, string>> = {
 
 function boundOf(file: FileFacts, e: Expr, holds: boolean, field: string): Bound | undefined {
   const call = e.kind === 'binary' ? e.left : e;
-  const isDecimal = call.kind === 'call' && call.module === 'Decimal' && /^(?:compare|cmp)$|\?$/.test(call.name);
+  const isDecimal = call.kind === 'call' && /^(?:compare|cmp)$|\?$/.test(call.name);
   const written =
     e.kind === 'binary'
       ? [

@@ -78,7 +78,7 @@ export function lostUpdateSuggestions(
   // No function can be added to a dependency.
   const isOwn = !isUnknown || !project?.dependencies.has(snakeCaseOf(call.module?.split('.')[0] ?? ''));
   const optimistic = isAlone && isOwn && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
-  const isUnsound = isExternal(code, callSiteOf(file, call)) || (mayBeApart && project && !optimistic);
+  const isUnsound = isExternal(code, callSiteOf(file, call)) || (mayBeApart && !isOwn);
   const lock = isUnsound ? undefined : lockFor(subject, isOneKey, mayBeApart);
   return [optimistic, lock].flatMap((each) => each ?? []);
 }

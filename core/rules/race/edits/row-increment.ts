@@ -35,6 +35,9 @@ import type { FieldUpdate } from '../analysis/row-updates';
 import { queryMacro, schemaOfRow } from './ecto-query';
 import { amountOf } from './update-counter';
 
+/** In expressions: the whole function is read for each of its updates. */
+const longestFunction = 1000;
+
 /** Only for a bare `change/2` of the one field, whose `checks` a query can make. Anything else needs the row locked. */
 export function rowIncrementSuggestions(
   file: FileFacts,
@@ -44,7 +47,8 @@ export function rowIncrementSuggestions(
 ): readonly Suggestion[] {
   const [code, [changeset, options], statement] = [codeAround(file, project), update.args, statementOf(file, update)];
   const [row, changes] = changeset?.kind === 'call' && changeset.name === 'change' ? changeset.args : [];
-  const [pair, other] = pairsOf(changes);
+  const [[pair, other], clause] = [pairsOf(changes), functionClauseOf(file, update)];
+  if (!clause || clause.ids.end - clause.ids.start > longestFunction) return [];
   if (row?.kind !== 'variable' || options || other || !value || pair?.value !== value || !isRepo(update) || !isWholeOf(statement, update))
     return [];
   const [old, by, subtracts] = termsOf(boundTo(file, value) ?? value) ?? [];
@@ -56,7 +60,7 @@ export function rowIncrementSuggestions(
   const isStale = (e: Expr) =>
     fieldOf(file, e) === field ? e.kind !== 'field' || sameValue(file, e.subject, row) : e.kind === 'variable' && sameValue(file, e, value);
   const isTested = (e: Expr) => valueOfPair(e, field)?.kind === 'integer';
-  if (exprsIn(file, functionClauseOf(file, update) ?? file).some((e) => (isStale(e) || isTested(e)) && !isReplaced(e))) return [];
+  if (exprsIn(file, clause).some((e) => (isStale(e) || isTested(e)) && !isReplaced(e))) return [];
   const schema = schemaOfRow(code, file, row);
   const target =
     statement.kind === 'match'
