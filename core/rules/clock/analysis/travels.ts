@@ -42,7 +42,7 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
       kind === 'def' && clauses.some((clause) => [...trace.readings].some((reading) => readingsReturnedBy(clause, file).has(reading))),
   );
   // The functions that an Agent is given read the clock of their caller too.
-  const isAsked = makers.some(({ callback }) => callback) || callsIn(file, module).some((call) => call.module === 'Agent');
+  const isAsked = makers.some(({ callback }) => callback) || usesAgent(module, file);
   return (
     here('The time is a field of a public struct.', publicFieldIn(file, module, trace, makers)) ??
     here('The table is written to disk here.', callsTo(file, [':ets.tab2file', ':ets.to_dets'], module)[0]) ??
@@ -55,6 +55,8 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
       ))
   );
 }
+
+const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, module).some((call) => call.module === 'Agent'));
 
 /** A struct is private where its file sets the time and never returns it, or where it has an opaque type. */
 function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
@@ -113,9 +115,13 @@ export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Relat
     .flatMap((name) => fieldWritesIn(file, module, name))
     .flatMap((write) => enclosing(file, write, 'map') ?? []);
   const named = records.flatMap(({ pairs }) => pairs).find(({ value }) => mayComeFrom(file, value, 'this-node', 'nodes'));
-  const holder = named ?? callsIn(file, module).find((call) => namesThisNode(call) && isCompared(file, call));
+  const holder = named ?? comparedNodeIn(module, file);
   return holder && { message: 'The holder is a node, so other nodes see the lease.', range: holder.range };
 }
+
+const comparedNodeIn = onceFor((module: ModuleDef, file: FileFacts) =>
+  callsIn(file, module).find((call) => namesThisNode(call) && isCompared(file, call)),
+);
 
 /** The readings in what the public functions of a module return. */
 export const heldReadings = onceFor(
