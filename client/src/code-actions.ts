@@ -1,5 +1,5 @@
 /** The server's code actions as VS Code has them. The language client would let VS Code change the indentation of snippet edits. */
-import { type CodeAction, commands, SnippetString, SnippetTextEdit } from 'vscode';
+import { type CodeAction, commands, SnippetString, SnippetTextEdit, window } from 'vscode';
 import {
   type BaseLanguageClient,
   CodeActionRequest,
@@ -9,6 +9,7 @@ import {
   SnippetTextEdit as SentSnippet,
   TextDocumentEdit,
 } from 'vscode-languageclient';
+import { caveatCommand } from '../../core/workspace/protocol';
 
 export const codeActionsOf =
   (clientOf: () => BaseLanguageClient): NonNullable<Middleware['provideCodeActions']> =>
@@ -43,6 +44,10 @@ export async function asCodeAction({ protocol2CodeConverter: convert }: BaseLang
   action.edit?.set(convert.asUri(snippets.textDocument.uri), edits);
   return action;
 }
+
+/** VS Code cuts a message off after one line, unless it has a button. */
+export const showCaveatWhole: NonNullable<Middleware['executeCommand']> = (command, given, next) =>
+  command === caveatCommand && typeof given[0] === 'string' ? void window.showInformationMessage(given[0], 'OK') : next(command, given);
 
 /** By command and arguments. There is one for each caveat that was offered. */
 const boundCommands = new Map<string, string>();

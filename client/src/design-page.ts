@@ -1,5 +1,5 @@
 /** The design page and the simulator: panels that work everything out themselves; what touches files is done here. */
-import { type ExtensionContext, ViewColumn, type WebviewPanel, window } from 'vscode';
+import { type ExtensionContext, type Uri, ViewColumn, type WebviewPanel, window } from 'vscode';
 import { decide } from '../../design/decide/decide';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
@@ -8,10 +8,10 @@ import { toFile } from '../../design/simulate/file/format';
 import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 import type { Scenario } from '../../design/simulate/types';
 import { createOutbox, isAcknowledgement } from '../webview/delivery';
-import { isToExtension, type ToExtension, type ToPage } from '../webview/messages';
+import { isRecord, isToExtension, type ToExtension, type ToPage } from '../webview/messages';
 import { createFiles } from './design/code';
 import { tell } from './design/outcome';
-import { projectOf } from './design/project';
+import { projectNamed, projectOf } from './design/project';
 import { saveDecision } from './design/save';
 import type { Outcome } from './knowledge-base';
 import { copy, loadPage } from './panels';
@@ -30,12 +30,12 @@ interface Page {
 /** The simulator is one page; each decision has its own. */
 let simulator: Page | undefined;
 
-/** Opens a design page that begins with these answers. */
-export function openDesignPage(context: ExtensionContext, answers: Situation): void {
-  const page = newPage(context, 'design');
+/** Opens a design page that begins with these answers. `root` is the folder of its Mix project, where that is known. */
+export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri): void {
+  const page = newPage(context, 'design', root);
   // Of several pages that open together, only the last one loads.
   if (answers.kind !== undefined) nameTab(page.panel, titleOf(answers));
-  page.tell({ type: 'answers', answers });
+  page.tell({ type: 'answers', answers, ...(root && { root: root.toString() }) });
 }
 
 /** Opens the simulator, with a scenario where one is given. */
@@ -48,22 +48,23 @@ export function openSimulator(context: ExtensionContext, scenario?: Scenario): v
 /** Lets pages come back with the window: each reads its own state. */
 export function registerDesignPage(context: ExtensionContext): void {
   for (const kind of ['design', 'simulator'] as const) {
-    const deserializeWebviewPanel = async (panel: WebviewPanel) => void createPage(context, kind, panel);
+    const deserializeWebviewPanel = async (panel: WebviewPanel, state: unknown) =>
+      void createPage(context, kind, panel, projectNamed(isRecord(state) && state.root));
     context.subscriptions.push(window.registerWebviewPanelSerializer(viewType(kind), { deserializeWebviewPanel }));
   }
 }
 
-function newPage(context: ExtensionContext, kind: PageKind): Page {
-  return createPage(context, kind, window.createWebviewPanel(viewType(kind), titles[kind], ViewColumn.Active));
+function newPage(context: ExtensionContext, kind: PageKind, root?: Uri): Page {
+  return createPage(context, kind, window.createWebviewPanel(viewType(kind), titles[kind], ViewColumn.Active), root);
 }
 
-function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPanel): Page {
+function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPanel, root: Uri | undefined): Page {
   const { webview } = panel;
   const post = (message: ToPage) => void webview.postMessage(message);
   const outbox = createOutbox(post);
   const page: Page = { panel, tell: outbox.send };
   const showProject = async () => {
-    const project = await projectOf();
+    const project = await projectOf(root);
     post({ type: 'project', project: { ...project, files: [...project.files] } });
   };
   const subscriptions = [
@@ -71,7 +72,7 @@ function createPage(context: ExtensionContext, kind: PageKind, panel: WebviewPan
       if (isAcknowledgement(message)) return outbox.acknowledge(message);
       if (!isToExtension(message)) return;
       if (message.type === 'name') return nameTab(panel, message.text);
-      if (message.type !== 'ready') return tell(await perform(message, context));
+      if (message.type !== 'ready') return tell(await perform(message, context, root));
       try {
         if (kind === 'design') await showProject();
       } finally {
@@ -99,18 +100,22 @@ function nameTab(panel: WebviewPanel, decision: string): void {
 }
 
 /** Does what a page asks; undefined when there is nothing to say about it. */
-async function perform(message: Exclude<ToExtension, { type: 'ready' | 'name' }>, context: ExtensionContext): Promise<Outcome | undefined> {
+async function perform(
+  message: Exclude<ToExtension, { type: 'ready' | 'name' }>,
+  context: ExtensionContext,
+  root: Uri | undefined,
+): Promise<Outcome | undefined> {
   try {
     switch (message.type) {
       case 'copy':
         await copy(message.text);
         return undefined;
       case 'create-files':
-        return await createFiles(decide(readSituation(message.answers).situation));
+        return await createFiles(decide(readSituation(message.answers).situation), root);
       case 'save':
-        return await saveDecision(decide(readSituation(message.answers).situation));
+        return await saveDecision(decide(readSituation(message.answers).situation), root);
       case 'open':
-        openDesignPage(context, readSituation(message.answers).situation);
+        openDesignPage(context, readSituation(message.answers).situation, root);
         return undefined;
       case 'simulate': {
         openSimulator(context, scenarioOfDecision(decide(readSituation(message.answers).situation)));

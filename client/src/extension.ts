@@ -2,6 +2,7 @@
 import { CancellationError, commands, EventEmitter, type ExtensionContext, window } from 'vscode';
 import { type BaseLanguageClient, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
+  designCommand,
   drillFindingCommand,
   explainCommand,
   type FixArguments,
@@ -12,7 +13,7 @@ import {
   simulateCommand,
 } from '../../core/workspace/protocol';
 import { discardCancelledPulls } from './cancelled-pulls';
-import { codeActionsOf } from './code-actions';
+import { codeActionsOf, showCaveatWhole } from './code-actions';
 import { createConfiguration } from './configuration';
 import { createCrashes, offerLog } from './crashes';
 import { copyDebugInfo } from './debug-info';
@@ -56,7 +57,7 @@ export async function activate(
   const linted = new EventEmitter<void>();
   const initializationOptions: InitializationOptions = {
     pages: pagesOf(context).toString(),
-    commands: [explainCommand, simulateCommand, reproduceCommand, drillFindingCommand],
+    commands: [explainCommand, simulateCommand, designCommand, reproduceCommand, drillFindingCommand],
     commandLinks: true,
     files: true,
   };
@@ -74,6 +75,7 @@ export async function activate(
     diagnosticPullOptions: { onChange: true, onSave: true },
     middleware: {
       provideCodeActions: codeActionsOf(() => started),
+      executeCommand: showCaveatWhole,
       ...discardCancelledPulls(
         () => new CancellationError(),
         () => linted.fire(),
@@ -109,7 +111,7 @@ export async function activate(
     answerFileRequests(started),
     registerReview(context, started),
     registerLab(context, started, labCli),
-    commands.registerCommand('netsplit.design', (argument?: unknown) => design(context, argument)),
+    commands.registerCommand(designCommand, (argument?: unknown) => design(context, argument)),
     commands.registerCommand('netsplit.simulate', (argument?: unknown) => simulate(context, argument)),
     commands.registerCommand('netsplit.investigate', (argument?: unknown) => investigate(started, diagnosisPanel, argument)),
     registerDiagnose(started, diagnosisPanel, streamFile),

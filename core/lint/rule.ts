@@ -157,7 +157,7 @@ export interface Related {
 }
 
 export interface Fix {
-  /** What it does, as the title of a `Label`: "Pass a timeout of 5 seconds". The menu adds " (review)" to that of an unsafe fix. */
+  /** What it does, as the title of a `Label`: "Pass a timeout of 5 seconds". */
   readonly title: string;
   readonly edits: readonly TextEdit[];
   readonly safety?: Safety;

@@ -49,6 +49,16 @@ export interface SimulateArguments {
   readonly preset: string;
 }
 
+/** Command of the client: opens the CAP design wizard; its argument is `DesignArguments`. */
+export const designCommand = 'netsplit.design';
+
+export interface DesignArguments {
+  /** As `netsplit decide` takes them with `--kind` and `--name`. */
+  readonly answers: { readonly kind: string; readonly name?: string };
+  /** URI of the folder with the `mix.exs`. */
+  readonly project?: string;
+}
+
 /** Command of the client: writes a race file and opens it, without running it; its argument is `ReproduceArguments`. */
 export const reproduceCommand = 'netsplit.reproduceRace';
 
@@ -98,7 +108,7 @@ export interface DrillsInFile {
 export interface InitializationOptions {
   /** URI of the folder with the rules' pages; else the pages beside the server. */
   readonly pages?: string;
-  /** Which of `explainCommand`, `simulateCommand`, `reproduceCommand` and `drillFindingCommand` the client has: actions that need another one are not offered. */
+  /** Which of the commands above the client has: actions that need another one are not offered. */
   readonly commands?: readonly string[];
   /** Links to `command:` URIs run `explainCommand` and `fixCommand`. */
   readonly commandLinks?: boolean;

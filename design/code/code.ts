@@ -13,7 +13,7 @@ import { withMembers, withTestNodes } from './cluster-size';
 import { collisionOf } from './defined';
 import { install } from './install';
 import { limitOf } from './limits';
-import { camelCase, losesLetters, namedFor, namesOf, snakeCase } from './names';
+import { besideModule, camelCase, losesLetters, namedFor, namesOf, snakeCase } from './names';
 import { recipes } from './recipes';
 import { tested } from './tested';
 import type { Code, ProjectFacts } from './types';
@@ -21,7 +21,8 @@ import type { Code, ProjectFacts } from './types';
 /** The files for the option that the user chose, or else for the recommended one. */
 export function codeFor({ situation, recommended, chosen = recommended }: Decision, project: ProjectFacts): Code {
   const { kind = '', app = 'my_app', name: given = kind } = situation;
-  const name = snakeCase(given) === undefined ? kind : given;
+  const isSpelled = snakeCase(given) !== undefined;
+  const name = isSpelled ? besideModule(given, kind, { app, ...project }) : kind;
   if (!chosen) return noCode(name, { app, ...project });
   const option = chosen.option as OptionId;
   const known = (kinds as Readonly<Record<string, Kind>>)[kind];
@@ -32,8 +33,7 @@ export function codeFor({ situation, recommended, chosen = recommended }: Decisi
   if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
   const code = codeOf(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
-  const isRenamed =
-    given.trim() !== '' && (name !== given || losesLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
+  const isRenamed = given.trim() !== '' && (!isSpelled || losesLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;
   return { ...code, notes: [...(isRenamed ? [renamed] : []), ...(limit ? [limit.note] : []), ...code.notes] };
 }

@@ -83,6 +83,22 @@ export function snakeCase(text: string): string | undefined {
   return taken.has(name) ? `${name}_data` : name;
 }
 
+/**
+ * The name for code that goes beside a module of the project, and so cannot have that module's name: `Shop.Billing` and a lock give
+ * `billing_lock`, `Shop.Leader` and a leader `leader_v2`. Any other name stays.
+ */
+export function besideModule(name: string, kind: string, project: Pick<ProjectFacts, 'defined'> & Declared): string {
+  if (!/^[A-Z]\w*(?:\.[A-Z]\w*)+$/.test(name) && !Object.hasOwn(project.defined?.modules ?? {}, name)) return name;
+  const { module } = namesOf(project);
+  const own = name.startsWith(`${module}.`) ? name.slice(module.length + 1) : name.replace(/^\w+\./, '');
+  const words = underscored(own).split(/[/_]/);
+  const role = kind.split('-').at(-1) ?? kind;
+  if (!words.some((word) => word.startsWith(role))) words.push(role);
+  else if (`${module}.${camelCase(words.join('_'))}` === name) words.push('v2');
+  while (words.length > 2 && words.join('_').length > longest) words.shift();
+  return words.join('_');
+}
+
 /** As `Macro.underscore/1`: `MyApp.DBRepo` is `my_app/db_repo`. */
 export function underscored(module: string): string {
   return module

@@ -1,4 +1,5 @@
 /** `netsplit mcp` as an assistant has it: through the client of the protocol's own SDK. */
+
 import assert from 'node:assert/strict';
 import { symlinkSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -11,6 +12,7 @@ import type { Transport } from '@modelcontextprotocol/sdk/shared/transport.js';
 import { serve } from '../../cli/src/assistant/server';
 import { rules } from '../../core/rules/index';
 import { kinds } from '../../design/decide/kinds/index';
+import { umbrella } from '../support/design-project';
 import { bundle, clean, directory, elapsed, mix, netsplit, repository, write } from './netsplit';
 
 interface Answer {
@@ -235,6 +237,11 @@ test('check shows the suggestions of a finding as diffs', async (t) => {
     text,
     /\n {2}Suggestion: Write with a compare-and-set.*\n {4}The store must supply.*\n {4}@@ lib\/a\.ex:2\n.*\n {4}- {2}Storage\.put\(key, value - 1\)\n {4}\+/,
   );
+});
+
+test('check names the command that designs an election anew', async (t) => {
+  const { call } = await connect(t, directory(t, umbrella));
+  assert.match((await call('check')).text, /\n {2}Design: netsplit decide --kind leader --name Shop\.Leader --project apps\/shop$/m);
 });
 
 test('doctor reads text, a log inside the project, or only the project', async (t) => {

@@ -36,10 +36,9 @@ for (const transport of [inMemory, worker]) {
     const hover = (await hoverOn(editor, uri, '>= quorum')) ?? assert.fail('no hover');
     assert.equal(hover.on, 'length(acks) >= quorum');
     const page = 'file:///extension/docs/rules/quorum-half-is-not-majority.md';
-    const [reason, links, ...more] = hover.value.split('\n\n');
+    const [reason, ...rest] = hover.value.split('\n\n');
     assert.match(reason ?? '', /^Two majorities always share a member[^\n]*\.$/);
-    assert.equal(links, `Fix: Require one more than half (review) · [Explain quorum-half-is-not-majority](${page})`);
-    assert.deepEqual(more, []);
+    assert.deepEqual(rest, ['- Fix: Require one more than half (review)', `[Explain quorum-half-is-not-majority](${page})`]);
 
     await editor.change(uri, editor.textOf(uri).replace('div(cluster_size, 2)', 'div(cluster_size, 2) + 1'));
     const lesson = (await hoverOn(editor, uri, '>= quorum')) ?? assert.fail('no hover');

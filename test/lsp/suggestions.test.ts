@@ -15,7 +15,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { SnippetParser } from 'vscode-snippet-parser';
 import { shapesProject } from '../support/edit-shapes';
 import { oneCause, zones } from '../support/one-cause';
-import { pulls, rangeOf, startEditor, temporaryFolder, uriOf } from './editor';
+import { pulls, rangeOf, startEditor, temporaryFolder, textAt, uriOf } from './editor';
 import { inMemory } from './in-memory';
 
 const modern = {
@@ -91,12 +91,37 @@ test('a caveat is in the hover, and follows the edit as a message', async (t) =>
   const { editor, uri, actionsOn } = await opened(t, text);
   const caveat = 'Its default scope has to be running.';
   const hover = await editor.hover(uri, rangeOf(text, ':pg2').start);
-  assert.ok((hover!.contents as MarkupContent).value.includes(`Suggestion: Use :pg (${caveat})`));
+  assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Suggestion: Use :pg (review)  \n  ${caveat}\n`));
   const [action] = await actionsOn(':pg2');
   const shown = new Promise((resolve) => editor.connection.onNotification('window/showMessage', resolve));
   await editor.connection.sendRequest('workspace/executeCommand', action?.command);
   assert.deepEqual(await shown, { type: MessageType.Info, message: caveat });
   await assert.rejects(editor.connection.sendRequest('workspace/executeCommand', { command: action?.command?.command }), /with a text/);
+});
+
+test('a hover has one suggestion a line, and each link names an entry of the light bulb, marked for review', async (t) => {
+  const editor = await startEditor(t, inMemory, { initializationOptions: { commandLinks: true } });
+  const uri = uriOf(temporaryFolder(t), 'counter.ex');
+  await editor.open(uri, counter);
+  const range = rangeOf(counter, 'Storage.put');
+  const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
+  const links = [...value.matchAll(/^- Suggestion: \[(.+ \(review\))\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
+  const titles = (await editor.codeActions(uri, range)).slice(0, 2).map(({ title }) => title);
+  assert.deepEqual(
+    links.map(([, text, query = '']) => [text, JSON.parse(decodeURIComponent(query))[0].title]),
+    titles.map((title) => [title, title]),
+  );
+});
+
+test('a caveat that suggestions share stands once in the hover, and follows each edit whole', async (t) => {
+  const { editor, uri, actionsOn } = await opened(t, readFileSync('test/fixtures/four-bugs/lib/depot/standby.ex', 'utf8'));
+  const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
+  const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
+  const actions = await actionsOn(textAt(editor.textOf(uri), range));
+  const caveats = actions.flatMap(({ edit, command }): string[] => (edit && command?.arguments) || []);
+  const sentences = caveats.flatMap((caveat) => caveat.split(/(?<=\.) /));
+  assert.ok(new Set(sentences).size < sentences.length, `nothing is shared: ${caveats.join(' | ')}`);
+  for (const sentence of sentences) assert.equal(value.replaceAll('`', '').split(sentence).length, 2, `${sentence}\n${value}`);
 });
 
 test('a suggestion is laid out for the line length in .formatter.exs', async (t) => {

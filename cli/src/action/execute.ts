@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { ExitStatus } from '../terminal/host';
+import { quoted } from '../terminal/text';
 import type { Plan, Planned } from './plan';
 
 const extensions = { github: 'annotations', markdown: 'md', pretty: 'txt', sarif: 'sarif', json: 'json' };
@@ -49,5 +50,3 @@ export async function execute(command: Planned, { cwd, reports }: Plan, cancelle
   const ending = code === 2 ? '' : `It exited with ${signal ?? code}, without a complete report.`;
   return { command, status: 2, problem: stripVTControlCharacters(notes + ending).trim(), report };
 }
-
-const quoted = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);

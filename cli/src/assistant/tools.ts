@@ -29,6 +29,7 @@ import { lintPaths } from '../lint/lint-paths';
 import { projectAt } from '../options/project-argument';
 import { unknownRule } from '../options/rule-levels';
 import { withoutKnown } from '../output/baseline';
+import { designCommandOf } from '../output/design-command';
 import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
 import { openProject } from './project';
@@ -61,8 +62,10 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
     const edits = showsEdits
       ? [...fixAsOffer(finding).flatMap(described('Fix')), ...suggestionsOf(finding).flatMap(described('Suggestion'))]
       : [];
+    const { command } = designCommandOf(finding) ?? {};
+    const design = command === undefined ? [] : [`  Design: ${oneLine(command)}`];
     const also = others.length > 0 ? [`  Other lines: ${others.join(', ')}`] : [];
-    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...edits].join('\n');
+    return [oneLine(`${path}:${line}: ${severity}[${rule.id}] ${message}`), ...also, ...edits, ...design].join('\n');
   });
   const none = `No ${since === undefined ? '' : 'new '}findings in ${counted(files, 'file')}${coverage && ` (${coverage})`}.`;
   const hasHidden = !showsEdits && findings.some(({ finding }) => finding.fix || suggestionsOf(finding).length > 0);

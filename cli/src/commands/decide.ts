@@ -1,5 +1,6 @@
 /** `netsplit decide`: how one thing that a cluster keeps or runs should replicate. */
 
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { plain } from '../../../core/text/markdown';
 import { decide as decided, withoutEffect } from '../../../design/decide/decide';
@@ -7,7 +8,7 @@ import { contradictionsIn } from '../../../design/decide/format1/contradictions'
 import type { Format1 } from '../../../design/decide/format1/read';
 import { kindHint } from '../../../design/decide/kind-search';
 import { situationOf } from '../../../design/decide/project';
-import { allQuestions, answerTo, optionError } from '../../../design/decide/situation';
+import { allQuestions, answerTo, nameField, optionError } from '../../../design/decide/situation';
 import type { Decision, Situation } from '../../../design/decide/types';
 import { answerMarkdown } from '../../../design/show/answer';
 import { decisionRecord, decisionSection, documentMarkdown, partMarkdown } from '../../../design/show/document';
@@ -22,13 +23,15 @@ import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
 import { describeFlags, describeRows, type Flags, formatOf, helpFlag, type Parsed, requireWith } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
-import { type Colours, coloursFor, highlighted, printableLines } from '../terminal/text';
+import { type Colours, coloursFor, highlighted, printableLines, quoted } from '../terminal/text';
 import { defineCommand } from './command';
 
 const formatNames = ['text', 'markdown', 'madr', 'json'] as const;
 
 const flags: Flags = {
   kind: { value: 'KIND', help: 'the use case; see Kinds below' },
+  name: { value: 'NAME', help: 'what it is called, or the module that does it today; the generated code is named after it' },
+  project: { value: 'DIR', help: 'the Mix project that it is for (default: that of --code, else the working directory)' },
   answers: { value: 'FILE', help: 'read the answers from a .json or .yaml file, or from a saved decision: FILE.md#decision/ID' },
   option: { value: 'ID', help: 'evaluate this option instead of the recommended one: ra, delta-crdt, postgres, …' },
   format: {
@@ -73,11 +76,12 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const knowledgeBase = knowledgeBaseOf(parsed, host);
   const directory = parsed.value('code');
   requireWith(parsed, 'apply', ['code']);
-  const root = path.resolve(host.cwd, directory ?? '');
+  const root = rootIn(parsed, host);
+  const named = nameIn(parsed);
   const project = await mixProjectAt(root);
   const given = givenIn(parsed, host);
   const asked = given ? given.situations.map((one) => decided(one, situationOf(project))) : [await askDecision(situationOf(project), host)];
-  const reports = asked.map((one) => reportOf(withOption(one, parsed.value('option')), project));
+  const reports = asked.map((one) => reportOf(withFlags(one, named, parsed.value('option')), project));
   const [first, ...others] = reports;
   if (!first) throw new Failure('the answers contain no component to decide on.');
   const design = given?.design;
@@ -102,11 +106,28 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   return 0;
 }
 
+/** The folder of the project. Generated code edits the files that it was made for, so it goes nowhere else. */
+function rootIn(parsed: Parsed, { cwd }: Host): string {
+  const [project, code] = [parsed.value('project'), parsed.value('code')];
+  const root = path.resolve(cwd, project ?? code ?? '');
+  if (project === undefined) return root;
+  if (!existsSync(path.join(root, 'mix.exs'))) throw new Failure(`\`--project ${project}\`: there is no mix.exs in this directory.`);
+  if (code !== undefined && path.resolve(cwd, code) !== root)
+    throw new Failure(`the code for a project is written into that project. Use \`--code ${quoted(project)}\`.`);
+  return root;
+}
+
+function nameIn(parsed: Parsed): Situation {
+  const read = parsed.has('name') ? nameField(parsed.value('name')) : undefined;
+  if (read && 'expected' in read) throw new Failure(`\`--name\`: expected at most 100 characters: ${read.expected}`);
+  return read ? { name: String(read.value) } : {};
+}
+
 /** What flags and files say; undefined where it has to be asked. */
 function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   const file = parsed.value('answers');
   const given = file === undefined ? { situations: [{}] } : answersIn(file, host.cwd);
-  const flag = ['kind', 'option'].find((name) => parsed.has(name));
+  const flag = ['kind', 'name', 'option'].find((name) => parsed.has(name));
   if (flag !== undefined && given.situations.length > 1)
     throw new Failure(`\`--${flag}\` applies to one decision, and \`${file}\` holds ${given.situations.length}.`);
   const kind = parsed.value('kind');
@@ -121,9 +142,9 @@ function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   throw new Failure('no use case given. Use `--kind KIND` or `--answers FILE`, or run the command in a terminal.');
 }
 
-/** The decision with the option that `--option` picks. */
-function withOption(decision: Decision, option: string | undefined): Decision {
-  const situation = option === undefined ? decision.situation : { ...decision.situation, option };
+/** The decision with its name, and with the option that `--option` picks. */
+function withFlags(decision: Decision, named: Situation, option: string | undefined): Decision {
+  const situation = { ...decision.situation, ...named, ...(option !== undefined && { option }) };
   const expected = optionError(situation);
   if (expected !== undefined)
     throw new Failure(`\`${option === undefined ? 'option:' : '--option'} ${situation.option}\`: expected ${expected}`);

@@ -3,6 +3,7 @@
 import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import { safetyOf } from '../../../core/workspace/fixing';
+import { designCommandOf } from '../output/design-command';
 import { findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
 
 export function formatJson(report: Report): string {
@@ -34,6 +35,7 @@ export function jsonReport(report: Report) {
 /** One finding as the JSON formats show it. */
 export function jsonFinding(report: Report, path: string, finding: LintFinding): object {
   const { rule, severity, message, range, related = [] } = finding;
+  const design = designCommandOf(finding);
   return {
     rule: rule.id,
     severity,
@@ -48,6 +50,7 @@ export function jsonFinding(report: Report, path: string, finding: LintFinding):
       ...jsonEdits(report, path, findingAt(place)),
     })),
     ...jsonEdits(report, path, finding),
+    ...(design && { design }),
     help: report.tool.pageOf(rule),
   };
 }

@@ -3,7 +3,10 @@
 import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Related } from '../../../core/lint/rule';
+import type { Offer } from '../../../core/lint/suggestion';
+import { caveatsOf, forReview } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
+import { designCommandOf } from '../output/design-command';
 import { describeFixes, describeSummary, findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { frame } from './frame';
@@ -41,21 +44,27 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
     ...frame(document(at.path ?? path), at.range, { gutter, context: 0, colours, mark: colours.blue }),
   ];
   const fixOf = (one: LintFinding): readonly string[] => {
-    const how = safetyOf(one) === 'safe' ? '--fix' : '--fix --unsafe-fixes';
-    return one.fix ? [`${labelled('fix', one.fix.title)} ${colours.dim(`(${how})`)}`] : [];
+    if (!one.fix) return [];
+    const [title, how] = safetyOf(one) === 'safe' ? [one.fix.title, '--fix'] : [forReview(one.fix.title), '--fix --unsafe-fixes'];
+    return [`${labelled('fix', title)} ${colours.dim(`(${how})`)}`];
   };
+  const suggested = ({ title }: Offer): string => labelled('suggestion', forReview(title));
   lines.push(...related.filter((at) => !findingAt(at)).flatMap(see), ...fixOf(finding));
-  for (const suggestion of suggestionsOf(finding)) {
-    lines.push(labelled('suggestion', suggestion.title));
-    if (suggestion.caveat) lines.push(`${indent}   ${oneLine(suggestion.caveat)}`);
+  const caveats = caveatsOf(suggestionsOf(finding));
+  for (const [index, suggestion] of suggestionsOf(finding).entries()) {
+    const caveat = caveats.own[index];
+    lines.push(suggested(suggestion), ...(caveat ? [`${indent}   ${oneLine(caveat)}`] : []));
     const paint = { '+': colours.green, '-': colours.red } as Partial<Record<string, Colours['dim']>>;
     for (const line of suggestionDiff(suggestion, path, report.documents))
       lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);
   }
+  lines.push(...caveats.shared.map((caveat) => labelled('note', caveat)));
   // The edits of the other places resemble the first, so they are only named.
   for (const at of related) {
     const other = findingAt(at);
-    if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(({ title }) => labelled('suggestion', title)));
+    if (other) lines.push(...see(at), ...fixOf(other), ...suggestionsOf(other).map(suggested));
   }
+  const design = designCommandOf(finding);
+  if (design) lines.push(labelled('design', design.command));
   return lines.join('\n');
 }

@@ -57,9 +57,11 @@ function withShownPlaces<T extends ReportedFinding>(
       const path = shownPath(place);
       return path === undefined ? [] : [{ ...place, path }];
     });
-  const { related, offers } = finding;
+  const { related, offers, designSubject } = finding;
+  const project = designSubject?.project === undefined ? undefined : placeOfRelated({ path: designSubject.project }, target);
   return {
     ...finding,
+    ...(project && { designSubject: { ...designSubject, project: relativePath(cwd, project) } }),
     ...(related && { related: shown(related) }),
     ...(offers && { offers: offers.map((one) => ({ ...one, edits: shown(one.edits) })) }),
   };

@@ -3,6 +3,7 @@ import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { ProjectFacts } from '../../../core/project/project';
 import type { ReadProblem } from '../../../core/text/problem';
+import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import type { Linted, Linter } from '../../../core/workspace/linting';
 import { type Offering, offersWith } from '../../../core/workspace/suggestions';
 import type { FileSettings } from '../../../core/workspace/workspace';
@@ -54,7 +55,8 @@ function withOffers(linted: Linted, offering: Offering | undefined): LintResult 
   const findings = result.findings.map((finding, index): ReportedFinding => {
     const { suggestions: _, ...plain } = finding;
     const isOffered = offering && index < mostSuggested;
-    return { ...plain, offers: isOffered ? offersWith(offering, finding, linted, (failure) => failures.push(failure)) : [] };
+    const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
+    return { ...plain, ...design, offers: isOffered ? offersWith(offering, finding, linted, (failure) => failures.push(failure)) : [] };
   });
   return { ...result, findings, failures };
 }

@@ -6,12 +6,15 @@ import type { Rule, Severity } from '../../../core/lint/rule';
 import type { Offer } from '../../../core/lint/suggestion';
 import { lineStarts, type Position, positionAt, type Range } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
+import type { DesignSubject } from '../../../core/workspace/design';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { relativePath } from '../files/shown-paths';
 
 export interface ReportedFinding extends LintFinding {
   /** Its suggestions, where the report shows them: laid out, and each edit with its path. */
   readonly offers?: readonly Offer[];
+  /** Where it has a use case in the design wizard. Once it is collected, `project` is relative to the working directory. */
+  readonly designSubject?: DesignSubject;
 }
 
 export interface ReportedRule extends Rule {

@@ -42,6 +42,9 @@ export function oneLine(text: string): string {
   return printable(text.replace(/(?<!\s)\s*[\r\n]\s*/g, ' '));
 }
 
+/** One argument as a POSIX shell reads it, without expanding anything. */
+export const quoted = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+
 /** Markdown with headings and code set apart; the text itself stays, but for what `prose` makes of lines that are neither. */
 export function highlighted(markdown: string, colours: Colours, prose: (line: string) => string = (line) => line): string {
   let fence: string | undefined;

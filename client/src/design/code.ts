@@ -10,10 +10,11 @@ import { offerEdits } from './edits';
 import { isMisread, mixFolder, projectOf, textOf } from './project';
 
 /** Creates the files and shows the first. Edits to files that exist, mix.exs among them, are offered: the outcome is then told later. */
-export async function createFiles(decision: Decision): Promise<Outcome | undefined> {
-  const folder = (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'));
+export async function createFiles(decision: Decision, root?: Uri): Promise<Outcome | undefined> {
+  const folder =
+    root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;
   if (!folder) return undefined;
-  const uriOf = (path: string) => Uri.joinPath(folder.uri, path);
+  const uriOf = (path: string) => Uri.joinPath(folder, path);
   const project = await projectOf(folder);
   const code = offeredCode(decision, project);
   const [first] = code.files;
@@ -40,6 +41,6 @@ export async function createFiles(decision: Decision): Promise<Outcome | undefin
     ...code.notes,
   ];
   if (edited.length === 0) return { done: true, text: [text, ...notes].join(' ') };
-  offerEdits({ folder: folder.uri, edits: edited, text: `${text} The code also needs changes in ${paths(edited)}.`, notes });
+  offerEdits({ folder, edits: edited, text: `${text} The code also needs changes in ${paths(edited)}.`, notes });
   return undefined;
 }

@@ -10,17 +10,18 @@ import { titleOf } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
 import { openDesignPage } from '../design-page';
 import { knowledgeBaseText } from '../knowledge-base';
+import { projectNamed } from './project';
 import { askBySearch, type Item, separator } from './quick-input';
 
 /**
- * Opens a page for each decision in the argument, which is like an answers file or `{ answers, page }`.
+ * Opens a page for each decision in the argument, which is like an answers file or `{ answers, page, project }`.
  * Without answers it asks what is to be decided, unless `page` is true.
  */
 export async function design(context: ExtensionContext, argument?: unknown): Promise<void> {
-  const { answers = argument, page } = isMapping(argument) ? argument : {};
+  const { answers = argument, page, project } = isMapping(argument) ? argument : {};
   const given = readAnswers(answers ?? {}).situations.filter(({ kind }) => kind !== undefined || page === true);
   const situations = given.length > 0 ? given : [await askWhat(context)];
-  for (const situation of situations) if (situation) openDesignPage(context, situation);
+  for (const situation of situations) if (situation) openDesignPage(context, situation, projectNamed(project));
 }
 
 async function askWhat(context: ExtensionContext): Promise<Situation | undefined> {

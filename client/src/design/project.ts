@@ -1,22 +1,22 @@
 /** The Mix project of the open folders. */
 
-import { Uri, type WorkspaceFolder, workspace } from 'vscode';
+import { Uri, workspace } from 'vscode';
 import { decodeLossy, decodeText } from '../../../core/text/encoding';
 import { projectFacts } from '../../../design/code/project';
 import type { ProjectFacts } from '../../../design/code/types';
 import { exists } from '../folders';
 
-/** What the first folder with a mix.exs says of itself; nothing is known without one. */
-export async function projectOf(folder?: WorkspaceFolder): Promise<ProjectFacts> {
-  const found = folder ?? (await mixFolder());
+/** What the project in a folder says of itself, by default that of the first folder with a mix.exs; nothing is known without one. */
+export async function projectOf(root?: Uri): Promise<ProjectFacts> {
+  const found = root ?? (await mixFolder());
   return projectFacts({
     now: Date.now(),
-    read: async (path) => found && textOf(Uri.joinPath(found.uri, path)),
+    read: async (path) => found && textOf(Uri.joinPath(found, path)),
     // Opening a document would also send it to every language server.
-    peek: async (path) => found && workspace.fs.readFile(Uri.joinPath(found.uri, path)).then(decodeLossy, () => undefined),
+    peek: async (path) => found && workspace.fs.readFile(Uri.joinPath(found, path)).then(decodeLossy, () => undefined),
     list: async (path) =>
       found
-        ? workspace.fs.readDirectory(Uri.joinPath(found.uri, path)).then(
+        ? workspace.fs.readDirectory(Uri.joinPath(found, path)).then(
             (entries) => entries.map(([name]) => name),
             () => [],
           )
@@ -25,11 +25,17 @@ export async function projectOf(folder?: WorkspaceFolder): Promise<ProjectFacts>
 }
 
 /** The first folder that has a mix.exs. */
-export async function mixFolder(): Promise<WorkspaceFolder | undefined> {
-  for (const folder of workspace.workspaceFolders ?? []) {
-    if (await exists(Uri.joinPath(folder.uri, 'mix.exs'))) return folder;
+export async function mixFolder(): Promise<Uri | undefined> {
+  for (const { uri } of workspace.workspaceFolders ?? []) {
+    if (await exists(Uri.joinPath(uri, 'mix.exs'))) return uri;
   }
   return undefined;
+}
+
+/** The folder that a command or a kept page names by its URI. Files are created in it, so it must lie in the workspace. */
+export function projectNamed(uri: unknown): Uri | undefined {
+  const root = typeof uri === 'string' ? Uri.joinPath(Uri.parse(uri), '.') : undefined;
+  return root && workspace.getWorkspaceFolder(root) && root;
 }
 
 /** Whether the editor could not decode a file, so that saving it would replace some of its characters. */

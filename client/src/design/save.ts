@@ -13,10 +13,12 @@ import { askOne } from './quick-input';
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];
 
 /** Asks where the decision is to be saved, and writes it there; undefined when the user picks nothing. */
-export async function saveDecision(decision: Decision): Promise<Outcome | undefined> {
-  const folder = await chooseFolder('Folder for the decision', 'Open a folder first. The decision is saved in it.');
+export async function saveDecision(decision: Decision, root?: Uri): Promise<Outcome | undefined> {
+  const folder =
+    (root && workspace.getWorkspaceFolder(root)) ??
+    (await chooseFolder('Folder for the decision', 'Open a folder first. The decision is saved in it.'));
   if (!folder) return undefined;
-  const project = await projectOf(folder);
+  const project = await projectOf(root ?? folder.uri);
   const report = reportOf(decision, project);
   const record = decisionRecord(report);
   const [base, file] = await Promise.all([knowledgeBaseOf(folder), recordFile(folder, record.fileName)]);

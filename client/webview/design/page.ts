@@ -23,6 +23,7 @@ export function runDesign(root: HTMLElement): void {
     }
     if (message.type === 'answers') {
       isLoading = false;
+      projectRoot = message.root;
       update(readSituation(message.answers).situation, {});
     }
   });
@@ -38,12 +39,13 @@ export function runDesign(root: HTMLElement): void {
   let project: ProjectView = { dependencies: [], files: [] };
   // A page that returns from the background is usable before the project is read again, and must decide the same until then.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
+  let projectRoot = textOrNothing(kept.root);
   let tabName: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
     situation = next;
     view = { ...view, ...change };
-    line.keep({ answers: situation, fromProject, tab: view.tab, file: view.file });
+    line.keep({ answers: situation, fromProject, root: projectRoot, tab: view.tab, file: view.file });
     show();
     nameTab();
   }

@@ -4,12 +4,14 @@ import { groupBy } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Offer, OfferedEdit } from '../../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
-import type { Label } from '../../../core/text/labels';
+import { forReview, type Label } from '../../../core/text/labels';
 import { elixirCells, isNotebook } from '../../../core/text/livebook';
 import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../../core/text/positions';
+import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { compatible, fixAll, safetyOf } from '../../../core/workspace/fixing';
 import type { Linted } from '../../../core/workspace/linting';
-import type { ReproduceArguments } from '../../../core/workspace/protocol';
+import { placeIn } from '../../../core/workspace/places';
+import type { DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
 import { presetOf } from '../../../design/simulate/rule-presets';
 import { draftDrillFile } from '../lab-files/drill-draft';
 import { draftRaceFile } from '../lab-files/race-draft';
@@ -29,10 +31,11 @@ export interface Action extends Label {
   readonly command?: ActionCommand;
 }
 
-/** Something that the client shows: a rule's page, a scenario, or a new race file or drill file. */
+/** Something that the client shows: a rule's page, a scenario, the design wizard, or a new race file or drill file. */
 export type ActionCommand =
   | { readonly name: 'explain'; readonly rule: string }
   | { readonly name: 'simulate'; readonly preset: string }
+  | { readonly name: 'design'; readonly design: DesignArguments }
   | { readonly name: 'reproduce'; readonly file: ReproduceArguments }
   | { readonly name: 'drill'; readonly file: ReproduceArguments };
 
@@ -55,9 +58,10 @@ export function quickActions(
   const byLine = [...new Map(findings.map((finding) => [`${finding.rule.id} ${lineOf(linted, finding)}`, finding])).values()];
   return [
     ...findings.flatMap(fixOf),
-    ...findings.flatMap((finding) => (offers.get(finding) ?? []).map((offer): Action => ({ ...offer, kind: 'fix', findings: [finding] }))),
+    ...findings.flatMap((finding) => (offers.get(finding) ?? []).map((offer) => suggestionOf(finding, offer))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
     ...(declaration ? [declaration] : []),
+    ...(commands.has('design') ? designs(linted, findings) : []),
     ...(commands.has('reproduce') ? reproductions(linted, findings, 'reproduce') : []),
     ...(commands.has('drill') ? reproductions(linted, findings, 'drill') : []),
     ...(commands.has('explain') ? byRule.map(explanation) : []),
@@ -65,6 +69,33 @@ export function quickActions(
     ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
     ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
   ];
+}
+
+function suggestionOf(finding: LintFinding, offer: Offer): Action {
+  return { ...offer, title: forReview(offer.title), kind: 'fix', findings: [finding] };
+}
+
+/** Findings of one use case in one module share the action. Several actions name their rules. */
+function designs(linted: Linted, findings: readonly LintFinding[]): readonly Action[] {
+  const { root = '' } = linted.settings;
+  const wanted = findings.flatMap((finding) => {
+    const kind = designKindOf(finding);
+    if (kind === undefined) return [];
+    const { project, ...named } = designSubjectOf(finding, linted);
+    const folder = project !== undefined && { project: uriOf(placeIn(root, project)).toString() };
+    return [{ finding, design: { answers: { kind, ...named }, ...folder } }];
+  });
+  const groups = groupBy(wanted, ({ design }) => JSON.stringify(design));
+  return [...groups.values()].flatMap((group) =>
+    group.slice(0, 1).map(
+      ({ finding, design }): Action => ({
+        title: groups.size > 1 ? `Design this… (${finding.rule.id})` : 'Design this…',
+        kind: 'fix',
+        findings: group.map(({ finding }) => finding),
+        command: { name: 'design', design },
+      }),
+    ),
+  );
 }
 
 function explanation(finding: LintFinding): Action {
@@ -127,9 +158,8 @@ export function fixTitle(finding: LintFinding): string | undefined {
   return finding.fix && marked(finding.fix.title, [finding]);
 }
 
-/** Says of an unsafe fix that somebody has to look at what it did. */
 function marked(title: string, fixed: readonly LintFinding[]): string {
-  return fixed.every((finding) => safetyOf(finding) === 'safe') ? title : `${title} (review)`;
+  return fixed.every((finding) => safetyOf(finding) === 'safe') ? title : forReview(title);
 }
 
 function fixAllOfRule({ result }: Linted, { rule }: LintFinding): readonly Action[] {

@@ -4,24 +4,44 @@ import { reasonOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
 import type { Lesson } from '../../../core/teach/lesson';
+import { caveatsOf, forReview, type Label } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
 
 /** A link of a hover; text alone where the client has nothing to open. */
 export interface Link {
   readonly text: string;
   readonly href: string | undefined;
-  /** Stands after the link. */
-  readonly note?: string | undefined;
+}
+
+/** The edits of a finding. */
+export interface Remedies {
+  /** The title of its fix in the menu. */
+  readonly fix: string | undefined;
+  readonly suggestions: readonly Label[];
+  /** The link that applies the entry of the menu with this title. */
+  hrefOf(title: string): string | undefined;
 }
 
 /** Why a finding of the rule matters. Its message is not repeated: editors show it beside the hover. */
-export function findingText(rule: Rule, links: readonly Link[]): string {
-  return `${reasonOf(pageOf(rule))}\n\n${links.map(linkText).join(' · ')}`;
+export function findingText(rule: Rule, explain: Link, remedies?: Remedies): string {
+  return [reasonOf(pageOf(rule)), ...(remedies ? remedyParagraphs(remedies) : []), linkText(explain)].join('\n\n');
+}
+
+/** A list with one edit a line, and its caveat below it. Two spaces end a line in Markdown. */
+function remedyParagraphs({ fix, suggestions, hrefOf }: Remedies): readonly string[] {
+  const item = (kind: string, title: string, caveat = ''): string =>
+    `- ${kind}: ${linkText({ text: title, href: hrefOf(title) })}${caveat && `  \n  ${proseMarkdown(caveat)}`}`;
+  const { own, shared } = caveatsOf(suggestions);
+  const items = [
+    ...(fix === undefined ? [] : [item('Fix', fix)]),
+    ...suggestions.map(({ title }, index) => item('Suggestion', forReview(title), own[index])),
+  ];
+  return items.length === 0 ? [] : [items.join('\n'), ...shared.map(proseMarkdown)];
 }
 
 /** A rule that is only named, in a comment. */
-export function ruleText(rule: Rule, links: readonly Link[]): string {
-  return `**${rule.id}**: ${rule.summary}\n\n${findingText(rule, links)}`;
+export function ruleText(rule: Rule, explain: Link): string {
+  return `**${rule.id}**: ${rule.summary}\n\n${findingText(rule, explain)}`;
 }
 
 /** A lesson with links to the pages that say more. */
@@ -33,9 +53,9 @@ export function lessonText({ text, rules, reference }: Lesson, hrefOf: (id: stri
   return links.length === 0 ? text : `${text}\n\nMore: ${links.map(linkText).join(', ')}`;
 }
 
-function linkText({ text, href, note }: Link): string {
+function linkText({ text, href }: Link): string {
   const shown = proseMarkdown(text);
-  return `${href === undefined ? shown : `[${shown}](${href})`}${note ? ` (${proseMarkdown(note)})` : ''}`;
+  return href === undefined ? shown : `[${shown}](${href})`;
 }
 
 /** Markdown for a client that shows plain text. */

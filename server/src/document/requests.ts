@@ -27,6 +27,7 @@ import { textOf } from '../../../core/workspace/files';
 import type { Linted } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import {
+  designCommand,
   drillFindingCommand,
   explainCommand,
   type FileStatus,
@@ -43,7 +44,7 @@ import { detailOf } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
 import { declareCluster } from './declare-cluster';
-import { findingText, type Link, lessonText, ruleText } from './hover';
+import { findingText, type Link, lessonText, type Remedies, ruleText } from './hover';
 import type { Linting } from './linting';
 import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
@@ -82,6 +83,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   const known: Readonly<Record<string, ActionCommand['name']>> = {
     [explainCommand]: 'explain',
     [simulateCommand]: 'simulate',
+    [designCommand]: 'design',
     [reproduceCommand]: 'reproduce',
     [drillFindingCommand]: 'drill',
   };
@@ -189,26 +191,22 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
       const offers = await offersFor(findings, linted);
-      const fix = (finding: LintFinding): readonly Link[] => {
-        const link = (label: string, title: string): Link => {
+      const remedies = (finding: LintFinding): Remedies => ({
+        fix: fixTitle(finding),
+        suggestions: offers.get(finding) ?? [],
+        hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };
-          return {
-            text: `${label}: ${title}`,
-            href: support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined,
-          };
-        };
-        const title = fixTitle(finding);
-        const suggestions = (offers.get(finding) ?? []).map(({ title, caveat }) => ({ ...link('Suggestion', title), note: caveat }));
-        return title === undefined ? suggestions : [link('Fix', title), ...suggestions];
-      };
+          return support.options.commandLinks ? convert.commandUri(fixCommand, fixArguments) : undefined;
+        },
+      });
       const texts = new Map(
-        findings.map((finding) => [finding.rule.id, findingText(finding.rule, [...fix(finding), explain(finding.rule)])]),
+        findings.map((finding) => [finding.rule.id, findingText(finding.rule, explain(finding.rule), remedies(finding))]),
       );
       const named = parseDirectives(linted.facts())
         .flatMap((directive) => directive.rules)
         .find((name) => touches(name, offset, offset));
       const rule = rules.find((candidate) => candidate.id === named?.id);
-      if (rule) texts.set(rule.id, ruleText(rule, [explain(rule)]));
+      if (rule) texts.set(rule.id, ruleText(rule, explain(rule)));
       const range = findings[0]?.range ?? named?.range;
       if (range && texts.size > 0) return convert.toHover(lines, range, [...texts.values()], support);
       // A table below a finding would push its fix out of sight.

@@ -120,6 +120,8 @@ step('the caveat of an edit is shown after it, also of one that changes two file
   await workbench.run('Notifications: Show Notifications');
   const messages = workbench.page.locator('.notifications-center .notification-list-item');
   for (const caveat of ['Create the Secret', 'Check all senders']) await messages.filter({ hasText: caveat }).waitFor();
+  // A message that is not expanded shows one line.
+  await messages.filter({ hasText: 'Create the Secret' }).and(workbench.page.locator('.expanded')).waitFor();
   assert.equal(await messages.locator('.codicon-error').count(), 0);
   await workbench.run('Notifications: Clear All Notifications');
 });

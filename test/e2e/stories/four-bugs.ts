@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import path from 'node:path';
+import { design } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const added = path.join(folder, 'lib/depot');
@@ -50,6 +51,15 @@ step('an election gets a quorum of the size that the application has configured'
   const text = await saved('election.ex');
   assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
   assert.match(text, /Application\.fetch_env!\(:inventory, :members\)/);
+});
+
+step('the light bulb of an election opens the wizard for its module, in the project that holds it', async () => {
+  await workbench.open('standby.ex');
+  await squiggles().first().click({ force: true });
+  await workbench.quickFix('Design this…');
+  await design().getByText('Depot.StandbyLeader').first().waitFor();
+  await workbench.picture('wizard from the bulb');
+  await workbench.page.locator('.tab', { hasText: 'Design: Depot.Standby' }).click({ button: 'middle' });
 });
 
 step('where no size is configured, the cursor waits at it', async () => {

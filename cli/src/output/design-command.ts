@@ -1,0 +1,24 @@
+/** *Design this…* on the command line: the call of `netsplit decide` for a finding. */
+import { designKindOf } from '../../../core/workspace/design';
+import type { KindId } from '../../../design/decide/ids';
+import { quoted } from '../terminal/text';
+import type { ReportedFinding } from './report';
+
+export interface DesignCommand {
+  readonly kind: KindId;
+  readonly name?: string;
+  /** Relative to the working directory; absent where it is that directory. */
+  readonly project?: string;
+  /** For a POSIX shell in the working directory. */
+  readonly command: string;
+}
+
+export function designCommandOf(finding: ReportedFinding): DesignCommand | undefined {
+  const kind = designKindOf(finding);
+  if (kind === undefined) return undefined;
+  const { name, project = '.' } = finding.designSubject ?? {};
+  const flags = { kind, ...(name && { name }), ...(project !== '.' && { project }) };
+  // A value that begins with a dash would be read as the next flag.
+  const words = Object.entries(flags).map(([flag, value]) => `--${flag}${value.startsWith('-') ? '=' : ' '}${quoted(value)}`);
+  return { ...flags, command: `netsplit decide ${words.join(' ')}` };
+}

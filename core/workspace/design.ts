@@ -1,0 +1,27 @@
+/** What *Design this…* opens the CAP design wizard with. The wizard reads what the project runs by itself. */
+import type { LintFinding } from '../lint/linter';
+import type { DesignKind } from '../lint/rule';
+import { appAt } from '../project/project';
+import { contains } from '../text/positions';
+import type { Linted } from './linting';
+
+export interface DesignSubject {
+  /** The innermost module around the finding. */
+  readonly name?: string;
+  /** The folder of its `mix.exs`, relative to the project's root: in an umbrella that of its application. */
+  readonly project?: string;
+}
+
+export const designKindOf = ({ designKind, rule }: LintFinding): DesignKind | undefined => designKind ?? rule.designKind;
+
+/** The wizard takes a name of one line and at most 100 characters. An atom may hold anything. */
+const usableName = /^\P{C}{1,100}$/u;
+
+export function designSubjectOf({ range }: LintFinding, { facts, project, settings }: Linted): DesignSubject {
+  const around = facts().modules.filter((module) => contains(module.range, range));
+  const { name = '' } = around.sort((a, b) => b.range.start - a.range.start)[0] ?? {};
+  return {
+    ...(usableName.test(name) && { name }),
+    ...(settings.root !== undefined && { project: appAt(project?.apps ?? [], settings.path)?.root ?? '' }),
+  };
+}
