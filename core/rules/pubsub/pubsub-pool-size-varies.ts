@@ -78,6 +78,10 @@ function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | unde
   const sources = inputs.into(file, size, project?.code).sources.flatMap((source) => {
     const { found, expr } = source;
     if (typeof found === 'string') return source;
+    // Options that a call computes are one setting, which overrides the options before it.
+    const whole = project && settingOf(project.config, found.app, found.keys.slice(0, 1));
+    const inside = found.keys.slice(1).map((key) => `.${key}` as const);
+    if (whole && !/^(?:list|map)$/.test(whole.value.kind)) return inputs.at(project.code, whole.path, whole.value.id, inside);
     const setting = project && settingOf(project.config, found.app, found.keys);
     if (setting) return inputs.at(project.code, setting.path, setting.value.id);
     const fallback = expr && optionDefault(expr);

@@ -61,7 +61,7 @@ const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, 
 /** A struct is private where its file sets the time and never returns it, or where it has an opaque type. */
 function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
   const isState = readings.size > 0 && makers.length === 0;
-  const isPrivate = (name: string) => findModule(file, name) && (isState || /^\s*@opaque /m.test(file.text));
+  const isPrivate = (name: string) => findModule(file, name) && (isState || /^[ \t]*@opaque /m.test(file.text));
   return firstFound(fields, ([name, [read]]) => {
     if (module.struct?.has(name) && !isPrivate(module.name)) return read;
     return fieldWritesIn(file, module, name).find((write) => {

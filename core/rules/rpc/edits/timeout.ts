@@ -20,9 +20,12 @@ import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { comparedWithTrue, isPredicate } from './badrpc';
 import { constantResultOf, failureIn, hasErpc } from './failure-flow';
 
+/** The arguments without the options of `:erpc`. */
+const workOf = ({ module, args }: Call): readonly Expr[] => (module === ':erpc' && [3, 5].includes(args.length) ? args.slice(0, -1) : args);
+
 /** The name of the function that runs on the other node. */
 function remoteFunctionOf(call: Call): string {
-  const name = call.args.at(-2);
+  const name = workOf(call).at(-2);
   return name?.kind === 'atom' ? name.value : '';
 }
 
@@ -44,13 +47,14 @@ export const isOpenEnded = (name: string): boolean =>
 
 /** A timeout for the call; undefined where the code shows no bound for its work. */
 function limitFor(file: FileFacts, call: Call, project?: ProjectFacts): string | undefined {
-  const [module, name, last] = call.args.slice(-3);
+  const work = workOf(call);
+  const [module, name, last] = work.slice(-3);
   const args = last?.kind === 'list' ? last.items : [];
   const isSlow = /start|stop|load(?!ed)|wait/.test(remoteFunctionOf(call));
   // A large number is as likely a size, unless the function waits.
   const own = args.find((e) => isLimit(e) && (e.kind !== 'integer' || isSlow));
   if (own) return timeoutAbove(file, own);
-  if (call.module !== 'GenServer' && call.args.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn') return undefined;
+  if (call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn') return undefined;
   if (isOpenEnded(remoteFunctionOf(call))) return undefined;
   // A server that is called over there has five seconds itself, unless it is given more.
   const steps =
