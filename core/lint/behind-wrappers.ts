@@ -18,7 +18,11 @@ const maxCallers = 8;
 const lightestFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
 
 /** The findings of each rule in a file. Its operations are worked out once, for all rules. */
-export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule, context: Context) => Iterable<Finding> {
+export function checkerOf(
+  written: FileFacts,
+  { project }: Context,
+  expandFor?: ReadonlySet<string>,
+): (rule: Rule, context: Context) => Iterable<Finding> {
   const code = codeAround(written, project);
   const operationsOf = onceFor((file: FileFacts) => operationsIn(file, project?.code));
   const fileAt = (path: string | undefined) => (path === written.path ? written : path === undefined ? undefined : code.factsAt(path));
@@ -81,8 +85,10 @@ export function checkerOf(written: FileFacts, { project }: Context): (rule: Rule
 
     /** Where the text alone shows a finding, that one is reported, since its edits fit the text. The operations may make it graver. */
     function* placed(inText: readonly Finding[]): Iterable<Finding> {
+      const hasFinding = inText.some(({ silencedBy }) => !silencedBy);
+      if (!hasFinding && expandFor?.has(rule.id) === false) return yield* inText;
       const { changedText, expansions, substitutions, opaque } = operationsOf(written);
-      const isConcerned = changedText !== '' && (inText.some(({ silencedBy }) => !silencedBy) || namesTrigger(rule, changedText));
+      const isConcerned = changedText !== '' && (hasFinding || namesTrigger(rule, changedText));
       if (!isConcerned) return yield* inText;
       const found = findingsIn(written);
       const isAt = (call: Call, range: Range) => overlaps(call.callee, range) || contains(call.range, range);

@@ -42,6 +42,8 @@ export interface LintOptions {
   readonly rules: readonly Rule[];
   /** Those of them that can speak about this file, as the prefilter says; the others have nothing to say and are not run. Absent: all. */
   readonly candidates?: readonly Rule[];
+  /** For a quick answer: a rule that finds nothing in the text looks behind wrappers only if its id is here. */
+  readonly expandFor?: ReadonlySet<string> | undefined;
   readonly context: Context;
   /** The severity of a rule for this file: the user's, else the rule's own. */
   levelOf(rule: Rule): Level;
@@ -69,7 +71,7 @@ export const ruleBudget = 2_500_000;
 export function lint(file: FileFacts, options: LintOptions): LintResult {
   const candidates = new Set(options.candidates ?? options.rules);
   const raising = callsTo(file, ['?.assert_raise', 'ExUnit.Assertions.assert_raise']);
-  const check = checkerOf(file, options.context);
+  const check = checkerOf(file, options.context, options.expandFor);
   return judged(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
     const watched = watchProject(context);

@@ -34,6 +34,7 @@ export interface Linter {
     project: ProjectFacts | undefined,
     speaking?: readonly Rule[],
     previous?: ProjectFacts,
+    expandFor?: LintOptions['expandFor'],
   ): Linted;
   /** Whether a text cannot be parsed in full. */
   isBroken(settings: FileSettings, text: string): boolean;
@@ -87,14 +88,14 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
       if (settings.subject !== 'elixir') return settings.subject && manifestProblemOf(settings.path, text);
       return quickly && !looksBroken(codeOf(settings.path, text)) ? undefined : elixirProblemOf(factsOf(settings, text));
     },
-    lint(settings, text, found, speaking = candidates(settings, text, found), previous = undefined) {
+    lint(settings, text, found, speaking = candidates(settings, text, found), previous = undefined, expandFor = undefined) {
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
       const project = found && readAs(found, cluster);
       const facts = () => factsOf(settings, text);
       const linted = { settings, text, facts, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };
       const context = { rpcWrappers, ...(project && { project }), ...(previous && { previous }) };
-      const options: LintOptions = { rules, context, levelOf, isConfigured, strict, cluster };
+      const options: LintOptions = { rules, context, levelOf, isConfigured, strict, cluster, expandFor };
       const result =
         subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: speaking });
       const findings = result.findings.map(({ fix, ...finding }) => ({

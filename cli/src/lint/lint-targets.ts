@@ -2,6 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { roleOf } from '../../../core/analysis/sources/file-role';
+import { onceFor } from '../../../core/elixir/facts';
 import { type Asked, withAsked } from '../../../core/lint/configuration';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
@@ -129,9 +130,18 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
     const previous = root === undefined ? undefined : await past?.workspace.projects.factsOf(root);
     const unneeded: typeof texts = [];
     const jobs = new Map<Target, LintJob>();
-    for (const { target, text } of texts) {
+    const candidatesOf = onceFor(({ target: { settings }, text }: (typeof texts)[number]) =>
+      timings.measure('find candidates', () => steps.candidates({ settings, text, project })),
+    );
+    // The files that need no tree come first. Meanwhile another thread parses the wrappers that the others call.
+    for (const each of isCold && project ? texts : []) {
+      const { settings } = each.target;
+      if (!mayRun(settings) || !project?.code.mayCallWrappers(projects.sourceOf(root, settings.path, each.text))) candidatesOf(each);
+    }
+    for (const each of texts) {
+      const { target, text } = each;
       const { settings } = target;
-      const candidates = timings.measure('find candidates', () => steps.candidates({ settings, text, project }));
+      const candidates = candidatesOf(each);
       if (candidates.length === 0) unneeded.push({ target, text });
       if (candidates.length === 0 && !watch) continue;
       const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;

@@ -4,6 +4,7 @@
  */
 
 import { collect, onceFor } from '../../elixir/facts';
+import { kernelFunctions } from '../../elixir/kernel';
 import { answerOf, type Memo, memoIn, unrecorded } from '../../incremental/reads';
 import { operationText } from '../../libraries/operations';
 import { noteFleeting, type Table } from './edit-runs';
@@ -172,16 +173,18 @@ export function outlined(sources: Sources): Outlines {
   const callsInClause = (text: string, { path }: SourceFile): readonly string[] =>
     path === typing.path ? memoIn(typed, text, () => callsIn(withoutProse(text))) : callsIn(withoutProse(text));
 
+  const callsOf = (piece: Piece): readonly string[] =>
+    (piece.calls ??= [...new Set(collect(piece.texts, (text) => callsInClause(text, piece.source)))]);
+
   const callees = typing.table<Piece, readonly Piece[]>('callees');
   const calleesOf = (piece: Piece): readonly Piece[] =>
-    known(callees, piece, piece.source, () => {
-      piece.calls ??= [...new Set(collect(piece.texts, (text) => callsInClause(text, piece.source)))];
-      return collect(piece.calls, (written) => {
+    known(callees, piece, piece.source, () =>
+      collect(callsOf(piece), (written) => {
         const dot = written.indexOf('.');
         if (dot < 0) return piecesOf(piece.source, written);
         return collect(homesFor(piece.source, written.slice(0, dot)), (home) => piecesOf(home, written.slice(dot + 1)));
-      });
-    });
+      }),
+    );
 
   /** By hops. */
   const surroundings: Map<Piece, Memo<void>>[] = [];
@@ -218,6 +221,8 @@ export function outlined(sources: Sources): Outlines {
       return isHere || (hops > 0 && calleesOf(piece).some((callee) => wraps(callee, hops - 1)));
     });
 
+  const calledWrappers = typing.table<SourceFile, readonly Piece[]>('called wrappers');
+
   const mayReach: MayReach = (source, name, word, hops) => {
     // The outline knows only names in ASCII.
     if (/[^\w?!]/.test(name)) return true;
@@ -229,11 +234,17 @@ export function outlined(sources: Sources): Outlines {
 
   return {
     reaches: mayReach,
-    mayWrap: (source, name) => piecesOf(source, name).some((piece) => piece.source === source && wraps(piece)),
+    mayWrap: (source, name) => [pieceIn(outlineOf(source), name)].some((piece) => piece && wraps(piece)),
     wrappersCalledIn: (source) =>
-      [...new Set(collect([...outlineOf(source).pieces.values()], calleesOf))].filter(
-        (callee) => callee.source !== source && wraps(callee),
-      ),
+      known(calledWrappers, source, source, () => {
+        const { pieces } = outlineOf(source);
+        const called = collect([...new Set(collect([...pieces.values()], callsOf))], (written) => {
+          const dot = written.indexOf('.');
+          if (dot < 0) return pieces.has(written) || kernelFunctions.has(written) ? [] : piecesOf(source, written);
+          return collect(homesFor(source, written.slice(0, dot)), (home) => pieceIn(outlineOf(home), written.slice(dot + 1)) ?? []);
+        });
+        return [...new Set(called)].filter((callee) => callee.source !== source && wraps(callee));
+      }),
   };
 }
 

@@ -58,6 +58,8 @@ export interface Code {
   factsAt(path: string): FileFacts | undefined;
   /** The wrappers `Module.function`: one, or several with different arities. */
   wrappersNamed(name: string): readonly Wrapper[];
+  /** Whether `wrappersCalledIn` has to parse another file. */
+  mayCallWrappers(source: SourceFile): boolean;
   /** The wrappers of other files that a file may call, told by its text. */
   wrappersCalledIn(source: SourceFile): readonly Wrapper[];
   /** The files that may call the function: where it stands, and those that name it with its module, however they do. */
@@ -157,6 +159,7 @@ export function codeOf(sources: Sources, versions?: Versions): Code {
         const [homes, name] = [homesOf(splitName(full).module), lastPart(full)];
         return homes.flatMap((home) => (mayWrap(home, name) ? wrappersIn(home, name) : [])).filter((wrapper) => wrapper.name === full);
       }),
+    mayCallWrappers: (caller) => wrappersCalledIn(caller).length > 0,
     wrappersCalledIn: (caller) => wrappersCalledIn(caller).flatMap(({ source, name }) => (runs(source) ? wrappersIn(source, name) : [])),
     meaningsOf(name, within) {
       if (functionsNamed(`${within}.${name}`).length > 0) return [`${within}.${name}`];

@@ -13,6 +13,9 @@ const pause = 100;
 /** Milliseconds without a change after which the other files are linted again. */
 const longPause = 500;
 
+/** Characters from which a document gets a quick answer while it is typed in, and the full one when typing pauses. */
+const longText = 30_000;
+
 export interface Diagnostics {
   pull(params: DocumentDiagnosticParams): Promise<DocumentDiagnosticReport>;
   readonly workspace: WorkspaceDiagnostics;
@@ -48,6 +51,15 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
 
   const isDirty = (document: TextDocument): boolean => clean.get(document.uri) !== document.version;
 
+  /** The documents whose last answer was a quick one. */
+  const hurried = new WeakSet<TextDocument>();
+
+  function effortFor(document: TextDocument): 'quick' | undefined {
+    const isQuick = edited.has(document) && isDirty(document) && document.getText().length > longText && (!support.pull || support.refresh);
+    hurried[isQuick ? 'add' : 'delete'](document);
+    return isQuick ? 'quick' : undefined;
+  }
+
   function schedule(uri: string, delay: number): void {
     clearTimeout(timers.get(uri));
     timers.set(
@@ -64,10 +76,14 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     const document = documents.get(uri);
     if (!document || (run === 'onSave' && isDirty(document))) return;
     let version = document.version;
-    const diagnostics = await diagnose(uri, () => {
-      version = document.version;
-      return document.getText();
-    });
+    const diagnostics = await diagnose(
+      uri,
+      () => {
+        version = document.version;
+        return document.getText();
+      },
+      effortFor(document),
+    );
     // A change that came meanwhile has scheduled the next one.
     if (documents.get(uri)?.version === version) await connection.sendDiagnostics({ uri, version, diagnostics: [...diagnostics] });
   }
@@ -98,7 +114,7 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     const document = documents.get(uri);
     const last = run === 'onSave' && document && isDirty(document) ? reports.last(uri, previousResultId) : undefined;
     if (last) return last;
-    const diagnostics = document ? await diagnose(uri, () => document.getText()) : [];
+    const diagnostics = document ? await diagnose(uri, () => document.getText(), effortFor(document)) : [];
     return reports.of(uri, diagnostics, previousResultId);
   }
 
@@ -112,7 +128,8 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     const [uri, text] = [document.uri, document.getText()];
     if ((await settingsOf(uri)).run === 'onSave') return;
     if ((await workspaceFiles.scope()) !== 'off' && (await changesSummary(uri, scanned.get(document) ?? '', text))) touchWorkspace();
-    if (documents.keys().length > 1) lintOpenDocuments(document);
+    if (hurried.has(document)) lintOpenDocuments();
+    else if (documents.keys().length > 1) lintOpenDocuments(document);
   }
 
   function touchWorkspace(): void {

@@ -53,7 +53,7 @@ export interface WorkspaceOptions {
   readonly documents: TextDocuments<TextDocument>;
   readonly files: Files;
   /** The diagnostics of a text at a place; `complete`: its project is waited for. */
-  diagnose(uri: string, text: () => string, complete?: boolean): Promise<readonly Diagnostic[]>;
+  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick'): Promise<readonly Diagnostic[]>;
   readonly workspaceFiles: WorkspaceFiles;
 }
 
@@ -120,7 +120,7 @@ export function createWorkspaceDiagnostics(options: WorkspaceOptions, reports: R
       const name = document?.uri ?? uri;
       seen.add(name);
       const text = await textOf(files, file);
-      const linting = text === undefined ? [] : diagnose(name, () => document?.getText() ?? text, true);
+      const linting = text === undefined ? [] : diagnose(name, () => document?.getText() ?? text, 'complete');
       // Reading a large project for the first time takes longer than anybody has to wait who gave up.
       const diagnostics = await Promise.race([linting, scan.cancelled]);
       if (diagnostics === undefined) return;

@@ -16,7 +16,7 @@ import type { Settings } from '../protocol/settings';
 import { placeOf, uriOf } from '../protocol/uris';
 
 /** Lints any text that could stand in one place: the document's, and what it would be after a fix. */
-export type LintText = (text: string) => Linted;
+export type LintText = (text: string, expandFor?: ReadonlySet<string>) => Linted;
 
 export interface LintingOptions {
   readonly rules: readonly Rule[];
@@ -100,12 +100,12 @@ export function createLinting({ rules, workspace, settingsOf, named, onLate, fol
     const { settings } = standing;
     const { root, path } = settings;
     const project = root === undefined ? undefined : await (complete ? projects.factsOf(root) : soon(root));
-    return (text) => {
+    return (text, expandFor) => {
       if (isTooLarge(text, path)) {
         once(`${spelled} is larger than ${kindOf(path) === 'yaml' ? '500 kB' : '2 MiB'} and is not linted.`);
         return linter.lint(settings, '', undefined);
       }
-      const linted = linter.lint(settings, text, project);
+      const linted = linter.lint(settings, text, project, undefined, undefined, expandFor);
       for (const { rule, error } of linted.result.failures) {
         const detail = error instanceof Error ? (error.stack ?? error.message) : error;
         once(`The rule ${rule.id} failed on ${spelled}: ${detail}`, `${rule.id} ${spelled}`);

@@ -50,8 +50,11 @@ import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
 export interface Answers {
-  /** The diagnostics of the text that `text` returns once it is known what holds at the place; `complete`: the project is waited for. */
-  diagnose(uri: string, text: () => string, complete?: boolean): Promise<readonly Diagnostic[]>;
+  /**
+   * The diagnostics of the text that `text` returns once it is known what holds at the place. `complete` waits for the project. `quick` looks
+   * behind wrappers only for the rules that had a finding last time.
+   */
+  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick'): Promise<readonly Diagnostic[]>;
   changesSummary(uri: string, before: string, after: string): Promise<boolean>;
   codeActions(params: CodeActionParams): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
@@ -76,6 +79,8 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   /** By document: its version that was linted last, the milliseconds that this took, and the rules that did not finish. */
   const measured = new Map<string, { readonly version: number; readonly took: number; readonly unfinished: readonly string[] }>();
   documents.onDidClose(({ document }) => void measured.delete(document.uri));
+  /** The rules that had a finding when the document was linted last. */
+  const reporting = new WeakMap<TextDocument, ReadonlySet<string>>();
   /** Where a client finds the page of a rule: one that can shows it rendered. */
   const pageOf = (id: string): string | undefined =>
     support.options.commandLinks ? convert.commandUri(explainCommand, id) : pages && `${pages.replace(/\/$/, '')}/${id}.md`;
@@ -128,12 +133,13 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   }
 
   return {
-    async diagnose(uri, text, complete) {
+    async diagnose(uri, text, effort) {
       const document = documents.get(uri);
-      const lintText = document && !isLinted(document) ? undefined : await linterAt(uri, complete);
+      const lintText = document && !isLinted(document) ? undefined : await linterAt(uri, effort === 'complete');
       if (!lintText) return [];
       const started = performance.now();
-      const linted = lintText(text());
+      const linted = lintText(text(), document && effort === 'quick' ? reporting.get(document) : undefined);
+      if (document) reporting.set(document, new Set([...linted.result.findings, ...linted.result.suppressed].map(({ rule }) => rule.id)));
       // The same text again is quicker, as its facts are known.
       if (document && measured.get(uri)?.version !== document.version) {
         const unfinished = linted.result.failures.map(({ rule }) => rule.id);
