@@ -48,7 +48,8 @@ export interface GraphWriter {
 }
 
 export function writeGraph(old: Graph, answerTo: (read: FileRead) => Hash): GraphWriter {
-  const cells: number[] = [];
+  let cells = new Int32Array(Math.max(old.cells.length, 1 << 16));
+  let size = 0;
   const searches: ReadId[] = [];
   const strings = new Map<string, number>();
   const added = new Map<Read, ReadId>();
@@ -61,9 +62,16 @@ export function writeGraph(old: Graph, answerTo: (read: FileRead) => Hash): Grap
   }
 
   function append(kind: number, content: readonly number[]): ReadId {
-    const id = cells.length;
-    cells.push(kind, content.length);
-    for (const cell of content) cells.push(cell);
+    const id = size;
+    size += 2 + content.length;
+    if (size > cells.length) {
+      const full = cells;
+      cells = new Int32Array(4 * size);
+      cells.set(full);
+    }
+    cells[id] = kind;
+    cells[id + 1] = content.length;
+    cells.set(content, id + 2);
     if (kind === searchKind) searches.push(id);
     return id;
   }
@@ -94,5 +102,5 @@ export function writeGraph(old: Graph, answerTo: (read: FileRead) => Hash): Grap
     return added.get(read) as ReadId;
   }
 
-  return { add, finish: () => ({ strings: [...strings.keys()], cells: Int32Array.from(cells), searches }) };
+  return { add, finish: () => ({ strings: [...strings.keys()], cells: cells.subarray(0, size), searches }) };
 }

@@ -214,8 +214,8 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (group.has(placeIn(root, 'mix.exs'))) notes.push(...lockNotes(root, request));
       projects.drop(root);
     }
-    cache?.save(root);
     threads?.forget();
+    cache?.save(root);
     // The report needs the texts of files with findings, and `--changed-since` reads the others again.
     if (!past) for (const file of group.keys()) if (!linted.get(file)?.result.findings.length) disk.release?.(file);
   }
