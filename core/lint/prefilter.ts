@@ -60,10 +60,10 @@ export function createManifestPrefilter(rules: readonly Rule[]): Prefilter {
   return (text) => prefilter(text).flatMap(({ id }) => speaking.get(id) ?? []);
 }
 
-/** The rules that can speak about a file, now that its project is known: the wrappers that it calls count as its own code. */
-export function speakingIn(project: ProjectFacts | undefined, source: SourceFile, triggered: Triggered): readonly Rule[] {
+/** The rules that can speak about a file, now that its project is known: the wrappers that it calls count as its own code, unless `isQuick`. */
+export function speakingIn(project: ProjectFacts | undefined, source: SourceFile, triggered: Triggered, isQuick = false): readonly Rule[] {
   if (!project) return triggered;
-  const wrapped = source.role === 'test' ? '' : wrappedCodeIn(source, project.code);
+  const wrapped = source.role === 'test' || isQuick ? '' : wrappedCodeIn(source, project.code);
   const rules = ((wrapped && triggered.adding?.(wrapped)) || triggered).filter((rule) => !rule.readsSummaries || triggered.includes(rule));
   const file: Unparsed = {
     text: source.text + wrapped,

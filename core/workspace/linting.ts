@@ -26,7 +26,7 @@ export interface Linted {
 
 export interface Linter {
   /** The rules that can speak about a text; none: it need not be linted. */
-  candidates(settings: FileSettings, text: string, project?: ProjectFacts): readonly Rule[];
+  candidates(settings: FileSettings, text: string, project?: ProjectFacts, expandFor?: LintOptions['expandFor']): readonly Rule[];
   /** Lints any text that could stand there: what does, and what would after a fix. Without a project nothing is proven by absence. */
   lint(
     settings: FileSettings,
@@ -53,13 +53,15 @@ function readAs(project: ProjectFacts, cluster: boolean | undefined): ProjectFac
 export function createLinter(rules: readonly Rule[], { projects }: Workspace): Linter {
   const prefilters = { elixir: createPrefilter(rules), manifest: createManifestPrefilter(rules) };
 
-  const candidates: Linter['candidates'] = ({ root, path, subject, levelOf, isConfigured, cluster }, written, found) => {
+  const candidates: Linter['candidates'] = ({ root, path, subject, levelOf, isConfigured, cluster }, written, found, expandFor) => {
     const text = codeOf(path, written);
     const project = found && readAs(found, cluster);
     const isOn = (rule: Rule): boolean => isEnabled(rule, { levelOf, isConfigured });
     if (!subject || !rules.some(isOn)) return [];
     const triggered = prefilters[subject](text);
-    return (subject === 'elixir' ? speakingIn(project, projects.sourceOf(root, path, text), triggered) : triggered).filter(isOn);
+    if (subject !== 'elixir') return triggered.filter(isOn);
+    const speaking = speakingIn(project, projects.sourceOf(root, path, text), triggered, expandFor !== undefined);
+    return (expandFor ? rules.filter((rule) => speaking.includes(rule) || expandFor.has(rule.id)) : speaking).filter(isOn);
   };
 
   /** Of each state of a project the rules are asked once. */
@@ -88,7 +90,8 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
       if (settings.subject !== 'elixir') return settings.subject && manifestProblemOf(settings.path, text);
       return quickly && !looksBroken(codeOf(settings.path, text)) ? undefined : elixirProblemOf(factsOf(settings, text));
     },
-    lint(settings, text, found, speaking = candidates(settings, text, found), previous = undefined, expandFor = undefined) {
+    lint(settings, text, found, given, previous, expandFor) {
+      const speaking = given ?? candidates(settings, text, found, expandFor);
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
       const project = found && readAs(found, cluster);
       const facts = () => factsOf(settings, text);

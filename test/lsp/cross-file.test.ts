@@ -23,9 +23,10 @@ async function opened(
   transport: Transport,
   open: readonly File[],
   options: Parameters<typeof startEditor>[2] = {},
+  more: Readonly<Record<string, string>> = {},
 ): Promise<Opened> {
   const folder = temporaryFolder(t);
-  for (const [file, text] of Object.entries(files)) {
+  for (const [file, text] of Object.entries({ ...files, ...more })) {
     mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
     writeFileSync(path.join(folder, file), text);
   }
@@ -90,6 +91,27 @@ test('a wrapper for remote calls and its callers', async (t) => {
   assert.deepEqual(await rulesOf(wrapper), []);
   await editor.change(uri(wrapper), remote);
   assert.deepEqual(await rulesOf(wrapper), []);
+});
+
+test('in a long file, a finding behind a wrapper comes when typing pauses, and stays while it goes on', async (t) => {
+  const store =
+    'defmodule Shop.Store do\n  def look(key), do: :mnesia.dirty_read(:stock, key)\n  def keep(row), do: :mnesia.dirty_write(row)\nend\n';
+  const { editor, uri } = await opened(t, inMemory, [], {}, { 'lib/shop/store.ex': store, 'lib/shop/long.ex': '' });
+  const filler = Array.from({ length: 1_000 }, (_, n) => `  def label_${n}, do: "label number ${n}"\n`).join('');
+  const long = (body: string) => `defmodule Shop.Long do\n${filler}  def add(key) do\n    ${body}\n  end\nend\n`;
+  const racy = '[{:stock, _, count}] = Shop.Store.look(key)\n    Shop.Store.keep({:stock, key, count + 1})';
+  const file = uri('lib/shop/long.ex');
+  const found = async () => (await editor.diagnostics(file)).map(({ code }) => code);
+  await editor.open(file, long('key'));
+  assert.deepEqual(await found(), []);
+
+  await editor.change(file, long(racy));
+  for (let refreshed = editor.refresh(); (await found()).length === 0; refreshed = editor.refresh()) await refreshed;
+  assert.deepEqual(await found(), ['mnesia-dirty-read-modify-write']);
+  await editor.change(file, long(`${racy}\n    :ok`));
+  assert.deepEqual(await found(), ['mnesia-dirty-read-modify-write']);
+  await editor.change(file, long(':ok'));
+  assert.deepEqual(await found(), []);
 });
 
 test('a client that is published to is told of the other files without a save', async (t) => {
