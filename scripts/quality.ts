@@ -1,10 +1,13 @@
 // npm run quality -- DIR: lints the repositories of the newest round in DIR/owner__name, counts the labels of their errors and warnings, and names those without one.
-import { spawnSync } from 'node:child_process';
+// It also counts those that have an edit, and fails if the gate refuses the first edit of any finding.
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { buildProducts } from './bundling/products';
+import { lintPaths } from '../cli/src/lint/lint-paths';
+import { openWorkspace } from '../cli/src/lint/open-workspace';
+import { findingsOf, foldedByCause, regionOf, suggestionsOf } from '../cli/src/output/report';
+import { placesOf } from '../core/lint/causes';
+import { counted } from '../core/text/words';
 import { type Row, strictest, table, verdicts } from './generated/corpus';
-import { root } from './root';
 
 const checkoutOf = (folder: string, { repository = '' }: Row): string => path.join(folder, repository.replace('/', '__'));
 
@@ -30,21 +33,28 @@ async function measure(folder: string): Promise<void> {
 async function compare(folder: string, repositories: readonly Row[]): Promise<void> {
   const judged = new Map(table('verdicts.tsv').map((one) => [[one.repository, one.path, one.line, one.rule].join('\t'), strictest(one)]));
   const labels: (string | undefined)[] = [];
-  await buildProducts();
+  let [withEdit, firstRefused] = [0, 0];
   for (const row of repositories) {
-    const [{ repository }, cwd] = [row, checkoutOf(folder, row)];
-    const command = [path.join(root, 'dist/cli.js'), 'check', '--format', 'json', '--fail-on', 'never'];
-    const { stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8', maxBuffer: 2 ** 29 });
-    if (!stdout) throw new Error(`${repository}: ${stderr}`);
-    for (const { severity, rule, path: file, range, message } of JSON.parse(stdout).findings) {
-      const key = [repository, file, range.start.line, rule].join('\t');
-      if (severity !== 'error' && severity !== 'warning') continue;
+    const cwd = checkoutOf(folder, row);
+    const { before } = await lintPaths([cwd], { suggesting: true }, { cwd, note: () => {} }, await openWorkspace(cwd, [cwd]));
+    for (const { path: file, finding } of findingsOf(foldedByCause(before))) {
+      const key = [row.repository, file, regionOf(before, file, finding.range).start.line, finding.rule.id].join('\t');
+      const places = placesOf(finding);
+      for (const { title, reason, isFirst } of places.flatMap(({ refusals = [] }) => refusals)) {
+        console.log(`refused: ${key}\t"${title}" ${reason}`);
+        firstRefused += Number(isFirst);
+      }
+      if (finding.severity !== 'error' && finding.severity !== 'warning') continue;
       labels.push(judged.get(key));
-      if (!judged.has(key)) console.log(`not judged: ${key}\t${message}`);
+      withEdit += Number(places.some((one) => one.fix || suggestionsOf(one).length > 0));
+      if (!judged.has(key)) console.log(`not judged: ${key}\t${finding.message}`);
     }
   }
   const counts = verdicts.map((verdict) => `${labels.filter((label) => label === verdict).length} ${verdict}`);
   console.log(`${labels.length} errors and warnings: ${counts.join(', ')}`);
+  console.log(`${withEdit} of them have an edit (${((100 * withEdit) / (labels.length || 1)).toFixed(1)}%).`);
+  console.log(`The gate refused ${counted(firstRefused, 'first edit')}.`);
+  if (firstRefused > 0) process.exitCode = 1;
 }
 
 const [folder] = process.argv.slice(2);

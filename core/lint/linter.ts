@@ -10,15 +10,19 @@ import { contains, overlaps, type Range } from '../text/positions';
 import { checkerOf } from './behind-wrappers';
 import type { Level } from './configuration';
 import { makesLineTooLong } from './edits/basic';
+import { withoutOrphans } from './edits/orphans';
+import type { Refusal } from './gate/change';
 import { labRule } from './lab-rules';
 import { formerRulesOf, retiredRule } from './retired';
-import type { Context, Finding, Rule, SuppressedRule, Suppression } from './rule';
+import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
 import { type Weighed, weigh } from './severity';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
 /** A finding with the rule that made it and the severity that it has here. */
 export interface LintFinding extends Weighed {
   readonly rule: Rule;
+  /** Its edits that the gate has refused, once they were asked for. `isFirst`: it would have been the first in the menu. */
+  readonly refusals?: readonly (Refusal & { readonly isFirst: boolean })[];
 }
 
 export interface LintResult {
@@ -79,9 +83,18 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
     const { found, failure } = answersOf(rule, () => check(rule, watched.context));
     const findings = found
       .filter(({ range }) => !raising.some((call) => contains(call.range, range)))
-      .map((finding) => withFormattedFix(file, finding));
+      .map((finding) => withFormattedFix(file, withWholeEdits(file, finding)));
     return { findings, ...(failure && { failure }), decided: !failure && !watched.missed() && !file.broken };
   });
+}
+
+function withWholeEdits(file: FileFacts, { fix, suggestions, ...finding }: Finding): Finding {
+  const whole = <Edit extends Suggestion>(edit: Edit): readonly Edit[] => {
+    const edits = withoutOrphans(file, edit.edits);
+    return edits ? [{ ...edit, edits }] : [];
+  };
+  const [wholeFix] = fix ? whole(fix) : [];
+  return { ...finding, ...(wholeFix && { fix: wholeFix }), ...(suggestions && { suggestions: () => suggestions().flatMap(whole) }) };
 }
 
 /** A fix after which `mix format` would break a line becomes a suggestion, which is laid out. */

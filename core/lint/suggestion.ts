@@ -1,9 +1,12 @@
-/** From the edits that a rule suggests to those that a person is offered: laid out, in whole lines, with tab stops. */
+/** From the edits that a rule suggests to those that a person is offered: laid out, checked, in whole lines, with tab stops. */
 
 import { diffLines } from 'diff';
+import { groupBy } from '../elixir/facts';
 import type { Draft, Layout } from '../elixir/layout/layout';
 import { labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
+import type { Refusal } from './gate/change';
+import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
 import type { SuggestedEdit, Suggestion } from './rule';
 
 /** Unicode reserves these noncharacters for internal use. They stand in a rule's edits only, never in an offer. */
@@ -27,30 +30,31 @@ export interface OfferedEdit extends SuggestedEdit {
   readonly tabStops?: readonly Range[];
 }
 
-export interface OfferContext {
+export interface OfferContext extends GateContext {
   readonly layout: Layout;
   /** The formatter's `line_length`. */
   readonly width: number;
-  /** The text of the finding's file (no path), or of another file of the project. */
-  textOf(path: string | undefined): string | undefined;
-  isElixir(path: string | undefined): boolean;
+  /** The file that an edit without a path changes. */
+  readonly path: string;
+  textOf(path: string): string | undefined;
+  isElixir(path: string): boolean;
 }
 
-/** The suggestion as it is offered; undefined if it would change nothing, or leave a syntax error where there was none. */
-export function offerOf({ edits, ...label }: Suggestion, { layout, width, textOf, isElixir }: OfferContext): Offer | undefined {
+/** The suggestion as it is offered, or why it is not. */
+export function offerOf({ edits, ...label }: Suggestion, context: OfferContext): Offer | Refusal {
+  const { layout, width, textOf } = context;
   const offered: OfferedEdit[] = [];
-  for (const path of new Set(edits.map((edit) => edit.path))) {
-    const before = textOf(path);
-    if (before === undefined || markers.test(before)) return undefined;
-    const draft = draftOf(
-      before,
-      edits.filter((edit) => edit.path === path),
-    );
-    const after = isElixir(path) ? layout.layOut(draft, width) : draft;
-    if (isElixir(path) && !layout.parses(after.text) && layout.parses(before)) return undefined;
-    offered.push(...lineEdits(before, after).map((edit) => (path === undefined ? edit : { ...edit, path })));
+  const files: EditedFile[] = [];
+  for (const [path, ofFile] of groupBy(edits, (edit) => edit.path ?? context.path)) {
+    const [before, isElixir] = [textOf(path), context.isElixir(path)];
+    if (before === undefined || markers.test(before)) return { title: label.title, reason: `changes \`${path}\`, which cannot be read` };
+    const draft = draftOf(before, ofFile);
+    const after = isElixir ? layout.layOut(draft, width) : draft;
+    files.push({ path, isElixir, before, after: after.text });
+    offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
-  return offered.length > 0 ? { ...labelOf(label), edits: offered } : undefined;
+  if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
+  return refusalOf(label, files, context) ?? { ...labelOf(label), edits: offered };
 }
 
 /** The text after the edits, with the file's line ends, and with ranges in place of markers. */

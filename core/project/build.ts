@@ -2,6 +2,7 @@
 
 import { defineSearch, wholeText } from '../analysis/sources/file-queries';
 import type { Recorder, Sources } from '../analysis/sources/source-file';
+import { supposedSources } from '../analysis/sources/supposed-sources';
 import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
@@ -10,6 +11,7 @@ import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, cookiesIn, hasSignsInCode, signsInCode, sizesInCode, topologiesOf } from './contribution';
 import { isForProduction } from './environment';
+import { isElixir } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
@@ -84,6 +86,12 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
       const source = input.texts.has(path) ? undefined : sources.at(path);
       source?.note?.(wholeText);
       return source?.text ?? input.texts.get(path);
+    },
+    sources,
+    supposing(changes: ReadonlyMap<string, string>) {
+      const elixir = new Map([...changes].filter(([path]) => isElixir(path)));
+      const texts = new Map([...input.texts].map(([path, text]) => [path, changes.get(path) ?? text]));
+      return buildProject({ ...input, texts, sources: supposedSources(sources, elixir) });
     },
     code,
   });

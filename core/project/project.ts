@@ -1,5 +1,6 @@
 /** What is known of a project beyond one file: types. Built by `build.ts` from texts and facts. */
 
+import type { Sources } from '../analysis/sources/source-file';
 import type { Code } from '../analysis/summaries/project-code';
 import type { Value } from '../analysis/values/evaluation/value';
 import type { Expr } from '../elixir/ir';
@@ -56,6 +57,9 @@ export interface ProjectFacts {
   readonly hasSigns: boolean;
   /** The text of one of its files, for suggestions that edit it. */
   textOf(path: string): string | undefined;
+  readonly sources: Sources;
+  /** The project as it would be with these texts, by path. */
+  supposing(texts: ReadonlyMap<string, string>): ProjectFacts;
   /** What was read of its Elixir files for those of these facts that are not computed on demand. */
   readonly read: Read | undefined;
   /** Whatever is asked of its Elixir files. */

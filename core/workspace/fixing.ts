@@ -1,7 +1,10 @@
-/** Applying fixes: which of them go together, and how often. */
+/** Applying fixes: which of them pass the gate, which go together, and how often. */
+import type { Refusal } from '../lint/gate/change';
+import { refusalOf } from '../lint/gate/gate';
 import type { LintFinding } from '../lint/linter';
 import type { Safety } from '../lint/rule';
 import type { Offer } from '../lint/suggestion';
+import { codeOf } from '../text/livebook';
 import { applyEdits, conflict, difference, type TextEdit } from '../text/positions';
 import type { Linted } from './linting';
 
@@ -30,6 +33,24 @@ export function compatible(findings: readonly LintFinding[]): {
     edits.push(...finding.fix.edits);
   }
   return { fixed, edits };
+}
+
+/** The same without the fixes that the gate refuses. Those that go together are tried at once, as each try lints the file again. */
+export function withCheckedFixes(linted: Linted): Linted {
+  const { settings, text, result, gate } = linted;
+  const { path, subject } = settings;
+  const refusalFor = (title: string, edits: readonly TextEdit[]): Refusal | undefined => {
+    const before = codeOf(path, text);
+    return refusalOf({ title }, [{ path, isElixir: subject === 'elixir', before, after: applyEdits(before, edits) }], gate);
+  };
+  const { fixed, edits } = compatible(result.findings);
+  const passed = new Set(fixed.length > 1 && !refusalFor('', edits) ? fixed : []);
+  const findings = result.findings.map((finding) => {
+    const { fix, ...plain } = finding;
+    const refusal = fix && !passed.has(finding) && refusalFor(fix.title, fix.edits);
+    return refusal ? { ...plain, refusals: [{ ...refusal, isFirst: true }] } : finding;
+  });
+  return { ...linted, result: { ...result, findings } };
 }
 
 export interface Fixed {

@@ -2,6 +2,7 @@
 import { type FileFacts, onceFor } from '../elixir/facts';
 import { elixirProblemOf, looksBroken } from '../elixir/problem';
 import { noteRead } from '../incremental/reads';
+import type { GateContext } from '../lint/gate/gate';
 import { isEnabled, type LintOptions, type LintResult, lint, lintManifest, lintProject, type ProjectResult } from '../lint/linter';
 import { createManifestPrefilter, createPrefilter, speakingIn } from '../lint/prefilter';
 import type { Rule } from '../lint/rule';
@@ -22,6 +23,8 @@ export interface Linted {
   readonly project?: ProjectFacts;
   /** Parses it, where no rule needed that. */
   facts(): FileFacts;
+  /** What its edits are checked with. */
+  readonly gate: GateContext;
 }
 
 export interface Linter {
@@ -95,17 +98,18 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
       const { subject, rpcWrappers, levelOf, isConfigured, strict, cluster } = settings;
       const project = found && readAs(found, cluster);
       const facts = () => factsOf(settings, text);
-      const linted = { settings, text, facts, ...(project && { project }) };
-      if (speaking.length === 0) return { ...linted, result: nothing };
       const context = { rpcWrappers, ...(project && { project }), ...(previous && { previous }) };
       const options: LintOptions = { rules, context, levelOf, isConfigured, strict, cluster, expandFor };
+      const gate = { options, sources: { of: (path: string, code: string) => projects.sourceOf(settings.root, path, code) } };
+      const linted = { settings, text, facts, gate, ...(project && { project }) };
+      if (speaking.length === 0) return { ...linted, result: nothing };
       const result =
         subject === 'manifest' ? lintManifestAt(settings, text, project, options) : lint(facts(), { ...options, candidates: speaking });
       const findings = result.findings.map(({ fix, ...finding }) => ({
         ...finding,
         ...(fix && staysInCells(settings.path, text, fix.edits) && { fix }),
       }));
-      return { ...linted, result: { ...result, findings } };
+      return { ...linted, gate: { ...gate, known: new Map([[settings.path, findings]]) }, result: { ...result, findings } };
     },
   };
 }

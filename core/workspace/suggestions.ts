@@ -1,6 +1,7 @@
-/** The suggestions of a finding, laid out for the project's formatter. */
+/** The suggestions of a finding, laid out for the project's formatter and checked by the gate. */
 import { defaultWidth, loadLayout } from '../elixir/layout/layout';
 import { withBudget } from '../elixir/step-budget';
+import type { Refusal } from '../lint/gate/change';
 import { type Failure, type LintFinding, ruleBudget } from '../lint/linter';
 import type { SuggestedEdit, Suggestion } from '../lint/rule';
 import { type Offer, type OfferContext, offerOf } from '../lint/suggestion';
@@ -20,13 +21,14 @@ export async function offeringAt(settings: FileSettings, workspace: Workspace): 
 
 /**
  * Building and laying out suggestions costs more than finding the bug, so they are asked for when they are shown, not at every keystroke. A rule
- * that fails to build them is passed to `onFailure`, and keeps its finding.
+ * that fails to build them is passed to `onFailure`, and keeps its finding. Those that the gate refuses are passed to `onRefusal`.
  */
 export function offersWith(
   offering: Offering,
   finding: LintFinding,
-  { settings, text, project }: Linted,
+  { settings, text, project, gate }: Linted,
   onFailure: (failure: Failure) => void,
+  onRefusal?: (refusal: Refusal, index: number) => void,
 ): readonly Offer[] {
   let suggestions: readonly Suggestion[] = [];
   try {
@@ -38,8 +40,10 @@ export function offersWith(
   const code = codeOf(settings.path, text);
   const context = {
     ...offering,
-    textOf: (path: string | undefined) => (path === undefined ? code : project?.textOf(path)),
-    isElixir: (path: string | undefined) => (path === undefined ? settings.subject === 'elixir' : isElixir(path)),
+    ...gate,
+    path: settings.path,
+    textOf: (path: string) => (path === settings.path ? code : project?.textOf(path)),
+    isElixir: (path: string) => (path === settings.path ? settings.subject === 'elixir' : isElixir(path)),
   };
   // What goes at the top of a script goes into the first cell of a notebook.
   const top = isNotebook(settings.path) ? (elixirCells(text)[0]?.start ?? 0) : 0;
@@ -47,9 +51,11 @@ export function offersWith(
     path === undefined || path === settings.path
       ? { ...edit, range: { start: Math.max(top, range.start), end: Math.max(top, range.end) } }
       : { ...edit, range, path };
-  return suggestions
-    .flatMap(({ edits, ...label }) => offerOf({ ...label, edits: edits.map(own) }, context) ?? [])
-    .filter(({ edits }) => staysInCells(settings.path, text, edits));
+  return suggestions.flatMap(({ edits, ...label }, index) => {
+    const offer = offerOf({ ...label, edits: edits.map(own) }, context);
+    if ('reason' in offer) onRefusal?.(offer, index);
+    return 'edits' in offer && staysInCells(settings.path, text, offer.edits) ? offer : [];
+  });
 }
 
 /** The `line_length` of the nearest `.formatter.exs` in the project. */

@@ -27,7 +27,7 @@ function fixed(text: string, rounds = 20): string {
   const context = { rpcWrappers: [], project: parsedProject({ facts: [mix, file] }) };
   const [finding] = lint(file, { rules: chosen, context, levelOf: (rule) => rule.severity }).findings;
   if (!finding) return text;
-  const next = finding.fix ? applyEdits(text, finding.fix.edits) : resultsOfSuggestions(finding, {}, text)[0]?.files?.[file.path];
+  const next = finding.fix ? applyEdits(text, finding.fix.edits) : resultsOfSuggestions(finding, {}, text)[0]?.files[file.path];
   assert.ok(next && rounds > 0, `${finding.rule.id} remains in:\n${text}`);
   return fixed(next, rounds - 1);
 }

@@ -15,7 +15,7 @@ import { applyEdits, conflict, contains, lineAt, lineStarts, positionAt, type Ra
 import { marksIn, onFirstLine, withoutCarets } from './carets';
 import { copying } from './derived-data';
 import { isElixir, nameOf } from './rule-cases';
-import { resultsOfSuggestions } from './suggestions';
+import { offerContextOf, outcomeOfFix, outcomeOfSuggestion, refusalText, resultsOfSuggestions } from './suggestions';
 
 /** VS Code's menu of code actions cuts longer titles. */
 const longestTitle = 60;
@@ -31,7 +31,7 @@ export function editsOf(rule: Rule, example: Example, rules: readonly Rule[], ex
   const results = resultsOfSuggestions(first, example, bad).map(({ files }) => files);
   return {
     ...(example.good !== undefined && own.every(({ fix }) => fix) && !overlap(edits) && { good: applyEdits(bad, edits) }),
-    ...(example.suggested && results.every((files) => files !== undefined) && { suggested: results }),
+    ...(example.suggested && { suggested: results }),
   };
 }
 
@@ -289,6 +289,8 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
     if (fixes.length > 0 && !rule.fixable) yield 'there is a fix, but the rule does not say `fixable`.';
 
     for (const fix of fixes) {
+      const outcome = outcomeOfFix(fix, offerContextOf(example, bad));
+      if ('reason' in outcome) yield refusalText(outcome);
       const fixed = applyEdits(bad, fix.edits);
       const after = lintWithAll(fixed);
       if (after.file.broken) yield `after “${fix.title}” the text cannot be parsed:\n${fixed}`;
@@ -313,7 +315,7 @@ function* defectsOfFixes({ rule, example, lint, lintWithAll }: Subject): Iterabl
   }
 }
 
-/** Each suggestion can be offered, clears its finding and brings no other, and those of the first finding give `suggested`. */
+/** Each suggestion passes the gate, clears its finding and brings no other, and those of the first finding give `suggested`. */
 function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: Subject): Iterable<string> {
   if (example.bad === undefined) return;
   const { path } = example;
@@ -321,14 +323,13 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
     const bad = lineBreaks(withoutCarets(example.bad));
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
-      const results = resultsOfSuggestions(finding, example, bad);
+      const outcomes = (finding.suggestions?.() ?? []).map((one) => outcomeOfSuggestion(one, offerContextOf(example, bad)));
+      const results = outcomes.filter((outcome) => 'files' in outcome);
+      yield* outcomes.filter((outcome) => 'reason' in outcome).map(refusalText);
+      if (results.length < outcomes.length) continue;
       if (results.length > 0 && !rule.hasSuggestions && !rule.fixable)
         yield 'there is a suggestion, but the rule does not say `hasSuggestions`.';
       for (const { title, files } of results) {
-        if (!files) {
-          yield `“${title}” cannot be offered: it changes nothing, or leaves a syntax error.`;
-          continue;
-        }
         const { [path]: text = bad, ...others } = files;
         const after = (Object.keys(others).length > 0 ? lintAmong(others) : lintWithAll)(text);
         if (after.own.length >= before.length) yield `“${title}” does not clear its finding:\n${text}`;
@@ -352,7 +353,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
       const expected = example.suggested.map((files) =>
         Object.fromEntries(Object.entries(files).map(([name, text]) => [name, name === path ? lineBreaks(text) : text])),
       );
-      const [got, wanted] = [shown(results.map(({ files }) => files ?? {})), shown(expected)];
+      const [got, wanted] = [shown(results.map(({ files }) => files)), shown(expected)];
       if (got !== wanted) {
         yield `the suggestions do not give “Suggested”. If they are right: npm run cases -- ${rule.id} --update\nGot:\n${got}\nExpected:\n${wanted}`;
         return;

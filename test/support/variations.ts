@@ -60,7 +60,6 @@ export function testVariations(id: string, common: Files, variations: Readonly<R
       const results = resultsOfSuggestions(finding, { path: finding.file.path, project: bug }, finding.file.text);
       assert.ok(results.length > 0, 'there is no suggestion');
       for (const { title, files } of results) {
-        assert.ok(files, title);
         assert.deepEqual(messages({ ...bug, ...files }), [], title);
       }
     });

@@ -18,9 +18,7 @@ function check(name: string, code: string, caller = '') {
   const context = { rpcWrappers: [], project };
   const { findings, failures } = lint(file, { rules: clockRules, context, levelOf: ({ severity }) => severity });
   assert.deepEqual(failures, []);
-  const results = findings.flatMap((finding) =>
-    resultsOfSuggestions(finding, {}, text).map(({ files }) => files?.['lib/example.ex'] ?? ''),
-  );
+  const results = findings.flatMap((finding) => resultsOfSuggestions(finding, {}, text).map(({ files }) => files['lib/example.ex'] ?? ''));
   return { severities: findings.map(({ severity }) => severity), results };
 }
 

@@ -408,7 +408,7 @@ for (const [title, severity, code] of spellings) {
       findings.map((finding) => finding.severity),
       [severity],
     );
-    assert.equal(resultsOfSuggestions(findings[0]!, {}, bug)[0]?.files?.['lib/example.ex'], fixed);
+    assert.equal(resultsOfSuggestions(findings[0]!, {}, bug)[0]?.files['lib/example.ex'], fixed);
     assert.deepEqual(findingsIn(fixed), []);
   });
 }
@@ -472,7 +472,7 @@ for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...tr
       findings.map(({ severity }) => severity),
       [title in sharedLeases ? 'info' : 'warning'],
     );
-    const results = resultsOfSuggestions(findings[0]!, {}, text).map(({ files }) => files?.['lib/example.ex'] ?? '');
+    const results = resultsOfSuggestions(findings[0]!, {}, text).map(({ files }) => files['lib/example.ex'] ?? '');
     assert.equal(results.length, 2);
     for (const result of results) {
       assert.match(result, /max_clock_skew/);

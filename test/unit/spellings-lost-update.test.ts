@@ -259,7 +259,7 @@ for (const [name, { bad, fixed, offers, other }] of Object.entries(spellings)) {
     const before = findingsIn(text, other);
     const finding = before.find(isLostUpdate);
     assert.equal(finding?.severity, 'warning');
-    const suggested = resultsOfSuggestions(finding, {}, text).map(({ files }) => files?.['lib/example.ex'] ?? text);
+    const suggested = resultsOfSuggestions(finding, {}, text).map(({ files }) => files['lib/example.ex'] ?? text);
     const results = finding.fix ? [applyEdits(text, finding.fix.edits)] : suggested;
     assert.ok(results[0]?.includes(offers), results[0]);
     const unrelated = new Set(before.filter((each) => !isLostUpdate(each)).map(({ rule }) => rule));
@@ -282,7 +282,7 @@ test('a lost update through private helpers', () => {
     const [finding, other] = findingsIn(text).filter(isLostUpdate);
     assert.ok(finding && !other, body);
     const [locked] = resultsOfSuggestions(finding, {}, text);
-    assert.deepEqual(findingsIn(locked?.files?.['lib/example.ex'] ?? text), [], body);
+    assert.deepEqual(findingsIn(locked?.files['lib/example.ex'] ?? text), [], body);
   }
 });
 
@@ -294,7 +294,7 @@ test('a lost update through the client functions of an Agent, whatever their nam
   const [finding, other] = findingsIn(text).filter(isLostUpdate);
   assert.ok(finding && !other);
   const [locked] = resultsOfSuggestions(finding, {}, text);
-  assert.deepEqual(findingsIn(locked?.files?.['lib/example.ex'] ?? text), []);
+  assert.deepEqual(findingsIn(locked?.files['lib/example.ex'] ?? text), []);
   assert.deepEqual(findingsIn(withBody('keep(key, [1 | members(amount)])')), []);
 });
 

@@ -340,7 +340,7 @@ for (const [id, cases] of Object.entries(spellings)) {
       assert.ok(finding);
       const results = finding.fix
         ? [applyEdits(text, finding.fix.edits)]
-        : resultsOfSuggestions(finding, {}, text).map(({ files }) => files?.[path] ?? '');
+        : resultsOfSuggestions(finding, {}, text).map(({ files }) => files[path] ?? '');
       assert.ok(results.length > 0 && results.every(Boolean), 'it has an edit');
       for (const fixed of [...results, moduleOf(code, '$2')]) {
         assert.deepEqual(
@@ -404,7 +404,7 @@ test('a quorum of the peers and this node keeps this node', () => {
 function cured(initial: string, clauses: string): { readonly text: string; readonly left: readonly string[] } {
   const before = moduleOf(`use GenServer\ndef init(first), do: {:ok, ${initial}}\n${dedent(clauses)}`, '');
   const [finding] = findingsIn(before);
-  const text = (finding && resultsOfSuggestions(finding, {}, before)[0]?.files?.[path]) ?? assert.fail(before);
+  const text = (finding && resultsOfSuggestions(finding, {}, before)[0]?.files[path]) ?? assert.fail(before);
   return { text, left: findingsIn(text).map(({ rule }) => rule.id) };
 }
 

@@ -4,7 +4,6 @@ import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo, type FileFacts } from '../../core/elixir/facts';
 import type { Call } from '../../core/elixir/ir';
-import { loadLayout } from '../../core/elixir/layout/layout';
 import { codeOf, elixir, replaceCode } from '../../core/lint/edits/code';
 import { addFunction } from '../../core/lint/edits/definitions';
 import { freshName } from '../../core/lint/edits/names';
@@ -13,9 +12,9 @@ import { pageOf } from '../../core/lint/pages/index';
 import { offerOf, tabStop } from '../../core/lint/suggestion';
 import { rules } from '../../core/rules';
 import { applyEdits, dedent, type TextEdit } from '../../core/text/positions';
+import { offerContextOf } from '../support/suggestions';
 
 const extract = await createExtractor();
-const layout = await loadLayout();
 
 type Build = (file: FileFacts, call: Call) => TextEdit | undefined;
 
@@ -23,7 +22,8 @@ type Build = (file: FileFacts, call: Call) => TextEdit | undefined;
 function offered(text: string, build: Build, width = 98) {
   const file = extract('lib/a.ex', text);
   const edit = build(file, callsTo(file, ['Store.get'])[0]!);
-  return edit && offerOf({ title: 'Edit', edits: [edit] }, { layout, width, textOf: () => text, isElixir: () => true });
+  const offer = edit && offerOf({ title: 'Edit', edits: [edit] }, { ...offerContextOf({ path: file.path }, text), width });
+  return offer && 'edits' in offer ? offer : undefined;
 }
 
 const edited = (text: string, build: Build, width?: number) => applyEdits(text, offered(text, build, width)?.edits ?? []);
@@ -84,8 +84,8 @@ test('an edit that leaves a syntax error, or changes nothing, is not offered', (
 
 test('a new function goes to the end of the module, under a name that is free', () => {
   const text = 'defmodule A do\n  def b(key), do: Store.get(key)\n  def quorum?, do: true # Why.\nend\n';
-  const result = edited(text, (file, call) => addFunction(file, call, `defp ${freshName(file, call, 'quorum?')}, do: false`));
-  assert.equal(result, text.replace('Why.\n', 'Why.\n\n  defp quorum2?, do: false\n'));
+  const result = edited(text, (file, call) => addFunction(file, call, `def ${freshName(file, call, 'quorum?')}, do: false`));
+  assert.equal(result, text.replace('Why.\n', 'Why.\n\n  def quorum2?, do: false\n'));
 });
 
 test('statements are inserted and removed within their clause', () => {

@@ -59,7 +59,7 @@ const findingsSlot = (job: LintJob): Slot =>
   slotOf(
     job,
     job.offering ? 'findings with suggestions' : 'findings',
-    [job.settings.identity(), job.offering?.width, ...job.candidates.map(({ id }) => id)].join(),
+    [job.settings.identity(), job.offering?.width, job.usesFixes, ...job.candidates.map(({ id }) => id)].join(),
   );
 
 /** Undefined where a rule has failed: that is reported in each run. */

@@ -32,6 +32,7 @@ export async function explainLine(request: LintRequest, line: number, note: (mes
   let said = 'No rule checks this file: it cannot be read as text.';
   await lintTargets({
     ...request,
+    suggesting: true,
     watch: (target, linted) => {
       said = explain(target, line, linted, request);
       if (!linted.project)
@@ -56,9 +57,10 @@ function explain(
   };
   const found = result.findings
     .filter(isHere)
-    .flatMap(({ rule, severity, message, related = [] }) => [
+    .flatMap(({ rule, severity, message, related = [], refusals = [] }) => [
       `${rule.id} (${severity}): ${message}`,
       ...related.map((one) => `  ${place(one)}: ${one.message}`),
+      ...refusals.map(({ title, reason }) => `  The edit "${title}" is not offered: it ${reason}.`),
     ]);
   const off = result.suppressed
     .filter(isHere)

@@ -55,7 +55,8 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
   const { workspace, disk } = run;
   const suggesting = [options, ...options.outputs].some(({ format }) => ['pretty', 'json', 'jsonl'].includes(format));
-  const request = { ...run, asked, rules, suggesting, fixing: options.fixing, cwd: host.cwd, timings, threads, cache };
+  const showsFixes = [options, ...options.outputs].some(({ format }) => format === 'sarif');
+  const request = { ...run, asked, rules, suggesting, showsFixes, fixing: options.fixing, cwd: host.cwd, timings, threads, cache };
   if (parsed.has('why')) {
     if (paths.length > 0) throw new Failure('`--why` already specifies the file. Remove the other paths.');
     const { file, line } = readLine(parsed.value('why') ?? '');

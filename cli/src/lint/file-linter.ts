@@ -1,9 +1,11 @@
 /** The steps that one file goes through in a run. What they return is plain data and holds no IR, so the cache can stand in for each. */
+import type { Refusal } from '../../../core/lint/gate/change';
 import type { LintResult } from '../../../core/lint/linter';
 import type { Rule } from '../../../core/lint/rule';
 import type { ProjectFacts } from '../../../core/project/project';
 import type { ReadProblem } from '../../../core/text/problem';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
+import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { Linted, Linter } from '../../../core/workspace/linting';
 import { type Offering, offersWith } from '../../../core/workspace/suggestions';
 import type { FileSettings } from '../../../core/workspace/workspace';
@@ -23,6 +25,8 @@ export interface LintJob extends Job {
   readonly previous: ProjectFacts | undefined;
   /** Absent unless the report shows suggestions. */
   readonly offering: Offering | undefined;
+  /** Fixes are shown or applied, so they go through the gate. */
+  readonly usesFixes: boolean;
 }
 
 export interface FileLinter {
@@ -38,14 +42,15 @@ export function createFileLinter(linter: Linter): FileLinter {
     candidates: ({ settings, text, project }) => linter.candidates(settings, text, project),
     problemOf: ({ settings, text }, quickly) => linter.problemOf(settings, text, quickly),
     needsTree: ({ settings, candidates }) => candidates.length > 0 && settings.subject === 'elixir',
-    lint({ settings, text, project, candidates, previous, offering }) {
-      const linted = linter.lint(settings, text, project, candidates, previous);
+    lint({ settings, text, project, candidates, previous, offering, usesFixes }) {
+      const found = linter.lint(settings, text, project, candidates, previous);
+      const linted = usesFixes ? withCheckedFixes(found) : found;
       return { ...linted, result: withOffers(linted, offering) };
     },
   };
 }
 
-/** Each suggestion parses its file again, so only so many findings of a file get theirs. */
+/** Each suggestion lints its file again, so only so many findings of a file get theirs. */
 const mostSuggested = 100;
 
 /** The result with `offers` in place of `suggestions`, which would keep the file's IR in memory. */
@@ -56,7 +61,10 @@ function withOffers(linted: Linted, offering: Offering | undefined): LintResult 
     const { suggestions: _, ...plain } = finding;
     const isOffered = offering && index < mostSuggested;
     const design = designKindOf(finding) && { designSubject: designSubjectOf(finding, linted) };
-    return { ...plain, ...design, offers: isOffered ? offersWith(offering, finding, linted, (failure) => failures.push(failure)) : [] };
+    const refusals = [...(finding.refusals ?? [])];
+    const refuse = (refusal: Refusal, at: number) => refusals.push({ ...refusal, isFirst: at === 0 && !finding.fix && !finding.refusals });
+    const offers = isOffered ? offersWith(offering, finding, linted, (failure) => failures.push(failure), refuse) : [];
+    return { ...plain, ...design, offers, ...(refusals.length > 0 && { refusals }) };
   });
   return { ...result, findings, failures };
 }

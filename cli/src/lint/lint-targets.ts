@@ -75,6 +75,8 @@ export interface LintRequest {
   readonly cache?: Cache | undefined;
   /** The report shows suggestions. */
   readonly suggesting?: boolean;
+  /** The report has fixes, though it shows no suggestions. */
+  readonly showsFixes?: boolean;
   /** Is told what came of each file. */
   readonly watch?: (target: Target, linted: Linted) => void;
   /** Is told how many of the targets are linted: first 0, then as each is done. */
@@ -85,6 +87,7 @@ export interface LintRequest {
 export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const { workspace, disk, targets, rules, fixing = 'none', fixable, past, cwd, timings = noTimings, threads, cache, watch } = request;
   const { projects } = workspace;
+  const usesFixes = fixing !== 'none' || request.suggesting === true || request.showsFixes === true;
   const timedRules = rules.map(timings.timed);
   const linter = createLinter(timedRules, workspace);
   // Whoever watches or times the rules wants to see them run.
@@ -145,7 +148,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
       if (candidates.length === 0) unneeded.push({ target, text });
       if (candidates.length === 0 && !watch) continue;
       const offering = request.suggesting ? await offeringAt(settings, workspace) : undefined;
-      const job = { settings, text, project, candidates, previous, offering };
+      const job = { settings, text, project, candidates, previous, offering, usesFixes };
       jobs.set(target, job);
     }
     const needed = [...jobs].flatMap(([{ file, settings }, job]) =>

@@ -1,12 +1,16 @@
 import type { FileFacts } from '../../elixir/facts';
 import { firstFound } from '../../elixir/facts';
 import { statementsOf } from '../../elixir/ir';
+import { isInProduction } from '../../project/environment';
 import { formationOf } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
 import { appAt } from '../../project/project';
-import type { SuggestedEdit } from '../rule';
+import type { SuggestedEdit, Suggestion } from '../rule';
 import { tabStop } from '../suggestion';
 import { insertAt } from './basic';
+import { elixir } from './code';
+
+const runtimeConfig = 'config/runtime.exs';
 
 /** The OTP application of a file as an atom; a tab stop where it is not known. */
 export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): string {
@@ -49,7 +53,7 @@ function productionEndIn({ script, text }: FileFacts) {
 
 /** Adds a `config` call to what production reads at boot; undefined where the project has no such file. */
 export function addRuntimeSetting({ code }: ProjectFacts, setting: string): SuggestedEdit | undefined {
-  return firstFound(['config/runtime.exs', 'config/releases.exs'], (path) => {
+  return firstFound([runtimeConfig, 'config/releases.exs'], (path) => {
     const [end] = code.gatherIn(path, productionEndIn);
     const text = end?.isInBranch
       ? `  ${setting}`
@@ -59,3 +63,45 @@ export function addRuntimeSetting({ code }: ProjectFacts, setting: string): Sugg
     return end && { ...insertAt(end.at, `\n\n${text}`), path };
   });
 }
+
+/** A setting that production takes from an environment variable. */
+export interface NewSetting {
+  readonly key: string;
+  /** Code for the value, given the code that reads the variable. */
+  parse(text: string): string;
+  /** Code for the value in development and tests. */
+  readonly local: string;
+}
+
+/** Adds the setting to suggestions that read it. Without a `config/runtime.exs`, their caveat asks for it. */
+export function withSetting(
+  file: FileFacts,
+  project: ProjectFacts | undefined,
+  { key, parse, local }: NewSetting,
+  suggestions: readonly Suggestion[],
+): readonly Suggestion[] {
+  const [app, variable, path] = [appAtomOf(file, project), key.toUpperCase(), runtimeConfig];
+  if (project?.config.some((entry) => `:${entry.app}` === app && entry.keys[0] === key && isInProduction(entry))) return suggestions;
+  const end = app.startsWith(':') ? project?.textOf(path)?.trimEnd().length : undefined;
+  const code = elixir`
+    if config_env() == :prod do
+      ${key} = System.fetch_env!("${variable}")
+      config ${app}, ${key}: ${parse(key)}
+    else
+      config ${app}, ${key}: ${local}
+    end`;
+  const added = end === undefined ? [] : [{ ...insertAt(end, `\n\n${code}`), path }];
+  const request = end === undefined ? `Set \`:${key}\` in the configuration.` : `Set \`${variable}\` in production.`;
+  return suggestions.map((one) =>
+    one.edits.some(({ newText }) => newText.includes(`:${key}`))
+      ? { ...one, caveat: `${request} ${one.caveat ?? ''}`.trim(), edits: [...one.edits, ...added] }
+      : one,
+  );
+}
+
+/** The setting that `configuredNodes` reads. */
+export const nodesSetting = (key: string): NewSetting => ({
+  key,
+  parse: (text) => `Enum.map(String.split(${text}, ","), &String.to_atom/1)`,
+  local: '[node()]',
+});

@@ -5,7 +5,7 @@ import { type Expr, keywordValue } from '../../elixir/ir';
 import { modulesThat } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { isMonotonic, readingOf } from './analysis/clocks';
-import { dateSuggestion, toSystemTime } from './edits/reading';
+import { dateSuggestions, toSystemTime } from './edits/reading';
 
 const fromUnix = modulesThat('shifts time').flatMap((of) => [`${of}.from_unix`, `${of}.from_unix!`, `${of}.from_gregorian_seconds`]);
 
@@ -43,6 +43,6 @@ function finding(file: FileFacts, e: Expr, what: string): Finding {
     range: e.range,
     message,
     related: [{ message: 'The monotonic clock is read here.', range: reading.range }],
-    suggestions: () => [dateSuggestion(file, e, reading)],
+    suggestions: () => dateSuggestions(file, e, reading),
   };
 }

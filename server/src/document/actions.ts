@@ -8,7 +8,7 @@ import { forReview, type Label } from '../../../core/text/labels';
 import { elixirCells, isNotebook } from '../../../core/text/livebook';
 import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../../core/text/positions';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
-import { compatible, fixAll, safetyOf } from '../../../core/workspace/fixing';
+import { compatible, fixAll, safetyOf, withCheckedFixes } from '../../../core/workspace/fixing';
 import type { Linted } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import type { DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
@@ -176,7 +176,7 @@ export async function fixAllSafe(linted: Linted, lintText: LintText): Promise<Ac
   const { fixes } = await fixAll(new Map([[file, linted]]), {
     isWanted,
     isBroken: (_, text) => lintText(text).facts().broken,
-    relint: async (changed) => new Map([...changed].map(([each, text]) => [each, lintText(text)])),
+    relint: async (changed) => new Map([...changed].map(([each, text]) => [each, withCheckedFixes(lintText(text))])),
   });
   const fixed = fixes.get(file);
   if (!fixed) return undefined;

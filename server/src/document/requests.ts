@@ -24,6 +24,7 @@ import { isElixir as isElixirFile, kindOf } from '../../../core/project/manifest
 import { lessonAt } from '../../../core/teach/teach';
 import { isNotebook } from '../../../core/text/livebook';
 import { textOf } from '../../../core/workspace/files';
+import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { Linted } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import {
@@ -111,6 +112,10 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
   }
 
+  /** Fixes go through the gate only if the range has one to show. */
+  const checkedAt = (linted: Linted, start: number, end: number): Linted =>
+    linted.result.findings.some((finding) => finding.fix && touches(finding, start, end)) ? withCheckedFixes(linted) : linted;
+
   async function offersFor(findings: readonly LintFinding[], linted: Linted): Promise<ReadonlyMap<LintFinding, readonly Offer[]>> {
     const failed = ({ rule, error }: Failure): void =>
       log(`The suggestions of ${rule.id} failed on ${linted.settings.path}: ${detailOf(error)}`);
@@ -160,9 +165,10 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     async codeActions({ textDocument: { uri }, range, context }) {
       const opened = support.codeActionLiterals ? await openLinted(uri) : undefined;
       if (!opened) return [];
-      const { version, lintText, linted, lines } = opened;
+      const { version, lintText, lines } = opened;
       const start = convert.toOffset(lines, range.start);
       const end = convert.toOffset(lines, range.end);
+      const linted = isWanted(context, convert.fixAllKind) ? withCheckedFixes(opened.linted) : checkedAt(opened.linted, start, end);
       const asked = context.diagnostics.filter((diagnostic) => diagnostic.source === convert.source);
       const shown = folded(linted.result.findings);
       const shownAs = (finding: LintFinding): LintFinding => shown.find((first) => hasSameCause(first, finding)) ?? finding;
@@ -192,8 +198,9 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     async hover({ textDocument: { uri }, position }) {
       const opened = await openLinted(uri);
       if (!opened) return null;
-      const { linted, lines } = opened;
+      const { lines } = opened;
       const offset = convert.toOffset(lines, position);
+      const linted = checkedAt(opened.linted, offset, offset);
       const findings = linted.result.findings.filter((finding) => touches(finding, offset, offset));
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
       const offers = await offersFor(findings, linted);

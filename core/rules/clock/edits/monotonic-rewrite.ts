@@ -1,8 +1,10 @@
 /** Rewrites readings, date arithmetic and comparisons of the wall clock as integer arithmetic on monotonic time. */
 
-import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { originsOf } from '../../../analysis/values/origins';
+import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { isUnderscored } from '../../../elixir/ir';
+import { hasPart, isUnderscored } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -27,6 +29,13 @@ export function integerUnitOf(file: FileFacts, reading: Call): string | undefine
   if (!unit) return call.name === 'to_unix' ? ':second' : '';
   // Erlang takes `:milli_seconds` and the like, of which Elixir warns.
   return textOf(file, unit.range).replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
+}
+
+/** The code for a unit at another place. A variable of another function is replaced by its value; undefined where that is not one constant. */
+export function unitCodeAt(file: FileFacts, unit: Expr, place: Expr): string | undefined {
+  if (!hasPart(unit, 'variable') || functionClauseOf(file, unit) === functionClauseOf(file, place)) return textOf(file, unit.range);
+  const values = new Set(originsOf(file, unit).map((origin) => (origin.kind === 'constant' ? constantOf(file, origin.at) : undefined)));
+  return values.size === 1 ? [...values][0] : undefined;
 }
 
 /** The unit in which `DateTime.add/3`, `DateTime.diff/3` or `:timer.now_diff/2` counts. */

@@ -23,7 +23,7 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { type Call, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -162,7 +162,9 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   const rewrite = new MonotonicRewrite(file, [check], shifts);
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
   const isOnlyForThis = helper?.kind === 'defp' && localCallsOf(file, helper).length === 1;
-  const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, now)) || now];
+  const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, definitionOf(file, now))) || now];
+  // A unit in a variable means nothing in another function.
+  if (hasPart(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading))) return undefined;
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
   const edits: TextEdit[] = [];

@@ -7,11 +7,12 @@ import { wordsOf } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import { bothOrders, type Call, type Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
+import { suggest } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 import { connectedTo, operationsIn, readingsOf } from '../analysis/time-checks';
 import { isDuration, traceOf, wallReadingIn } from '../analysis/time-flow';
-import { parenthesised } from './monotonic-rewrite';
+import { parenthesised, unitCodeAt } from './monotonic-rewrite';
 
 export const toSystemTime = (file: FileFacts, { callee }: Call): TextEdit =>
   replace(callee, textOf(file, callee).replace('monotonic_time', 'system_time'));
@@ -68,16 +69,18 @@ export function systemTimeSuggestions(file: FileFacts, value: Expr): readonly Su
 }
 
 /** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
-export function dateSuggestion(file: FileFacts, e: Expr, reading: Call): Suggestion {
+export function dateSuggestions(file: FileFacts, e: Expr, reading: Call): readonly Suggestion[] {
   if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
-    return { title: 'Use the system time', edits: [toSystemTime(file, reading)] };
+    return suggest('Use the system time', toSystemTime(file, reading));
   }
   const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
   const unit = conversion?.kind === 'call' ? conversion.args[2] : reading.args[0];
-  const sum = `${textOf(file, e.range)} + System.time_offset(${unit ? textOf(file, unit.range) : ''})`;
+  const unitCode = unit ? unitCodeAt(file, unit, e) : '';
+  if (unitCode === undefined) return [];
+  const sum = `${textOf(file, e.range)} + System.time_offset(${unitCode})`;
   const isPiped = e.kind === 'call' && e.piped;
   const code = isPiped
     ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
     : parenthesised(file, e, sum);
-  return { title: 'Convert it to system time', edits: [replace(e.range, code)] };
+  return suggest('Convert it to system time', replace(e.range, code));
 }

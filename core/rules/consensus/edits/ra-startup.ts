@@ -8,7 +8,7 @@ import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { editIn } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
-import { addRuntimeSetting, configuredNodes } from '../../../lint/edits/settings';
+import { addRuntimeSetting, configuredNodes, nodesSetting, withSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -51,13 +51,14 @@ export function configuredMembersSuggestions(file: FileFacts, project: ProjectFa
   const visible = replaceableNodeList(file, members);
   const configured = configuredNodes(file, project, 'ra_nodes');
   const edit = visible && configured ? replace(visible.range, configured) : undefined;
-  return suggest({ title: 'Take the members from the configuration', caveat: 'Set the same nodes on every member.' }, edit);
+  const label = { title: 'Take the members from the configuration', caveat: 'Set the same nodes on every member.' };
+  return withSetting(file, project, nodesSetting('ra_nodes'), suggest(label, edit));
 }
 
 export function dataDirSuggestions(project: ProjectFacts): readonly Suggestion[] {
   const title = 'Set data_dir in production';
   const read = addRuntimeSetting(project, `config :ra, data_dir: String.to_charlist(System.fetch_env!("${tabStop('RA_DATA_DIR')}"))`);
-  if (read) return suggest({ title, caveat: 'Point the variable at a volume, and move an existing log there.' }, read);
+  if (read) return suggest({ title, caveat: 'Point `RA_DATA_DIR` at a volume, and move an existing log there.' }, read);
   const literal = `\n\nconfig :ra, data_dir: ~c"${tabStop('/var/lib/ra')}"`;
   return suggest(
     { title, caveat: 'Name a path on a volume, and move an existing log there.' },

@@ -7,7 +7,7 @@ import type { Call, Expr } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/edits/basic';
 import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodes } from '../../../lint/edits/settings';
+import { configuredNodes, nodesSetting, withSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -16,16 +16,19 @@ import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
 import { type MnesiaTable, optionOf } from '../analysis/mnesia';
 
+const setting = nodesSetting('mnesia_nodes');
+
 function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
   const visible = replaceableNodeList(file, nodes);
-  const configured = configuredNodes(file, project, 'mnesia_nodes');
+  const configured = configuredNodes(file, project, setting.key);
   return visible && configured ? replace(visible.range, configured) : undefined;
 }
 
 const sameList = 'Set the same list on every node.';
 
 export function configuredNodesSuggestions(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): readonly Suggestion[] {
-  return suggest({ title: 'Take the nodes from the configuration', caveat: sameList }, useConfiguredNodes(file, project, nodes));
+  const label = { title: 'Take the nodes from the configuration', caveat: sameList };
+  return withSetting(file, project, setting, suggest(label, useConfiguredNodes(file, project, nodes)));
 }
 
 /** For all of the tables at once, because only the first of a project is reported. */
@@ -58,7 +61,8 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   // A node that boots alone is a majority of the nodes that it sees.
   if (configured.length === 0)
     return copies.some((nodes) => replaceableNodeList(file, nodes)) ? [] : [{ title: 'Pass majority: true', caveat, edits: majority }];
-  return [{ title: 'Require a majority of the configured nodes', caveat: `${sameList} ${caveat}`, edits: [...configured, ...majority] }];
+  const label = { title: 'Require a majority of the configured nodes', caveat: `${sameList} ${caveat}` };
+  return withSetting(file, project, setting, suggest(label, ...configured, ...majority));
 }
 
 /** For the replica that the `add_table_copy/3` at `callee` adds: that function takes no options. */

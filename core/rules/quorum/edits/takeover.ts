@@ -135,7 +135,7 @@ function gateSuggestions(
     titleWith(
       breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over, without a tie-break',
       size.request,
-      'The leader still has to step down when it loses the majority.',
+      'The leader still has to step down when it loses the majority (`leader-never-steps-down`).',
       ...requestsFor(file, clause, breaksTie),
     ),
     ...takeovers.flatMap((each) => gateOf(file, each.site, call)),

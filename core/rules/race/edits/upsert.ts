@@ -134,7 +134,8 @@ export function reloadSuggestions(file: FileFacts, insert: Call, key: string): r
   const isSubject = parent?.kind === 'case' && isWholeOf(statement, parent);
   if (insert.name !== 'insert' || (!bound && !isSubject)) return [];
   const [inserted, row] = [bound ?? freshName(file, insert, 'inserted'), freshName(file, insert, 'row')];
-  const call = codeOf(file, insert.range);
+  // After `case` the formatter indents the call from where it begins.
+  const call = codeOf(file, insert.range).replaceAll(isSubject ? `\n${' '.repeat('case '.length)}` : '\n', '\n');
   const code = elixir`
     ${assigned(inserted, call)}
 

@@ -1,0 +1,52 @@
+/** Completes the edits of any rule that replace the last use of a name. It reads the text, as a rule may have seen a constant in the name's place. */
+
+import { bindingAt, usesOf } from '../../analysis/values/bindings';
+import { type FileFacts, type ModuleDef, textOf } from '../../elixir/facts';
+import { applyEdits, contains, overlaps, type Range, type TextEdit } from '../../text/positions';
+import type { SuggestedEdit } from '../rule';
+import { replace } from './basic';
+
+const countOf = (name: string, text: string): number => text.split(new RegExp(`(?<![\\w.])${name}(?![\\w?!])`)).length - 1;
+
+/** The edits, and the removal of each attribute and alias that they leave unused. Undefined if they would ignore an optional argument. */
+export function withoutOrphans(file: FileFacts, edits: readonly SuggestedEdit[]): readonly SuggestedEdit[] | undefined {
+  const own = edits.filter(({ path = file.path }) => path === file.path);
+  if (ignoresArgument(file, own)) return undefined;
+  const removals: TextEdit[] = [];
+  // The value of an attribute may name others.
+  for (let at = 0; at < own.length + removals.length; at++) {
+    const { range } = [...own, ...removals][at] as TextEdit;
+    const module = file.modules.filter((each) => contains(each.range, range)).at(-1);
+    if (!module) continue;
+    for (const name of new Set(textOf(file, range).match(/(?<![\w.])[@A-Z]\w*/g))) {
+      const [all, definition] = [[...own, ...removals], definitionOf(file, module, name)];
+      if (!definition || all.some((edit) => overlaps(edit.range, definition))) continue;
+      const removal = replace(definition, '');
+      if (countOf(name, applyEdits(file.text, [...all, removal])) === 0) removals.push(removal);
+    }
+  }
+  return [...edits, ...removals];
+}
+
+/** The lines that define `@name` or the alias `Name`, with the blank line below them if they stand alone. */
+function definitionOf({ text }: FileFacts, module: ModuleDef, name: string): Range | undefined {
+  const write = module.body.find((e) => e.kind === 'attribute-write' && `@${e.name}` === name);
+  const alias = new RegExp(`^ *alias [\\w.]+(?:\\.|, as: )${name}(?=\\r?\\n)`, 'm').exec(text);
+  const range = write?.range ?? (alias && { start: alias.index, end: alias.index + alias[0].length });
+  if (!range) return undefined;
+  const above = text.slice(0, text.lastIndexOf('\n', range.start) + 1).replace(/(?:^ *#.*\r?\n)+(?![\s\S])/m, '');
+  const below = (/(?:^|\n\r?\n| do\r?\n)$/.test(above) ? /^.*(?:\r?\n)+/ : /^.*\r?\n/).exec(text.slice(range.end));
+  return { start: above.length, end: range.end + (below?.[0].length ?? 0) };
+}
+
+/** The default may be the defect, but other callers choose their own value. */
+function ignoresArgument(file: FileFacts, edits: readonly TextEdit[]): boolean {
+  const isReplaced = ({ range }: { readonly range: Range }): boolean => edits.some((edit) => contains(edit.range, range));
+  return [...file.owners.values()].some(({ clause, defaults }) =>
+    [...defaults.keys()].some((index) => {
+      const binding = bindingAt(file, clause.patterns[index]);
+      const uses = binding && !isReplaced(binding.at) ? usesOf(file, binding) : [];
+      return uses.length > 0 && uses.every((use) => isReplaced(use) && edits.every(({ newText }) => countOf(use.name, newText) === 0));
+    }),
+  );
+}

@@ -1,0 +1,72 @@
+/** Whether what leaves a public function or stands in a struct keeps its type. Types are known of literals and of times. */
+
+import { definitionOf, resultsOf, resultsOfFunction } from '../../analysis/values/data-flow';
+import { type Origin, originsOf } from '../../analysis/values/origins';
+import { addToGroup, type FileFacts, findModule, functionsIn, isProcess, moduleOf, textOf } from '../../elixir/facts';
+import { type Expr, type MapExpr, tagOf, tupleItems } from '../../elixir/ir';
+import type { Change, Fault } from './change';
+
+const unknown = 'unknown';
+const literals: Partial<Record<Expr['kind'], string>> = {
+  atom: 'an atom',
+  integer: 'a number',
+  float: 'a number',
+  string: 'a string',
+  list: 'a list',
+  tuple: 'a tuple',
+  map: 'a map',
+};
+
+/** A type has changed if one is gone and another has come. One more beside the old ones, such as `{:error, reason}`, is what remedies add. */
+export function changedTypes({ before, after }: Change): readonly Fault[] {
+  const [old, now] = [typesIn(before), typesIn(after)];
+  return [...now].flatMap(([place, types]) => {
+    const earlier = old.get(place) ?? [];
+    // A literal may have moved into a value of unknown type. A clock that was not read before is a change in any case.
+    const isCertain = ![...earlier, ...types].includes(unknown);
+    const only = (these: readonly string[], others: readonly string[]) =>
+      these.find((type) => type !== unknown && !others.includes(type) && (isCertain || !Object.values(literals).includes(type)));
+    const [gone, come] = [only(earlier, types), only(types, earlier)];
+    return gone && come ? { reason: `changes ${place} from ${gone} to ${come}` } : [];
+  });
+}
+
+/** The types that each result and field may have, and each part of one. */
+function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
+  const types = new Map<string, string[]>();
+  function note(place: string, value: Expr, isField = false, depth = 0): void {
+    for (const e of resultsOf(definitionOf(file, value)).map((result) => definitionOf(file, result))) {
+      const literal = literals[e.kind];
+      for (const type of literal ? [literal] : originsOf(file, e).map((origin) => timeTypeOf(origin, e, isField)))
+        addToGroup(types, place, type);
+      if (depth === 3) continue;
+      for (const [at, item] of tupleItems(e).entries()) note(`element ${at + 1} of ${place}`, item, isField, depth + 1);
+      for (const [key, field] of e.kind === 'map' ? fieldsOf(e) : []) note(`\`${key}\` of ${place}`, field, isField, depth + 1);
+    }
+  }
+  for (const def of functionsIn(file).filter(({ kind }) => kind === 'def')) {
+    // The state that a callback returns stays in its process; its reply leaves.
+    const results = resultsOfFunction(def).flatMap((e) => (!def.callback ? e : tagOf(e) === 'reply' ? tupleItems(e).slice(1, 2) : []));
+    for (const result of results) note(`the result of \`${def.name}/${def.arity}\``, result);
+  }
+  for (const e of file.exprs) {
+    if (e.kind !== 'map') continue;
+    const own = e.base && moduleOf(file, e);
+    const struct = e.struct?.kind === 'alias' ? e.struct.name : own && fieldsOf(e).every(([key]) => own.struct?.has(key)) && own.name;
+    const module = findModule(file, struct || undefined);
+    const isPrivate = module && (isProcess(module) || textOf(file, module.range).includes('@opaque '));
+    if (struct && !isPrivate) for (const [key, field] of fieldsOf(e)) note(`\`${key}\` of \`%${struct}{}\``, field, true);
+  }
+  return types;
+}
+
+const fieldsOf = ({ pairs }: MapExpr): readonly (readonly [string, Expr])[] =>
+  pairs.flatMap(({ key, value }) => (key.kind === 'atom' ? [[key.value, value] as const] : []));
+
+/** In a struct the clock is part of the type, as other modules and nodes compare the field with theirs. */
+function timeTypeOf(origin: Origin, e: Expr, isField: boolean): string {
+  if (origin.kind !== 'clock') return unknown;
+  const last = e.kind === 'call' && /^(?:to|from)_unix/.test(e.name) ? e : origin.at;
+  if (last.module?.endsWith('DateTime') && last.name !== 'to_unix') return `a \`${last.module}\``;
+  return isField ? `a ${origin.clock === 'wall' ? 'wall-clock' : 'monotonic'} integer` : 'an integer time';
+}

@@ -1,0 +1,90 @@
+/** The check of every edit before it is offered or applied. It compares the files before and after, so faults that were there refuse nothing. */
+
+import type { SourceFile, Sources } from '../../analysis/sources/source-file';
+import { groupBy, onceFor } from '../../elixir/facts';
+import { OutOfSteps, withBudget } from '../../elixir/step-budget';
+import { asDeclared } from '../../project/evidence';
+import type { ProjectFacts } from '../../project/project';
+import type { Label } from '../../text/labels';
+import { type LintFinding, type LintOptions, lint, lintManifest, lintProject, type Manifest, ruleBudget } from '../linter';
+import { createManifestPrefilter, createPrefilter, speakingIn } from '../prefilter';
+import type { Rule } from '../rule';
+import type { Change, Fault, Refusal } from './change';
+import { changedTypes } from './changed-types';
+import { deadCode } from './dead-code';
+import { undefinedNames } from './undefined-names';
+
+export interface GateContext {
+  /** How the file of the finding is linted, with the project before the edit. The other files of an edit are linted in the same way. */
+  readonly options: LintOptions;
+  /** By path: the findings before the edit, where they are known already. */
+  readonly known?: ReadonlyMap<string, readonly LintFinding[]>;
+  /** Parses the files where there is no project. */
+  readonly sources: Pick<Sources, 'of'>;
+}
+
+export interface EditedFile {
+  readonly path: string;
+  readonly isElixir: boolean;
+  readonly before: string;
+  readonly after: string;
+}
+
+/** Why the edit is refused; undefined if it passes. */
+export function refusalOf({ title, caveat = '' }: Label, files: readonly EditedFile[], context: GateContext): Refusal | undefined {
+  const stated = caveat.match(/`[^`]+`/g)?.flatMap((code) => code.match(/[@\w][\w?!-]*/g) ?? []) ?? [];
+  for (const { reason, name } of faultsOf(files, context)) if (name === undefined || !stated.includes(name)) return { title, reason };
+  return undefined;
+}
+
+/** The cheapest checks come first: the first fault ends the search. */
+function* faultsOf(files: readonly EditedFile[], { options, sources, known }: GateContext): Iterable<Fault> {
+  const real = options.context.project;
+  const supposed = real?.supposing(new Map(files.map(({ path, after }) => [path, after])));
+  const project = supposed && asDeclared(supposed, options.cluster);
+  for (const { path, isElixir, before, after } of files) {
+    const versionOf = (text: string, project: ProjectFacts | undefined) => {
+      const source = isElixir ? (project?.sources ?? sources).of(path, text) : undefined;
+      const within = { ...options, context: { ...options.context, ...(project && { project }) } };
+      return { source, findings: () => (source ? findingsInCode(source, within) : findingsInManifest({ path, text }, within)) };
+    };
+    const [old, now] = [versionOf(before, real), versionOf(after, project)];
+    if (old.source && now.source) yield* faultsOfCode({ before: old.source.facts(), after: now.source.facts(), project });
+    yield* newFindings(now.findings(), () => known?.get(path) ?? old.findings());
+  }
+}
+
+const prefiltersOf = onceFor((rules: readonly Rule[]) => ({ code: createPrefilter(rules), manifest: createManifestPrefilter(rules) }));
+
+function findingsInCode(source: SourceFile, options: LintOptions): readonly LintFinding[] {
+  const candidates = speakingIn(options.context.project, source, prefiltersOf(options.rules).code(source.text));
+  return lint(source.facts(), { ...options, candidates }).findings;
+}
+
+function findingsInManifest(manifest: Manifest, options: LintOptions): readonly LintFinding[] {
+  const { project } = options.context;
+  return lintManifest(manifest, project && lintProject(project, prefiltersOf(options.rules).manifest(manifest.text)), options).findings;
+}
+
+function faultsOfCode(change: Change): readonly Fault[] {
+  // What half a file binds and uses is not known.
+  if (change.before.broken) return [];
+  if (change.after.broken) return [{ reason: 'leaves a syntax error' }];
+  const faults: Fault[] = [];
+  try {
+    for (const check of [undefinedNames, deadCode, changedTypes]) withBudget(ruleBudget, () => void faults.push(...check(change)));
+  } catch (error) {
+    if (!(error instanceof OutOfSteps)) throw error;
+    faults.push({ reason: 'is in a file that is too complex to check it' });
+  }
+  return faults;
+}
+
+/** A finding that only weighs more is not new: an edit can be the first sign of a cluster. */
+function newFindings(after: readonly LintFinding[], before: () => readonly LintFinding[]): readonly Fault[] {
+  const grave = after.filter(({ severity }) => severity === 'error' || severity === 'warning');
+  const known = groupBy(grave.length > 0 ? before() : [], ({ rule }) => rule.id);
+  return [...groupBy(grave, ({ rule }) => rule.id)].flatMap(([name, { length }]) =>
+    length > (known.get(name)?.length ?? 0) ? { reason: `brings a finding of \`${name}\``, name } : [],
+  );
+}
