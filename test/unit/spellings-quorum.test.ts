@@ -417,7 +417,7 @@ for (const [what, initial, clauses, opposite] of [
   ['a bare role', ':follower', onLoss('_role', '{:noreply, :leader}'), '{:noreply, :follower}'],
   ['a bare name', 'first', onLoss('_leader', '{:noreply, node()}'), '{:noreply, leader}'],
   ['a bare flag', 'false', onLoss('_leader?', '{:noreply, true}'), '{:noreply, false}'],
-  ['a tuple', '{:backup, 0}', onLoss('{_, term}', '{:noreply, {:primary, term + 1}}'), 'put_elem(state, 0, :backup)'],
+  ['a tuple', '{:backup, 0}', onLoss('{_, jobs}', '{:noreply, {:primary, jobs}}'), 'put_elem(state, 0, :backup)'],
   ['a table', 'first', onLoss('s', ':ets.insert(:roles, {:leader, node()})\n{:noreply, s}'), ':ets.insert(:roles, {:leader, leader})'],
   [
     'a clause of a helper',
@@ -437,7 +437,7 @@ for (const [what, initial, clauses, opposite] of [
     'a name that it picks by order',
     'first',
     'def handle_info({:nodedown, _}, _leader), do: {:noreply, Enum.min([node() | Node.list()])}',
-    'if(quorum?(), do: Enum.min(',
+    '{:noreply, leader}',
   ],
   [
     'all that a helper sets',
@@ -464,8 +464,43 @@ test('a takeover that starts work leaves a finding for the step-down', () => {
   assert.deepEqual(left, ['leader-never-steps-down']);
 });
 
-test('a former leader stops the timer that its takeover started', () => {
-  const beat = 'def handle_info(:beat, s) do\nProcess.send_after(self(), :beat, 100)\n{:noreply, s}\nend';
-  const { text } = cured('%{role: :follower}', `${onLoss('s', 'send(self(), :beat)\n{:noreply, %{s | role: :leader}}')}\n${beat}`);
+const beat = 'def handle_info(:beat, s) do\nProcess.send_after(self(), :beat, 100)\n{:noreply, s}\nend';
+const startsBeating = 'Logger.warning("taking over")\nsend(self(), :beat)\n{:noreply, %{s | role: :leader}}';
+
+test('a former leader stops the timer that its takeover started, and waits for a leader again', () => {
+  const { text, left } = cured(
+    '%{role: :follower, timer: Process.send_after(self(), :leader_timeout, 900)}',
+    `def handle_info(:leader_timeout, s) do\n${startsBeating}\nend\n${beat}`,
+  );
   assert.match(text, /def handle_info\(:beat, state\) when state\.role != :leader, do: \{:noreply, state\}/);
+  assert.match(text, /state\.role == :leader ->\s+send\(self\(\), :leader_timeout\)\s+\{:noreply, %\{state \| role: :follower\}\}/);
+  assert.equal(text.match(/taking over/g)?.length, 1);
+  assert.deepEqual(left, []);
 });
+
+const takesOver = onLoss('s', '{:noreply, %{s | role: :leader}}');
+
+for (const [what, clauses] of [
+  ['a takeover that happens once and starts a timer', `${onLoss('s', startsBeating)}\n${beat}`],
+  ['a takeover that starts a new term', onLoss('s', '{:noreply, %{s | role: :leader, term: s.term + 1}}')],
+  ['nodes that are ranked by their load', `${takesOver}\ndef ranking, do: Enum.sort_by(Node.list(), &Load.of/1)`],
+  ['a module that also takes a lock', `${takesOver}\ndef work(fun), do: :global.trans({:work, self()}, fun)`],
+  ['one server for each shard', `${takesOver}\ndef start_link(shard), do: GenServer.start_link(__MODULE__, nil, name: via(shard))`],
+] as const) {
+  test(`${what} gets only the quorum guard`, () => {
+    const { text, left } = cured('%{role: :follower, term: 0}', clauses);
+    assert.match(text, /if quorum\?\(\) do/);
+    assert.deepEqual(left, ['leader-never-steps-down']);
+  });
+}
+
+for (const peers of [
+  'Enum.filter(Node.list(), &String.starts_with?("#{&1}", "stock"))',
+  'for(n <- Node.list(), :erpc.call(n, Shop, :role, []) == :worker, do: n)',
+  'Node.list() |> Enum.reject(&(&1 in @web))',
+  ':pg.get_members(:stock)',
+]) {
+  test(`no majority of all nodes is suggested for ${peers}`, () => {
+    assert.deepEqual(titlesFor(moduleOf(`use GenServer\n${takesOver}\ndef peers, do: ${peers}`, '')), []);
+  });
+}

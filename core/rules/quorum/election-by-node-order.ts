@@ -60,7 +60,8 @@ export default {
         message,
         ...((!decidesWhoLeads(file, e) || picksWhoWelcomes(file, e)) && { severity: 'info' }),
         ...related(pick, range),
-        suggestions: () => firstNodeSuggestions(file, e, pick, project),
+        // A cluster that is still forming has no majority to welcome its next node.
+        suggestions: () => (picksWhoWelcomes(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
       };
     }
     for (const { value } of [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)]) {

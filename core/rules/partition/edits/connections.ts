@@ -19,7 +19,7 @@ export function checkedConnectSuggestions(file: FileFacts, at: Call | Capture): 
   const fn = at.kind === 'capture' ? at : isVariable(node, '&1') ? parentOf(file, parentOf(file, at) ?? at) : undefined;
   if (fn ? fn.kind !== 'capture' && fn.kind !== 'fn' : statementOf(file, at) !== at || textOf(file, at.range).includes('&')) return [];
   const isPlain = node !== undefined && /^(?:variable|attribute|field|atom)$/.test(node.kind);
-  const name = isPlain && !fn ? textOf(file, node.range) : freshName(file, at, 'node');
+  const name = isPlain && !fn ? textOf(file, node.range) : freshName(file, at, freshName(file, at, 'node') === 'node' ? 'node' : 'peer');
   const call = `${at.module}.${at.name}(${name})`;
   const binding = node && !isPlain ? `${name} = ${codeOf(file, node.range)}\n\n` : '';
   const logged = elixir`
@@ -46,7 +46,7 @@ export function checkedConnectSuggestions(file: FileFacts, at: Call | Capture): 
 export function cookieForOneNode(file: FileFacts, call: Call, target: Expr | undefined): readonly Suggestion[] {
   const known = target && codeAt(file, target, call);
   const node = known ?? tabStop('String.to_atom(System.fetch_env!("REMOTE_NODE"))');
-  const title = 'Set the cookie for that node only';
+  const title = { title: 'Set the cookie for that node only', caveat: known ? undefined : 'Name the node, or set `REMOTE_NODE`.' };
   const [first, second] = call.args;
   if (first && second) return suggest(title, replaceCode(file, first.range, node));
   if (!call.piped) return suggest(title, spliceArguments(file, call, 0, 0, [node]));

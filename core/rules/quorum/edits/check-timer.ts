@@ -10,15 +10,17 @@ import {
   type FileFacts,
   type FunctionClause,
   findFunction,
+  functionClauseOf,
   type ModuleDef,
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
+import { type Call, descendants, type Expr, isAtom, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { codeOf, elixir, insertAfter, replaceCode } from '../../../lint/edits/code';
 import { addCallbackClause } from '../../../lint/edits/definitions';
 import { contains, type TextEdit } from '../../../text/positions';
 import { isKey } from '../analysis/step-downs';
+import { bodyAround } from '../analysis/takeovers';
 import type { Slot } from './role';
 
 export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
@@ -42,7 +44,7 @@ export function checkEdits(
   const rest = others.filter((edit) => !firsts.some((range) => contains(range, edit.range)));
   const clause = elixir`
     # Steps down without a majority, and elects again after a boot or a partition.
-    def handle_info(${message}, ${/\bstate\b/.test(check) ? 'state' : '_state'}) do
+    def handle_info(${message}, state) do
       ${check}
     end`;
   return [...starts, ...rest, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];
@@ -67,6 +69,30 @@ export function atomsSentIn(file: FileFacts, module: ModuleDef): readonly { read
   });
 }
 
+const branches = ({ kind }: Expr): boolean => /^(?:if|case|cond)$/.test(kind);
+
+/** The message of the `handle_info/2` around `e`, if a timer of the module sends it. */
+export function timerMessageOf(file: FileFacts, e: Expr): string | undefined {
+  const { def, clause } = functionClauseOf(file, e) ?? {};
+  const sends = def?.name === 'handle_info' ? atomsSentIn(file, def.module) : [];
+  return sends.find(({ call, message }) => call.name !== 'send' && isAtom(clause?.patterns[0], message))?.message;
+}
+
+/** Whether the `handle_info/2` around `e` runs at an interval, or starts its timer again: in each branch, or in that of `site`. */
+export function isPeriodic(file: FileFacts, e: Expr, site?: Expr): boolean {
+  const [own, message] = [functionClauseOf(file, e), timerMessageOf(file, e)];
+  if (!own || message === undefined) return false;
+  const bodies = [own.clause.body, ...(site ? [bodyAround(file, site).body] : [])];
+  const always = exprsRunBy(
+    file,
+    bodies.flatMap(statementsOf).filter((statement) => !branches(statement)),
+    branches,
+  );
+  return atomsSentIn(file, own.def.module).some(
+    (send) => send.message === message && (send.call.name === 'send_interval' || always.includes(send.call)),
+  );
+}
+
 /** Clauses for timers that still run when the role changes: they must neither crash the server nor keep a former leader at work. */
 export function leftoverTimerEdits(
   file: FileFacts,
@@ -78,9 +104,7 @@ export function leftoverTimerEdits(
   const { place, value } = slot.write;
   const sends = atomsSentIn(file, module);
   const init = bodiesOf(findFunction(module, 'init', 1));
-  const atBoot = exprsRunBy(file, init, ({ kind }) => /^(?:if|case|cond)$/.test(kind)).filter(
-    (e) => !init.some((body) => body.kind === 'if' && contains(body.range, e.range)),
-  );
+  const atBoot = exprsRunBy(file, init, branches).filter((e) => !init.some((body) => body.kind === 'if' && contains(body.range, e.range)));
   const ignored = `do: {:noreply, state${timeout ? `, ${codeOf(file, timeout.range)}` : ''}}`;
   const isSelective = ({ clause: { guard, patterns } }: FunctionClause): boolean =>
     guard !== undefined || patterns.slice(1).some((pattern) => [...descendants(pattern)].some((e) => e.kind === 'atom' && !isKey(file, e)));

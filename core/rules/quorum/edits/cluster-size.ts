@@ -4,16 +4,21 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
 import { ingredientsOf } from '../../../analysis/values/data-flow';
 import { settings } from '../../../analysis/values/known-functions';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, findFunction, fullNameOf, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, exprsIn, type FileFacts, findFunction, firstFound, fullNameOf, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { codeOf, elixir } from '../../../lint/edits/code';
+import { insertAt } from '../../../lint/edits/basic';
+import { codeOf, elixir, suggest } from '../../../lint/edits/code';
+import { editIn } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
-import { appAtomOf, mayFixClusterSize } from '../../../lint/edits/settings';
+import { addRuntimeSetting, appAtomOf, mayFixClusterSize } from '../../../lint/edits/settings';
+import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import type { Label } from '../../../text/labels';
+import { overlaps, type TextEdit } from '../../../text/positions';
+import { electsAmongSome } from '../analysis/electorate';
 
 export interface ClusterSize {
   readonly code: string;
@@ -21,6 +26,10 @@ export interface ClusterSize {
   readonly isLocal: boolean;
   /** What the user has to do: add the setting, or confirm a guess. */
   readonly request?: string;
+  /** Development and test lack the setting, and get the fallback. */
+  readonly hasFallback?: boolean;
+  /** What adds the setting. */
+  readonly setting?: SuggestedEdit;
 }
 
 /** A title, with the sentences that apply as its caveat. */
@@ -29,35 +38,72 @@ export function titleWith(title: string, ...requests: readonly (string | false |
   return caveat ? { title, caveat } : { title };
 }
 
+/** A suggestion that reads the size, with the setting that this needs. None where two of the edits overlap. */
+export function suggestWith(
+  size: ClusterSize | undefined,
+  { title, caveat }: Label,
+  ...edits: readonly (TextEdit | undefined)[]
+): readonly Suggestion[] {
+  const collide = edits.some((edit, at) => edits.slice(at + 1).some((other) => edit && other && overlaps(edit.range, other.range)));
+  return collide ? [] : suggest(titleWith(title, size?.request, caveat), ...edits, ...(size?.setting ? [size.setting] : []));
+}
+
 /** A value that may be the size of the cluster, or the list of its nodes. */
 interface Candidate {
   readonly name: string;
   readonly code: string;
+  readonly hasFallback?: boolean;
 }
 
 /** Any name but `cluster_size` may mean something else: `:members` of a team, `replica_count` of one key. */
-function sizeFrom({ name, code }: Candidate, isLocal: boolean): ClusterSize {
+function sizeFrom({ name, code, hasFallback = false }: Candidate, isLocal: boolean): ClusterSize {
   return name === 'cluster_size'
-    ? { code, isLocal }
-    : { code: tabStop(code), isLocal, request: `Check that \`${name}\` covers all nodes.` };
+    ? { code, isLocal, hasFallback }
+    : { code: tabStop(code), isLocal, hasFallback, request: `Check that \`${name}\` covers all nodes.` };
 }
 
 const sizeName = /^(?:cluster_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
 const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
 
-/** The size that the function, the module or the project already has; otherwise a new setting, where one can be asked for. Never a guessed number. */
-export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
+/**
+ * The size that the function, the module or the project already has; otherwise a new setting for production, where one can be asked for. Never a
+ * guessed number. `fallback` is the size where the setting is absent.
+ */
+export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined, fallback = '1'): ClusterSize | undefined {
   const local = sizeInScope(file, near);
   if (local) return sizeFrom(local, true);
   const app = appAtomOf(file, project);
-  const known = sizeInModule(file, near) ?? (project?.package ? undefined : sizeInConfig(app, project));
+  const known = sizeInModule(file, near) ?? (project?.package ? undefined : sizeInConfig(app, project, fallback));
   if (known) return sizeFrom(known, false);
   if (!mayFixClusterSize(project)) return undefined;
-  // The whole expression is the stop, so that a number can be typed over it. Stops do not nest.
-  const code = app.startsWith(':')
-    ? tabStop(`Application.fetch_env!(${app}, :cluster_size)`)
-    : `Application.fetch_env!(${app}, :cluster_size)`;
-  return { code, isLocal: false, request: 'Set `:cluster_size` in the configuration.' };
+  if (!project || !app.startsWith(':'))
+    return { code: `Application.fetch_env!(${app}, :cluster_size)`, isLocal: false, request: 'Set `:cluster_size` in the configuration.' };
+  const code = `Application.get_env(${app}, :cluster_size, ${fallback})`;
+  const configured = sizeSetting(project, app);
+  // The whole expression is the stop, so that a number can be typed over it.
+  const asked = { code: tabStop(code), request: 'Set `:cluster_size` in the configuration of production.' };
+  return { isLocal: false, hasFallback: true, ...(configured ? { code, ...configured } : asked) };
+}
+
+/** At boot an unknown size is required. A project without such a file is configured where it is built, which must not fail. */
+function sizeSetting(project: ProjectFacts, app: string): Pick<ClusterSize, 'setting' | 'request'> | undefined {
+  const [variable, size] = ['"CLUSTER_SIZE"', project.clusterSize?.size];
+  const settingOf = (read: string): string => `config ${app}, cluster_size: String.to_integer(${read})`;
+  const atBoot = addRuntimeSetting(project, settingOf(size ? `System.get_env(${variable}, "${size}")` : `System.fetch_env!(${variable})`));
+  const optional = elixir`
+    if cluster_size = System.get_env(${variable}) do
+      ${settingOf('cluster_size')}
+    end`;
+  const atEnd = (text: string) => insertAt(text.trimEnd().length, `\n\n${optional}`);
+  const setting = atBoot ?? firstFound(['config/prod.exs', 'config/config.exs'], (path) => editIn(project, path, atEnd));
+  return setting && { setting, request: `Set \`CLUSTER_SIZE\` to the number of nodes where production ${atBoot ? 'starts' : 'is built'}.` };
+}
+
+/** The size for the quorum of an election. None where not all nodes are candidates, or where there are two: one of them could never take over. */
+export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
+  const module = moduleOf(file, near);
+  const largest = project?.clusterSize?.size ?? Math.max(...(project?.replicas ?? []).map(({ count }) => count));
+  return largest === 2 || (module && electsAmongSome(file, module, project)) ? undefined : clusterSizeAt(file, near, project);
 }
 
 const isFixed = (file: FileFacts, e: Expr): boolean =>
@@ -105,9 +151,15 @@ function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
   ]);
 }
 
-function sizeInConfig(app: string, project: ProjectFacts | undefined): Candidate | undefined {
+function sizeInConfig(app: string, project: ProjectFacts | undefined, fallback: string): Candidate | undefined {
   const entries = project?.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && isInProduction(e)) ?? [];
-  return sizeAmong(entries.map(({ keys: [name = ''] }) => ({ name, code: `Application.fetch_env!(${app}, :${name})` })));
+  return sizeAmong(
+    entries.map(({ keys: [name = ''], environment, conditions }) => {
+      if (environment === undefined && conditions === 0) return { name, code: `Application.fetch_env!(${app}, :${name})` };
+      const hasFallback = sizeName.test(name);
+      return { name, code: `Application.get_env(${app}, :${name}, ${hasFallback ? fallback : '[]'})`, hasFallback };
+    }),
+  );
 }
 
 function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
@@ -145,7 +197,7 @@ const counts = {
 export function quorumCheck(
   file: FileFacts,
   near: Expr,
-  { code, isLocal }: ClusterSize,
+  { code, isLocal, hasFallback }: ClusterSize,
   count: keyof typeof counts = 'visible',
   mayExist = false,
 ): QuorumCheck {
@@ -157,7 +209,9 @@ export function quorumCheck(
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
   const isShort = isLocal || !code.includes('Application.');
-  const test = `${counts[count]} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
+  // A size that holds in every environment must not keep a single node in development from leading.
+  const alone = isLocal || hasFallback ? '' : 'not Node.alive?() or ';
+  const test = `${alone}${counts[count]} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
   return {
     isDefined,
     call: (nodes = visibleNodes, size = code) => `${name}(${list(nodes, size)})`,

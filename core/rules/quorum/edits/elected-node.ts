@@ -1,11 +1,8 @@
-/** The function that names the one node that may lead, the same on all nodes of a majority. */
+/** The functions that name the one node that may lead, the same on all nodes of a majority. */
 
-import { bodiesOf, definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
-import { settings } from '../../../analysis/values/known-functions';
-import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, findFunction, type ModuleDef, parentOf } from '../../../elixir/facts';
-import { calledName, type Expr, hasPart, onlyClauseOf } from '../../../elixir/ir';
+import { exprsIn, type FileFacts, type ModuleDef, parentOf } from '../../../elixir/facts';
+import { calledName, type Expr, onlyClauseOf } from '../../../elixir/ir';
 import { codeOf, elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { isThisNode } from '../analysis/claims';
@@ -15,65 +12,64 @@ import { type ClusterSize, quorumCheck, visibleNodes } from './cluster-size';
 export interface Election {
   /** Code for the elected node, or `nil`. It reads no variable but `state`. */
   readonly leader: string;
-  /** Where `leader` asks each node: the same among all nodes that the distribution still lists. */
-  readonly amongVisible?: string | undefined;
-  readonly definitions: readonly string[];
-  readonly requests: readonly (string | undefined)[];
+  /** The function with which a node tells the others whether it leads. Only a node that has called it has a vote. */
+  readonly publish: string;
+  readonly definitions: string;
+  /** Undefined where the module's own quorum check is used. */
+  readonly size: ClusterSize | undefined;
 }
 
-export const probe = elixir`
-  # Node.list/0 keeps an unreachable node until net_ticktime has passed, so ask each node.
-  replies = :erpc.multicall(${visibleNodes}, :erlang, :node, [], 1_000)`;
-export const answering = 'for {:ok, node} <- replies, do: node';
+export interface ElectionOptions {
+  readonly size: ClusterSize | undefined;
+  /** The module has its own timeout for a silent leader. Otherwise the distribution has to drop that node before another one is elected. */
+  readonly hasTimeout: boolean;
+  /** The module's own quorum check. */
+  readonly existing?: Expr | undefined;
+}
 
-/** `existing` is the module's own quorum check. */
-export function electionIn(
-  file: FileFacts,
-  module: ModuleDef,
-  near: Expr,
-  size: ClusterSize | undefined,
-  probes: boolean,
-  existing?: Expr,
-): Election | undefined {
+export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, options: ElectionOptions): Election | undefined {
+  const { existing, hasTimeout } = options;
   const isReused =
-    existing?.kind === 'call' && existing.args.length === 0 && !probes && /^(?:has_|have_|in_)?(?:quorum|majority)\?$/.test(existing.name);
-  const needed = isReused ? undefined : size;
+    existing?.kind === 'call' &&
+    existing.args.length === 0 &&
+    !hasTimeout &&
+    /^(?:has_|have_|in_)?(?:quorum|majority)\?$/.test(existing.name);
+  const size = isReused ? undefined : options.size;
   if (!isReused && (!size || (size.isLocal && !size.code.includes('state.')))) return undefined;
-  const quorum = needed && quorumCheck(file, near, needed, 'list');
-  const hasQuorum = quorum?.call('nodes', 'cluster_size') ?? codeOf(file, (existing ?? near).range);
-  const [name, reachable] = [freshName(file, near, 'elected_node'), freshName(file, near, 'reachable_nodes')];
-  const list = (nodes: string, total: string | undefined): string => [probes && nodes, needed?.isLocal && total].filter(Boolean).join(', ');
-  const parameters = list('nodes', 'cluster_size');
-  const [pick, winner] = prefersHigherNames(file, module) ? ['Enum.max', 'highest'] : ['Enum.min', 'lowest'];
-  const preferred = configuredLeader(file, module);
-  const choice = elixir`
-    cond do
-      not ${hasQuorum} -> nil
-      preferred in nodes -> preferred
-      true -> ${pick}(nodes)
-    end`;
-  const body = [
-    !probes && `nodes = ${visibleNodes}`,
-    preferred ? `preferred = ${preferred}\n\n${choice}` : `if ${hasQuorum}, do: ${pick}(nodes)`,
-  ];
-  const elected = elixir`
-    # Only one side of a partition has a majority, and all of its nodes pick the same leader.
-    defp ${parameters ? `${name}(${parameters})` : name} do
-      ${body.filter(Boolean).join('\n')}
-    end`;
-  const asking = elixir`
-    defp ${reachable} do
-      ${probe}
-      ${answering}
+  const quorum = size && quorumCheck(file, near, size, 'list');
+  const hasQuorum = quorum?.call('claims', 'cluster_size') ?? codeOf(file, (existing ?? near).range);
+  const [name, publish] = [freshName(file, near, 'elected_node'), freshName(file, near, 'publish_claim')];
+  // The order of the claims follows that of the names.
+  const [pick, winner, leads, never, afterwards] = prefersHigherNames(file, module)
+    ? ['Enum.max', 'highest', '2', '0', 'min']
+    : ['Enum.min', 'lowest', '0', '2', 'max'];
+  const key = '{__MODULE__, :claim}';
+  const decision = hasTimeout
+    ? `if ${hasQuorum}, do: node`
+    : elixir`
+      # A silent node may still lead, until the distribution drops it.
+      settled? = claim == ${leads} or {:error, {:erpc, :timeout}} not in replies
+      if ${hasQuorum} and settled?, do: node`;
+  const definitions = elixir`
+    # ${leads}: this node leads; 1: it has led; ${never}: it has not.
+    defp ${publish}(leading?) do
+      claim = if leading?, do: ${leads}, else: ${afterwards}(1, :persistent_term.get(${key}, ${never}))
+      :persistent_term.put(${key}, claim)
+    end
+
+    # Only one side of a partition has a majority. There the best claim wins, then the ${winner} name.
+    defp ${size?.isLocal ? `${name}(cluster_size)` : name} do
+      nodes = ${visibleNodes}
+      replies = :erpc.multicall(nodes, :persistent_term, :get, [${key}], 1_000)
+      claims = for {{:ok, claim}, node} <- Enum.zip(replies, nodes), do: {claim, node}
+      {${hasTimeout ? '_claim' : 'claim'}, node} = ${pick}(claims, fn -> {${never}, nil} end)
+      ${decision}
     end`;
   return {
-    leader: `${name}(${list(`${reachable}()`, needed?.code)})`,
-    amongVisible: probes ? `${name}(${list(visibleNodes, needed?.code)})` : undefined,
-    definitions: [elected, ...(probes ? [asking] : []), ...(quorum ? [quorum.definition] : [])],
-    requests: [
-      needed?.request,
-      `The ${winner} node of the majority leads${preferred ? ', or the configured leader whenever it is there' : ', also when it returns'}.`,
-    ],
+    leader: `${name}(${size?.isLocal ? size.code : ''})`,
+    publish,
+    definitions: quorum ? `${definitions}\n\n${quorum.definition}` : definitions,
+    size,
   };
 }
 
@@ -88,17 +84,4 @@ function prefersHigherNames(file: FileFacts, module: ModuleDef): boolean {
     const findsHigher = test.operator.startsWith('>') === isThisNode(file, test.right);
     return findsHigher !== (calledName(parentOf(file, e) ?? e) === 'Enum.all?');
   });
-}
-
-/** The setting or attribute that names the leader at boot. */
-function configuredLeader(file: FileFacts, module: ModuleDef): string | undefined {
-  const init = bodiesOf(findFunction(module, 'init', 1));
-  const found = exprsRunBy(file, init).find((e) => {
-    const isSetting =
-      e.kind === 'call' && settings.has(calledName(e)) && /^(?:get_env|fetch_env!)$/.test(e.name) && !hasPart(e, 'variable');
-    if (!isSetting && (e.kind !== 'attribute' || definitionOf(file, e).kind === 'integer')) return false;
-    const words = [...wordsOf(...(e.kind === 'call' ? e.args.slice(1, 2) : [e]))].join('_');
-    return /^(?:(?:first|initial|default|preferred|boot)_)?(?:leader|primary|master|coordinator)(?:_node)?$/.test(words);
-  });
-  return found && codeOf(file, found.range);
 }

@@ -4,7 +4,7 @@ import { patternIds } from '../../../analysis/summaries/field-writes';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
 import { bothOrders, calledName, type Expr } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -12,7 +12,7 @@ import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
-import { clusterSizeAt, quorumCheck, titleWith } from './cluster-size';
+import { electorateSizeAt, quorumCheck, suggestWith } from './cluster-size';
 import { promotionAt, startsWork } from './promotion';
 import { holdsName, type Slot, slotsWrittenBy } from './role';
 
@@ -49,7 +49,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
   );
   const all = [...reads.map(({ read }) => read), ...lookups];
   const [first] = all;
-  const size = first && clusterSizeAt(file, first, project);
+  const size = first && electorateSizeAt(file, first, project);
   if (!size || (size.isLocal && all.length > 1) || all.some((e) => isInGuard(file, e))) return [];
   const quorum = quorumCheck(file, first, size);
   const gated = (test: Expr) => {
@@ -64,8 +64,8 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
-  const title = titleWith('Lead only while a majority is visible', size.request, 'Check the role before each job.');
-  return suggest(title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
+  const title = { title: 'Lead only while a majority is visible', caveat: 'Check the role before each job.' };
+  return suggestWith(size, title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
 }
 
 /** `:global.whereis_name(:leader) == self()`, `node(holder) == node()`. */

@@ -1,11 +1,13 @@
 /** Suggestions for a leader that is picked from the visible nodes: there is none without a majority of the configured nodes. */
 
-import { exprsRunBy } from '../../../analysis/values/data-flow';
+import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
+import { bindingsUsedIn } from '../../../analysis/values/bindings';
+import { exprsRunBy, precedes } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Case, Expr } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
-import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -16,8 +18,8 @@ import { areGiven, type Pick } from '../analysis/election';
 import { losesMembers } from '../analysis/shrinking-members';
 import { runsOnLeader, stepsDownIn } from '../analysis/step-downs';
 import { reasonOf, siteOf, type Takeover, takeoversIn } from '../analysis/takeovers';
-import { clusterSizeAt, quorumCheck, titleWith } from './cluster-size';
-import { isKeptFresh, reelectionEdits, storedFrom } from './reelection';
+import { electorateSizeAt, quorumCheck, suggestWith, titleWith } from './cluster-size';
+import { isKeptFresh, reelectionSuggestions, storedFrom } from './reelection';
 import { takeoverSuggestions } from './takeover';
 
 type Project = ProjectFacts | undefined;
@@ -26,27 +28,29 @@ interface Remedy {
   readonly title: string;
   /** What the user still has to do. */
   readonly request?: string;
-  /** The members to count in place of the visible nodes. */
-  readonly members?: Expr | undefined;
-  /** The picked node, which may be stored beside the comparison. */
-  readonly pick?: Expr;
+  /** The picked node may be stored beside the comparison. */
+  readonly pick?: Pick;
 }
 
 /** Where the server stores the result and does not compute it again when the nodes change, it also gets a timer that does. */
 function withQuorum(file: FileFacts, at: Expr, project: Project, remedy: Remedy, edit: (check: string) => TextEdit | undefined) {
-  const { title, request, members } = remedy;
-  const size = clusterSizeAt(file, at, project);
-  if (!size) return [];
+  const { title, request, pick } = remedy;
+  const size = electorateSizeAt(file, at, project);
+  const isKeptByModule = pick !== undefined && losesMembers(file, pick.collection);
+  // Where the module has its own candidates, other connected nodes have no vote.
+  const members = pick && (isKeptByModule || shrinkageOf(file, pick.collection)?.found === 'probed') ? pick.collection : undefined;
+  const isInScope = (e: Expr): boolean =>
+    functionClauseOf(file, e) === functionClauseOf(file, at) && bindingsUsedIn(file, e).every((binding) => precedes(file, binding.at, at));
+  if (!size || (members && !isInScope(members))) return [];
   const quorum = quorumCheck(file, at, size, members ? 'collection' : 'visible', true);
   const gate = edit(quorum.call(members && codeOf(file, members.range)));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
-  const stored = storedFrom(file, at, remedy.pick);
+  const stored = storedFrom(file, at, pick?.at);
   // What is decided only at boot would never happen: a node starts without its peers.
   if (stored.length === 0 && !runsOnLeader(file, at) && !reasonOf(file, at)) return [];
-  if (members || stored.every((write) => isKeptFresh(file, write)))
-    return suggest(titleWith(title, size.request, request), gate, ...helpers);
-  const edits = gate && reelectionEdits(file, stored, { edit: gate, check: quorum.call() });
-  return edits ? suggest(titleWith('Elect on a timer, and only with a majority', size.request), ...edits, ...helpers) : [];
+  const again = isKeptByModule && 'Elect again whenever a node joins, or there is no leader after a partition.';
+  if (stored.every((write) => isKeptFresh(file, write))) return suggestWith(size, titleWith(title, request, again), gate, ...helpers);
+  return pick && !members ? reelectionSuggestions(file, pick.at, stored, project) : [];
 }
 
 /** For `node() == hd(nodes)`, and for a `case` that asks the same. */
@@ -54,7 +58,7 @@ export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, proje
   // A role that is taken here has to be given up again.
   const takeover = takeoverDecidedBy(file, e);
   if (takeover) return takeoverSuggestions(file, takeover, project);
-  return withQuorum(file, e, project, { title: 'Lead only while a majority is visible', pick: pick.at }, (check) => {
+  return withQuorum(file, e, project, { title: 'Lead only while a majority is visible', pick }, (check) => {
     if (e.kind === 'case') return guardedCase(file, e, check);
     const parent = parentOf(file, e);
     if (e.kind !== 'binary' || e === pick.at || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
@@ -75,17 +79,10 @@ function guardedCase(file: FileFacts, e: Case, check: string): TextEdit | undefi
 }
 
 /** For a function, variable or field that holds the leader. */
-export function namedLeaderSuggestions(file: FileFacts, value: Expr, { collection }: Pick, project: Project): readonly Suggestion[] {
+export function namedLeaderSuggestions(file: FileFacts, value: Expr, pick: Pick, project: Project): readonly Suggestion[] {
   // The caller owns the membership and may read `nil` as "keep the leader", so the check belongs there.
-  if (areGiven(collection)) return [];
-  const clause = functionClauseOf(file, value);
-  const isInScope = functionClauseOf(file, collection) === clause && /^(?:field|variable)$/.test(collection.kind);
-  const members = isInScope && losesMembers(file, collection) ? collection : undefined;
-  const remedy = {
-    title: 'Pick a leader only with a majority, else nil',
-    members,
-    ...(members && { request: 'Elect again whenever a node joins, or there is no leader after a partition.' }),
-  };
+  if (areGiven(pick.collection)) return [];
+  const remedy = { title: 'Pick a leader only with a majority, else nil', request: 'Its readers must handle nil.', pick };
   return withQuorum(file, value, project, remedy, (check) => conditional(file, value, check));
 }
 

@@ -1,13 +1,15 @@
 /** The statements with which a node takes over. */
 
+import { bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, clausesCalledBy, exprsRunBy } from '../../../analysis/values/data-flow';
 import { type FileFacts, firstFound, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, statementsOf, tagOf } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 import { claimsIn } from '../analysis/claims';
-import { storeWriteOf } from '../analysis/state-writes';
+import { storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
 import { bodyAround, causesOf, siteOf, timersFor } from '../analysis/takeovers';
 import { atomsSentIn, handlersOf } from './check-timer';
+import { holdsPid, type Slot } from './role';
 import { shapeOf } from './takeover-fallback';
 
 /** The branch around the site, without the restart of the timer that leads to it: that also happens without a takeover. */
@@ -53,13 +55,29 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
   );
 }
 
-/** Whether the statements end in the state, or in what a callback returns. Otherwise they end in a value for a write elsewhere, or in an effect. */
-export function endOf(file: FileFacts, statements: readonly Expr[], isWhole: boolean): 'noreply' | 'state' | undefined {
-  const last = statements.at(-1);
-  const shape = last && shapeOf(file, last);
+/** Whether the code writes the slots, and otherwise only logs, resets a counter, or tells other nodes who leads. */
+export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, slots: readonly Slot[]): boolean {
+  // The check tells the followers a name, but no pid.
+  const isAnnouncement = ({ name, args: [target] }: Call): boolean =>
+    !slots.some(holdsPid) && (/^(?:abcast|multi_?cast)$/.test(name) || (/^(?:send|cast)$/.test(name) && target?.kind === 'tuple'));
+  const computes = (call: Call): boolean =>
+    /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|Node)$/.test(call.module ?? '') && !/^(?:send|spawn|apply|exit)/.test(call.name);
+  const isCovered = ({ place, value, written }: Write): boolean =>
+    place.kind === 'whole' ||
+    value.kind === 'integer' ||
+    (place.kind === 'item' && bindingOf(file, written)?.source.from === 'parameter') ||
+    slots.some(({ write }) => write.place.id === place.id);
+  return (
+    writesIn(module, file).every((write) => !run.has(write.written) || isCovered(write)) &&
+    [...run].every((e) => e.kind !== 'call' || calledFunction(file, e) || storeWriteOf(e) || computes(e) || isAnnouncement(e))
+  );
+}
+
+/** Whether the code ends in the state, or in what a callback returns. */
+export function endOf(file: FileFacts, code: Expr): 'noreply' | 'state' | undefined {
+  const shape = shapeOf(file, code);
   if (tagOf(shape) === 'noreply') return 'noreply';
-  const isUpdate = shape?.kind === 'call' && /^(?:Map\.|Kernel\.(?:put_in|struct))/.test(`${shape.module}.${shape.name}`);
-  return shape?.kind === 'map' || isUpdate || (isWhole && tagOf(shape) !== 'reply') ? 'state' : undefined;
+  return shape.kind === 'map' || /^(?:Map\.|Kernel\.(?:put_in|struct))/.test(calledName(shape)) ? 'state' : undefined;
 }
 
 /** Where the takeover is decided last: in a helper with branches or several clauses, or in the callback for a message to itself. */

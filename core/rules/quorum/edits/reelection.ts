@@ -1,19 +1,24 @@
-/** A leader that a server computes and stores: a timer computes it again. */
+/** A leader that a server computes and stores, and does not compute again whenever the nodes change. */
 
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Expr, isVariable } from '../../../elixir/ir';
-import { suggest } from '../../../lint/edits/code';
+import { replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
+import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import type { Suggestion } from '../../../lint/rule';
-import { contains, type TextEdit } from '../../../text/positions';
+import type { ProjectFacts } from '../../../project/project';
 import { role } from '../analysis/claims';
+import { hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import { namesOf, type Write, writesIn } from '../analysis/state-writes';
 import { runsOnLeader } from '../analysis/step-downs';
 import { atomsSentIn, checkEdits, checkMessageOf, serverTimeoutOf } from './check-timer';
-import { startsWork } from './promotion';
-import { slotOf, writing } from './role';
-import { inlined } from './state-code';
+import { electorateSizeAt, suggestWith } from './cluster-size';
+import { electionIn } from './elected-node';
+import { onlyWritesRole, promotionAt } from './promotion';
+import { slotOfPick } from './role';
+import { roleCheck } from './step-down';
 
 /** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e` or `other`. */
 export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
@@ -50,31 +55,25 @@ export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
   return isTimed || (messages.includes('nodeup') && messages.includes('nodedown'));
 }
 
-/** `gate` adds the quorum check to the election, if it has none. */
-export function reelectionEdits(
+/** The elected node takes the place of the pick, and a check keeps the `writes` up to date. */
+export function reelectionSuggestions(
   file: FileFacts,
+  pick: Expr,
   writes: readonly Write[],
-  gate?: { readonly edit: TextEdit; readonly check: string },
-): readonly TextEdit[] | undefined {
-  const module = writes[0] && moduleOf(file, writes[0].at);
-  if (!module || serverTimeoutOf(file, module) || startsWork(file, module, new Set(writes.flatMap((write) => codeBehind(file, write)))))
-    return undefined;
-  const slots = writes.map((write) => {
-    const code = inlined(file, write.written, gate?.edit);
-    if (code === undefined) return undefined;
-    const isGated = !gate || codeBehind(file, write).some(({ range }) => contains(range, gate.edit.range));
-    return slotOf(file, module, write, isGated ? code : `if(${gate.check}, do: ${code})`);
-  });
-  if (!slots.every((slot) => slot !== undefined)) return undefined;
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
+  const module = moduleOf(file, pick);
+  if (!module || pick.kind !== 'call' || serverTimeoutOf(file, module)) return [];
+  const slots = writes.flatMap((write) => slotOfPick(file, module, write, pick) ?? []);
+  const [first, ...others] = slots;
+  const run = new Set(exprsRunBy(file, promotionAt(file, pick)));
+  if (!first || slots.length < writes.length || !onlyWritesRole(file, module, run, slots)) return [];
+  if (!runsOnEachNode(file, module, project) || hasOtherArbiter(file, module)) return [];
+  const election = electionIn(file, module, pick, { size: electorateSizeAt(file, pick, project), hasTimeout: false });
+  if (!election) return [];
   const message = checkMessageOf(file, module);
-  return checkEdits(
-    file,
-    module,
-    message,
-    `Process.send_after(self(), ${message}, 200)\n${writing(file, slots, 'leading')}`,
-    gate ? [gate.edit] : [],
-  );
+  const replaced = [replaceCode(file, pick.range, election.leader), ...withoutLeftovers(file, [pick])];
+  const edits = checkEdits(file, module, message, roleCheck(file, election, [first, ...others], message), replaced);
+  const label = { title: 'Elect on a timer, and only with a majority', caveat: 'Without one the leader is nil.' };
+  return edits ? suggestWith(election.size, label, ...edits, addFunction(file, pick, election.definitions)) : [];
 }
-
-export const reelectionSuggestions = (file: FileFacts, check: Expr): readonly Suggestion[] =>
-  suggest('Elect again on a timer', ...(reelectionEdits(file, storedFrom(file, check)) ?? []));

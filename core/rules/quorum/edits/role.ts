@@ -1,13 +1,14 @@
 /** What a promotion writes, as code: whether this node leads, and the writes that begin and end that. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
+import { parameterBehind } from '../../../analysis/values/bindings';
+import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, findModule, firstFound, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
-import { calledName, type Expr, hasPart, isAtom, tupleItems } from '../../../elixir/ir';
+import { calledName, type Expr, hasPart, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { isSelf, isThisNode, namesLeader, writesRole } from '../analysis/claims';
 import { namesOf, type Place, type Write, writesIn } from '../analysis/state-writes';
-import { fromState } from './state-code';
 
 /** A place that tells whether this node leads. Its code reads no variable but `state`, and `following` also `leader`. */
 export interface Slot {
@@ -19,6 +20,8 @@ export interface Slot {
 
 /** Whether it holds the leader's name, on every node. */
 export const holdsName = ({ following }: Slot): boolean => /\bleader\b/.test(following);
+
+export const holdsPid = ({ leading }: Slot): boolean => leading === 'self()';
 
 /** The slots that this code writes, the most telling one first. None if one of them cannot be read or written back. */
 export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>): readonly Slot[] {
@@ -37,10 +40,18 @@ export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: Readonly
   return [...slots.values()].sort((a, b) => rank(a) - rank(b));
 }
 
-/** The slot for a value that is right on every node. */
-export function slotOf(file: FileFacts, module: ModuleDef, write: Write, value: string): Slot | undefined {
-  const read = readOf(file, module, write);
-  return read === undefined ? undefined : { write, read, leading: value, following: value };
+/** The slot for a write of the picked node, or of whether that is this node. */
+export function slotOfPick(file: FileFacts, module: ModuleDef, write: Write, pick: Expr): Slot | undefined {
+  const [read, value] = [readOf(file, module, write), definitionOf(file, write.written)];
+  if (read === undefined) return undefined;
+  if (value === pick) return { write, read, leading: 'node()', following: 'leader' };
+  const isComparison = value.kind === 'binary' && value.operator === '==' && [value.left, value.right].some((e) => isThisNode(file, e));
+  return isComparison ? { write, read, leading: 'true', following: 'false' } : undefined;
+}
+
+function isState(file: FileFacts, e: Expr | undefined): boolean {
+  const source = parameterBehind(file, e);
+  return isVariable(e, 'state') || (source?.clause.def.name.startsWith('handle_') === true && source.index === source.clause.def.arity - 1);
 }
 
 const follows = /follow|standby|backup|replica|secondary|passive|slave/;
@@ -82,7 +93,7 @@ function readOf(file: FileFacts, module: ModuleDef, { place, at }: Write): strin
     const has = (e: Expr): boolean =>
       e.kind === 'map' && !e.base && !patternIds(file).has(e.id) && e.pairs.some(({ key }) => isAtom(key, place.key));
     // `%{state | key: value}` also proves the key.
-    const isUpdated = at.kind === 'map' && at.base !== undefined && fromState(file, at.base) === 'state';
+    const isUpdated = at.kind === 'map' && isState(file, at.base);
     const isInStruct = initial.some(
       (e) => e.kind === 'map' && e.struct?.kind === 'alias' && findModule(file, e.struct.name)?.struct?.has(place.key),
     );

@@ -6,10 +6,12 @@ import { type FileFacts, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { codeOf, codeRangeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
-import { appAtomOf, mayFixMembers } from '../../../lint/edits/settings';
+import { appAtomOf, mayFixMembers, type NewSetting, withSetting } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+
+const seed: NewSetting = { key: 'seed_node', parse: (text) => `String.to_atom(${text})`, local: 'node()' };
 
 /** Wraps the branch that forms the cluster, so that what follows the call there is skipped with it. */
 export function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
@@ -25,9 +27,6 @@ export function seedSuggestions(file: FileFacts, asked: Expr, forms: Call, proje
       # Retry until the seed node is visible, then join it.
       ${tabStop(isReturned ? '{:error, :seed_not_visible}' : 'Logger.warning("The seed node is not visible yet")')}
     end`;
-  return suggest(
-    { title: 'Let only a seed node form the cluster', caveat: 'Set `:seed_node` in the configuration.' },
-    replaceCode(file, range, code),
-    ...(isReturned ? [] : requireLogger(file, moduleOf(file, forms))),
-  );
+  const edits = [replaceCode(file, range, code), ...(isReturned ? [] : requireLogger(file, moduleOf(file, forms)))];
+  return withSetting(file, project, seed, suggest('Let only a seed node form the cluster', ...edits));
 }

@@ -1,145 +1,106 @@
 /**
- * Makes a server's role follow the election: a leader that is not elected steps down, and the elected node takes over. The check looks at the
- * nodes that are there, not at an event, so it also covers a boot, a restart, the order of `:nodedown` messages and the heal.
+ * Makes a server's role follow the election. The check looks at the nodes that are there, not at an event, so it also covers a boot, a restart,
+ * the order of `:nodedown` messages and the heal. It writes the role and repeats none of the takeover's statements.
  */
 
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
-import { type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
+import { type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, clauseOf, codeOf, elixir, spanOf } from '../../../lint/edits/code';
-import { freshName } from '../../../lint/edits/names';
+import { clauseOf, codeOf, elixir, spanOf } from '../../../lint/edits/code';
 import type { TextEdit } from '../../../text/positions';
-import { bodyAround, type Takeover } from '../analysis/takeovers';
-import { checkEdits, checkMessageOf, handlersOf, leftoverTimerEdits, serverTimeoutOf } from './check-timer';
+import type { Takeover } from '../analysis/takeovers';
+import { checkEdits, checkMessageOf, handlersOf, isPeriodic, leftoverTimerEdits, serverTimeoutOf, timerMessageOf } from './check-timer';
 import type { Election } from './elected-node';
-import { endOf, promotionAt, startsWork } from './promotion';
-import { holdsName, type Slot, slotsWrittenBy, testOf, writing } from './role';
-import { withStateOnly } from './state-code';
+import { endOf, onlyWritesRole, promotionAt, startsWork } from './promotion';
+import { holdsName, holdsPid, type Slot, slotsWrittenBy, testOf, writing } from './role';
 
 export interface StepDown {
   readonly edits: readonly TextEdit[];
   /** What takes the place of the promotion's statements, if they change. */
   readonly promotion?: TextEdit | undefined;
-  readonly definitions: readonly string[];
 }
 
-/** The body of the callback for the check, and what it needs. */
-type Check = Omit<StepDown, 'edits'> & { readonly body: string };
+type Slots = readonly [Slot, ...Slot[]];
+type Arm = readonly [condition: string, body: string];
 
-interface Subject {
-  readonly file: FileFacts;
-  readonly site: Expr;
-  readonly statements: readonly Expr[];
-  readonly slots: readonly [Slot, ...Slot[]];
-  readonly election: Election;
-  readonly message: string;
-  /** A call of the module's own function for stepping down. */
-  readonly demotion: string | undefined;
-}
+const unchanged = '{:noreply, state}';
+const again = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
-/** Undefined unless the module is a `GenServer`, and all that the promotion does can be undone and repeated. */
-export function stepDownOf(file: FileFacts, module: ModuleDef, { site, claim }: Takeover, election: Election): StepDown | undefined {
+/**
+ * Undefined unless the module is a `GenServer` in which a node leads again after it has stepped down: by the module's own timeout for a silent
+ * leader, or else because the role is all that a takeover changes, so that the check can write it.
+ */
+export function stepDownOf(
+  file: FileFacts,
+  module: ModuleDef,
+  { site, claim, reason }: Takeover,
+  election: Election,
+  hasTimeout: boolean,
+): StepDown | undefined {
   const statements = promotionAt(file, site);
   const run = new Set(exprsRunBy(file, [...statements, ...promotionAt(file, claim)]));
   const [first, ...others] = slotsWrittenBy(file, module, run);
   const demotion = demotionIn(file, module);
   if (!first || (!demotion && startsWork(file, module, run))) return undefined;
-  const subject: Subject = { file, site, statements, slots: [first, ...others], election, message: checkMessageOf(file, module), demotion };
-  const timeout = serverTimeoutOf(file, module);
-  const check = timeout ? checkOfLeader(subject, module, timeout) : checkOfAll(subject);
-  const edits = check && checkEdits(file, module, subject.message, check.body);
-  const leftovers = leftoverTimerEdits(file, module, run, first, timeout);
-  return edits && leftovers && { ...check, edits: [...leftovers, ...edits] };
+  const slots: Slots = [first, ...others];
+  const [message, timeout] = [checkMessageOf(file, module), serverTimeoutOf(file, module)];
+  const down = demotion ?? writing(file, slots, 'following');
+  const withCheck = (check: string, promotion?: TextEdit): StepDown | undefined => {
+    const [edits, leftovers] = [checkEdits(file, module, message, check), leftoverTimerEdits(file, module, run, first, timeout)];
+    return edits && leftovers && { edits: [...leftovers, ...edits], promotion };
+  };
+  if (timeout) {
+    const arms = armsOfLeader(file, module, site, first, down, timeout);
+    const range = spanOf(statements);
+    return arms && withCheck(checkOf(election, first, arms), replace(range, `send(self(), ${message})\n${codeOf(file, range)}`));
+  }
+  if (!hasTimeout) return onlyWritesRole(file, module, run, slots) ? withCheck(roleCheck(file, election, slots, message)) : undefined;
+  const watchdog = timerMessageOf(file, reason);
+  if (watchdog === undefined) return undefined;
+  // The takeover ended the timer with which a follower waits for the leader.
+  const restart = isPeriodic(file, reason, site) ? '' : `send(self(), :${watchdog})\n`;
+  const arms: Arm[] = [
+    ['leader == node()', unchanged],
+    [testOf(first, true), restart + down],
+    ['true', unchanged],
+  ];
+  return withCheck(checkOf(election, first, arms, message));
 }
 
-function checkOfAll(subject: Subject): Check | undefined {
-  const { file, slots, election, message, demotion } = subject;
-  const promotion = repeatedPromotion(subject);
-  if (!promotion) return undefined;
-  const [first] = slots;
-  const names = slots.filter(holdsName);
-  const down = demotion ?? writing(file, slots, 'following');
-  // A pid is the followers' to find.
-  const isForAll = !demotion && names.length > 0 && slots.every(({ following }) => following !== 'nil');
-  // While the distribution lists a better node, the module's own failure detector decides when to take over.
-  const isUndisputed = election.amongVisible && `${election.amongVisible} == node()`;
-  const arms = condOf(
-    !isForAll && [`leader != node() and ${testOf(first, true)}`, down],
-    names.length > 0 && ['leader != node()', isForAll ? down : writing(file, names, 'following')],
-    isUndisputed && names.length === 0 ? [`leader != node() or ${testOf(first, true)}`, '{:noreply, state}'] : false,
-    [
-      (isUndisputed
-        ? [names.length > 0 && testOf(first, false), isUndisputed]
-        : [names.length === 0 && 'leader == node()', testOf(first, false)]
-      )
-        .filter(Boolean)
-        .join(' and '),
-      promotion.body,
-    ],
-    ['true', '{:noreply, state}'],
-  );
-  const body = `leader = ${election.leader}\nProcess.send_after(self(), ${message}, ${isUndisputed ? 500 : 200})\n\n${arms}`;
-  return { ...promotion, body };
+/** The check that writes the role on every node. A follower keeps the name of the last leader while there is none. */
+export function roleCheck(file: FileFacts, election: Election, slots: Slots, message: string): string {
+  const learnsName = slots.some(holdsName) && !slots.some(holdsPid);
+  const arms: Arm[] = [
+    ['leader == node()', writing(file, slots, 'leading')],
+    [`${learnsName ? 'leader != nil or ' : ''}${testOf(slots[0], true)}`, writing(file, slots, 'following')],
+    ['true', unchanged],
+  ];
+  return checkOf(election, slots[0], arms, message);
 }
 
 /** Any message restarts the timeout of a `GenServer`, so only the leader can have a timer, and only if it does nothing on `:timeout`. */
-function checkOfLeader(
-  { file, site, statements, slots, election, message, demotion }: Subject,
-  module: ModuleDef,
-  timeout: Expr,
-): Check | undefined {
-  const own = functionClauseOf(file, site);
+function armsOfLeader(file: FileFacts, module: ModuleDef, site: Expr, slot: Slot, down: string, timeout: Expr): readonly Arm[] | undefined {
+  const [own, message] = [functionClauseOf(file, site), checkMessageOf(file, module)];
   const isUsed = handlersOf(module, 'timeout').some(
     (handler) => handler !== own && isAtom(handler.clause.patterns[0], 'timeout') && hasPart(handler.clause.body, 'call'),
   );
-  const down = demotion ?? writing(file, slots, 'following');
-  if (!isAtom(own?.clause.patterns[0], 'timeout') || isUsed || hasPart(timeout, 'variable') || !down.endsWith('}')) return undefined;
-  const waiting = (code: string): string => `${code.slice(0, -1)}, ${codeOf(file, timeout.range)}}`;
-  const arms = condOf(
-    [testOf(slots[0], false), waiting('{:noreply, state}')],
-    ['leader == node()', `Process.send_after(self(), ${message}, 500)\n{:noreply, state}`],
-    ['true', waiting(down)],
-  );
-  const range = spanOf(statements);
-  return {
-    body: `leader = ${election.leader}\n\n${arms}`,
-    promotion: replace(range, `send(self(), ${message})\n${codeOf(file, range)}`),
-    definitions: [],
-  };
+  if (!isAtom(own?.clause.patterns[0], 'timeout') || isUsed || hasPart(timeout, 'variable')) return undefined;
+  return [
+    [testOf(slot, false), `{:noreply, state, ${codeOf(file, timeout.range)}}`],
+    ['leader == node()', `${again(message)}\n${unchanged}`],
+    // One more check publishes the new role, and starts the timeout.
+    ['true', `send(self(), ${message})\n${down}`],
+  ];
 }
 
-/** The promotion as the end of a callback. Several statements move to a function if they can. */
-function repeatedPromotion({ file, site, statements, slots }: Subject): Check | undefined {
-  const { place, at } = slots[0].write;
-  const end = endOf(file, statements, place.kind === 'whole' || (place.kind === 'item' && exprsRunBy(file, statements).includes(at)));
-  const copies = withStateOnly(file, end || place.kind === 'store' ? statements : statements.slice(0, -1));
-  if (!copies) return undefined;
-  if (!end) {
-    const result = place.kind === 'store' ? '{:noreply, state}' : writing(file, slots, 'leading');
-    return { body: [...copies.filter((line) => !/^(?:state|:\w+)$/.test(line)), result].join('\n'), definitions: [] };
-  }
-  const returning = (state: string): string =>
-    state.includes('\n') ? `${assigned('state', state)}\n\n{:noreply, state}` : `{:noreply, ${state}}`;
-  const ending = (lines: readonly string[]): string =>
-    (end === 'noreply' ? lines : [...lines.slice(0, -1), returning(lines.at(-1) ?? '')]).join('\n');
-  const last = statementsOf(bodyAround(file, site).body).slice(-statements.length);
-  const canMove = statements.every((e, index) => e === last[index] && copies[index] === codeOf(file, e.range));
-  if (statements.length === 1 || !canMove || !copies.some((copy) => /\bstate\b/.test(copy)))
-    return { body: ending(copies), definitions: [] };
-  const [call, range] = [`${freshName(file, site, 'take_over')}(state)`, spanOf(statements)];
-  const definition = elixir`
-    defp ${call} do
-      ${codeOf(file, range)}
-    end`;
-  return { body: ending([call]), promotion: replace(range, call), definitions: [definition] };
-}
-
-function condOf(...arms: readonly (readonly [string, string] | false)[]): string {
-  return elixir`
+/** The body of the callback. With a `message` it runs again on every node. */
+function checkOf({ leader, publish }: Election, slot: Slot, arms: readonly Arm[], message?: string): string {
+  const branches = elixir`
     cond do
-      ${arms.flatMap((arm) => (arm ? clauseOf(...arm) : [])).join('\n')}
+      ${arms.map((arm) => clauseOf(...arm)).join('\n')}
     end`;
+  return [`${publish}(${testOf(slot, true)})`, `leader = ${leader}`, ...(message ? [again(message)] : []), '', branches].join('\n');
 }
 
 const steppingDown = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;
@@ -150,6 +111,6 @@ function demotionIn(file: FileFacts, module: ModuleDef): string | undefined {
     ({ name, arity }) => arity === 1 && (steppingDown.test(name) || /^become_(?:follower|standby|backup|replica|secondary)$/.test(name)),
   );
   const body = def?.clauses[0]?.clause.body;
-  const end = body && endOf(file, [body], false);
+  const end = body && endOf(file, body);
   return end && (end === 'noreply' ? `${def.name}(state)` : `{:noreply, ${def.name}(state)}`);
 }

@@ -3,23 +3,24 @@
 import { callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { children, descendants, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
+import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, type ModuleDef, moduleOf } from '../../../elixir/facts';
+import { children, descendants, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
-import { codeOf, elixir, endOfLastLine, indented, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, endOfLastLine, indented, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import type { Label } from '../../../text/labels';
-import { indentationAt, overlaps, type TextEdit } from '../../../text/positions';
+import { indentationAt, type TextEdit } from '../../../text/positions';
 import { claimsIn, isThisNode } from '../analysis/claims';
+import { electsAmongSome, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import type { Gate } from '../analysis/step-downs';
 import { bodyAround, comparesWithSelf, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
-import { type ClusterSize, clusterSizeAt, quorumCheck, titleWith, visibleNodes } from './cluster-size';
-import { answering, electionIn, probe } from './elected-node';
+import { retryOf } from './boot-election';
+import { isPeriodic, timerMessageOf } from './check-timer';
+import { type ClusterSize, electorateSizeAt, quorumCheck, suggestWith, titleWith, visibleNodes } from './cluster-size';
+import { electionIn } from './elected-node';
 import { innermostSite, promotionAt } from './promotion';
-import { reelectionSuggestions } from './reelection';
 import { stepDownOf } from './step-down';
 import { fallbackOf, namedState } from './takeover-fallback';
 
@@ -29,7 +30,7 @@ type Takeovers = readonly [Takeover, ...Takeover[]];
 /** The whole remedy where it can be written. The others only gate the takeover, and leave a finding of `leader-never-steps-down`. */
 export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project: Project): readonly Suggestion[] {
   const clause = functionClauseOf(file, takeover.site);
-  const size = clusterSizeAt(file, takeover.site, project);
+  const size = electorateSizeAt(file, takeover.site, project);
   if (!clause || !size) return [];
   const takeovers = withOthers(file, takeover);
   if (size.isLocal && takeovers.length > 1) return [];
@@ -38,12 +39,19 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   // Other takeovers that end there are covered by its gate.
   const apart = others.filter(({ site, claim }) => innermostSite(file, site, claim) !== inner.site);
   const [whole = []] = [
-    inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], size),
-    electionSuggestions(file, clause, takeovers, size),
+    inner.site === takeover.site || size.isLocal ? [] : electionSuggestions(file, clause, [inner, ...apart], project),
+    electionSuggestions(file, clause, takeovers, project),
   ].filter(({ length }) => length > 0);
-  const tieBreaks = whole.length > 0 || ranksNodes(file, clause) ? [false] : [true, false];
+  const { module } = clause.def;
+  const mayBreakTie = whole.length === 0 && !ranksNodes(file, takeovers) && isOpenToAll(file, module, project);
+  // Where the lowest node is a process that misses the failure, nobody takes over.
+  const tieBreaks = !mayBreakTie ? [false] : isProcess(module) ? [false, true] : [true, false];
   return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
 }
+
+/** Whether an edit may choose among the nodes by their names. */
+const isOpenToAll = (file: FileFacts, module: ModuleDef, project: Project): boolean =>
+  runsOnEachNode(file, module, project) && !hasOtherArbiter(file, module) && !electsAmongSome(file, module, project);
 
 /** The takeovers of a module are one election, so each of them needs the check. */
 function withOthers(file: FileFacts, takeover: Takeover): Takeovers {
@@ -56,7 +64,7 @@ function withOthers(file: FileFacts, takeover: Takeover): Takeovers {
 export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], project: Project): readonly Suggestion[] {
   if (!gate) return [];
   const { check, claim } = gate;
-  if (claim.kind === 'pair') return reelectionSuggestions(file, check);
+  if (claim.kind === 'pair') return [];
   const own = functionClauseOf(file, check);
   const site = own && siteOf(file, own.clause, claim);
   if (!own || !site) return [];
@@ -65,12 +73,13 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], pr
   const isCaller = (other: Takeover): boolean => exprsRunBy(file, [other.site]).includes(site);
   const { reason = check } = takeoversIn(file).find((other) => other.claim === claim) ?? {};
   const takeovers: Takeovers = [{ claim, site, reason }, ...others.filter((other) => !isCaller(other))];
-  return electionSuggestions(file, own, takeovers, clusterSizeAt(file, site, project), check);
+  return electionSuggestions(file, own, takeovers, project, check);
 }
 
-/** Whether the function already singles out this node: by order, or by comparing it with a chosen one. */
-function ranksNodes(file: FileFacts, { clause }: FunctionClause): boolean {
-  return exprsRunBy(file, [clause]).some((e) => {
+/** Whether a function with a takeover already singles out this node: by order, or by comparing it with a chosen one. */
+function ranksNodes(file: FileFacts, takeovers: Takeovers): boolean {
+  const clauses = takeovers.flatMap(({ site }) => functionClauseOf(file, site)?.clause ?? []);
+  return exprsRunBy(file, clauses).some((e) => {
     if (e.kind !== 'binary') return false;
     const other = isThisNode(file, e.left) ? e.right : isThisNode(file, e.right) ? e.left : undefined;
     if (!other) return false;
@@ -94,21 +103,26 @@ function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr |
 const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
   def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
-/** A timeout or a failed call can come a minute before the distribution drops the node from `Node.list/0`. */
-function precedesNodedown(file: FileFacts, { reason }: Takeover): boolean {
+/** How the module notices a failure before the distribution drops the node from `Node.list/0`, which can be a minute later. */
+function earlySignalOf(file: FileFacts, { reason }: Takeover): 'silence' | 'failed call' | undefined {
   const own = functionClauseOf(file, reason);
-  if (!own) return false;
+  if (!own) return undefined;
   const { clause } = own;
-  const words = wordsOf(...clause.patterns, ...ingredientsOf(file, reason));
-  if (words.has('nodedown')) return false;
+  const words = [...wordsOf(...clause.patterns, ...ingredientsOf(file, reason))];
+  if (words.includes('nodedown')) return undefined;
+  if (hasPart(clause, 'try') || words.some((word) => /^(?:failures|e?rpc|call)$/.test(word))) return 'failed call';
   const waits =
     (clause.patterns[0] === reason && timersFor(file, own, reason).length > 0) ||
-    [...descendants(clause)].some((e) => (e.kind === 'receive' && e.after) || e.kind === 'try');
-  return (
-    waits ||
-    [...words].some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|failures|e?rpc|call|time)$/.test(word))
-  );
+    [...descendants(clause)].some((e) => e.kind === 'receive' && e.after);
+  return waits || words.some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|time)$/.test(word))
+    ? 'silence'
+    : undefined;
 }
+
+const probe = elixir`
+  # Node.list/0 keeps an unreachable node until net_ticktime has passed, so ask each node.
+  replies = :erpc.multicall(${visibleNodes}, :erlang, :node, [], 1_000)
+  nodes = for {:ok, node} <- replies, do: node`;
 
 /** Gates the takeover, and no more. */
 function gateSuggestions(
@@ -119,26 +133,29 @@ function gateSuggestions(
   breaksTie: boolean,
 ): readonly Suggestion[] {
   const [{ site }] = takeovers;
-  const probes = takeovers.some((each) => precedesNodedown(file, each));
+  const retries = takeovers.map((each) => retryOf(file, each.site));
+  if (retries.includes(undefined)) return [];
+  const probes = takeovers.some((each) => earlySignalOf(file, each));
   const needsNodes = breaksTie || probes;
   const list = needsNodes || takeovers.length > 1 ? undefined : rankedList(file, clause, site);
   const quorum = quorumCheck(file, site, size, needsNodes ? 'list' : list ? 'visibleAmong' : 'visible');
   const name = freshName(file, site, 'may_lead?');
   const decision = elixir`
     defp ${size.isLocal ? `${name}(cluster_size)` : name} do
-      ${probes ? `${probe}\nnodes = ${answering}` : `nodes = ${visibleNodes}`}
+      ${probes ? probe : `nodes = ${visibleNodes}`}
       ${quorum.call('nodes', 'cluster_size')}${breaksTie ? ' and node() == Enum.min(nodes)' : ''}
     end`;
   const call = needsNodes ? `${name}(${size.isLocal ? size.code : ''})` : quorum.call(list && codeOf(file, list.range));
   const comment = `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`;
-  return suggestApart(
+  return suggestWith(
+    size,
     titleWith(
-      breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over, without a tie-break',
-      size.request,
-      'The leader still has to step down when it loses the majority (`leader-never-steps-down`).',
+      breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over',
+      'Needs three nodes or more. The leader still has to step down when it loses the majority (`leader-never-steps-down`).',
       ...requestsFor(file, clause, breaksTie),
     ),
-    ...takeovers.flatMap((each) => gateOf(file, each.site, call)),
+    ...takeovers.flatMap((each, index) => gateOf(file, each.site, call, { retry: retries[index]?.statement })),
+    ...(retries.find((retry) => retry?.edits.length)?.edits ?? []),
     addFunction(file, site, `${comment}\n${needsNodes ? `${decision}\n\n` : ''}${quorum.definition}`),
   );
 }
@@ -148,25 +165,30 @@ function electionSuggestions(
   file: FileFacts,
   clause: FunctionClause,
   takeovers: Takeovers,
-  size: ClusterSize | undefined,
+  project: Project,
   existing?: Expr,
 ): readonly Suggestion[] {
   const [takeover, ...others] = takeovers;
-  const probes = takeovers.some((each) => precedesNodedown(file, each));
-  const election = electionIn(file, clause.def.module, takeover.site, size, probes, existing);
-  const stepDown = election && stepDownOf(file, clause.def.module, takeover, election);
+  const { module } = clause.def;
+  const hasTimeout = takeovers.some((each) => earlySignalOf(file, each) === 'silence');
+  // A protocol in which the nodes rank themselves has to agree with no second one.
+  const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
+  if (hasProtocol || !isOpenToAll(file, module, project)) return [];
+  const election = electionIn(file, module, takeover.site, { size: electorateSizeAt(file, takeover.site, project), hasTimeout, existing });
+  const stepDown = election && stepDownOf(file, module, takeover, election, hasTimeout);
   if (!stepDown) return [];
   const condition = `${election.leader} == node()`;
-  return suggestApart(
+  return suggestWith(
+    election.size,
     titleWith(
       existing ? 'Step down without a majority, and elect again' : 'Require a majority, and step down without one',
-      ...election.requests,
+      'Needs OTP 23, and three nodes or more.',
       ...requestsFor(file, clause, true),
     ),
-    ...gateOf(file, takeover.site, condition, stepDown.promotion),
-    ...others.flatMap(({ site }) => gateOf(file, site, condition)),
+    ...gateOf(file, takeover.site, condition, { change: stepDown.promotion }),
+    ...others.flatMap(({ site }) => gateOf(file, site, condition, {})),
     ...stepDown.edits,
-    addFunction(file, takeover.site, [...stepDown.definitions, ...election.definitions].join('\n\n')),
+    addFunction(file, takeover.site, election.definitions),
   );
 }
 
@@ -175,18 +197,21 @@ const requestsFor = (file: FileFacts, clause: FunctionClause, breaksTie: boolean
   answersCaller(file, clause) && 'Callers must wait for a leader, also at boot.',
 ];
 
-/** None where one takeover lies within another. */
-function suggestApart(label: Label, ...edits: readonly (TextEdit | undefined)[]): readonly Suggestion[] {
-  const collide = edits.some((edit, at) => edits.slice(at + 1).some((other) => edit && other && overlaps(edit.range, other.range)));
-  return collide ? [] : suggest(label, ...edits);
+interface Gating {
+  /** To the statements of the takeover. */
+  readonly change?: TextEdit | undefined;
+  /** A statement for the case that it is refused. */
+  readonly retry?: string | undefined;
 }
 
-/** The edits that let the takeover run only if `condition` holds, with `change` to its statements. */
-function gateOf(file: FileFacts, site: Expr, condition: string, change?: TextEdit): readonly (TextEdit | undefined)[] {
+/** The edits that let the takeover run only if `condition` holds. */
+function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry }: Gating): readonly (TextEdit | undefined)[] {
   const clause = functionClauseOf(file, site);
   const { branch, body } = bodyAround(file, site);
   if (!clause) return [undefined];
-  if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isIdle(branch.alternative) && !waitsAgain(clause)) {
+  // A timer that fires once has to be started again.
+  const waitsAgain = retry !== undefined || waitsOnce(file, clause, site);
+  if (branch?.kind === 'if' && !branch.unless && body === branch.consequent && isIdle(branch.alternative) && !waitsAgain) {
     return [extended(file, branch.condition, condition), ...(change ? [replaceCode(file, change.range, change.newText)] : [])];
   }
   // Assignments that come first also happen without a takeover.
@@ -201,7 +226,8 @@ function gateOf(file: FileFacts, site: Expr, condition: string, change?: TextEdi
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
   const range = { start: first.range.start, end: isOnOwnLine ? endOfLastLine(file, last.range) : last.range.end };
-  const otherwise = fallback && `else\n  ${indented(fallback, '  ')}`;
+  const refusal = [retry, fallback].filter(Boolean).join('\n');
+  const otherwise = refusal && `else\n  ${indented(refusal, '  ')}`;
   const guarded = elixir`
     if ${condition} do
       ${change?.newText ?? codeOf(file, range)}`;
@@ -212,9 +238,9 @@ function gateOf(file: FileFacts, site: Expr, condition: string, change?: TextEdi
 const isIdle = (branch: Expr | undefined): boolean =>
   !branch || (statementsOf(branch).length === 1 && resultsOf(branch).every((end) => !hasPart(end, 'call', 'map')));
 
-/** A clause for a one-shot timer has to start it again when it does not take over. */
-const waitsAgain = ({ def, clause }: FunctionClause): boolean =>
-  def.name === 'handle_info' && wordsOf(...clause.patterns.slice(0, 1)).has('timeout');
+const waitsOnce = (file: FileFacts, { def, clause }: FunctionClause, site: Expr): boolean =>
+  def.name === 'handle_info' &&
+  (isAtom(clause.patterns[0], 'timeout') || (timerMessageOf(file, site) !== undefined && !isPeriodic(file, site)));
 
 /** `a and b`; `&&` where `a` need not be a boolean. */
 function extended(file: FileFacts, e: Expr, condition: string): TextEdit {

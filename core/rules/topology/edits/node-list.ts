@@ -9,7 +9,7 @@ import { mnesiaCache } from '../../../libraries/pow';
 import { codeOf, elixir, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodes } from '../../../lint/edits/settings';
+import { configuredNodes, nodesSetting, withSetting } from '../../../lint/edits/settings';
 import type { Suggestion } from '../../../lint/rule';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
@@ -44,11 +44,12 @@ export function readAtStartSuggestions(
 }
 
 export function configuredPeersSuggestions(file: FileFacts, project: ProjectFacts | undefined, read: Expr): readonly Suggestion[] {
-  const nodes = configuredNodes(file, project, 'nodes');
+  const setting = nodesSetting('nodes');
+  const nodes = configuredNodes(file, project, setting.key);
   if (!nodes) return [];
   const omitsSelf = read.kind !== 'call' || (read.args.length === 0 && /^(?:Node|:erlang)$/.test(read.module ?? ''));
   const code = omitsSelf ? `List.delete(${nodes}, node())` : nodes;
-  return suggest({ title: 'Use a configured node list', caveat: 'Set it in `config/runtime.exs`.' }, replaceCode(file, read.range, code));
+  return withSetting(file, project, setting, suggest('Use a configured node list', replaceCode(file, read.range, code)));
 }
 
 /** Configuration cannot read the application environment that it is building. */

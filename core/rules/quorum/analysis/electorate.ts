@@ -1,0 +1,96 @@
+/** Which nodes take part in the election of a module, and what besides their names decides it. */
+
+import { shrinkageOf, visibleNodesBehind } from '../../../analysis/nodes/visible-nodes';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
+import { calledFunction, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { hasWord, wordsOf } from '../../../analysis/values/name-words';
+import { exprsIn, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import { arrowValuesOf, calledName, type Expr, hasPart, keywordValue, onlyClauseOf } from '../../../elixir/ir';
+import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import type { ProjectFacts } from '../../../project/project';
+import { guardKindOf } from './guard-operations';
+import { isOrderedWithSelf } from './takeovers';
+
+/** Whether only some of the connected nodes are candidates: those of a group, of one release, or with some name or role. */
+export function electsAmongSome(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
+  const exprs = exprsIn(file, module);
+  if (exprs.some((e) => selectsNodes(file, e))) return true;
+  if (!project) return false;
+  const selectsElsewhere = (e: Expr): boolean => {
+    const isForeign = e.kind === 'call' && !calledFunction(file, e) && project.code.functionsNamed(calledName(e)).length > 0;
+    const source = isForeign ? shrinkageOf(file, e, project.code) : undefined;
+    return source !== undefined && project.code.gatherIn(source.at.path, selectionsIn).length > 0;
+  };
+  return (project.umbrella && project.releases.length > 1) || startsOf(module, project).includes('by role') || exprs.some(selectsElsewhere);
+}
+
+/** Whether the code shows one such server on each node. */
+export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): boolean {
+  const hasNameOfItsOwn = (e: Expr): boolean => {
+    const name = e.kind === 'call' && /^GenServer\.start(?:_link)?$/.test(calledName(e)) ? keywordValue(e.args[2], 'name') : undefined;
+    return name !== undefined && hasPart(name, 'variable', 'call', 'tuple');
+  };
+  return !exprsIn(file, module).some(hasNameOfItsOwn) && (!project || startsOf(module, project).length === 0);
+}
+
+/** Whether a lock, a store, a registered name, a rank or a vote has a say in who leads. */
+export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
+  const exprs = exprsIn(file, module);
+  const arbitrates = (e: Expr): boolean =>
+    (guardKindOf(file, e) ?? 'quorum check') !== 'quorum check' ||
+    (e.kind === 'call' && (doesAny(e, 'reads rows', 'changes rows', 'inserts rows') || /^(?:Redix|:mnesia|:global)$/.test(e.module ?? '')));
+  const ranks = (e: Expr): boolean =>
+    e.kind === 'call' &&
+    visibleListOf(file, e) !== undefined &&
+    (/_by$/.test(e.name) || testsOf(e).some((test) => isOrder(test) && !isOrderedWithSelf(file, test)));
+  const words = wordsOf(...exprs.filter(({ kind }) => kind === 'field' || kind === 'atom'));
+  return exprs.some((e) => arbitrates(e) || ranks(e)) || ['vote', 'votes', 'ballot', 'priority'].some((word) => words.has(word));
+}
+
+const selectionsIn = (file: FileFacts): readonly number[] => file.exprs.flatMap((e) => (selectsNodes(file, e) ? e.id : []));
+
+/** The members of a group, or visible nodes that pass a test of something other than their order and their being there. */
+function selectsNodes(file: FileFacts, e: Expr): boolean {
+  if (e.kind === 'call' && libraryFunctionOf(e)?.visible) return !doesAny(e, 'lists nodes') && e.module !== ':erlang';
+  const filters = e.kind === 'for' || /^Enum\.(?:filter|reject|split_with|group_by)$/.test(calledName(e));
+  const nodes = filters ? visibleListOf(file, e) : undefined;
+  // A bully asks the nodes that beat it, which leaves nobody out.
+  if (!nodes || ingredientsOf(file, nodes).some((part) => isOrderedWithSelf(file, part))) return false;
+  const looksAtMore = (part: Expr): boolean =>
+    part.kind === 'binary'
+      ? /^(?:in|not in|=~)$/.test(part.operator) && !visibleNodesBehind(file, part.right)
+      : (part.kind === 'capture' || (part.kind === 'call' && !calledFunction(file, part))) && !aboutPresence.test(calledName(part));
+  return testsOf(e).some((test) => !isOrder(test) && exprsRunBy(file, [test]).some(looksAtMore));
+}
+
+const aboutPresence = /^(?:Kernel\.node|Node\.(?:self|ping|connect|list)|:net_adm\.ping)$/;
+const isOrder = (e: Expr): boolean => e.kind === 'binary' && /^[<>]=?$/.test(e.operator);
+
+/** The list that a comprehension or a function of `Enum` goes through, if it is made from the visible nodes. */
+function visibleListOf(file: FileFacts, e: Expr): Expr | undefined {
+  const [list] = e.kind === 'for' ? arrowValuesOf(e) : e.kind === 'call' && e.module === 'Enum' ? e.args : [];
+  return list && visibleNodesBehind(file, list) ? list : undefined;
+}
+
+function testsOf(e: Expr): readonly Expr[] {
+  if (e.kind === 'for') return e.steps.filter(({ kind }) => kind !== 'arrow' && kind !== 'match');
+  return e.kind === 'call' ? e.args.slice(1, 2).map((test) => onlyClauseOf(test)?.body ?? test) : [];
+}
+
+/** The conditions under which a supervisor lists the module. */
+const startsOf = (module: ModuleDef, { code }: ProjectFacts) =>
+  code
+    .filesNaming(module.name)
+    .flatMap(({ path }) => code.gatherIn(path, conditionalChildrenIn))
+    .flatMap(({ child, condition }) => (child === module.name ? condition : []));
+
+function conditionalChildrenIn(file: FileFacts): readonly { readonly child: string; readonly condition: 'by role' | 'other' }[] {
+  return file.exprs.flatMap((e) => {
+    const parent = parentOf(file, e);
+    const spec = parent?.kind === 'tuple' && parent.items[0] === e ? parent : e;
+    const conditions = e.kind === 'alias' && parentOf(file, spec)?.kind === 'list' ? conditionsOf(file, e) : [];
+    if (e.kind !== 'alias' || conditions.length === 0) return [];
+    const tested = conditions.flatMap(([condition]) => ingredientsOf(file, condition)).map(({ range }) => textOf(file, range));
+    return { child: e.name, condition: tested.some((code) => hasWord(code, /^(?:roles?|node|service|mode)$/)) ? 'by role' : 'other' };
+  });
+}

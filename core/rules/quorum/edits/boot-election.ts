@@ -1,0 +1,47 @@
+/** A node starts without its peers, so a quorum check refuses the election at boot. Something has to hold that election again. */
+
+import { someWay } from '../../../analysis/solver/ways';
+import { calledFunction } from '../../../analysis/values/data-flow';
+import { type FileFacts, firstFound, functionClauseOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Expr, tagOf, tupleItems } from '../../../elixir/ir';
+import { codeOf } from '../../../lint/edits/code';
+import { addCallbackClause } from '../../../lint/edits/definitions';
+import type { TextEdit } from '../../../text/positions';
+import { causesOf } from '../analysis/takeovers';
+import { isPeriodic, timerMessageOf } from './check-timer';
+import { endOf } from './promotion';
+
+export interface Retry {
+  /** For the branch in which the takeover is refused; undefined where the module tries again by itself. */
+  readonly statement?: string;
+  readonly edits: readonly TextEdit[];
+}
+
+/** Undefined where an election at boot cannot be held again. */
+export function retryOf(file: FileFacts, site: Expr): Retry | undefined {
+  const wayTo = (isSought: (e: Expr) => boolean) =>
+    someWay(site, { callers: (e) => causesOf(file, e), stopAt: (e) => isSought(e) || undefined });
+  const { answer, path } = wayTo((e) => functionClauseOf(file, e)?.def.name === 'init');
+  const isRepeated = (e: Expr): boolean => isPeriodic(file, e) || atomOrTagOf(functionClauseOf(file, e)?.clause.patterns[0]) === 'nodeup';
+  // `fallbackOf` restarts the timer of the takeover's own clause.
+  if (answer !== 'yes' || timerMessageOf(file, site) !== undefined || wayTo(isRepeated).answer === 'yes') return { edits: [] };
+  const later = (message: string): string => `Process.send_after(self(), :${message}, 1_000)`;
+  const message = firstFound(path, (e) => {
+    const { def, clause } = functionClauseOf(file, e) ?? {};
+    return def?.name === 'handle_info' && clause?.patterns[0]?.kind === 'atom' ? clause.patterns[0].value : undefined;
+  });
+  if (message !== undefined) return { statement: later(message), edits: [] };
+  const [start] = path;
+  const module = start && functionClauseOf(file, start)?.def.module;
+  const result = start && start !== site && resumptionOf(file, start);
+  if (!result || !module?.behaviours.includes('GenServer')) return undefined;
+  const clause = `def handle_info(:retry_election, state), do: ${result}`;
+  return { statement: later('retry_election'), edits: addCallbackClause(file, module, 'handle_info', 'retry_election', clause) };
+}
+
+/** The result of a callback that starts the election as `init/1` does with `start`. */
+function resumptionOf(file: FileFacts, start: Expr): string | undefined {
+  if (tagOf(start) === 'continue' && tupleItems(start, 2).length > 0) return `{:noreply, state, ${codeOf(file, start.range)}}`;
+  const takesState = start.kind === 'call' && calledFunction(file, start)?.arity === 1 && endOf(file, start) === 'state';
+  return takesState ? `{:noreply, ${start.name}(state)}` : undefined;
+}
