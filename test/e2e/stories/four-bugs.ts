@@ -67,7 +67,7 @@ step('where no size is configured, the cursor waits at it', async () => {
   await workbench.picture('tab stop');
   await workbench.page.keyboard.type('5');
   const text = await saved('standby.ex', path.join(folder, 'yard'));
-  assert.ok(text.includes('\n      leader != node() -> {:noreply, %{state | leader: leader}}\n'), text);
+  assert.ok(text.includes('\n      leader != nil or state.leader == node() -> {:noreply, %{state | leader: leader}}\n'), text);
   assert.ok(
     text.includes('\n  defp quorum?(nodes) do\n    cluster_size = 5\n    length(nodes) >= div(cluster_size, 2) + 1\n  end\n'),
     text,

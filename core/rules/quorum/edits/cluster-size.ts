@@ -4,7 +4,17 @@ import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
 import { ingredientsOf } from '../../../analysis/values/data-flow';
 import { settings } from '../../../analysis/values/known-functions';
-import { ancestorsOf, callsTo, exprsIn, type FileFacts, findFunction, firstFound, fullNameOf, functionClauseOf, moduleOf } from '../../../elixir/facts';
+import {
+  ancestorsOf,
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  findFunction,
+  firstFound,
+  fullNameOf,
+  functionClauseOf,
+  moduleOf,
+} from '../../../elixir/facts';
 import { descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt } from '../../../lint/edits/basic';
