@@ -42,19 +42,29 @@ export interface OfferContext extends GateContext {
 
 /** The suggestion as it is offered, or why it is not. */
 export function offerOf({ edits, ...label }: Suggestion, context: OfferContext): Offer | Refusal {
-  const { layout, width, textOf } = context;
+  const { textOf } = context;
   const offered: OfferedEdit[] = [];
   const files: EditedFile[] = [];
   for (const [path, ofFile] of groupBy(edits, (edit) => edit.path ?? context.path)) {
     const [before, isElixir] = [textOf(path), context.isElixir(path)];
     if (before === undefined || markers.test(before)) return { title: label.title, reason: `changes \`${path}\`, which cannot be read` };
     const draft = draftOf(before, ofFile);
-    const after = isElixir ? layout.layOut(draft, width) : draft;
+    const after = isElixir ? laidOut(before, ofFile, draft, context) : draft;
     files.push({ path, isElixir, before, after: after.text });
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
   return refusalOf(label, files, context) ?? { ...labelOf(label), edits: offered };
+}
+
+/** In code that the formatter has not seen, only the new lines are laid out. */
+function laidOut(before: string, edits: readonly TextEdit[], draft: Draft, { layout, width }: OfferContext): Draft {
+  const whole = layout.layOut(draft, width);
+  const old = { text: before, changed: edits.map(({ range }) => range), marks: [] };
+  if (whole.text === draft.text || layout.layOut(old, width).text === before) return whole;
+  const known = new Set(before.split('\n').map((line) => line.trim()));
+  const lines = [...draft.text.matchAll(/\S.*/g)].filter(([line]) => !known.has(line.trim()));
+  return layout.layOut({ ...draft, changed: lines.map(({ 0: line, index }) => ({ start: index, end: index + line.length })) }, width, true);
 }
 
 /** The text after the edits, with the file's line ends, and with ranges in place of markers. */

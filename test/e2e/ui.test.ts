@@ -97,7 +97,7 @@ step('the Problems panel lists them with rule and place, and the other end of ea
 step('the pointer shows what is wrong and why it matters, with the fix in sight', async () => {
   await workbench.run('View: Toggle Primary Side Bar Visibility');
   const hover = workbench.hover().filter({ hasText: 'half of `cluster_size` is not a majority' }).first();
-  const fix = hover.getByText('Fix: Require one more than half');
+  const fix = hover.locator('a', { hasText: 'Require one more than half' });
   await workbench.point(workbench.underlined('error'), hover.getByText('Two majorities always share a member'), fix);
   const [frame, link] = [await hover.boundingBox(), await fix.boundingBox()];
   assert.ok(frame && link && link.y + link.height <= frame.y + frame.height, 'The hover has to be scrolled to see the fix.');
@@ -136,7 +136,7 @@ step('the light bulb mends the code, and the finding is gone', async () => {
 step('so does the link below a message', async () => {
   const { page } = workbench;
   await page.keyboard.press('Control+z');
-  const fix = workbench.hover().getByText('Fix: Require one more than half').first();
+  const fix = workbench.hover().locator('a', { hasText: 'Require one more than half' }).first();
   await workbench.point(workbench.underlined('error'), fix);
   await fix.click();
   await workbench.line('quorum = div(cluster_size, 2) + 1').waitFor();

@@ -189,7 +189,7 @@ test('Neovim, configured as the documentation says, shows findings, explains the
       },
     ],
   );
-  assert.match(seen.hover, /^Two majorities always share a member[^\n]*\n\nFix: Require one more than half/);
+  assert.match(seen.hover, /^Two majorities always share a member[^\n]*\n\n- Fix: Require one more than half/);
   assert.match(seen.hover, new RegExp(`\\(file://${path.resolve('docs/rules')}/${rule}\\.md\\)`));
   assert.equal(seen.page[0], `# ${rule}`);
   assert.ok(seen.simulation.length > 10, seen.simulation.join('\n'));

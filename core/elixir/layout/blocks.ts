@@ -26,7 +26,7 @@ export function nextBlockStep(page: Page): Step | undefined {
       joinAssignment(page, node) ??
       breakClauses(page, node) ??
       separate(page, node);
-    if (step) return step;
+    if (step && (!page.isConfined || step.every(({ range }) => isTouched(page, range)))) return step;
     open.push(...node.kids.filter((kid) => isTouched(page, kid)).reverse());
   }
   return undefined;

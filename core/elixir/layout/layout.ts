@@ -21,8 +21,8 @@ export interface Draft {
 }
 
 export interface Layout {
-  /** The draft as the formatter would write it; as it is if it has a syntax error. */
-  layOut(draft: Draft, width: number): Draft;
+  /** The draft as the formatter would write it; as it is if it has a syntax error. `isConfined`: no other lines change to match. */
+  layOut(draft: Draft, width: number, isConfined?: boolean): Draft;
   parses(text: string): boolean;
 }
 
@@ -33,13 +33,13 @@ export async function loadLayout(): Promise<Layout> {
   const { read } = await loadParser();
   return {
     parses: (text) => !read(text).broken,
-    layOut(first, width) {
+    layOut(first, width, isConfined = false) {
       let draft = first;
       let tree = read(draft.text);
       for (let steps = 0; steps < maxSteps && !tree.broken; steps++) {
         const { text, changed, marks } = draft;
         const touched = changed.map(({ start, end }) => ({ start: lineStart(text, start), end: lineEnd(text, end) }));
-        const page: Page = { text, tree, width, touched };
+        const page: Page = { text, tree, width, touched, isConfined };
         const step = nextBlockStep(page) ?? nextBreak(page);
         if (!step) break;
         const after = applyEdits(text, step);

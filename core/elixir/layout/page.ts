@@ -10,6 +10,8 @@ export interface Page {
   readonly width: number;
   /** Whole lines that an edit has changed. Nothing else is laid out, except to match them. */
   readonly touched: readonly Range[];
+  /** Not even to match them. */
+  readonly isConfined: boolean;
 }
 
 /** Whitespace edits that go together. */

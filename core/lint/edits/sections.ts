@@ -3,7 +3,7 @@
 import { isInTask } from '../../analysis/processes/entry-points';
 import { bindingsUsedIn, bindingsUsedOutside } from '../../analysis/values/bindings';
 import { statementOf, statementsAfter } from '../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../elixir/facts';
 import { descendants, type Expr, hasPart } from '../../elixir/ir';
 import { contains, type Range, type TextEdit } from '../../text/positions';
 import { assigned, codeOf, replaceCode, spanOf, tupleCode } from './code';
@@ -16,15 +16,20 @@ export interface Section {
   readonly exports: readonly string[];
 }
 
-/** From the first to the last of the calls. Undefined where they run in different processes. */
+/** More lines than these do other things too, which should not wait under a lock. */
+const maxLines = 40;
+
+/** From the first to the last of the calls. Undefined where they run in different processes, or are far apart. */
 export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | undefined {
   const [first] = calls;
   if (!first || new Set(calls.flatMap((e) => (e.kind === 'call' ? isInTask(file, e) : []))).size > 1) return undefined;
   const holds = (e: Expr) => (call: Expr) => contains(e.range, call.range);
   const common = [first, ...ancestorsOf(file, first)].find((e) => calls.every(holds(e)));
-  if (common?.kind !== 'block') return common && sectionWith(file, [statementOf(file, common)]);
-  const indexes = common.body.flatMap((statement, at) => (calls.some(holds(statement)) ? at : []));
-  return sectionWith(file, common.body.slice(indexes[0], (indexes.at(-1) ?? 0) + 1));
+  if (!common) return undefined;
+  const all = common.kind === 'block' ? common.body : [statementOf(file, common)];
+  const indexes = all.flatMap((statement, at) => (calls.some(holds(statement)) ? at : []));
+  const statements = all.slice(indexes[0], (indexes.at(-1) ?? 0) + 1);
+  return textOf(file, spanOf(statements)).split('\n').length > maxLines ? undefined : sectionWith(file, statements);
 }
 
 function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {

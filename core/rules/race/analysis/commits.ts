@@ -202,7 +202,7 @@ function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): read
       const clearing = calls.flatMap((at) => {
         const does = search.clears(at);
         // What writes a row of its own clears the cache for that one.
-        return does && !search.writes(at) ? [{ at, does }] : [];
+        return does && !search.writes(at) && !clearsOwnEntry(at, does) ? [{ at, does }] : [];
       });
       const writing = clearing.length > 0 ? calls.filter((call) => search.changes(call, 1) && !search.clears(call)) : [];
       const last = writing.at(-1);
@@ -220,6 +220,12 @@ function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): read
 interface Clearing {
   readonly at: Call;
   readonly does: CallSite;
+}
+
+/** A function that deletes a fixed key does so for itself, whatever it is given. */
+function clearsOwnEntry(at: Call, does: CallSite): boolean {
+  const [, key] = stepAt(does).args;
+  return !isCall(does, at) && key?.constant !== undefined;
 }
 
 /** Whether the later one does the same: through the same function, or for the same cache. */

@@ -7,7 +7,7 @@ import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindin
 import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, hasPart } from '../../../elixir/ir';
+import { type Call, descendants, type Expr, hasPart } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, indented, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
@@ -41,7 +41,7 @@ const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does 
 
 /** Withheld for SQLite, which has no row locks. Mail, requests, broadcasts and cleared caches follow the commit; withheld where they cannot. */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
-  const { row, update, guarded = [], lock = 'FOR UPDATE' } = use;
+  const { row, update, guarded = [] } = use;
   const binding = bindingOf(file, row);
   const source = binding?.source;
   const given = use.read ?? (source?.from === 'value' ? source.expr : undefined);
@@ -64,6 +64,13 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const section = found && withResult(file, found);
   if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
 
+  const around = [...ancestorsOf(file, read ?? update)].find((e) => e.kind === 'call' && transactionOf(file, e).length > 0);
+  // An earlier insert of a row that refers to this one holds a share of its key, and two such transactions would deadlock on `FOR UPDATE`.
+  const sharesKey =
+    around &&
+    [...descendants(around)].some((e) => e.kind === 'call' && e.range.end <= section.range.start && findIn(inserts, code, file, e));
+  if (sharesKey && project?.dependencies.has('myxql') && !project.dependencies.has('postgrex')) return [];
+  const lock = (use.lock ?? 'FOR UPDATE').replace('UPDATE', sharesKey ? 'NO KEY UPDATE' : 'UPDATE');
   const prefix = prefixOf(file, repo);
   const macro = queryMacro(file, update, 'lock');
   const locking = read && lockedRead(file, read, macro.name, lock);
@@ -81,7 +88,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
         title: `Reload the row with ${lock} in a transaction`,
         caveat: keepsExtras || schema.table ? undefined : 'Preload its associations again.',
       };
-  if ([...ancestorsOf(file, read ?? update)].some((e) => e.kind === 'call' && transactionOf(file, e).length > 0)) {
+  if (around) {
     return [{ ...label, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
   }
   // The reason of a rollback in a nested transaction would be lost.
