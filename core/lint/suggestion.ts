@@ -3,6 +3,7 @@
 import { diffLines } from 'diff';
 import { groupBy } from '../elixir/facts';
 import type { Draft, Layout } from '../elixir/layout/layout';
+import { lowestVersion } from '../project/mix';
 import { labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
 import type { Refusal } from './gate/change';
@@ -48,7 +49,7 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
   for (const [path, ofFile] of groupBy(edits, (edit) => edit.path ?? context.path)) {
     const [before, isElixir] = [textOf(path), context.isElixir(path)];
     if (before === undefined || markers.test(before)) return { title: label.title, reason: `changes \`${path}\`, which cannot be read` };
-    const draft = draftOf(before, ofFile);
+    const draft = draftOf(before, hasLoggerWarning(before, context) ? ofFile : ofFile.map(loggingErrors));
     const after = isElixir ? laidOut(before, ofFile, draft, context) : draft;
     files.push({ path, isElixir, before, after: after.text });
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
@@ -66,6 +67,15 @@ function laidOut(before: string, edits: readonly TextEdit[], draft: Draft, { lay
   const lines = [...draft.text.matchAll(/\S.*/g)].filter(([line]) => !known.has(line.trim()));
   return layout.layOut({ ...draft, changed: lines.map(({ 0: line, index }) => ({ start: index, end: index + line.length })) }, width, true);
 }
+
+/** `Logger.warning` came with Elixir 1.11. */
+function hasLoggerWarning(text: string, { options }: OfferContext): boolean {
+  const [major, minor] = lowestVersion(options.context.project?.elixir?.requirement ?? '') ?? [1, 11];
+  return major > 1 || minor >= 11 || text.includes('Logger.warning');
+}
+
+/** `Logger.warn` is deprecated in later versions, which the project may allow too. */
+const loggingErrors = (edit: TextEdit): TextEdit => ({ ...edit, newText: edit.newText.replaceAll('Logger.warning(', 'Logger.error(') });
 
 /** The text after the edits, with the file's line ends, and with ranges in place of markers. */
 function draftOf(before: string, edits: readonly TextEdit[]): Draft {
