@@ -14,7 +14,7 @@ export interface StartedChild extends Place {
   readonly module: string;
   /** Where it is written what `start_link` is given. */
   readonly argument?: Range;
-  /** Of the specification, where it says so: `temporary`. */
+  /** Of the specification, unless it leaves that to the module: `temporary`. */
   readonly restart?: string;
   /** The function that starts it: `Module.function`. */
   readonly by: string;
@@ -71,9 +71,8 @@ function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'ar
   if (spec.kind === 'map') {
     const [module, , given] = tupleItems(keywordValue(spec, 'start'));
     const argument = given?.kind === 'list' ? given.items[0] : undefined;
-    return module?.kind === 'alias'
-      ? { module: module.name, ...(argument && { argument: argument.range }), ...restartIn(spec) }
-      : undefined;
+    const restart = keywordValue(spec, 'restart') ? restartIn(spec) : { restart: 'permanent' };
+    return module?.kind === 'alias' ? { module: module.name, ...(argument && { argument: argument.range }), ...restart } : undefined;
   }
   const [first, second] = spec.kind === 'call' ? spec.args : [];
   if (spec.kind !== 'call' || !first) return undefined;

@@ -5,9 +5,11 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { placedIn, suggest } from '../../lint/edits/code';
-import type { Rule } from '../../lint/rule';
+import type { Rule, Suggestion } from '../../lint/rule';
 import { startedOnDemand } from '../../project/on-demand';
+import { restartOf } from './analysis/restarted-children';
 import { type MissingClauses, missingClausesOf } from './analysis/swarm';
+import { withRestart } from './edits/standby';
 import { swarmClauses } from './edits/swarm';
 
 const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
@@ -22,14 +24,14 @@ export default {
 
   *check(file, { project }) {
     for (const call of callsTo(file, starting)) {
-      const server = call.args.length >= 4 ? startedBy(file, call, codeAround(file, project)) : undefined;
+      const code = codeAround(file, project);
+      const server = call.args.length >= 4 ? startedBy(file, call, code) : undefined;
       if (!server?.message) continue;
-      const edits = server.edits.map((edit) => placedIn(file, server.place.path, edit));
       yield {
         range: call.callee,
         message: server.message,
         related: [{ message: 'Swarm starts the process with this function.', ...server.place }],
-        suggestions: () => suggest({ title: 'Add the missing clauses for Swarm', caveat: 'Choose what happens to the state.' }, ...edits),
+        suggestions: () => suggestionsFor(file, server, code),
       };
     }
   },
@@ -39,11 +41,13 @@ export default {
 function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code) {
   const module = given && definitionOf(file, given);
   if (module?.kind !== 'alias') return undefined;
-  const server = described(file, code, module.name, serversIn);
-  if (server || name?.kind !== 'atom') return server;
-  // A function of a supervisor, which starts the child.
-  const [child, other] = new Set(startedOnDemand(code).flatMap((each) => (each.by === `${module.name}.${name.value}` ? each.module : [])));
-  return other ? undefined : described(file, code, child, serversIn);
+  const by = name?.kind === 'atom' ? `${module.name}.${name.value}` : undefined;
+  const childOfSupervisor = () => {
+    const [child, other] = new Set(startedOnDemand(code).flatMap((each) => (each.by === by ? each.module : [])));
+    return other ? undefined : described(file, code, child, serversIn);
+  };
+  const server = described(file, code, module.name, serversIn) ?? (by ? childOfSupervisor() : undefined);
+  return server && { ...server, by };
 }
 
 const serversIn = (file: FileFacts) =>
@@ -51,13 +55,36 @@ const serversIn = (file: FileFacts) =>
     if (!module.behaviours.includes('GenServer')) return undefined;
     const missing = missingClausesOf(module);
     const message = mayHaveHiddenClauses(module) ? undefined : messageFor(missing);
-    return { message, edits: message ? swarmClauses(file, module, missing) : [], place: { path: file.path, range: module.nameRange } };
+    return {
+      name: module.name,
+      message,
+      edits: message ? swarmClauses(file, module, missing) : [],
+      restart: restartOf(module) ?? 'permanent',
+      transient: withRestart(file, module, ':transient'),
+      place: { path: file.path, range: module.nameRange },
+    };
   });
+
+/** A supervisor would restart a permanent child on the node that Swarm moves it from. */
+function suggestionsFor(file: FileFacts, server: NonNullable<ReturnType<typeof startedBy>>, code: Code): readonly Suggestion[] {
+  const children = startedOnDemand(code).filter(({ module }) => module === server.name);
+  const isSpecUnknown = children.length === 0 && (!server.by || code.mayReach(server.by, /start_child/, 3));
+  if (server.edits.length === 0 || isSpecUnknown || children.some(({ restart }) => restart === 'permanent')) return [];
+  const isPermanent = children.some(({ restart = server.restart }) => restart === 'permanent');
+  const edits = [...(isPermanent ? [server.transient] : []), ...server.edits];
+  return suggest(
+    {
+      title: 'Add the missing clauses for Swarm',
+      caveat: 'After a netsplit, the surviving copy keeps its own state unless you merge them.',
+    },
+    ...edits.map((edit) => edit && placedIn(file, server.place.path, edit)),
+  );
+}
 
 /** What the first message does that the process does not take. */
 function messageFor({ handoff, die, conflict }: MissingClauses): string | undefined {
   if (handoff) {
-    return 'Unhandled Swarm handoff: when a node joins, `{:swarm, :begin_handoff}` crashes this process. Reply `:restart` or `{:resume, state}` in `handle_call`.';
+    return 'Unhandled Swarm handoff: when a node joins, `{:swarm, :begin_handoff}` crashes this process. Reply `{:resume, state}` or `:restart` in `handle_call`.';
   }
   if (die === 'ignores') {
     return 'Unhandled `{:swarm, :die}`: Swarm sends it to stop a duplicate process, so both copies keep running. Add a `handle_info` clause that stops.';

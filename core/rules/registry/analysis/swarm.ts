@@ -7,6 +7,7 @@ import { tagOf, tupleItems } from '../../../elixir/ir';
 
 export const swarmMessages = {
   handoff: ['swarm', 'begin_handoff'],
+  resume: ['swarm', 'end_handoff', undefined],
   die: ['swarm', 'die'],
   conflict: ['swarm', 'resolve_conflict', undefined],
 };

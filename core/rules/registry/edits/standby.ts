@@ -1,11 +1,21 @@
 /** What `start_link` of a cluster-wide singleton returns when another node has the name. */
 
+import { defineOnward } from '../../../analysis/solver/flow-onward';
 import { perModule } from '../../../analysis/summaries/descriptions';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import { ancestorsOf, type FileFacts, findFunction, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, keywordValue, tagOf } from '../../../elixir/ir';
+import {
+  ancestorsOf,
+  enclosing,
+  type FileFacts,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  parentOf,
+  textOf,
+} from '../../../elixir/facts';
+import { type Call, type Clause, descendants, type Expr, isAtom, keywordValue, tagOf } from '../../../elixir/ir';
 import { singletonWrapper } from '../../../libraries/highlander';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, losesComment, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
@@ -14,7 +24,7 @@ import { addOption } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import type { StartedChild } from '../../../project/on-demand';
+import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
 import type { TakenAnswer } from '../../../project/usage/already-started';
 import type { NamedStart } from '../../../project/usage/cluster-names';
@@ -53,21 +63,13 @@ export function wrapSuggestions(file: FileFacts, { path, range }: Place): readon
   return suggest(`Start it on one node with ${singletonWrapper.module}`, ...edits.map((edit) => placedIn(file, path, edit)));
 }
 
-/** For a supervisor that moves the child to another node by itself. */
-function ignoreSuggestions(file: FileFacts, start: Call, result: Expr): readonly Suggestion[] {
-  const title = { title: 'Return :ignore if the name is taken', caveat: 'Callers of `start_child` must accept `:ignore`.' };
-  return suggest(title, ...whenTaken(file, start, result, () => ':ignore', false));
-}
-
-function temporarySuggestions(file: FileFacts, module: ModuleDef): readonly Suggestion[] {
+/** Sets `restart:` in the child specification that `use` writes. */
+export function withRestart(file: FileFacts, module: ModuleDef, mode: ':temporary' | ':transient'): TextEdit | undefined {
   const use = module.uses.find((each) => /^(?:GenServer|Agent)$/.test(each.module));
-  if (!use || findFunction(module, 'child_spec', 1)) return [];
-  const title = { title: 'Use restart: :temporary', caveat: 'Callers must start it again on demand.' };
-  const { options, range } = use;
-  const restart = keywordValue(options, 'restart');
-  if (restart) return suggest(title, replace(restart.range, ':temporary'));
-  if (!options) return suggest(title, insertAt(range.end, ', restart: :temporary'));
-  return suggest(title, addOption(file, options, 'restart: :temporary'));
+  if (!use || findFunction(module, 'child_spec', 1)) return undefined;
+  const restart = keywordValue(use.options, 'restart');
+  if (restart) return replace(restart.range, mode);
+  return use.options ? addOption(file, use.options, `restart: ${mode}`) : insertAt(use.range.end, `, restart: ${mode}`);
 }
 
 function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string, readsPid: boolean): Edits {
@@ -115,13 +117,27 @@ export function onDemandSuggestions(
   started: StartedChild,
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
-  if (!started.isTakenOver) return taken.kind === 'error' && !started.restart ? temporarySuggestions(file, start.clause.def.module) : [];
-  // A caller that expects the pid of the running process would get `:ignore` instead.
-  const isExpected = codeAround(file, project)
-    .gatherIn(started.path, expectingIn)
-    .some((range) => contains(range, started.range));
-  return isExpected ? [] : ignoreSuggestions(file, start.call, taken.at);
+  const { module } = start.clause.def;
+  if (!started.isTakenOver) {
+    const title = { title: 'Use restart: :temporary', caveat: 'Callers must start it again on demand.' };
+    return taken.kind === 'error' && !started.restart ? suggest(title, withRestart(file, module, ':temporary')) : [];
+  }
+  const code = codeAround(file, project);
+  const noticesIgnore = (each: StartedChild): boolean =>
+    code.gatherIn(each.path, expectingIn).some((range) => contains(range, each.range)) || brokenByIgnore(code, each).sinks.includes(true);
+  const starts = startedOnDemand(code).filter((each) => each.module === module.name);
+  if (project?.package || code.mayCall(`${module.name}.start_link`) || starts.some(noticesIgnore)) return [];
+  return suggest('Return :ignore if the name is taken', ...whenTaken(file, start.call, taken.at, () => ':ignore', false));
 }
+
+/** For each use of the result of a start: whether `:ignore` in place of an error would break it. */
+const brokenByIgnore = defineOnward<boolean>('uses of a start that do not expect :ignore', {
+  to(file, { kind, by }) {
+    if (kind === 'returned') return functionClauseOf(file, by)?.def.callback ? true : undefined;
+    const branching = kind === 'pattern' ? enclosing(file, by, 'case', 'match', 'arrow') : undefined;
+    return branching?.kind !== 'case' || !branching.clauses.some(({ patterns }) => isAtom(patterns[0], 'ignore'));
+  },
+});
 
 /** The suggestion for a `start_link` that passes on the name that it is given. */
 export const standbyIn = (file: FileFacts) =>
