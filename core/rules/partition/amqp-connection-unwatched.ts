@@ -21,7 +21,7 @@ export default {
         range: open.callee,
         message:
           'Unmonitored AMQP connection: if it drops, this consumer stays alive but receives no more messages. Monitor the channel’s `pid`, and reconnect on `:DOWN`.',
-        suggestions: () => stopWithChannel(file, module, consume),
+        suggestions: () => stopWithChannel(file, module, open, consume),
       };
     }
   },

@@ -1,16 +1,18 @@
 /** Suggestions for connections: check that one is made, set its cookie, and stop when it drops. */
 
 import { type Binding, bindingsUsedIn } from '../../../analysis/values/bindings';
-import { definitionOf } from '../../../analysis/values/data-flow';
-import { statementOf } from '../../../analysis/values/result-branches';
+import { definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { mayMatch } from '../../../analysis/values/pattern-matching';
+import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Capture, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
+import { type Call, type Capture, calledName, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
 import { codeOf, elixir, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import { restartIn } from '../../../project/on-demand';
 import { contains } from '../../../text/positions';
 
 /** Logging comes first: a node that is down at the moment is usually no reason to crash. */
@@ -63,7 +65,18 @@ function codeAt(file: FileFacts, value: Expr, place: Call): string | undefined {
   return usable && !textOf(file, usable.range).includes('\n') ? codeOf(file, usable.range) : undefined;
 }
 
-export function stopWithChannel(file: FileFacts, module: ModuleDef, consume: Call): readonly Suggestion[] {
+/** Whether a failed `open` leads to a delay, not to a crash: immediate restarts would exhaust the supervisor while the broker is away. */
+function retriesLater(file: FileFacts, open: Call): boolean {
+  const branching = usesOfValue(file, open).flatMap((use) => (use.kind === 'matched' ? use.at : []));
+  const holders = branching.map((at) => (at.kind === 'arrow' ? parentOf(file, at) : at));
+  const failures = holders.flatMap((at) => (at?.kind === 'case' ? at.clauses : at?.kind === 'with' ? at.otherwise : []));
+  const bodies = failures.flatMap(({ patterns, body }) => (mayMatch(patterns[0], ['error', undefined]) ? body : []));
+  return exprsRunBy(file, bodies).some((e) => /^(?:Process|:timer|:erlang)\.(?:send_after|sleep)$/.test(calledName(e)));
+}
+
+export function stopWithChannel(file: FileFacts, module: ModuleDef, open: Call, consume: Call): readonly Suggestion[] {
+  const isTemporary = module.uses.some(({ options }) => restartIn(options).restart === 'temporary');
+  if (isTemporary || !retriesLater(file, open)) return [];
   const [channel] = consume.args;
   if ((channel?.kind !== 'variable' && channel?.kind !== 'field') || !module.behaviours.includes('GenServer')) return [];
   // In a `with`, the channel exists only in the body.
