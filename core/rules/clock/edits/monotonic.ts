@@ -24,7 +24,7 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart, isAtom } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/edits/basic';
+import { insertAt } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
@@ -33,6 +33,7 @@ import { connectedTo, exposedReadings, type Operation, type TimeCheck } from '..
 import { convertsShiftedDate, isRecorded, shiftedTime, type Trace, traceAll, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { heldReadings, travelOf } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
+import { retyped, typedBeside } from './typespecs';
 
 /** Before every monotonic time, and known at compile time. */
 const longAgo = '-Integer.pow(2, 63)';
@@ -76,25 +77,8 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
     comments.set(comment.range.start, comment);
   }
   const title = 'Record and check this time with the monotonic clock';
-  return rewrite.isComplete
-    ? { title, edits: [...comments.values(), ...retyped(file, module, traces, helpers), ...rewrite.edits()] }
-    : undefined;
-}
-
-const timeType = String.raw`(?:(?:Naive)?DateTime\.t|non_neg_integer|pos_integer)(?:\(\))?`;
-
-/** The types of fields and clock helpers in a module: `expiry: DateTime.t()`, `@spec now() :: non_neg_integer()`. */
-const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts) => [
-  ...textOf(file, module.range).matchAll(new RegExp(String.raw`\b(\w+)(?::|(?:\(\))? ::) (${timeType})`, 'g')),
-]);
-
-/** Monotonic time is an integer, and usually negative. */
-function retyped(file: FileFacts, module: ModuleDef, traces: readonly Trace[], helpers: readonly string[]): readonly TextEdit[] {
-  return timeTypesIn(module, file).flatMap(({ 0: whole, 1: name = '', 2: type = '', index }) => {
-    const end = module.range.start + index + whole.length;
-    const isChanged = helpers.includes(name) || traces.some(({ fields }) => fields.has(name));
-    return isChanged ? [replace({ start: end - type.length, end }, 'integer()')] : [];
-  });
+  const types = retyped(file, module, operations, traces, helpers);
+  return rewrite.isComplete && types ? { title, edits: [...comments.values(), ...types, ...rewrite.edits()] } : undefined;
 }
 
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
@@ -178,6 +162,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
     if (!check.isDifference && !rewrite.compareByDifference(check)) return undefined;
   }
   if (setsAll) {
+    if (name !== undefined && !module.struct?.has(name)) edits.push(...typedBeside(file, module, name, field));
     for (const { write, base, shift } of besides) {
       const value = base?.kind === 'call' ? rewrite.shifted(rewrite.clock(reading), shift) : 'nil';
       edits.push(insertAt(write.range.end, `, ${field}: ${value}`));
@@ -247,7 +232,8 @@ function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, fiel
   if (source.from !== 'parameter' || source.path.some(({ step }) => step !== 'tuple') || localCallsOf(file, source.clause.def).length > 0)
     return false;
   edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
-  return source.clause.def.clauses.length === 1 && source.clause.def.callback === undefined;
+  const { clauses, callback, name: functionName } = source.clause.def;
+  return clauses.length === 1 && callback === undefined && !file.text.includes(`@spec ${functionName}(`);
 }
 
 /** The entry of `defstruct` for a field. */

@@ -1,0 +1,88 @@
+/** Keeps `@type` and `@spec` true when a time becomes monotonic: an integer, and usually negative. Types are not in the IR. */
+
+import { parameterOf } from '../../../analysis/values/bindings';
+import { calledFunction, callingClausesOf } from '../../../analysis/values/data-flow';
+import { type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { insertAt, replace } from '../../../lint/edits/basic';
+import { indentationAt, type Range, type TextEdit } from '../../../text/positions';
+import type { Operation } from '../analysis/time-checks';
+import type { Trace } from '../analysis/time-flow';
+import { integerUnitOf } from './monotonic-rewrite';
+
+interface TimeType {
+  readonly range: Range;
+  readonly isDate: boolean;
+  /** The function whose `@spec` has it. */
+  readonly spec: string | undefined;
+  readonly isResult: boolean;
+  /** The last key before it: `seen` of `seen: %{node() => DateTime.t()}`. */
+  readonly key: { readonly name: string; readonly start: number; readonly isDirect: boolean } | undefined;
+}
+
+/** With the lines that continue it. */
+const typespec = /^([ \t]*)@(typep?|opaque|spec) (\w+[?!]?).*(?:\r?\n\1[ \t}\])].*)*/gm;
+const timeType =
+  /(?:\b(?:Naive)?(?:Date)?Time\.t|:(?:erlang|os)\.timestamp|\b(non_neg|pos)_integer)\b(?:\(\))?|%(?:Naive)?(?:Date)?Time\{\}/g;
+
+const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts): readonly TimeType[] =>
+  [...textOf(file, module.range).matchAll(typespec)].flatMap(({ 0: text, 2: kind, 3: name, index: offset }) =>
+    [...text.matchAll(timeType)].map(({ 0: type, 1: sign, index }) => {
+      const [start, before] = [module.range.start + offset + index, text.slice(Math.max(0, index - 200), index)];
+      const [rest = '', key, between = ''] = /\b(\w+): ((?:(?!\w: )[\s\S])*)$/.exec(before) ?? [];
+      return {
+        range: { start, end: start + type.length },
+        isDate: sign === undefined,
+        spec: kind === 'spec' ? name : undefined,
+        isResult: /\) ::|^@spec \w+[?!]? ::/.test(text.slice(0, index).trimStart()),
+        key: key === undefined ? undefined : { name: key, start: start - rest.length, isDirect: /^(?:[\w:]+ \| )*$/.test(between) },
+      };
+    }),
+  ),
+);
+
+/** Retypes the fields that hold the time, and the results of the clock `helpers`. Undefined if another type may describe it too. */
+export function retyped(
+  file: FileFacts,
+  module: ModuleDef,
+  operations: readonly Operation[],
+  traces: readonly Trace[],
+  helpers: readonly string[],
+): readonly TextEdit[] | undefined {
+  const readings = traces.flatMap((trace) => [...trace.readings]);
+  const isDate = readings.some((reading) => integerUnitOf(file, reading) === undefined);
+  const isField = (name: string): boolean => traces.some(({ fields }) => fields.has(name));
+  const hasFields = traces.some(({ fields }) => fields.size > 0);
+  const operands = operations.flatMap(({ left, right }) => [left, right]);
+  // An unsigned integer is more often a count or a duration, so it is suspect only where the time is a parameter.
+  const passing = functionsAround(file, isDate ? [...readings, ...operands] : operands.filter((e) => isTimeParameter(file, e)));
+  const isChanged = ({ key, spec }: TimeType): boolean => (key?.isDirect ? isField(key.name) : helpers.includes(spec ?? ''));
+  const mayDescribe = (type: TimeType): boolean => {
+    if (type.isDate !== isDate || type.key?.isDirect) return false;
+    if (type.spec !== undefined) return passing.has(type.spec) && (isDate || !type.isResult);
+    return isDate || (type.key ? isField(type.key.name) : !hasFields);
+  };
+  const types = timeTypesIn(module, file);
+  if (types.some((type) => !isChanged(type) && mayDescribe(type))) return undefined;
+  return types.filter(isChanged).map(({ range }) => replace(range, 'integer()'));
+}
+
+const isTimeParameter = (file: FileFacts, e: Expr): boolean => parameterOf(file, e) !== undefined;
+
+/** The names of the functions that hold the expressions, are given them, or call those that hold them. */
+function functionsAround(file: FileFacts, exprs: readonly Expr[]): ReadonlySet<string> {
+  const defs = exprs.flatMap((e) => {
+    const [own, parent] = [functionClauseOf(file, e)?.def, parentOf(file, e)];
+    const callee = parent?.kind === 'call' ? calledFunction(file, parent) : undefined;
+    return [own, callee, ...(own ? callingClausesOf(file, own).map(({ def }) => def) : [])];
+  });
+  return new Set(defs.flatMap((def) => def?.name ?? []));
+}
+
+/** Adds the key `added` to each map type that has the time `name`. */
+export const typedBeside = (file: FileFacts, module: ModuleDef, name: string, added: string): readonly TextEdit[] =>
+  timeTypesIn(module, file).flatMap(({ key }) => {
+    if (key?.name !== name || !key.isDirect) return [];
+    const line = `\n${indentationAt(file.text, key.start)}`;
+    return insertAt(key.start, `${added}: integer() | nil,${file.text.endsWith(line, key.start) ? line : ' '}`);
+  });
