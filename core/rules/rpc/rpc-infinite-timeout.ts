@@ -1,7 +1,8 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { boundOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { callsTo, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
+import { capturesOf, clausesCalledBy, localCallsOf, reachedFrom } from '../../analysis/values/data-flow';
+import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, functionClauseOf, onceFor } from '../../elixir/facts';
 import { atomOrTagOf, type Call, isAtom } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
 import { suggest } from '../../lint/edits/code';
@@ -23,18 +24,16 @@ export default {
 
   *check(file, context) {
     const unbounded = endlessCalls(file).filter((call) => !isLocal(file, call) && !isWrapper(file, call, context));
-    const byClause = groupBy(unbounded, (call) => functionClauseOf(file, call) ?? call);
     for (const call of unbounded) {
-      const all = byClause.get(functionClauseOf(file, call) ?? call) ?? [];
-      const calls = all.length > callLimit ? [call] : [call, ...all.filter((other) => other !== call)];
-      const fix = timeoutFix(file, calls);
+      const calls = unbounded.length > callLimit ? undefined : [call, ...runWith(file, call, unbounded)];
+      const fix = calls && timeoutFix(file, calls);
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
         range: call.callee,
         message: `Remote call without a timeout: if a node hangs, \`${name}\` blocks ${heldUp(file, call, context)} forever. ${advice}.`,
         ...waiting(file, call, context),
-        ...(fix ? { fix } : { suggestions: () => timeoutSuggestions(file, calls, context.project) }),
+        ...(fix ? { fix } : { suggestions: () => (calls ? timeoutSuggestions(file, calls, context.project) : []) }),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
@@ -51,8 +50,27 @@ export default {
   },
 } satisfies Rule;
 
-/** One edit bounds the calls of a function, if they are no more than these. */
-const callLimit = 8;
+/** A file with more calls gets no edits: finding those that run together takes quadratic time. */
+const callLimit = 40;
+
+/** The other calls that block the same caller: those of the function, of its callers in the file, and of all that these call. */
+function runWith(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
+  const own = functionClauseOf(file, call);
+  if (!own || all.length === 1) return [];
+  const callers = reachedFrom([own], ({ def }) =>
+    [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []),
+  );
+  const run = reachedFrom(callers, (clause) => calleesOf(clause, file));
+  return all.filter((other) => other !== call && run.has(functionClauseOf(file, other) as FunctionClause));
+}
+
+const calleesOf = onceFor((clause: FunctionClause, file: FileFacts): readonly FunctionClause[] =>
+  exprsIn(file, clause).flatMap((e) => {
+    if (e.kind === 'capture')
+      return e.module === clause.def.module.name ? (findFunction(clause.def.module, e.name, e.arity)?.clauses ?? []) : [];
+    return clausesCalledBy(file, e).flatMap((called) => functionClauseOf(file, called) ?? []);
+  }),
+);
 
 function heldUp(file: FileFacts, call: Call, { project }: Context): string {
   const waiter = waiterOf(codeAround(file, project), file, call);

@@ -88,14 +88,16 @@ function takesEveryFailure(pattern: Expr): boolean {
   return tagOf(pattern) === 'badrpc' && tupleItems(pattern)[1]?.kind === 'variable';
 }
 
-/** `calls` stand in one function, which hangs as long as one of them has no timeout. */
+/** `calls` run for one caller, which hangs as long as one of them has no timeout. */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
   const each = calls.map((call) => boundedCall(file, call, project)[0]);
   if (!each.every((one) => one !== undefined)) return [];
   // Several of them may need the same `require` or `catch` clause.
   const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
   const isApart = edits.every((edit) => edits.every((other) => other === edit || !isInside(edit.range, other.range)));
-  return each.length > 1 && isApart ? suggest('Add a timeout to each remote call of this function', ...edits) : each.slice(0, 1);
+  const caveat = each.find((one) => one.caveat)?.caveat;
+  if (each.length === 1) return each;
+  return isApart ? suggest({ title: 'Add a timeout to each remote call of this caller', caveat }, ...edits) : [];
 }
 
 const isInside = (inner: Range, outer: Range): boolean => outer.start < inner.end && inner.start < outer.end;
