@@ -1,9 +1,11 @@
 import { definitionOf, dependenciesOf, sameValue } from '../../analysis/values/data-flow';
 import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { launchesIn } from '../../project/formation/formation';
+import type { ProjectFacts } from '../../project/project';
 import { rendezvousSuggestions } from './edits/rendezvous';
 
 const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
@@ -27,7 +29,7 @@ export default {
   hasSuggestions: true,
   triggers: { calls: hashes, pattern: /\bNode\b|nodes\b/ },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const call of callsTo(file, picks)) {
       // Of Erlang's functions the index comes first.
       const [first, second] = call.args as [Expr, Expr];
@@ -36,6 +38,8 @@ export default {
       const modulus = nodes && modulusOf(file, index);
       if (!modulus || !countsSame(file, modulus.size, list) || isSpread(file, modulus.key)) continue;
       const lacksSelf = nodes.kind === 'visible' && !nodes.self;
+      // Between one node and two, no scheme moves fewer keys.
+      if (!lacksSelf && project && mostNodesOf(project) === 2) continue;
       yield {
         range: call.callee,
         message: lacksSelf
@@ -48,6 +52,15 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** The size of the largest configured cluster. */
+function mostNodesOf(project: ProjectFacts): number {
+  const containers = [...new Set(launchesIn(project).flatMap(({ container }) => container ?? []))];
+  const sizes = [...groupBy(containers, ({ environment }) => environment).values()].map((together) =>
+    together.reduce((sum, { replicas, platform }) => sum + (replicas?.max ?? (!replicas && platform === 'compose' ? 1 : Infinity)), 0),
+  );
+  return Math.max(project.clusterSize?.size ?? 0, ...sizes);
+}
 
 type Nodes = { readonly kind: 'visible'; readonly self: boolean } | { readonly kind: 'named' };
 
