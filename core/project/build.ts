@@ -11,7 +11,7 @@ import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
 import { childrenOf, cookiesIn, hasSignsInCode, signsInCode, sizesInCode, topologiesOf } from './contribution';
 import { isForProduction } from './environment';
-import { isElixir } from './manifests';
+import { isElixir, isNeighbour } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
@@ -81,6 +81,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     releaseNames,
     releases: releaseNames.map((name) => own?.releaseOptions.find((each) => each.name === name) ?? { name }),
     deploymentFiles,
+    neighbours: [...input.texts].flatMap(([path, text]) => (isNeighbour(path) ? text : [])),
     ...publishedIn(mixes),
     textOf(path: string) {
       const source = input.texts.has(path) ? undefined : sources.at(path);

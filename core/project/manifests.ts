@@ -22,6 +22,9 @@ export function isManifest(path: string): boolean {
   return kind !== undefined && ['image', 'fly', 'flags', 'shell', 'yaml'].includes(kind) && !path.startsWith('../') && isProjectFile(path);
 }
 
+/** The `mix.exs` of another project of the repository, by its path from this one. Only its text is read. */
+export const isNeighbour = (path: string): boolean => path.startsWith('../') && path.endsWith('/mix.exs');
+
 /** By its name. */
 export function isElixir(path: string): boolean {
   return /\.exs?$/.test(path);

@@ -2,10 +2,11 @@
 
 import type { Sources } from '../analysis/sources/source-file';
 import type { Code } from '../analysis/summaries/project-code';
+import { reachedFrom } from '../analysis/values/data-flow';
 import type { Value } from '../analysis/values/evaluation/value';
 import type { Expr } from '../elixir/ir';
 import type { Read } from '../incremental/reads';
-import { compareVersions } from '../libraries/versions';
+import { compareVersions, readRequirements } from '../libraries/versions';
 import type { Place, Range } from '../text/positions';
 import type { MigrationsOfDeployment } from './migrations';
 import type { TextFile } from './text-files';
@@ -46,6 +47,8 @@ export interface ProjectFacts {
   readonly releases: readonly Release[];
   /** Its files that are not Elixir, and the deployment files of the repository above it, whose paths start with `../`. For `formation`. */
   readonly deploymentFiles: readonly TextFile[];
+  /** The text of `mix.exs` of each other project of the repository. Their nodes may be in the same cluster, and no edit reaches them. */
+  readonly neighbours: readonly string[];
   readonly migrations: MigrationsOfDeployment;
   /** Voting members or nodes, where the project says how many. */
   readonly clusterSize: (Place & { readonly size: number }) | undefined;
@@ -145,6 +148,14 @@ export function isBefore(project: Pick<ProjectFacts, 'dependencies'> | undefined
 /** Whether a dependency is taken from a place that no version describes, so that it may have what no release has. */
 export function isUnreleased(project: ProjectFacts | undefined, name: string): boolean {
   return project?.dependencies.get(name)?.unreleased === true;
+}
+
+/** Whether Mix fetches the package. A lock keeps the entries of packages that nothing requires any more. */
+export function isRequired({ dependencies, deploymentFiles }: ProjectFacts, name: string): boolean {
+  const declared = [...dependencies.values()].flatMap((each) => (each.place ? each.name : []));
+  if (declared.length === 0 || declared.includes(name)) return dependencies.has(name);
+  const locked = new Map(deploymentFiles.flatMap(({ kind, text }) => (kind === 'lock' ? [...readRequirements(text)] : [])));
+  return reachedFrom(declared, (each) => locked.get(each) ?? []).has(name);
 }
 
 /** The application of the project that a file belongs to. */

@@ -13,7 +13,7 @@ import type { TextFile } from './text-files';
 /** The command after which SIGTERM ends at a shell, and the line of the script that starts the BEAM. */
 export interface LostSignal extends Place {
   readonly script?: Place;
-  /** The programs that need an `exec` before them; undefined for one that a template puts together. */
+  /** The programs that need an `exec` before them; undefined for one that a template puts together, or that `exec` does not help. */
   readonly programs: readonly (Place | undefined)[];
 }
 
@@ -80,6 +80,7 @@ function outcomeOf(
   commands: readonly Argv[],
 ): { readonly starts: boolean; readonly lost?: LostSignal } {
   const scripts = files.filter(({ kind, path }) => (kind === 'script' || kind === 'shell') && !path.startsWith('../'));
+  const before: (Place | undefined)[] = [];
   for (const { words, place: whole, places } of commands) {
     const line = shellLineOf(words);
     if (line !== undefined && /\btrap\b/.test(line)) break;
@@ -90,18 +91,40 @@ function outcomeOf(
       .filter((command) => command.trim() !== '');
     const last = parts.at(-1) ?? '';
     const called = line === undefined ? words : last.trim().split(/\s+/);
-    const script = scripts.find(({ path }) => called.some((word) => nameOf(word) === nameOf(path)));
+    const script = scriptIn(scripts, called);
     const end = script && lastLineOf(script);
     const scriptWaits = end !== undefined && isStart(end.line);
     const starts = [called.join(' '), end?.line ?? ''].some((command) => isStart(command.replace(/\bexec\s+/, '')));
     const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && staysParent(image, words, parts.length > 1);
-    const programs = [...(shellWaits ? [programIn(files, place, last)] : []), ...(scriptWaits ? [programIn(files, end, end.line)] : [])];
-    if (programs.length > 0)
+    const below = script ? waitingIn(scripts, script) : [];
+    if (shellWaits || scriptWaits) {
+      const programs = [...before, ...(shellWaits ? [programIn(files, place, last)] : []), ...below];
       return { starts, lost: { ...place, programs, ...(scriptWaits && { script: { path: end.path, range: end.range } }) } };
+    }
+    before.push(...below);
     // Neither a command line nor a script that starts the release runs its arguments.
     if (starts || line !== undefined) return { starts };
   }
   return { starts: isStart(commands.flatMap(({ words }) => words).join(' ')) };
+}
+
+const scriptIn = (scripts: readonly TextFile[], words: readonly string[]): TextFile | undefined =>
+  scripts.find(({ path }) => words.some((word) => nameOf(word.replace(/["']/g, '')) === nameOf(path)));
+
+/** The programs that need an `exec` for a signal to get through a script and those that it calls. Undefined where `exec` is not enough. */
+function waitingIn(scripts: readonly TextFile[], script: TextFile): readonly (Place | undefined)[] {
+  const end = lastLineOf(script);
+  if (!end) return [];
+  const command = withoutVariables(end.line).replace(/^exec\s+/, '');
+  // `su` stays the parent, and kills its child two seconds after a signal.
+  if (/^(?:su|runuser)\s/.test(command)) return [undefined];
+  const others = scripts.filter((each) => each !== script);
+  const next = scriptIn(others, command.split(/\s+/));
+  const below = next ? waitingIn(others, next) : [];
+  if (programOf(end.line) === 'exec') return below;
+  const isPlain = isStart(command) || /^(?:"?\$\{?@\}?"?|\S+\s+(?:start|foreground))\s*$/.test(command) || (next && !/[&|;]/.test(command));
+  if (isPlain) return [programIn(scripts, end, end.line), ...below];
+  return /^(?:fi|esac)\b/.test(command) && /^[^#\n]*\bexec\s/m.test(script.text) ? [] : [undefined];
 }
 
 /** The command line of `sh -c`, also with other flags: `bash -eo pipefail -c`. */

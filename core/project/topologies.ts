@@ -11,6 +11,7 @@ import { nearest } from '../text/nearest';
 import type { Range } from '../text/positions';
 import { configIn } from './config';
 import { bitOf, type Environments, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
+import { environmentIn } from './platforms/workload';
 import { type Environment, isBefore, type ProjectFacts } from './project';
 
 /** A topology as it is written: `name: [strategy: Module, config: [...]]`. */
@@ -64,6 +65,17 @@ const isReadByItself = /\/?(?:config|runtime|releases|prod|prod\.secret|dev|test
  */
 export const isUnread = (file: FileFacts, topology: TopologyExpr, project: ProjectFacts | undefined): boolean =>
   isUnreadAt(file.path, isOfLibcluster(file, topology), project);
+
+/** Whether the project has an application, and no code that names libcluster's supervisor. Before 3.0 libcluster started it itself. */
+export function startsNoTopology(project: ProjectFacts): boolean {
+  if (isBefore(project, libcluster.application, '3') || project.code.names(libcluster.supervisor)) return false;
+  const modules = project.code.filesWith([/Application\b(?!\.)/]).flatMap((file) => file.modules);
+  return modules.some(({ behaviours }) => behaviours.includes('Application'));
+}
+
+/** Whether an edit of the file's topologies would change nothing. A file that is named after an environment may be imported by that name. */
+export const isNeverRun = ({ path }: FileFacts, project: ProjectFacts | undefined): boolean =>
+  project !== undefined && (startsNoTopology(project) || (environmentIn(path) === undefined && isUnreadAt(path, false, project)));
 
 /** Whether the topology is in `config :libcluster`. */
 export const isOfLibcluster = (file: FileFacts, { options }: TopologyExpr): boolean =>

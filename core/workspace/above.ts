@@ -1,5 +1,5 @@
-/** The deployment files of a repository that are outside of its Mix project, such as `deploy/` beside `backend/`. */
-import { isProjectFile, kindOf } from '../project/manifests';
+/** The deployment files of a repository that are outside of its Mix project, such as `deploy/` beside `backend/`, and its other Mix projects. */
+import { isNeighbour, isProjectFile, kindOf } from '../project/manifests';
 import type { Around } from './around';
 import type { FileSystem } from './files';
 import { folderOf, nameOf, pathWithin, placeIn } from './places';
@@ -60,21 +60,24 @@ export async function filesAbove(files: FileSystem, around: Around, root: string
   };
   const wanted = (file: string): boolean => {
     const path = relative(file) ?? '';
-    return !/^(?:lock|tools|flags|shell|undefined)$/.test(String(kindOf(path))) && isProjectFile(path);
+    return (isNeighbour(path) || !/^(?:lock|tools|flags|shell|undefined)$/.test(String(kindOf(path)))) && isProjectFile(path);
   };
   let entered = 0;
+  const neighbours: string[] = [];
   const found = await walk(files, around, top, {
     wanted,
     enter(folder, entries) {
       if (folders.includes(folder)) return folder !== root;
+      if (notDeployed.test(nameOf(folder))) return false;
+      if (entries.some(({ name }) => name === 'mix.exs')) neighbours.push(placeIn(folder, 'mix.exs'));
       // Deployment tools such as CDK and Pulumi have a `package.json` or the like of their own.
       const marks = deploymentMarks.includes(nameOf(folder)) ? /^(?:mix\.exs|\.git)$/ : projectFiles;
-      return !notDeployed.test(nameOf(folder)) && !entries.some(({ name }) => marks.test(name)) && entered++ < folderLimit;
+      return !entries.some(({ name }) => marks.test(name)) && entered++ < folderLimit;
     },
     limit: fileLimit,
   });
   return {
-    paths: found.files.flatMap(({ file }) => relative(file) ?? []),
-    pathOf: (file) => (wanted(file) && !found.leavesOut(file) ? relative(file) : undefined),
+    paths: [...found.files.map(({ file }) => file), ...neighbours].flatMap((file) => relative(file) ?? []),
+    pathOf: (file) => (neighbours.includes(file) || (wanted(file) && !found.leavesOut(file)) ? relative(file) : undefined),
   };
 }

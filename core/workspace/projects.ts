@@ -5,7 +5,7 @@ import { noSources, type SourceFile, type Sources, type Tuning } from '../analys
 import type { Recorder } from '../analysis/sources/source-file';
 import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
-import { isElixir, isProjectFile, kindOf } from '../project/manifests';
+import { isElixir, isNeighbour, isProjectFile, kindOf } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { type Above, filesAbove } from './above';
 import type { Around } from './around';
@@ -230,7 +230,7 @@ const isWanted = (path: string): boolean => isElixir(path) || isProjectFile(path
 /** Undefined: the file is gone. */
 function change(project: Project, changes: ReadonlyMap<string, string | undefined>): void {
   if (changes.size === 0) return;
-  const elixir = new Map([...changes].filter(([path]) => kindOf(path) === undefined));
+  const elixir = new Map([...changes].filter(([path]) => kindOf(path) === undefined && !isNeighbour(path)));
   for (const [path, text] of changes) {
     for (const texts of elixir.has(path) ? [project.files] : [project.files, project.manifests]) {
       if (text === undefined) texts.delete(path);

@@ -151,6 +151,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
         project,
         node,
         peers,
+        nodes,
         configured,
         dialers: configured.filter(
           ({ site, finder }) => (isStarted || !site.topology) && !(finder.isForKubernetes && node.container?.platform === 'compose'),

@@ -67,9 +67,25 @@ export function hostFor(node: Node, dialer: Dialer | undefined): Host {
 export const flagFor = ({ container, family }: Node): Pick<Change, 'flag'> =>
   container?.platform === 'fly' && family.value === 'ipv4' && !family.place ? { flag: '-proto_dist inet6_tcp' } : {};
 
-export function changing(target: Target, label: Label | string, change: Change): readonly Remedy[] {
+/** Whether edits of a file that several deployments share override the name or the mode that another one sets for itself. */
+function overridesOthers({ node, nodes, peers }: Subject, { mode }: Change, edits: readonly Edit[]): boolean {
+  const isIn = (file: { readonly path: string } | undefined, text = /^/): boolean =>
+    edits.some(({ path, newText }) => path === file?.path && text.test(newText));
+  return nodes.some((other) => {
+    const { script, image, container, start, distribution, name } = other;
+    if (other === node || !name.value) return false;
+    const setsMode = isIn(script) || isIn(start.argumentsFile) || (isIn(image) && !container?.variables.has('RELEASE_DISTRIBUTION'));
+    const isDotless = hostKindOf(name.value.host) === 'hostname';
+    if (mode === 'sname' && setsMode && distribution.value === 'long' && !isDotless && name.place?.path !== node.name.place?.path)
+      return true;
+    const isNamed = !peers.includes(other) && container?.variables.has('RELEASE_NODE') && name.place?.path !== node.name.place?.path;
+    return isNamed && distribution.value === 'long' && !isDotless && isIn(script, /export RELEASE_NODE=/);
+  });
+}
+
+export function changing(target: Subject, label: Label | string, change: Change): readonly Remedy[] {
   const edits = editsFor(target, change);
-  if (edits.length === 0 || !edits.every((edit) => edit !== undefined)) return [];
+  if (edits.length === 0 || !edits.every((edit) => edit !== undefined) || overridesOthers(target, change, edits)) return [];
   const isInCommand = edits.some(({ newText }) => /"-c", ?"export |^export RELEASE_NODE=.*; $/.test(newText));
   const { title, caveat } = labelOf(label);
   const caveats = [caveat, isInCommand && 'The commands `rpc` and `remote` then need `RELEASE_NODE` too.'];

@@ -3,7 +3,7 @@ import type { Place } from '../../text/positions';
 import { kindOf } from '../manifests';
 import { kindOfResource } from '../platforms/kubernetes';
 import { holesIn, literalOf, show, splitAtSign, type Text } from '../platforms/values';
-import { type Edits, matchIn, remedy, textIn } from './edits';
+import { type Edits, insertion, marginAt, matchIn, remedy, textIn, valuePlace } from './edits';
 import { type Change, changing, flagFor, hostFor, ownHostname } from './launch-edits';
 import { type Dialer, hostKindOf, type Name } from './node';
 import { hasSeveral, type Remedy, type Subject, wordOf } from './problem';
@@ -43,6 +43,26 @@ export function withHost(subject: Subject, dialer = subject.dialers.find(({ host
   if (isShort && !dialer) return changing(subject, 'Name the node after its hostname', { host: ownHostname });
   const title = `Name the node after its ${dialer?.host?.host === 'fqdn' ? 'full domain name' : 'IP address'}`;
   return changing(subject, title, { host: hostFor(node, dialer), ...(isShort && { mode: 'name' }), ...flagFor(node) });
+}
+
+/** A Compose service that has a name of its own gets the mode beside it: the files of the release serve other deployments too. */
+export function withShortNames(subject: Subject): readonly Remedy[] {
+  const { container, script, nameFlag } = subject.node;
+  const [title, key] = ['Use short names', 'RELEASE_DISTRIBUTION'];
+  const named = container?.platform === 'compose' ? container.variables.get('RELEASE_NODE')?.place : undefined;
+  const isForced = script?.facts.settings.some((each) => each.name === key && !each.value.includes(key));
+  if (!named || nameFlag || isForced) {
+    // A default in the script is the name of whoever starts the release without one.
+    const hasOtherDefault = named && script?.facts.settings.some((each) => each.name === 'RELEASE_NODE' && /@.*\./.test(each.value));
+    return hasOtherDefault ? [] : changing(subject, title, { mode: 'sname' });
+  }
+  const own = valuePlace(subject, key, container?.variables.get(key));
+  if (own) return remedy(title, [{ ...own, newText: 'sname' }]);
+  const margin = marginAt(subject, named.path, named.range.start);
+  const entry = /^ +$/.test(margin) ? `${key}: sname` : /^ *(?:- +)?$/.test(margin) ? `${key}=sname` : undefined;
+  return entry
+    ? remedy(title, [insertion(named.path, named.range.start, `${entry}\n${margin}`)])
+    : changing(subject, title, { mode: 'sname' });
 }
 
 export const withBase = (subject: Subject, base: string, caveat?: string): readonly Remedy[] =>

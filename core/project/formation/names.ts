@@ -8,8 +8,8 @@ import { type Hole, holesIn, literalOf, show, type Text, withDefaults } from '..
 import type { TextFile } from '../text-files';
 import { insertion, matchIn, remedy, rewriting, wholeFile } from './edits';
 import { selectsOwnPods } from './kubernetes-discovery';
-import { addressOf, changing, editsFor, flagFor, ownHostname } from './launch-edits';
-import { usualBase, withBase, withDomain, withHost, withLongNames, withStableName, withValidBase } from './name-remedies';
+import { addressOf, changing, flagFor, ownHostname } from './launch-edits';
+import { usualBase, withBase, withDomain, withHost, withLongNames, withShortNames, withStableName, withValidBase } from './name-remedies';
 import { type Dialer, hostKindOf, type Name, type Node } from './node';
 import {
   type Doubt,
@@ -283,7 +283,7 @@ const withoutDot = (host: string): string =>
 
 /** Such a node boots, and can connect to one whose host has a dot. No node can connect to it. */
 function hostWithoutDot(subject: Subject): readonly Problem[] {
-  const { project, node, peers, configured, dialers } = subject;
+  const { node, peers, configured, dialers } = subject;
   const { container } = node;
   const cluster = peers.filter((peer) => peer.release === node.release && peer.container?.place.path === container?.place.path);
   const alike = cluster.filter(
@@ -299,6 +299,8 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
   const [first = node] = container?.platform === 'compose' ? alike : [];
   if (!isProven || !first.name.value || !first.name.place) return [];
   const isFixed = literalOf(node.name.value?.host ?? []) !== undefined && !hasSeveral(node);
+  // Nodes with short names cannot connect to those that keep long ones.
+  const isMixed = cluster.some((peer) => peer.distribution.value === 'long' && !alike.includes(peer));
   const keepsHost = !active.some(needsLongNames) && (isFixed || active.some(({ finder }) => finder.mechanism === 'hosts'));
   return [
     {
@@ -306,7 +308,7 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
       message: withoutDot(show(first.name.value.host)),
       place: first.name.place,
       others: related(first.distribution.place, 'Long names are set here.'),
-      remedies: keepsHost ? remedy('Use short names', editsFor({ project, node }, { mode: 'sname' })) : withHost(subject),
+      remedies: !keepsHost ? withHost(subject) : isMixed ? [] : withShortNames(subject),
     },
   ];
 }

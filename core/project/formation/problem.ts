@@ -33,6 +33,8 @@ export interface Subject {
   readonly node: Node;
   /** The nodes of the same environment and platform, this one included. */
   readonly peers: readonly Node[];
+  /** The nodes of all deployments. */
+  readonly nodes: readonly Node[];
   /** The discovery that is meant for this node, and not turned off. */
   readonly configured: readonly Dialer[];
   /** Those of them that a supervisor starts, and that can work on its platform. */

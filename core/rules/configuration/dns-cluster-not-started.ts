@@ -3,6 +3,7 @@ import { addChildren } from '../../lint/edits/children';
 import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
+import { isRequired } from '../../project/project';
 
 export default {
   id: 'dns-cluster-not-started',
@@ -14,7 +15,7 @@ export default {
   triggers: { words: ['dns_cluster_query'] },
 
   *check(file, { project }) {
-    if (!project?.dependencies.has('dns_cluster')) return;
+    if (!project || !isRequired(project, 'dns_cluster')) return;
     const query = project.config.find(
       (entry) => entry.path === file.path && entry.keys.at(-1) === 'dns_cluster_query' && isInProduction(entry),
     );

@@ -10,8 +10,8 @@ import { suggestionOf } from '../../lint/edits/lists';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
-import { type ConfigEntry, isBefore, type ProjectFacts } from '../../project/project';
-import { type TopologyExpr, topologiesIn } from '../../project/topologies';
+import type { ConfigEntry, ProjectFacts } from '../../project/project';
+import { startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { withOwnId, withOwnName, withSupervisor } from './edits/topology';
 
 export default {
@@ -191,11 +191,7 @@ const moments = {
 function neverStarted(project: ProjectFacts): ConfigEntry | undefined {
   const dependency = project.dependencies.get('libcluster');
   if (!dependency?.place || (dependency.only && !dependency.only.includes('prod'))) return undefined;
-  // Without an application of its own the project starts nothing: its configuration is for whoever tries it out.
-  const modules = project.code.filesWith([/Application\b(?!\.)/]).flatMap((file) => file.modules);
-  if (!modules.some(({ behaviours }) => behaviours.includes('Application'))) return undefined;
-  // Before 3.0 the application started them itself.
-  if (isBefore(project, 'libcluster', '3') || project.code.names('Cluster.Supervisor')) return undefined;
+  if (!startsNoTopology(project)) return undefined;
   const settings = project.config.filter(({ app, keys }) => app === 'libcluster' && keys.length === 1 && keys[0] === 'topologies');
   return settings.filter(isInProduction).find(({ value }) => value.kind === 'list' && value.items.length > 0);
 }

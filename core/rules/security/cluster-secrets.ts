@@ -1,21 +1,16 @@
-import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { textOf } from '../../analysis/values/evaluation/value';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { descendants } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
-import { environmentsOfPath, runsInProduction } from '../../project/environment';
-import { isForTrial } from '../../project/manifests';
-import { readMix } from '../../project/mix';
+import type { ProjectFacts } from '../../project/project';
 import { type TopologyExpr, topologiesIn } from '../../project/topologies';
-import { isInteractive } from '../../project/usage/remote';
+import { type Cookie, cookieSetters, cookiesInCode, cookiesInManifests, isForTrying } from './analysis/cookies';
 import { isConditional, isOpenGossip } from './analysis/gossip';
 import { untrustedSource } from './analysis/untrusted';
 import { withAllowList, withGossipSecret } from './edits/access';
-import { cookieFromEnvironment, withoutManifestCookie, withoutReleaseCookie } from './edits/cookie';
+import { withoutCookie } from './edits/cookie';
 
-const cookies = ['Node.set_cookie', ':erlang.set_cookie'];
 /** Calls that are told which node to reach, or what to run there. */
 const remote = [
   'Node.connect',
@@ -31,14 +26,15 @@ export default {
   hasSuggestions: true,
   triggers: {
     words: ['cookie', 'Gossip'],
-    calls: [...cookies, ...remote],
+    calls: [...cookieSetters, ...remote],
     manifestWords: ['setcookie', 'RELEASE_COOKIE'],
   },
 
   *check(file, context) {
     if (isForTrying(file.path)) return;
-    yield* setCookies(file);
-    yield* releaseCookies(file, context);
+    const cookies = cookiesInCode(file, context.project);
+    for (const cookie of cookies)
+      yield { ...hardCoded(cookie, context.project, cookies), ...(cookie.kind === 'release' && { severity: 'info' as const }) };
     for (const topology of topologiesIn(file)) yield* openGossip(file, context, topology);
     for (const call of callsTo(file, remote)) {
       const runs = libraryFunctionOf(call)?.runs;
@@ -47,58 +43,16 @@ export default {
   },
 
   *checkProject(project) {
-    for (const setting of project.release) {
-      const { name, value, path, valueRange } = setting;
-      if (!valueRange || (name !== '-setcookie' && name !== 'RELEASE_COOKIE') || !isWritten(value) || isForTrial(path)) continue;
-      // The port of the distribution is mostly closed to who reads the repository.
-      yield { path, range: valueRange, message, severity: 'info', suggestions: () => withoutManifestCookie(project, setting, valueRange) };
-    }
+    // The port of the distribution is mostly closed to who reads the repository.
+    for (const cookie of cookiesInManifests(project)) yield { ...hardCoded(cookie, project), path: cookie.path, severity: 'info' };
   },
 } satisfies Rule;
 
-/** Whether the cookie itself stands there: not a variable or a template. */
-function isWritten(value: string): boolean {
-  return /^[\w.,:;!?@#%^&*()+=~/-]+$/.test(value) && value !== 'nocookie';
-}
-
-/** Settings of tests and of a developer's machine, and examples of settings. */
-const isForTrying = (path: string): boolean =>
-  environmentsOfPath(path) === 2 || /(?:^|\/)dev\/|(?:^|[/._-])(?:example|sample)[._-][^/]*\.exs$/.test(path);
-
-const message = 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.';
-
-function* setCookies(file: FileFacts): Iterable<Finding> {
-  // A script beside the system is run by hand, mostly to try something out.
-  if (file.path.endsWith('.exs') && !/(?:^|\/)config\//.test(file.path)) return;
-  for (const call of callsTo(file, cookies)) {
-    const cookie = call.args.at(-1);
-    const value = cookie && evaluate(file, cookie);
-    const written = value && textOf(value);
-    if (!cookie || written === undefined || written === 'nocookie' || !runsInProduction(file, call) || isInteractive(file, call)) continue;
-    yield { range: cookie.range, message, suggestions: () => cookieFromEnvironment(file, call, cookie) };
-  }
-}
-
-/** `releases:` of Mix, which `RELEASE_COOKIE` can still replace. */
-function* releaseCookies(file: FileFacts, context: Context): Iterable<Finding> {
-  if (!/(?:^|\/)mix\.exs$/.test(file.path)) return;
-  const mix = readMix(file);
-  // Unlike other releases, firmware boots without distribution.
-  const isFirmware = mix?.dependencies.some(({ name }) => name === 'nerves') ?? false;
-  if (isFirmware && !showsDistribution(context)) return;
-  const isRead = isFirmware || (context.project?.release.some(({ value }) => value.includes('[:cookie]')) ?? false);
-  for (const { range } of mix?.cookies ?? [])
-    yield { range, message, severity: 'info', suggestions: () => withoutReleaseCookie(file, range, isRead) };
-}
-
-/** Whether the project is seen to give its node a name, or to talk to others. */
-function showsDistribution({ project }: Context): boolean {
-  if (!project) return false;
-  if (project.hasSigns || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
-  return ['Node.start', ':net_kernel.start'].some((start) =>
-    project.code.filesWith([start]).some(({ functions }) => functions.some(({ steps }) => steps.some(({ calls }) => calls === start))),
-  );
-}
+const hardCoded = (cookie: Cookie, project: ProjectFacts | undefined, others: readonly Cookie[] = []): Finding => ({
+  range: cookie.range,
+  message: 'Hard-coded cookie: anyone who has it and can reach a node can run code there. Read it from the environment.',
+  suggestions: () => withoutCookie(cookie, others, project),
+});
 
 function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr): Iterable<Finding> {
   if (!topology.strategy || !isOpenGossip(file, context, topology)) return;
@@ -107,7 +61,7 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
     message:
       'Gossip without a secret: any datagram is decoded with `binary_to_term`, and libcluster connects to the node that it names. Set `secret:` under `config:`.',
-    suggestions: () => withGossipSecret(file, topology, context.project),
+    suggestions: () => withGossipSecret(file, topology, context),
   };
 }
 

@@ -3,6 +3,7 @@ import { callsTo, collect, type FileFacts, onceFor } from '../../elixir/facts';
 import { arrowValuesOf, type Expr, isAtom } from '../../elixir/ir';
 import { decoder } from '../../libraries/phoenix';
 import type { Rule } from '../../lint/rule';
+import { exchangesNodeNames } from './analysis/node-names';
 import { type Entry, untrustedSource } from './analysis/untrusted';
 import { decodeSafely, withSafeDecoder } from './edits/decoder';
 
@@ -21,14 +22,15 @@ export default {
       const isSafe = options?.kind === 'list' && options.items.some((item) => isAtom(item, 'safe'));
       const source = bytes && untrustedSource(file, bytes, context.project?.code);
       if (!source || (source.found === 'signed' && isSafe) || (source.found === 'socket' && isClient(file))) continue;
-      const fix = decodeSafely(context, call, isSafe);
+      const hasNewAtoms = !isSafe && source.found !== 'request' && exchangesNodeNames(file, context.project?.code);
+      const fix = hasNewAtoms ? undefined : decodeSafely(context, call, isSafe);
       yield {
         range: call.callee,
-        message: messageFor(source.found, isSafe),
+        message: messageFor(source.found, isSafe, hasNewAtoms),
         ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.found === 'signed' || source.found === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'The untrusted data enters here.', ...source.at }],
-        ...(fix ? { fix } : { suggestions: () => withSafeDecoder(file, context.project, call) }),
+        ...(fix ? { fix } : { suggestions: () => (hasNewAtoms ? [] : withSafeDecoder(file, context.project, call)) }),
       };
     }
   },
@@ -49,7 +51,9 @@ const isClient = (file: FileFacts): boolean =>
   callsTo(file, [':gen_tcp.connect', ':ssl.connect']).length > 0 &&
   callsTo(file, [':gen_tcp.accept', ':ssl.handshake', ':gen_udp.open']).length === 0;
 
-function messageFor(from: Entry, isSafe: boolean): string {
+function messageFor(from: Entry, isSafe: boolean, hasNewAtoms: boolean): string {
+  if (hasNewAtoms && from !== 'signed')
+    return `Unsafe deserialization: ${from} data can exhaust the atom table or carry code. Send node names as strings, then decode with \`[:safe]\`.`;
   if (from === 'signed')
     return `Unsafe deserialization of signed data: anyone who obtains the key can run code here. Use \`${decoder}/2\`.`;
   return isSafe

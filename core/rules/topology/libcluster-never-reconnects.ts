@@ -8,7 +8,7 @@ import { suggest } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
-import { isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { isUnread, startsNoTopology, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { addInterval, reconnectTitle, replacedInfinity } from './edits/reconnect';
 
 export default {
@@ -23,7 +23,7 @@ export default {
   *check(file, context) {
     const topologies = topologiesIn(file).filter((topology) => isInProduction(topology) && !isUnread(file, topology, context.project));
     const once = topologies.filter((topology) => connectsOnce(file, topology));
-    if (once.length === 0 || reconnectsOtherwise(file, context)) return;
+    if (once.length === 0 || (context.project && startsNoTopology(context.project)) || reconnectsOtherwise(file, context)) return;
     const others = topologies.filter((other) => other.strategy && !connectsOnce(file, other));
     const branchesOf = ({ options }: TopologyExpr) =>
       [functionClauseOf(file, options) ?? [], [...branchesAround(file, options)].map(({ within }) => within)].flat();

@@ -4,17 +4,36 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { children, type Expr, keywordValue } from '../../../elixir/ir';
+import { application, gossip } from '../../../libraries/libcluster';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, suggest } from '../../../lint/edits/code';
 import { addItemAfter, addItems, suggestionOf } from '../../../lint/edits/lists';
 import { addRuntimeSetting } from '../../../lint/edits/settings';
-import type { Suggestion } from '../../../lint/rule';
+import type { Context, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import type { TopologyExpr } from '../../../project/topologies';
+import { isNeverRun, type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import type { TextEdit } from '../../../text/positions';
+import { isForTrying } from '../analysis/cookies';
+import { isOpenGossip } from '../analysis/gossip';
+import { otherFiles, together } from './together';
 
-export function withGossipSecret(
+/** Nodes with and without the secret do not find each other, so all topologies get it. Those of other projects are out of reach. */
+export function withGossipSecret(file: FileFacts, topology: TopologyExpr, context: Context): readonly Suggestion[] {
+  const { project } = context;
+  if (isNeverRun(file, project) || project?.neighbours.some((mix) => mix.includes(`:${application}`))) return [];
+  const paths = project?.topologies.flatMap(({ strategy, path }) => (strategy === gossip ? path : [])) ?? [];
+  const others = [file, ...otherFiles(project, file.path, paths)].flatMap((each) =>
+    topologiesIn(each).flatMap((other) =>
+      other !== topology && !isForTrying(each.path) && isOpenGossip(each, context, other)
+        ? { path: each.path, suggestions: secretFor(each, other, project) }
+        : [],
+    ),
+  );
+  return together([{ path: file.path, suggestions: secretFor(file, topology, project) }, ...others], project, 'CLUSTER_SECRET');
+}
+
+function secretFor(
   file: FileFacts,
   { name, strategy, config, environment }: TopologyExpr,
   project: ProjectFacts | undefined,

@@ -9,15 +9,44 @@ import { removeSetting } from '../../../lint/edits/manifests';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { kindOf } from '../../../project/manifests';
+import { readMix } from '../../../project/mix';
 import type { ProjectFacts } from '../../../project/project';
-import { contains, type Range, type TextEdit } from '../../../text/positions';
+import { contains, type Place, type Range, type TextEdit } from '../../../text/positions';
+import { type Cookie, cookiesInCode, cookiesInManifests, isForTrying, mentionsOf } from '../analysis/cookies';
+import { otherFiles, together } from './together';
 
 const readLabel = { title: 'Read the cookie from the environment', caveat: 'Set `RELEASE_COOKIE` to a new secret.' };
 const removeLabel = { title: 'Remove the cookie', caveat: 'Set `RELEASE_COOKIE` to a new secret on every node.' };
 
+/**
+ * Nodes with different cookies reject each other, so one edit replaces the cookie wherever it is written. There is none if it would miss
+ * a place, or if the repository has other projects. `beside` are the cookies of the same Elixir file.
+ */
+export function withoutCookie(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
+  if (project?.neighbours.length) return [];
+  const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
+  const inCode = otherFiles(project, cookie.path, paths).flatMap((file) => (isForTrying(file.path) ? [] : cookiesInCode(file, project)));
+  const all = [cookie, ...beside, ...inCode, ...(project ? cookiesInManifests(project) : [])].filter(({ value }) => value === cookie.value);
+  const whole = together(
+    all.map((each) => ({ path: each.path, suggestions: atOnePlace(each, project) })),
+    project,
+    'RELEASE_COOKIE',
+  );
+  const isEdited = ({ path, range }: Place): boolean =>
+    whole.some(({ edits }) => edits.some((edit) => (edit.path ?? cookie.path) === path && contains(edit.range, range)));
+  return !project || mentionsOf(cookie.value, project).every(isEdited) ? whole : [];
+}
+
+function atOnePlace(cookie: Cookie, project: ProjectFacts | undefined): readonly Suggestion[] {
+  if (cookie.kind === 'call') return cookieFromEnvironment(cookie.file, cookie.call);
+  if (cookie.kind === 'manifest') return project ? withoutManifestCookie(project, cookie.setting, cookie.range) : [];
+  const isFirmware = readMix(cookie.file)?.dependencies.some(({ name }) => name === 'nerves');
+  return withoutReleaseCookie(cookie.file, cookie.range, isFirmware || !!project?.release.some(({ value }) => value.includes('[:cookie]')));
+}
+
 /** For `Node.set_cookie`: replaces the literal, wherever it is written. */
-export function cookieFromEnvironment(file: FileFacts, call: Call, cookie: Expr): readonly Suggestion[] {
-  const atom = evaluate(file, cookie);
+function cookieFromEnvironment(file: FileFacts, call: Call): readonly Suggestion[] {
+  const atom = evaluate(file, call.args.at(-1) ?? call);
   const [text] = atom.expr.kind === 'call' && atom.expr.module === 'String' && atom.expr.name === 'to_atom' ? atom.expr.args : [];
   const { kind, expr: literal } = text ? evaluate(file, text) : atom;
   const [node] = call.args.slice(0, -1);
@@ -49,7 +78,7 @@ function isInBody(file: FileFacts, e: Expr): boolean {
 }
 
 /** For `cookie:` in `mix.exs`. The option has to stay where `vm.args` reads it, as that of firmware does. */
-export function withoutReleaseCookie(file: FileFacts, range: Range, isRead: boolean): readonly Suggestion[] {
+function withoutReleaseCookie(file: FileFacts, range: Range, isRead: boolean): readonly Suggestion[] {
   const pair = exprsAt(file, range).find((e) => e.kind === 'pair');
   if (pair?.kind !== 'pair') return [];
   const literal = evaluate(file, pair.value).expr;
@@ -66,7 +95,7 @@ export function withoutReleaseCookie(file: FileFacts, range: Range, isRead: bool
 }
 
 /** For a cookie in a file that is not Elixir. */
-export function withoutManifestCookie(
+function withoutManifestCookie(
   project: ProjectFacts,
   { name, path, range }: ProjectFacts['release'][number],
   value: Range,

@@ -1,0 +1,73 @@
+/** The cookies of production that are written in the repository. */
+
+import { evaluate } from '../../../analysis/values/evaluation/evaluate';
+import { textOf } from '../../../analysis/values/evaluation/value';
+import { callsTo, type FileFacts } from '../../../elixir/facts';
+import type { Call } from '../../../elixir/ir';
+import { environmentsOfPath, runsInProduction } from '../../../project/environment';
+import { isForTrial } from '../../../project/manifests';
+import { readMix } from '../../../project/mix';
+import type { ProjectFacts } from '../../../project/project';
+import { isInteractive } from '../../../project/usage/remote';
+import type { Place } from '../../../text/positions';
+
+export type Cookie = Place & { readonly value: string } & (
+    | { readonly kind: 'call'; readonly file: FileFacts; readonly call: Call }
+    // In `releases:` of Mix, which `RELEASE_COOKIE` can still replace.
+    | { readonly kind: 'release'; readonly file: FileFacts }
+    | { readonly kind: 'manifest'; readonly setting: ProjectFacts['release'][number] }
+  );
+
+export const cookieSetters = ['Node.set_cookie', ':erlang.set_cookie'];
+
+/** Settings of tests and of a developer's machine, and examples of settings. */
+export const isForTrying = (path: string): boolean =>
+  environmentsOfPath(path) === 2 || /(?:^|\/)dev\/|(?:^|[/._-])(?:example|sample)[._-][^/]*\.exs$/.test(path);
+
+export const cookiesInManifests = (project: ProjectFacts): readonly Cookie[] =>
+  project.release.flatMap((setting) => {
+    const { name, value, path, valueRange: range } = setting;
+    const isCookie = name === '-setcookie' || name === 'RELEASE_COOKIE';
+    return range && isCookie && isWritten(value) && !isForTrial(path) ? { kind: 'manifest', path, range, value, setting } : [];
+  });
+
+/** Whether the cookie itself stands there: not a variable or a template. */
+const isWritten = (value: string): boolean => /^[\w.,:;!?@#%^&*()+=~/-]+$/.test(value) && value !== 'nocookie';
+
+export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined): readonly Cookie[] {
+  const { path } = file;
+  if (/(?:^|\/)mix\.exs$/.test(path)) {
+    const mix = readMix(file);
+    // Unlike other releases, firmware boots without distribution.
+    if (mix?.dependencies.some(({ name }) => name === 'nerves') && !(project && showsDistribution(project))) return [];
+    return mix?.cookies.map((cookie) => ({ kind: 'release', ...cookie, path, file })) ?? [];
+  }
+  // A script beside the system is run by hand, mostly to try something out.
+  if (path.endsWith('.exs') && !/(?:^|\/)config\//.test(path)) return [];
+  return callsTo(file, cookieSetters).flatMap((call) => {
+    const cookie = call.args.at(-1);
+    const value = cookie && textOf(evaluate(file, cookie));
+    if (!cookie || value === undefined || value === 'nocookie' || !runsInProduction(file, call) || isInteractive(file, call)) return [];
+    return { kind: 'call', path, range: cookie.range, value, file, call };
+  });
+}
+
+/** Whether the project is seen to give its node a name, or to talk to others. */
+function showsDistribution(project: ProjectFacts): boolean {
+  if (project.hasSigns || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
+  return ['Node.start', ':net_kernel.start'].some((start) =>
+    project.code.filesWith([start]).some(({ functions }) => functions.some(({ steps }) => steps.some(({ calls }) => calls === start))),
+  );
+}
+
+/** Where a value is written behind the word cookie, outside of comments: also as a default, in a script, or in a ConfigMap. */
+export function mentionsOf(value: string, project: ProjectFacts): readonly Place[] {
+  const literal = value.replace(/\W/g, '\\$&');
+  const pattern = new RegExp(`#.*|cookie.{0,80}?(?:\\s+value:.{1,4})?(?<![a-z\\d_])(${literal})(?![\\w@-])`, 'gi');
+  const files = [...project.deploymentFiles.filter(({ path }) => !isForTrial(path)), ...project.code.filesWith([/cookie/i, value])];
+  return files.flatMap(({ path }) =>
+    [...(isForTrying(path) ? '' : (project.textOf(path) ?? '')).matchAll(pattern)].flatMap(({ 0: whole, 1: found, index }) =>
+      found === value ? { path, range: { start: index + whole.length - value.length, end: index + whole.length } } : [],
+    ),
+  );
+}
