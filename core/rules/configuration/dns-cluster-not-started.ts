@@ -1,9 +1,11 @@
+import { variableReadBy } from '../../analysis/values/evaluation/value';
 import { supervisor } from '../../libraries/libcluster';
 import { addChildren } from '../../lint/edits/children';
 import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
-import { isRequired } from '../../project/project';
+import { launchesIn } from '../../project/formation/formation';
+import { type ConfigEntry, isRequired, type ProjectFacts } from '../../project/project';
 
 export default {
   id: 'dns-cluster-not-started',
@@ -36,7 +38,14 @@ export default {
       range: query.keyRange,
       message:
         "`DNSCluster` is never started: this query is unused and the nodes never connect. Add `{DNSCluster, query: …}` to the application's children.",
-      suggestions: () => suggestionOf('Start DNSCluster with the application', [child]),
+      suggestions: () => (isLeftOver(project, query) ? [] : suggestionOf('Start DNSCluster with the application', [child])),
     };
   },
 } satisfies Rule;
+
+/** The repository has a deployment, and nothing in it sets the variable of the query: the child would do nothing. */
+function isLeftOver(project: ProjectFacts, query: ConfigEntry): boolean {
+  const variable = variableReadBy(query.evaluated);
+  if (variable === undefined || project.deploymentFiles.some(({ text }) => text.includes(variable))) return false;
+  return launchesIn(project).some(({ container }) => container);
+}

@@ -9,7 +9,7 @@ import { suggestionOf } from '../../lint/edits/lists';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';
-import { type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { isNeverRun, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { isForRunningAlone } from './analysis/topology-stage';
 import { movedIntoConfig, movedOutOfConfig, renameKey, withKeys, withoutKey, withValue } from './edits/topology';
@@ -27,7 +27,8 @@ export default {
     for (const topology of topologiesIn(file)) {
       const strategy = strategyNamed(topology.strategyName ?? '', (name) => exactVersionOf(context.project, name));
       if (!strategy || !topology.strategy || isUnreleased(context.project, strategy.package ?? 'libcluster')) continue;
-      yield* forVersion(context.project, strategy.package ?? 'libcluster', findingsOf(file, topology, strategy, context));
+      for (const finding of forVersion(context.project, strategy.package ?? 'libcluster', findingsOf(file, topology, strategy, context)))
+        yield finding.suggestions && isNeverRun(file, context.project) ? { ...finding, suggestions: () => [] } : finding;
     }
   },
 } satisfies Rule;

@@ -7,7 +7,7 @@ import { basisOf, forVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isUnreleased } from '../../project/project';
-import { isUnread, topologiesIn } from '../../project/topologies';
+import { isNeverRun, isUnread, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { withStrategy } from './edits/topology';
 
@@ -40,7 +40,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       message: `Unknown libcluster strategy \`${strategyName}\`: \`Cluster.Supervisor\` fails at boot. ${meant === undefined ? 'Use a built-in strategy, or define this module.' : `Use \`${meant}\`.`}`,
       ...(fits
         ? { fix: { title: `Use ${meant.replace('Cluster.Strategy.', '')}`, edits: [replace(strategy.value.range, meant)] } }
-        : { suggestions: () => withStrategy(file, topology, meant, context.project) }),
+        : { suggestions: () => (isNeverRun(file, context.project) ? [] : withStrategy(file, topology, meant, context.project)) }),
     };
   }
 }

@@ -1,8 +1,8 @@
-import { insertAt } from '../../lint/edits/basic';
-import { editIn, suggestionOf } from '../../lint/edits/lists';
+import { suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import { lostSignals } from '../../project/shutdown';
+import { execEdits } from './edits/grace-period';
 
 export default {
   id: 'shutdown-signal-lost',
@@ -15,15 +15,15 @@ export default {
   *check() {},
 
   *checkProject(project) {
-    for (const { path, range, script, programs } of lostSignals(project.deploymentFiles, launchesIn(project))) {
-      const edits = programs.map((program) => program && editIn(project, program.path, () => insertAt(program.range.start, 'exec ')));
+    for (const lost of lostSignals(project.deploymentFiles, launchesIn(project))) {
+      const { path, range, script } = lost;
       yield {
         path,
         range,
         message:
           'The shell does not forward SIGTERM, so every deploy kills the node without a graceful shutdown. Start the release with `exec`.',
         ...(script && { related: [{ message: 'The script starts the release without `exec`.', path: script.path, range: script.range }] }),
-        suggestions: () => suggestionOf('Start the node with exec', edits, path),
+        suggestions: () => suggestionOf('Start the node with exec', execEdits(project, lost), path),
       };
     }
   },

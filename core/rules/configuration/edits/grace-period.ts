@@ -3,10 +3,15 @@
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { editIn, suggestionOf } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import { launchesIn } from '../../../project/formation/formation';
 import type { Grace } from '../../../project/platforms/lifecycle';
 import type { Container } from '../../../project/platforms/workload';
 import type { ProjectFacts } from '../../../project/project';
+import { type LostSignal, lostSignals } from '../../../project/shutdown';
 import { indentationAt, type Place } from '../../../text/positions';
+
+export const execEdits = (project: ProjectFacts, { programs }: LostSignal): readonly (SuggestedEdit | undefined)[] =>
+  programs.map((program) => program && editIn(project, program.path, () => insertAt(program.range.start, 'exec ')));
 
 /** Raises the grace period to at least `seconds`, and sends SIGTERM in place of SIGINT. */
 export function longerGrace(
@@ -35,6 +40,11 @@ export function longerGrace(
     ...(isShort && value ? [rewrite(value, raised)] : []),
     ...(added.length > 0 ? [addSettings(project, container, added)] : []),
   ];
+  // The time is of no use to a node that does not get the signal.
+  const launches = launchesIn(project).filter((launch) => launch.container === container);
+  const paths = [container.place.path, ...launches.map(({ image }) => image?.path)];
+  const lost = lostSignals(project.deploymentFiles, launches).filter((each) => paths.includes(each.path));
+  edits.push(...lost.slice(0, 1).flatMap((each) => execEdits(project, each)));
   return suggestionOf(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', edits, path);
 }
 

@@ -97,6 +97,8 @@ export function withEntryOnAllNodes(file: FileFacts, entry: Expr): readonly Sugg
 
 /** `options` are those of the `config` calls that only the nodes without the crontab run. */
 export function withoutLeadership(file: FileFacts, options: readonly (Expr | undefined)[]): readonly Suggestion[] {
+  // What is decided at build time is the same on all nodes of a release, so none would lead.
+  if (/(?:^|\/)config\/(?:config|prod)\.exs$/.test(file.path)) return [];
   const edits = [...new Set(options)].map((list) => (list?.kind === 'list' ? addItems(file.text, list, ['peer: false']) : undefined));
   return suggestionOf('Keep nodes without the crontab from becoming leader', edits);
 }

@@ -9,7 +9,10 @@ import type { Context } from '../../../lint/rule';
 import { environmentsAt, isInProduction } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 
-export function isOpenGossip(file: FileFacts, context: Context, topology: TopologyExpr): boolean {
+export const isOpenGossip = (file: FileFacts, context: Context, topology: TopologyExpr): boolean =>
+  lacksSecret(file, context, topology) && !hasAlternative(file, topology);
+
+export function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr): boolean {
   const { strategy, strategyName, config } = topology;
   if (!strategy || strategyName !== gossip || !isInProduction(topology)) return false;
   const value = config && evaluate(file, config.value);
@@ -18,8 +21,7 @@ export function isOpenGossip(file: FileFacts, context: Context, topology: Topolo
   const isLocal = /^127\./.test(textOf(lookUp(value, 'if_addr')) ?? '');
   if ((secret && !isNil(secret)) || isLocal || isCompleted(context, topology.name) || isReplaced(context, file, topology.name))
     return false;
-  if (context.project && !context.project.code.names(supervisor)) return false;
-  return !hasAlternative(file, topology);
+  return !context.project || context.project.code.names(supervisor);
 }
 
 /** Whether something else than Mix's environment decides if the expression is reached. */

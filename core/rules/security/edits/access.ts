@@ -15,7 +15,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { isNeverRun, type TopologyExpr, topologiesIn } from '../../../project/topologies';
 import type { TextEdit } from '../../../text/positions';
 import { isForTrying } from '../analysis/cookies';
-import { isOpenGossip } from '../analysis/gossip';
+import { isConditional, lacksSecret } from '../analysis/gossip';
 import { otherFiles, together } from './together';
 
 /** Nodes with and without the secret do not find each other, so all topologies get it. Those of other projects are out of reach. */
@@ -25,7 +25,7 @@ export function withGossipSecret(file: FileFacts, topology: TopologyExpr, contex
   const paths = project?.topologies.flatMap(({ strategy, path }) => (strategy === gossip ? path : [])) ?? [];
   const others = [file, ...otherFiles(project, file.path, paths)].flatMap((each) =>
     topologiesIn(each).flatMap((other) =>
-      other !== topology && !isForTrying(each.path) && isOpenGossip(each, context, other)
+      other !== topology && !isForTrying(each.path) && !isNeverRun(each, project) && lacksSecret(each, context, other)
         ? { path: each.path, suggestions: secretFor(each, other, project) }
         : [],
     ),
@@ -35,7 +35,7 @@ export function withGossipSecret(file: FileFacts, topology: TopologyExpr, contex
 
 function secretFor(
   file: FileFacts,
-  { name, strategy, config, environment }: TopologyExpr,
+  { name, options, strategy, config, environment }: TopologyExpr,
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
   const isConfig = file.path.endsWith('.exs');
@@ -48,14 +48,17 @@ function secretFor(
   const isMerged = project?.config.some(
     ({ app, keys, path }) => path === file.path && `${app} ${keys.join()}` === `libcluster topologies,${name},strategy`,
   );
+  // Where the topology is absent, a secret alone would be one without a strategy.
   const atBoot =
-    isReadAtBuild &&
+    /\/(?:config|prod)\.exs$/.test(file.path) &&
+    !isConditional(file, options) &&
     isMerged &&
     project &&
     addRuntimeSetting(project, `config :libcluster, topologies: [${name}: [config: [secret: ${read}]]]`);
   if (atBoot) return suggest({ title: 'Give Gossip a secret', caveat: 'Set `CLUSTER_SECRET` on every node.' }, atBoot);
 
-  const title = { title: 'Give Gossip a secret', caveat: `Set \`CLUSTER_SECRET\` ${isReadAtBuild ? 'at build time' : 'on every node'}.` };
+  const when = isReadAtBuild ? 'at build time' : `on every node${isConfig ? '' : ', also in development and tests'}`;
+  const title = { title: 'Give Gossip a secret', caveat: `Set \`CLUSTER_SECRET\` ${when}.` };
   if (!config) return suggestionOf(title, [strategy && addItemAfter(file.text, strategy.range, `config: [secret: ${secret}]`)]);
   const list = evaluate(file, config.value).expr;
   if (list.kind !== 'list') return [];
