@@ -103,7 +103,10 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
       .filter(({ clock, path }) => clock === name && path !== file.path)
       .map(({ path, range }) => ({ message: 'The elapsed time is computed here.', range, path }));
     if (related.length === 0) continue;
-    yield { range: reading.range, message: sharedMessage, related, suggestions: () => helperSuggestions(file, reading, name) };
+    // A measurement takes two readings; any further caller may need a date.
+    const { code } = context.project;
+    const suggestions = () => (code.callsTo(name).length > 2 * related.length ? [] : helperSuggestions(file, reading, name));
+    yield { range: reading.range, message: sharedMessage, related, suggestions };
   }
 }
 

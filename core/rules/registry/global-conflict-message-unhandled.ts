@@ -16,7 +16,7 @@ export default {
   hasSuggestions: true,
   triggers: { calls: [':global.register_name', ':global.re_register_name'] },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const { call, resolver } of registrationsIn(file)) {
       const size = resolver && sizeOf(resolver);
       const module = moduleOf(file, call);
@@ -26,7 +26,7 @@ export default {
       yield {
         range: resolver.range,
         message: `Unhandled name conflict: after a partition the loser only receives ${sent} and keeps running. Add a clause that stops it.`,
-        suggestions: () => conflictClauseSuggestions(file, module, resolver),
+        suggestions: () => conflictClauseSuggestions(file, module, resolver, project),
       };
     }
   },

@@ -8,6 +8,7 @@ import { elixir, suggest } from '../../lint/edits/code';
 import { addCallbackClause } from '../../lint/edits/definitions';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
+import { stayingStopped } from './edits/name-conflict';
 
 export default {
   id: 'horde-name-conflict-swallowed',
@@ -33,7 +34,11 @@ export default {
         related: relatedTo(registration.at, taker),
         suggestions: () =>
           module.behaviours.includes('GenServer')
-            ? suggest('Stop on a name conflict', ...addCallbackClause(file, module, 'handle_info', conflict, stop))
+            ? suggest(
+                'Stop on a name conflict',
+                ...stayingStopped(file, module, project),
+                ...addCallbackClause(file, module, 'handle_info', conflict, stop),
+              )
             : [],
       };
     }

@@ -8,7 +8,7 @@ import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf
 import { type Call, type Capture, type Expr, type Field, keywordValue, tagOf } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
 import { hordeRegistry, hordeSupervisors, joining } from '../../libraries/horde';
-import type { Related, Rule } from '../../lint/rule';
+import type { Finding, Related, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { constantsOf, startsOf } from '../../project/sites';
 import { ownRegistration, tellsNodesApart } from '../../project/usage/cluster-names';
@@ -39,6 +39,7 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     const isLocal = (source: Source<string> | undefined) => project && source?.found === hordeRegistry && areRegistriesAlone(project);
+    const reported = new Map<Call | Capture, Finding>();
     for (const use of [...callsTo(file, [...raising, terminating]), ...raising.flatMap((name) => file.captures.get(name) ?? [])]) {
       const stop = use.kind === 'call' && use.name === 'terminate_child' ? use : undefined;
       const given = use.kind === 'call' ? use.args[stop ? 1 : 0] : listGivenTo(file, use);
@@ -47,15 +48,16 @@ export default {
       const [source] = foundProcesses.into(file, given, code, use.kind === 'call' ? [] : ['item']).sources;
       const evidence = source ? found(source) : use.kind === 'call' && evidenceFor(file, given, project);
       if (!evidence || isLocal(source) || (stop && mayBeOfHorde(file, stop, project))) continue;
-      yield {
+      reported.set(use, {
         range: use.kind === 'call' ? use.callee : use.range,
         message: message(use, use.kind === 'call' ? use.args.length : use.arity),
         // Few tasks are started from another node, so that `$callers` seldom names one.
         ...(source?.found === 'Process' && { severity: 'info' }),
         related: [evidence],
-        suggestions: () => onOwnNodeSuggestions(file, use, project),
-      };
+        suggestions: () => onOwnNodeSuggestions(file, use, [...reported.keys()], project),
+      });
     }
+    yield* reported.values();
   },
 } satisfies Rule;
 

@@ -4,7 +4,7 @@ import { bindingOf, boundTo, usesOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement } from '../../../analysis/values/result-branches';
-import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { freshName } from '../../../lint/edits/names';
@@ -18,6 +18,7 @@ import { traceOf, wallReadingIn } from '../analysis/time-flow';
 import { travelOf } from '../analysis/travels';
 import { switchBothEnds } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
+import { retyped } from './typespecs';
 
 /** Replaces a measurement whose readings are all taken in its function, and used for nothing else. */
 export function useMonotonicTime(file: FileFacts, start: Difference): Fix | undefined {
@@ -80,5 +81,7 @@ function measureBeside(file: FileFacts, operation: Operation): Suggestion | unde
 export function helperSuggestions(file: FileFacts, reading: Expr, name: string): readonly Suggestion[] {
   const unit = reading.kind === 'call' ? integerUnitOf(file, reading) : undefined;
   const label = { title: 'Return monotonic time', caveat: `Check that no caller of \`${name}\` needs a date.` };
-  return unit === undefined ? [] : [{ ...label, edits: [replace(reading.range, `System.monotonic_time(${unit})`)] }];
+  const def = functionClauseOf(file, reading)?.def;
+  const types = def && retyped(file, def.module, [], [], [def.name]);
+  return unit === undefined || !types ? [] : [{ ...label, edits: [...types, replace(reading.range, `System.monotonic_time(${unit})`)] }];
 }

@@ -60,7 +60,7 @@ export function retyped(
   const mayDescribe = (type: TimeType): boolean => {
     if (type.isDate !== isDate || type.key?.isDirect) return false;
     if (type.spec !== undefined) return passing.has(type.spec) && (isDate || !type.isResult);
-    return isDate || (type.key ? isField(type.key.name) : !hasFields);
+    return isDate || (type.key ? isField(type.key.name) : !hasFields && traces.length > 0);
   };
   const types = timeTypesIn(module, file);
   if (types.some((type) => !isChanged(type) && mayDescribe(type))) return undefined;

@@ -1,15 +1,31 @@
 /** Lets the process that loses its name after a partition shut down in order. */
 
 import { takesMessage } from '../../../analysis/processes/received-messages';
-import { type FileFacts, findFunction, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
-import { type Call, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
+import { codeAround } from '../../../analysis/summaries/project-code';
+import { type Use, usesOfValue } from '../../../analysis/values/result-branches';
+import {
+  atomsIn,
+  callsTo,
+  exprsIn,
+  type FileFacts,
+  findFunction,
+  functionClauseOf,
+  type ModuleDef,
+  moduleOf,
+  textOf,
+} from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, hasPart, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, spliceArguments, suggest } from '../../../lint/edits/code';
 import { addCallbackClause, addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import { startedOnDemand } from '../../../project/on-demand';
+import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
+import { restartOf } from '../analysis/restarted-children';
+import { withRestart } from './standby';
 
 const notify = '&:global.random_notify_name/3';
 const stopsInOrder = 'Notify the process that loses the name, and stop it cleanly';
@@ -22,10 +38,37 @@ function stopOnConflict(file: FileFacts, module: ModuleDef): readonly TextEdit[]
   return addCallbackClause(file, module, 'handle_info', ['global_name_conflict', undefined], clause);
 }
 
+/**
+ * What must come with a clause that stops the loser. A permanent child would be restarted into the taken name until its supervisor exits, so it
+ * becomes transient; `[undefined]` where that is out of reach, or would end the restarts after its other stops.
+ */
+export function stayingStopped(file: FileFacts, module: ModuleDef, project: ProjectFacts | undefined): readonly (TextEdit | undefined)[] {
+  const children = startedOnDemand(codeAround(file, project)).filter((child) => child.module === module.name);
+  const own = restartOf(module) ?? 'permanent';
+  const modes = children.length > 0 ? children.map(({ restart = own }) => restart) : [own];
+  if (!modes.includes('permanent') || expectsTakenName(file, module)) return [];
+  const isCleanStop = (e: Expr): boolean => tagOf(e) === 'stop' && /^(?:normal|shutdown)$/.test(atomOrTagOf(tupleItems(e)[1]) ?? '');
+  const isOnConflict = (e: Expr): boolean => tagOf(functionClauseOf(file, e)?.clause.patterns[0]) === 'global_name_conflict';
+  const stopsCleanly = exprsIn(file, module).some((e) => isCleanStop(e) && !isOnConflict(e));
+  return [stopsCleanly || children.some(({ restart }) => restart === 'permanent') ? undefined : withRestart(file, module, ':transient')];
+}
+
+/** Whether the module has a way to go on when its name is taken, such as a standby that relies on being restarted. */
+function expectsTakenName(file: FileFacts, module: ModuleDef): boolean {
+  const isBranchedOn = (use: Use): boolean => use.kind === 'operand' || (use.kind === 'matched' && use.at.kind !== 'match');
+  const registrations = callsTo(file, [':global.register_name', 'Horde.Registry.register'], module);
+  return atomsIn(module, file).has('already_started') || registrations.some((call) => usesOfValue(file, call).some(isBranchedOn));
+}
+
 /** For a resolver whose message nothing handles. `notify_all_name` would leave the name to neither process, so it is replaced. */
-export function conflictClauseSuggestions(file: FileFacts, module: ModuleDef, resolver: Expr): readonly Suggestion[] {
+export function conflictClauseSuggestions(
+  file: FileFacts,
+  module: ModuleDef,
+  resolver: Expr,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
   if (!isGenServer(module)) return [];
-  const edits = stopOnConflict(file, module);
+  const edits = [...stayingStopped(file, module, project), ...stopOnConflict(file, module)];
   if (textOf(file, resolver.range) === notify) return suggest('Stop the process that loses the name', ...edits);
   return suggest('Notify only the process that loses the name, and stop it', replace(resolver.range, notify), ...edits);
 }

@@ -5,7 +5,7 @@ import { resultsOf } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, type Case, calledName, type Expr, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Case, calledName, type Expr, hasPart, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
@@ -55,7 +55,11 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
 export function checkedCallSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const [statement, reason] = [statementOf(file, call), freshName(file, call, 'reason')];
   if (!runsFirst(file, call, statement)) return [];
-  const failure = skippedNodeOf(file, call, statement, reason, project) ?? failureOf(file, statement, reason, project);
+  // A final `:ok = call` asserts what the code behind the loop relies on, so that node is not skipped.
+  const isAssertion =
+    statement.kind === 'match' && !hasPart(statement.pattern, 'variable') && statementsAfter(file, statement).length === 0;
+  const skipped = isAssertion ? undefined : skippedNodeOf(file, call, statement, reason, project);
+  const failure = skipped ?? failureOf(file, statement, reason, project);
 
   const [rest, parent] = [restOfBlock(file, statement), parentOf(file, call)];
   const bound = parent?.kind === 'match' && parent.pattern.kind === 'variable' ? parent : undefined;

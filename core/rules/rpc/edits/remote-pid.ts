@@ -2,8 +2,8 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
-import { type FileFacts, findFunction, moduleOf, textOf } from '../../../elixir/facts';
-import type { Call, Capture } from '../../../elixir/ir';
+import { type FileFacts, findFunction, functionClauseOf, moduleOf, textOf } from '../../../elixir/facts';
+import { type Call, type Capture, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -13,37 +13,61 @@ import type { ProjectFacts } from '../../../project/project';
 import { lookupOf } from '../../../project/usage/cluster-names';
 import { hasErpc } from './failure-flow';
 
-export function onOwnNodeSuggestions(file: FileFacts, use: Call | Capture, project: ProjectFacts | undefined): readonly Suggestion[] {
+/** `reported` are the uses with a finding in the file. Those of the same function clause change together, since any of them raises. */
+export function onOwnNodeSuggestions(
+  file: FileFacts,
+  use: Call | Capture,
+  reported: readonly (Call | Capture)[],
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
   if (use.name === 'register' || (use.kind === 'call' && use.applied)) return [];
   if (use.name === 'terminate_child') return use.kind === 'call' ? terminateOnOwnNode(file, use) : [];
-  const arity = use.kind === 'call' ? use.args.length : use.arity;
+  const arity = arityOf(use);
+  const isAlike = (other: Call | Capture): boolean =>
+    calledName(other) === calledName(use) && arityOf(other) === arity && !(other.kind === 'call' && other.applied);
+  const uses = reported.filter((other) => isAlike(other) && functionClauseOf(file, other) === functionClauseOf(file, use));
   const isInfo = use.name.endsWith('info');
   const wanted = isInfo ? 'process_info' : /alive/.test(use.name) ? 'process_alive?' : use.name;
   const params = ['pid', isInfo ? 'item' : 'options'].slice(0, arity).join(', ');
-  const remote = `:erpc.call(node(pid), ${use.module}, :${use.name}, [${params}], 5_000)`;
+  const remote = `${hasErpc(project) ? ':erpc' : ':rpc'}.call(node(pid), ${use.module}, :${use.name}, [${params}], 5_000)`;
   const module = moduleOf(file, use);
   const existing = module && findFunction(module, wanted, arity);
   const isThere = existing?.clauses.some(({ clause }) => textOf(file, clause.range).includes(remote)) ?? false;
   const name = isThere ? wanted : freshName(file, use, wanted);
-  const renamed = use.kind === 'call' ? replace(use.callee, name) : replace(use.range, `&${name}/${arity}`);
-  const title = { title: "Run the call on the process's node", caveat: hasErpc(project) ? undefined : 'Needs OTP 23.' };
-  if (isThere) return suggest(title, renamed);
+  const renamed = uses.map((each) => (each.kind === 'call' ? replace(each.callee, name) : replace(each.range, `&${name}/${arity}`)));
+  const title = "Run the call on the process's node";
+  if (isThere) return suggest(title, ...renamed);
   // What the local function returns for a process that has exited.
   const dead = isInfo ? (use.module === 'Process' ? 'nil' : ':undefined') : 'false';
   const pid = use.kind === 'call' && use.args[0] ? definitionOf(file, use.args[0]) : undefined;
   const absent = pid?.kind === 'call' ? lookupOf(file, pid)?.absent : undefined;
   const notFound = [absent === 'nil' ? 'nil' : ':undefined', ...(arity > 1 ? ['_'] : [])].join(', ');
-  const helper = elixir`
-    defp ${name}(${params}) do
-      ${remote}
-    catch
-      # As for a monitor, an unreachable node counts as down. The process may still be running.
-      :error, {:erpc, :noconnection} -> ${dead}
-      :error, {:erpc, :timeout} -> ${/alive/.test(use.name) ? 'true' : dead}
-    end`;
+  const slow = /alive/.test(use.name) ? 'true' : dead;
+  const comment = '# As for a monitor, an unreachable node counts as down. The process may still be running.';
+  const helper = hasErpc(project)
+    ? elixir`
+      defp ${name}(${params}) do
+        ${remote}
+      catch
+        ${comment}
+        :error, {:erpc, :noconnection} -> ${dead}
+        :error, {:erpc, :timeout} -> ${slow}
+      end`
+    : elixir`
+      defp ${name}(${params}) do
+        case ${remote} do
+          ${comment}
+          {:badrpc, :nodedown} -> ${dead}
+          {:badrpc, :timeout} -> ${slow}
+          {:badrpc, reason} -> exit(reason)
+          result -> result
+        end
+      end`;
   const unregistered = absent && absent !== 'empty' ? `defp ${name}(${notFound}), do: ${dead}\n\n` : '';
-  return suggest(title, renamed, addFunction(file, use, unregistered + helper));
+  return suggest(title, ...renamed, addFunction(file, use, unregistered + helper));
 }
+
+const arityOf = (use: Call | Capture): number => (use.kind === 'call' ? use.args.length : use.arity);
 
 function terminateOnOwnNode(file: FileFacts, call: Call): readonly Suggestion[] {
   const [supervisor, pid] = call.args;

@@ -1,10 +1,12 @@
 /** Adds a timeout to a remote call, and handles the failure that it brings where the code would mistake or lose it. */
 
+import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
+import { isLogging } from '../../../analysis/values/logging';
 import { hasWord } from '../../../analysis/values/name-words';
 import { clauseMatches, mayMatch, namesTag, type Shape } from '../../../analysis/values/pattern-matching';
 import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } from '../../../analysis/values/result-branches';
-import { enclosing, type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Case, type Clause, type Expr, isAlias, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
@@ -114,6 +116,7 @@ function boundedCall(file: FileFacts, call: Call, project: ProjectFacts | undefi
     const caught = catchTimeout(file, call);
     return caught ? suggest(handled, added, caught) : suggest({ title, caveat: 'The call raises after it.' }, added);
   }
+  if (call.module === ':erpc' && call.name === 'multicall' && dropsFailures(file, call)) return [];
   if (!known?.badrpc) return suggest(title, added);
   if (isTruthTest(file, call) && !checksLiveness(call))
     return isPredicate(call)
@@ -121,6 +124,7 @@ function boundedCall(file: FileFacts, call: Call, project: ProjectFacts | undefi
       : suggest(title, added);
   if (isTakenForData(file, call) && hasErpc(project) && textOf(file, call.callee) === ':rpc.call' && added.range.start > call.callee.end)
     return suggest('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added);
+  if (isPassedOnUnchecked(file, call)) return [];
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
   const index = branching && indexForTimeout(branching, checksLiveness(call));
   if (!branching || index === undefined) return checksLiveness(call) && !isReturned(file, call) ? [] : suggest(title, added);
@@ -145,6 +149,22 @@ function isTakenForData(file: FileFacts, call: Call): boolean {
   const takesData = (by: Expr | undefined) => by?.kind === 'list' || (by?.kind === 'call' && /^(?::|Enum$)/.test(by.module ?? ''));
   return uses.length > 0 && uses.every((use) => takesData(parentOf(file, use)));
 }
+
+/** Whether another function would be given `{:badrpc, :timeout}` in place of the data, and none of its clauses expects that. */
+function isPassedOnUnchecked(file: FileFacts, call: Call): boolean {
+  const uses = usesOfValue(file, call);
+  const takesData = (by: Expr): boolean => by.kind === 'call' && by.module !== 'Kernel' && !isLogging(by) && !namesAtom(file, by, 'badrpc');
+  return !uses.some(({ kind }) => kind === 'matched') && uses.some((use) => use.kind === 'operand' && takesData(use.by));
+}
+
+/** Whether the function computes with the replies of `:erpc.multicall` and never looks at an error: a slow node would be left out silently. */
+function dropsFailures(file: FileFacts, call: Call): boolean {
+  const own = functionClauseOf(file, call)?.clause;
+  const isComputedWith = usesOfValue(file, call).some(({ kind }) => kind === 'operand');
+  return own !== undefined && isComputedWith && !namesAtom(file, own.body, 'error');
+}
+
+const namesAtom = (file: FileFacts, code: Expr, atom: string): boolean => exprsRunBy(file, [code]).some((e) => isAtom(e, atom));
 
 /** A clause for the error that `:erpc` raises, in a `catch` that handles other failures of the call but not this one. */
 function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
