@@ -18,7 +18,7 @@ export const functions: Functions = [
   ['Ecto.Migrator', 'prepares a command', 'with_repo'],
 ];
 
-/** Modules whose `lock` locks the rows of a query. */
+/** Modules of query macros, in whose arguments a variable may stand for a row. */
 export const queryModules = ['Ecto.Query', 'Ash.Query'];
 
 export const pureModules = ['Ecto.Query', 'Ecto.Changeset', 'Decimal'];

@@ -224,7 +224,10 @@ export async function startEditor(t: Pick<TestContext, 'after'>, transport: Tran
     hover: (uri, position) => connection.sendRequest('textDocument/hover', { textDocument: { uri }, position }),
     async apply({ title, edit }) {
       assert.ok(edit, `${title} has no edit`);
-      for (const [uri, edits] of editsOf(edit, documentAt)) await editor.change(uri, TextDocument.applyEdits(documentAt(uri), [...edits]));
+      for (const [uri, edits] of editsOf(edit, (uri) => documents.get(uri)?.version ?? null)) {
+        if (!documents.has(uri)) await editor.open(uri, readFileSync(fileURLToPath(uri), 'utf8'));
+        await editor.change(uri, TextDocument.applyEdits(documentAt(uri), [...edits]));
+      }
     },
     changeFiles: (changes) => connection.sendNotification('workspace/didChangeWatchedFiles', { changes }),
     refresh: async () => void (await once(events, 'refresh')),
@@ -242,12 +245,12 @@ export async function startEditor(t: Pick<TestContext, 'after'>, transport: Tran
 }
 
 /** The edits of a workspace edit by document; an edit for another version than the open one must not be applied. */
-function editsOf(edit: WorkspaceEdit, documentAt: (uri: string) => TextDocument): readonly (readonly [string, readonly TextEdit[]])[] {
+function editsOf(edit: WorkspaceEdit, versionOf: (uri: string) => number | null): readonly (readonly [string, readonly TextEdit[]])[] {
   if (!edit.documentChanges) return Object.entries(edit.changes ?? {});
   return edit.documentChanges.map((change) => {
     assert.ok('textDocument' in change && 'edits' in change);
     const { uri, version } = change.textDocument;
-    assert.equal(version, documentAt(uri).version);
+    assert.equal(version, versionOf(uri));
     return [uri, change.edits as TextEdit[]] as const;
   });
 }

@@ -20,13 +20,10 @@ import {
 export function nextBlockStep(page: Page): Step | undefined {
   const open = [page.tree.root];
   for (let node = open.pop(); node; node = open.pop()) {
-    const step =
-      keywordsToBlock(page, node) ??
-      breakAssignment(page, node) ??
-      joinAssignment(page, node) ??
-      breakClauses(page, node) ??
-      separate(page, node);
+    const step = keywordsToBlock(page, node) ?? breakAssignment(page, node) ?? joinAssignment(page, node) ?? breakClauses(page, node);
     if (step && (!page.isConfined || step.every(({ range }) => isTouched(page, range)))) return step;
+    const gap = separate(page, node);
+    if (gap) return gap;
     open.push(...node.kids.filter((kid) => isTouched(page, kid)).reverse());
   }
   return undefined;
@@ -112,6 +109,7 @@ function separate(page: Page, node: SyntaxNode): Step | undefined {
   const statements = node.kids.filter(({ kind }) => kind !== 'stab_clause' && !kind.endsWith('_block'));
   return firstOf(statements, (before, after) => {
     if (!isTouched(page, before) && !isTouched(page, after)) return undefined;
+    if (page.isConfined && ![before, after].some((each) => isMultiline(page, each) && beginsInEdit(page, each))) return undefined;
     const between = page.text.slice(before.end, after.start);
     if (/^(?:[ \t]*\r?\n){3,}[ \t]*$/.test(between)) return [breakAt(page, after.start, columnOf(page, after.start), 2)];
     if (page.text[before.start] === '@') return undefined;
@@ -119,6 +117,8 @@ function separate(page: Page, node: SyntaxNode): Step | undefined {
     return isApart ? blankLineBetween(page, before, after) : undefined;
   });
 }
+
+const beginsInEdit = (page: Page, { start }: SyntaxNode): boolean => isTouched(page, { start, end: start + 1 });
 
 function blankLineBetween({ text }: Page, before: SyntaxNode, after: SyntaxNode): Step | undefined {
   const end = text.slice(before.start, before.end).trimEnd().length + before.start;

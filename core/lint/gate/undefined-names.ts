@@ -5,6 +5,7 @@ import { calledFunction } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, callsTo, type FileFacts, findModule, functionClauseOf, moduleOf, parentOf } from '../../elixir/facts';
 import { type Call, calledName, type Expr } from '../../elixir/ir';
+import { queryModules } from '../../libraries/ecto';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
 import { added, type Change, distinct, type Fault } from './change';
@@ -30,7 +31,8 @@ export function isMacroSyntax(file: FileFacts, e: Expr): boolean {
   for (const above of ancestorsOf(file, e)) {
     if (above.kind === 'unary' && above.operator === '^') return false;
     if (above.kind === 'binary' && above.operator === '::' && contains(above.right.range, e.range)) return true;
-    if (above.kind === 'call' && (above.module === 'Ecto.Query' || (isImported(file, above) && above.module !== 'Kernel'))) return true;
+    if (above.kind === 'call' && (queryModules.includes(above.module ?? '') || (isImported(file, above) && above.module !== 'Kernel')))
+      return true;
   }
   return false;
 }

@@ -41,11 +41,11 @@ export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   const claims = new Set(file.exprs.filter((e) => !patterns.has(e.id) && isClaim(file, e)));
   // Values that are decided apart from their write, and states without keys.
   for (const module of file.modules.filter(isProcess)) {
+    const isInitial = onceFor((value: Expr) => functionClauseOf(file, value)?.def.name === 'init');
     for (const write of writesIn(module, file)) {
       const { at, place, value } = write;
-      const isKnown = claims.has(at) || claims.has(parentOf(file, at) ?? at);
-      const isInitial = functionClauseOf(file, value)?.def.name === 'init';
-      if (!isKnown && !isInitial && place.kind !== 'store' && writesRole(file, module, write)) claims.add(value);
+      if (place.kind === 'store' || claims.has(at) || claims.has(value) || isInitial(value)) continue;
+      if (!claims.has(parentOf(file, at) ?? at) && writesRole(file, module, write)) claims.add(value);
     }
   }
   return [...claims];

@@ -5,8 +5,9 @@ import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { calledFunction, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
-import { arrowValuesOf, calledName, type Expr, hasPart, keywordValue, onlyClauseOf } from '../../../elixir/ir';
-import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import { arrowValuesOf, type Call, calledName, type Expr, hasPart, keywordValue, onlyClauseOf } from '../../../elixir/ir';
+import { clusterStores, doesAny, libraryFunctionOf } from '../../../libraries/functions';
+import { redisModules } from '../../../libraries/redis';
 import type { ProjectFacts } from '../../../project/project';
 import { guardKindOf } from './guard-operations';
 import { isOrderedWithSelf } from './takeovers';
@@ -37,8 +38,7 @@ export function runsOnEachNode(file: FileFacts, module: ModuleDef, project: Proj
 export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
   const exprs = exprsIn(file, module);
   const arbitrates = (e: Expr): boolean =>
-    (guardKindOf(file, e) ?? 'quorum check') !== 'quorum check' ||
-    (e.kind === 'call' && (doesAny(e, 'reads rows', 'changes rows', 'inserts rows') || /^(?:Redix|:mnesia|:global)$/.test(e.module ?? '')));
+    (guardKindOf(file, e) ?? 'quorum check') !== 'quorum check' || (e.kind === 'call' && usesSharedStore(e));
   const ranks = (e: Expr): boolean =>
     e.kind === 'call' &&
     visibleListOf(file, e) !== undefined &&
@@ -46,6 +46,11 @@ export function hasOtherArbiter(file: FileFacts, module: ModuleDef): boolean {
   const words = wordsOf(...exprs.filter(({ kind }) => kind === 'field' || kind === 'atom'));
   return exprs.some((e) => arbitrates(e) || ranks(e)) || ['vote', 'votes', 'ballot', 'priority'].some((word) => words.has(word));
 }
+
+const usesSharedStore = (call: Call): boolean =>
+  doesAny(call, 'reads rows', 'changes rows', 'inserts rows') ||
+  redisModules.all.test(call.module ?? '') ||
+  (clusterStores.test(call.module ?? '') && !/^:e?rpc$/.test(call.module ?? ''));
 
 const selectionsIn = (file: FileFacts): readonly number[] => file.exprs.flatMap((e) => (selectsNodes(file, e) ? e.id : []));
 

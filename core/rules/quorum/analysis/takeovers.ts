@@ -78,10 +78,13 @@ function staysLeader(file: FileFacts, site: Expr): boolean {
   return next !== undefined && own !== undefined && (own.def.name === next || own.clause.patterns.some((pattern) => isAtom(pattern, next)));
 }
 
+/** Each claim walks them all, so their number bounds the work. */
+const maxCauses = 100;
+
 /** What runs the function around `e`: its calls, or the messages for it that the module sends to itself. */
 export function causesOf(file: FileFacts, e: Expr): readonly Expr[] {
   const clause = functionClauseOf(file, e);
-  return clause ? causesOfClause(clause, file) : [];
+  return clause ? causesOfClause(clause, file).slice(0, maxCauses) : [];
 }
 
 const causesOfClause = onceFor((clause: FunctionClause, file: FileFacts): readonly Expr[] => {
