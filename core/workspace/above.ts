@@ -14,7 +14,7 @@ export interface Above {
 
 /** A folder with one of these is another project, and its files are its own. */
 const projectFiles = /^(?:mix\.exs|rebar\.config|package\.json|go\.mod|Cargo\.toml|pyproject\.toml|Gemfile|pom\.xml|\.git)$/;
-const notDeployed = /(?:^|\/)(?:tests?|spec|fixtures|examples?|samples?|docs?|node_modules)(?:\/|$)/;
+export const notDeployed = /(?:^|\/)(?:tests?|spec|fixtures|examples?|samples?|docs?|node_modules)(?:\/|$)/;
 
 /** So that a small project in a huge repository stays fast. */
 const folderLimit = 2000;

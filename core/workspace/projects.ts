@@ -7,7 +7,7 @@ import type { Extract } from '../elixir/extract';
 import { buildProject } from '../project/build';
 import { isElixir, isNeighbour, isProjectFile, kindOf } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
-import { type Above, filesAbove } from './above';
+import { type Above, filesAbove, notDeployed } from './above';
 import type { Around } from './around';
 import { type FileSystem, textOf } from './files';
 import { folderOf, nameOf, pathWithin, placeIn } from './places';
@@ -127,16 +127,23 @@ export function createProjects({ files, around, extract, recorderOf, tuning, max
     const { root } = project;
     const limit = await maxFiles?.(root);
     const mix = await mixOf(root);
+    const nested: string[] = [];
     const found = await walk(files, around, root, {
       wanted: (file) => isWanted(pathWithin(root, file) ?? ''),
       // A nested project is one of its own, unless it is an app of this umbrella.
-      enter: (folder, entries) => !entries.some(({ name }) => name === 'mix.exs') || isAppOf(mix, pathWithin(root, folder)),
+      enter(folder, entries) {
+        const path = pathWithin(root, folder);
+        const isOwn = !entries.some(({ name }) => name === 'mix.exs') || isAppOf(mix, path);
+        // By way of `../`, like every file that is not the project's own.
+        if (!isOwn && path && !notDeployed.test(path)) nested.push(`../${nameOf(root)}/${path}/mix.exs`);
+        return isOwn;
+      },
       isCancelled: () => !isKept(project),
       ...(limit !== undefined && { limit }),
     });
     const paths = new Set(found.complete ? found.files.flatMap(({ file }) => pathWithin(root, file) ?? []) : []);
     project.above = await filesAbove(files, around, root);
-    for (const path of found.complete ? project.above.paths : []) paths.add(path);
+    for (const path of found.complete ? [...project.above.paths, ...nested] : []) paths.add(path);
     change(project, new Map([...project.files.keys()].filter((path) => !paths.has(path)).map((path) => [path, undefined])));
     for (const path of paths) project.stale.add(path);
     if (!found.complete && limit !== undefined && isKept(project)) onTooLarge?.(root, limit);

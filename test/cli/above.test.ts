@@ -34,3 +34,19 @@ test('without `.git` they are read from a folder that looks like a repository, b
   write(root, { '.profile': '' });
   assert.doesNotMatch(await review(), /deployment\.yaml/);
 });
+
+test('a cookie is left alone once the repository has another Mix project', async (t) => {
+  const root = fixture(t, '../projects/monorepo');
+  git(root, 'init');
+  write(root, { 'backend/rel/env.sh.eex': 'export RELEASE_COOKIE=pYSQXPnK7mk\n' });
+  const check = ['check', '--format', 'json', '--fail-on', 'never'];
+  const report = async () => (await netsplit(check, { cwd: path.join(root, 'backend') })).stdout;
+  assert.match(await report(), /Read the cookie from the environment/);
+  for (const other of ['worker/mix.exs', 'backend/worker/mix.exs']) {
+    write(root, { [other]: read(root, 'backend/mix.exs') });
+    const after = await report();
+    assert.match(after, /Hard-coded cookie/);
+    assert.doesNotMatch(after, /Read the cookie from the environment/, other);
+    rmSync(path.join(root, other));
+  }
+});

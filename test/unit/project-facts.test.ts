@@ -338,7 +338,7 @@ test('words: what is nowhere mentioned can be proven; quoted and broken code cou
 test('the order of the files does not matter', () => {
   const texts = Object.entries(shop).filter(([path]) => !/\.exs?$/.test(path));
   const files = Object.entries(shop).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, dedent(text))] : []));
-  const plain = ({ code: _, textOf: __, supposing: ___, ...facts }: ProjectFacts): unknown => facts;
+  const plain = ({ code: _, textOf: __, supposing: ___, sources: ____, ...facts }: ProjectFacts): unknown => facts;
   assert.deepEqual(
     plain(parsedProject({ texts: new Map([...texts].reverse()), facts: [...files].reverse() })),
     plain(parsedProject({ texts: new Map(texts), facts: files })),
