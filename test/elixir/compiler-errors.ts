@@ -2,20 +2,19 @@
 import { readFileSync } from 'node:fs';
 import type { Oracle } from './oracle';
 
-/** Queries are macros, so an edit that introduces one is compiled with their stub. */
+/** Queries are macros, so code with one is compiled with their stub. */
 const ectoQuery = /^defmodule Ecto\.Query do$.*?^end$/ms.exec(readFileSync('test/elixir/code/stubs/ecto.ex', 'utf8'))?.[0];
 
 /** Errors and warnings that the edit brings. Calls into modules that are not here cannot be checked, and are left out. */
 export async function newCompilerErrors(oracle: Oracle, before: string, after: string): Promise<readonly string[]> {
   if (before === after) return [];
-  const stub = after.includes('Ecto.Query') && !before.includes('Ecto.Query') ? `${ectoQuery}\n` : '';
   const known = new Set(await messagesOf(oracle, before));
-  return (await messagesOf(oracle, after, stub)).filter((message) => !known.has(message) && !/module \S+ is not available/.test(message));
+  return (await messagesOf(oracle, after)).filter((message) => !known.has(message) && !/module \S+ is not available/.test(message));
 }
 
 /** Compiles without the libraries that are not here: their directives go, and their structs become maps. */
-async function messagesOf(oracle: Oracle, example: string, stub = ''): Promise<readonly string[]> {
-  let source = stub + asModule(example);
+async function messagesOf(oracle: Oracle, example: string): Promise<readonly string[]> {
+  let source = (example.includes('Ecto.Query') ? `${ectoQuery}\n` : '') + asModule(example);
   for (;;) {
     const messages = await oracle.check(source);
     const said = messages.join('\n');

@@ -1,73 +1,108 @@
+/**
+ * The edits of all rules, in their cases and in each rewrite of those: they pass the gate, bring no error or warning of the compiler, and
+ * leave nothing for `mix format` to do. Of the rewritten ones Elixir sees a fixed sample; with `REWRITES=all`, all.
+ */
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import test, { after } from 'node:test';
-import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
 import type { Example } from '../../core/lint/pages/page';
-import { createPrefilter } from '../../core/lint/prefilter';
+import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
 import type { Rule } from '../../core/lint/rule';
-import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
 import { applyEdits } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
-import { parsedProject } from '../support/project';
+import { rewrites, targetsOf } from '../support/rewrites';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
-import { resultsOfSuggestions } from '../support/suggestions';
+import { offerContextOf, outcomeOfFix, outcomeOfSuggestion, refusalText } from '../support/suggestions';
 import { newCompilerErrors } from './compiler-errors';
 import { startOracle } from './oracle';
 
 const oracle = await startOracle();
-const extract = await createExtractor();
 after(() => oracle.stop());
 
+const isSampled = (name: string): boolean => process.env.REWRITES === 'all' || createHash('sha1').update(name).digest().readUInt8() < 12;
+const counts = { gated: 0, formatted: 0, compiled: 0 };
+
 for (const rule of rules) {
-  test(`The examples of ${rule.id} are Elixir, and stay formatted and compile when they are fixed`, async () => {
+  test(`The examples of ${rule.id} are Elixir, and their edits pass the gate, the formatter and the compiler`, async () => {
+    const defects: string[] = [];
     for (const example of casesOf(rule)) {
       for (const [name, text] of textsOf(example)) {
         const fault = await oracle.parse(text);
         assert.equal(fault, undefined, `${nameOf(example)}, ${name}: ${fault?.message} at ${fault?.line}:${fault?.column}\n${text}`);
       }
-      if (example.bad === undefined || !isElixir(example)) continue;
+      if (example.bad === undefined || !isElixir(example) || !(rule.fixable || rule.hasSuggestions)) continue;
 
       const bad = withoutCarets(example.bad);
-      const formatted = await isFormatted(bad);
-      for (const { title, fixed } of editedTexts(rule, example, bad)) {
-        const fault = await oracle.parse(fixed);
-        assert.equal(fault, undefined, `${nameOf(example)} after “${title}”: ${fault?.message}\n${fixed}`);
-        if (formatted) assert.equal(fixed.trimEnd(), (await oracle.format(fixed)).trimEnd(), `${nameOf(example)} after “${title}”`);
-        const brought = await newCompilerErrors(oracle, bad, fixed);
-        assert.deepEqual(brought, [], `${nameOf(example)} after “${title}”:\n${fixed}`);
+      const { file, findings } = linted(rule, example, bad);
+      for await (const defect of defectsOfEdits(rule, example, bad, true)) defects.push(`${nameOf(example)}: ${defect}`);
+      const targets = rule.last ? [] : targetsOf(rule, file, findings);
+      for (const [kind, spellings] of Object.entries(rewrites)) {
+        for (const [spelling, rewrite] of spellings.entries()) {
+          const target = targets.find(rewrite);
+          const made = target && rewrite(target);
+          if (!made) continue;
+          const variant = `${kind} (${spelling})`;
+          const place = { path: example.path, project: { ...example.project, ...made.added } };
+          const [text, asksElixir] = [applyEdits(bad, made.edits), isSampled(example.title + variant)];
+          for await (const defect of defectsOfEdits(rule, place, asksElixir ? await oracle.format(text) : text, asksElixir))
+            defects.push(`${nameOf(example)}, with ${variant}: ${defect}`);
+        }
       }
     }
+    assert.equal(defects.length, 0, defects.join('\n\n'));
   });
 }
 
+test('Rewritten cases still have edits to check', (t) => {
+  t.diagnostic(JSON.stringify(counts));
+  assert.ok(counts.gated > 1000);
+});
+
 function textsOf(example: Example): readonly (readonly [string, string])[] {
-  const others = Object.entries(example.project ?? {}).filter(([path]) => /\.exs?$/.test(path));
+  const others = Object.entries(example.project ?? {}).filter(([path]) => isElixir({ path }));
   const own = isElixir(example) ? [['bad', example.bad] as const, ['good', example.good] as const] : [];
   const named = [...own, ...others];
   return named.flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]));
 }
 
+type Place = Pick<Example, 'path' | 'project'>;
+
+function linted(rule: Rule, place: Place, text: string) {
+  const context = offerContextOf(place, text);
+  const source = context.sources.of(place.path, text);
+  const candidates = speakingIn(context.options.context.project, source, createPrefilter([rule])(text));
+  const options = { ...context.options, rules: [rule], candidates, levelOf: () => rule.severity, strict: true };
+  return { context, file: source.facts(), findings: lint(source.facts(), options).findings };
+}
+
+async function* defectsOfEdits(rule: Rule, place: Place, text: string, asksElixir: boolean): AsyncIterable<string> {
+  const { context, findings } = linted(rule, place, text);
+  const outcomes = findings.flatMap(({ fix, suggestions }) => [
+    ...(fix ? [outcomeOfFix(fix, context)] : []),
+    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, context)),
+  ]);
+  for (const outcome of outcomes) {
+    counts.gated++;
+    if ('reason' in outcome) {
+      yield `${refusalText(outcome)}\n${text}`;
+      continue;
+    }
+    for (const [path, edited] of Object.entries(outcome.files).filter(([path]) => asksElixir && isElixir({ path }))) {
+      const before = context.textOf(path) ?? '';
+      const formatted = await oracle.format(edited);
+      if (await isFormatted(before)) {
+        counts.formatted++;
+        if (formatted.trimEnd() !== edited.trimEnd()) yield `“${outcome.title}” is not formatted:\n${edited}\nExpected:\n${formatted}`;
+      }
+      if (path !== place.path) continue;
+      counts.compiled++;
+      for (const message of await newCompilerErrors(oracle, before, edited)) yield `after “${outcome.title}”: ${message}\n${edited}`;
+    }
+  }
+}
+
 async function isFormatted(text: string): Promise<boolean> {
   return (await oracle.format(text)).trimEnd() === text.trimEnd();
-}
-
-/** The text in the place of the example after each fix and each suggestion that the rule offers for it. */
-function editedTexts(rule: Rule, example: Example, text: string): readonly { readonly title: string; readonly fixed: string }[] {
-  const path = example.path;
-  const file = extract(path, text);
-  const project = example.project && projectWith({ ...example.project, [path]: text });
-  const candidates = createPrefilter([rule])(text);
-  const context = { rpcWrappers: [], ...(project && { project }) };
-  const { findings } = lint(file, { rules: [rule], candidates, context, levelOf: () => rule.severity, strict: true });
-  return findings.flatMap((finding) => [
-    ...(finding.fix ? [{ title: finding.fix.title, fixed: applyEdits(text, finding.fix.edits) }] : []),
-    ...resultsOfSuggestions(finding, example, text).map(({ title, files }) => ({ title, fixed: files?.[path] ?? text })),
-  ]);
-}
-
-function projectWith(files: Readonly<Record<string, string>>) {
-  const texts = Object.entries(files);
-  const facts = texts.filter(([path]) => /\.exs?$/.test(path)).map(([path, text]) => extract(path, text));
-  return parsedProject({ texts: new Map(texts.filter(([path]) => isProjectFile(path))), facts });
 }

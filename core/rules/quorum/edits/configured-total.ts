@@ -69,7 +69,7 @@ export function configuredMembers(file: FileFacts, members: Expr, name: string |
   if (!nodes) return [];
   const offer = (...edits: readonly TextEdit[]) => withSetting(file, project, setting, suggest(title, ...edits));
   const visible = visibleListBehind(file, members);
-  if (visible && members.kind !== 'variable') return offer(replaceCode(file, visible.range, nodes));
+  if (visible && members.kind !== 'variable') return offer(replaceCode(file, visible.range, nodes), ...withoutLeftovers(file, [visible]));
   if (name === undefined) return [];
   return offer(replaceCode(file, members.range, `Enum.map(${nodes}, &{${name}, &1})`), ...withoutLeftovers(file, [members]));
 }
