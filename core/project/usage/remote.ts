@@ -1,8 +1,9 @@
 /** Calls to other nodes: how long they wait, and who makes them. */
 
+import { bindingOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { argumentOf, functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { ProjectContext } from '../project';
@@ -34,8 +35,11 @@ export function optionsWithoutTimeout(file: FileFacts, call: Call): Expr | undef
 /** Whether the node that is called is certainly this node itself: not only in one branch, or for some callers. */
 export function isLocal(file: FileFacts, call: Call): boolean {
   const target = argumentOf(call, 'node') ?? call.args[0];
-  return target !== undefined && comesOnlyFrom(file, target, 'this-node');
+  return target !== undefined && isThisNode(bindingOf(file, target)?.at ?? target, file, target);
 }
+
+/** Asked once for all uses of a variable, as a parameter is traced to every caller. */
+const isThisNode = onceFor((_origin: Expr, file: FileFacts, use: Expr) => comesOnlyFrom(file, use, 'this-node'));
 
 /** Code that a person runs and watches: helpers of IEx, Mix tasks, command lines. */
 export function isInteractive(file: FileFacts, e: Expr): boolean {

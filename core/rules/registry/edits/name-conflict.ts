@@ -3,17 +3,7 @@
 import { takesMessage } from '../../../analysis/processes/received-messages';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import { type Use, usesOfValue } from '../../../analysis/values/result-branches';
-import {
-  atomsIn,
-  callsTo,
-  exprsIn,
-  type FileFacts,
-  findFunction,
-  functionClauseOf,
-  type ModuleDef,
-  moduleOf,
-  textOf,
-} from '../../../elixir/facts';
+import { atomsIn, exprsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, hasPart, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, spliceArguments, suggest } from '../../../lint/edits/code';
@@ -23,6 +13,7 @@ import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { startedOnDemand } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
+import { registrationsIn } from '../../../project/usage/cluster-names';
 import type { TextEdit } from '../../../text/positions';
 import { restartOf } from '../analysis/restarted-children';
 import { withRestart } from './standby';
@@ -56,8 +47,8 @@ export function stayingStopped(file: FileFacts, module: ModuleDef, project: Proj
 /** Whether the module has a way to go on when its name is taken, such as a standby that relies on being restarted. */
 function expectsTakenName(file: FileFacts, module: ModuleDef): boolean {
   const isBranchedOn = (use: Use): boolean => use.kind === 'operand' || (use.kind === 'matched' && use.at.kind !== 'match');
-  const registrations = callsTo(file, [':global.register_name', 'Horde.Registry.register'], module);
-  return atomsIn(module, file).has('already_started') || registrations.some((call) => usesOfValue(file, call).some(isBranchedOn));
+  const registrations = registrationsIn(file, module);
+  return atomsIn(module, file).has('already_started') || registrations.some(({ call }) => usesOfValue(file, call).some(isBranchedOn));
 }
 
 /** For a resolver whose message nothing handles. `notify_all_name` would leave the name to neither process, so it is replaced. */
