@@ -62,11 +62,13 @@ test('a baseline has an entry for each place, so a further place is new', async 
   assert.deepEqual((await reported(cwd, '--baseline', 'known.json')).lines, [[10]]);
 });
 
-test('children with global names each need their own edit, so each is a finding', async (t) => {
+test('children with global names each need their own edit, so each is a finding unless the node is alone', async (t) => {
   const named = zones.replace(/name: (:\w+)/g, 'name: {:global, $1}').replace(',\n      Ledger', '');
   const { findings } = await reported(directory(t, { ...oneCause, 'lib/zones.ex': named }));
   assert.deepEqual(
     findings.map(({ rule, range }: Place & { rule: string }) => `${rule} ${range.start.line}`),
     [7, 8, 9].map((line) => `global-name-already-started ${line}`),
   );
+  const alone = directory(t, { ...oneCause, 'lib/zones.ex': named, 'rel/vm.args.eex': '-name zones@127.0.0.1\n' });
+  assert.deepEqual((await reported(alone)).lines, [[7, 8, 9]]);
 });

@@ -1,12 +1,12 @@
 import { described } from '../../analysis/summaries/descriptions';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { atomsIn, type FileFacts } from '../../elixir/facts';
+import { atomsIn, type FileFacts, moduleOf } from '../../elixir/facts';
 import { isGuarded, registries, wordsFor } from '../../libraries/functions';
 import { singletonWrapper } from '../../libraries/highlander';
 import { placedIn, suggest } from '../../lint/edits/code';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
-import { runsAlone, runsSeveral } from '../../project/evidence';
+import { isUnreachable, runsAlone, runsSeveral } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
 import type { StartedChild } from '../../project/on-demand';
 import type { ProjectFacts } from '../../project/project';
@@ -160,6 +160,8 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const edits = standby?.edits.map((edit) => placedIn(file, standby.path, edit)) ?? [];
     yield {
       range: value.range,
+      // Where no second node can join, one note says it for the whole list.
+      ...((runsAlone(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
       severity: weightOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggest(standby.title, ...edits) : []),
       message:
