@@ -34,11 +34,13 @@ export function changedTypes({ before, after }: Change): readonly Fault[] {
 /** The types that each result and field may have, and each part of one. */
 function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
   const types = new Map<string, string[]>();
+  const returned = new Set<string>();
   function note(place: string, value: Expr, isField = false, depth = 0): void {
     for (const e of resultsOf(definitionOf(file, value)).map((result) => definitionOf(file, result))) {
       const literal = literals[e.kind];
       for (const type of literal ? [literal] : originsOf(file, e).map((origin) => timeTypeOf(origin, e, isField)))
         addToGroup(types, place, type);
+      if (!isField && e.kind === 'map' && e.struct?.kind === 'alias') returned.add(e.struct.name);
       if (depth === 3) continue;
       for (const [at, item] of tupleItems(e).entries()) note(`element ${at + 1} of ${place}`, item, isField, depth + 1);
       for (const [key, field] of e.kind === 'map' ? fieldsOf(e) : []) note(`\`${key}\` of ${place}`, field, isField, depth + 1);
@@ -54,7 +56,9 @@ function typesIn(file: FileFacts): ReadonlyMap<string, readonly string[]> {
     const own = e.base && moduleOf(file, e);
     const struct = e.struct?.kind === 'alias' ? e.struct.name : own && fieldsOf(e).every(([key]) => own.struct?.has(key)) && own.name;
     const module = findModule(file, struct || undefined);
-    const isPrivate = module && (isProcess(module) || textOf(file, module.range).includes('@opaque '));
+    // A module inside of another one, for the state of that one's loop.
+    const isInner = module && module !== moduleOf(file, e) && module.functions.length === 0 && !returned.has(module.name);
+    const isPrivate = module && (isInner || isProcess(module) || textOf(file, module.range).includes('@opaque '));
     if (struct && !isPrivate) for (const [key, field] of fieldsOf(e)) note(`\`${key}\` of \`%${struct}{}\``, field, true);
   }
   return types;

@@ -10,6 +10,7 @@ import { baseNames, strategies } from '../../../libraries/libcluster';
 import { replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import { addItemAfter, addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -69,7 +70,10 @@ export function withValue(
 }
 
 export function withoutKey(file: FileFacts, entry: Expr): readonly Suggestion[] {
-  return suggestionOf('Remove this key', parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range)] : []);
+  return suggestionOf(
+    'Remove this key',
+    parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range), ...withoutLeftovers(file, [entry])] : [],
+  );
 }
 
 export function renameKey(file: FileFacts, { expr, key, name }: Entry, meant: string, isKnown: boolean): Fix | undefined {
