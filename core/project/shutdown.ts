@@ -124,7 +124,9 @@ function waitingIn(scripts: readonly TextFile[], script: TextFile): readonly (Pl
   if (programOf(end.line) === 'exec') return below;
   const isPlain = isStart(command) || /^(?:"?\$\{?@\}?"?|\S+\s+(?:start|foreground))\s*$/.test(command) || (next && !/[&|;]/.test(command));
   if (isPlain) return [programIn(scripts, end, end.line), ...below];
-  return /^(?:fi|esac)\b/.test(command) && /^[^#\n]*\bexec\s/m.test(script.text) ? [] : [undefined];
+  return /^(?:fi|esac)\b/.test(command) && script.text.split('\n').some((line) => /\bexec\b/.test(line.split('#')[0] ?? ''))
+    ? []
+    : [undefined];
 }
 
 /** The command line of `sh -c`, also with other flags: `bash -eo pipefail -c`. */

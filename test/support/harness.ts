@@ -37,8 +37,18 @@ export function editsOf(rule: Rule, example: Example, rules: readonly Rule[], ex
 
 const overlap = (edits: readonly TextEdit[]): boolean => edits.some((edit, i) => edits.slice(i + 1).some((other) => conflict(edit, other)));
 
-/** What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them. */
-export function defectsOf(rule: Rule, page: Page, cases: readonly Case[], rules: readonly Rule[], extract: Extract): readonly string[] {
+/**
+ * What is wrong with a rule, one text each; none when all holds. `rules` are all there are: a fix must not bring a finding of any of them.
+ * Of the half-typed texts, those are linted whose length is a multiple of `stride`.
+ */
+export function defectsOf(
+  rule: Rule,
+  page: Page,
+  cases: readonly Case[],
+  rules: readonly Rule[],
+  extract: Extract,
+  stride = 1,
+): readonly string[] {
   const all = ruleSetOf([...rules.filter((other) => other.id !== rule.id), rule]);
   // A rule that runs last speaks about what the others did.
   const alone = rule.last ? all : ruleSetOf([rule]);
@@ -56,6 +66,7 @@ export function defectsOf(rule: Rule, page: Page, cases: readonly Case[], rules:
         isCandidate: (text) => alone[isElixir(example) ? 'prefilter' : 'manifestPrefilter'](text).length > 0,
         lint: remembering(lintOnce),
         lintOnce,
+        stride,
         typed: typed.get(place) as Set<string>,
         lintWithAll: remembering(linter(example, all, rule, extract)),
         lintAmong: (others) => linter({ ...example, project: { ...example.project, ...others } }, all, rule, extract),
@@ -78,6 +89,7 @@ interface Subject {
   readonly lint: Lint;
   /** The same for a text that no other check asks about: the result is not kept. */
   readonly lintOnce: Lint;
+  readonly stride: number;
   /** The half-typed texts that have passed at this path and in this project: the cases of a rule often begin alike. */
   readonly typed: Set<string>;
   readonly lintWithAll: Lint;
@@ -373,11 +385,11 @@ function more(after: ReadonlyMap<string, number>, before: ReadonlyMap<string, nu
 }
 
 /** Half-typed code: nothing throws, and nothing points out of the text. */
-function* defectsOfPrefixes({ example, isCandidate, lintOnce, typed }: Subject): Iterable<string> {
+function* defectsOfPrefixes({ example, isCandidate, lintOnce, stride, typed }: Subject): Iterable<string> {
   const { bad = '' } = example;
   for (let length = 0; length < bad.length; length += length < 400 ? 1 : 7) {
     // Of a name its first letter and the whole are enough: between them it is another name.
-    if (/\w\w\w/.test(bad.slice(length - 2, length + 1))) continue;
+    if (length % stride !== 0 || /\w\w\w/.test(bad.slice(length - 2, length + 1))) continue;
     const prefix = bad.slice(0, length);
     if (typed.has(prefix) || !isCandidate(prefix)) continue;
     const { failures, findings } = lintOnce(prefix);

@@ -1,4 +1,4 @@
-/** The examples on each rule's page and its cases in test/rules. `npm run cases -- RULE` runs those of one rule. */
+/** The examples on each rule's page and its cases in test/rules. `npm run cases -- RULE` runs those of one rule, with all half-typed texts. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
@@ -12,7 +12,7 @@ const extract = await createExtractor();
 
 for (const rule of rules) {
   test(rule.id, () => {
-    const defects = defectsOf(rule, pageOf(rule), casesOf(rule), rules, extract);
+    const defects = defectsOf(rule, pageOf(rule), casesOf(rule), rules, extract, 4);
     assert.ok(defects.length === 0, `\n${defects.join('\n\n')}`);
   });
 }

@@ -37,6 +37,7 @@ export function backingOf(code: Code, call: Asked, hops = depth): ReadonlySet<Ba
 function backingOfLibrary(code: Code, call: Asked): readonly Backing[] | undefined {
   const { module, name } = splitName(call.calls);
   if (/^(?:File|:file|Process)$/.test(module)) return module !== 'Process' || name === 'put' ? ['private'] : [];
+  if (call.calls === 'Kernel.apply') return ['unknown'];
   if (privateModules.has(module) || module === 'GenServer.State') return [];
   if (/^(?::ets|:dets|:persistent_term|:counters|:atomics)$/.test(module)) return ['table'];
   if (keeping.has(module)) {

@@ -227,7 +227,7 @@ function walk(file: FileFacts, e: Expr, under: readonly string[], add: Add): voi
       walk(file, e.value, under, add);
       return;
     case 'call': {
-      const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random)/.test(e.name);
+      const isPlain = e.module !== undefined && plain.has(e.module) && !/^(?:spawn|send|random|apply$)/.test(e.name);
       if (e.receiver) walk(file, e.receiver, under, add);
       const isIneffectiveLock = guardsNothing(file, e);
       const name = isPlain ? '' : nameOf(e);

@@ -276,7 +276,8 @@ function inStartCommand(target: Target, statement: string): Edit | undefined {
     const line = `/bin/sh -c '${words[2]}' sh ${own.data.scalar}`;
     return { path: own.data.place.path, range: own.data.outer, newText: JSON.stringify(line) };
   }
-  if (!image) return undefined;
+  // A health check that is no request may run `rpc`, which would lack the name.
+  if (!image || (/^HEALTHCHECK /im.test(image.text) && !/localhost|127\.0\.0\.1/.test(image.text))) return undefined;
   const { path, text, facts } = image;
   const [first] = facts.commands;
   if (!first || (!first.isEntrypoint && container?.command)) {

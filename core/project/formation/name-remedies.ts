@@ -53,7 +53,8 @@ export function withShortNames(subject: Subject): readonly Remedy[] {
   const isForced = script?.facts.settings.some((each) => each.name === key && !each.value.includes(key));
   if (!named || nameFlag || isForced) {
     // A default in the script is the name of whoever starts the release without one.
-    const hasOtherDefault = named && script?.facts.settings.some((each) => each.name === 'RELEASE_NODE' && /@.*\./.test(each.value));
+    const hasOtherDefault =
+      named && script?.facts.settings.some((each) => each.name === 'RELEASE_NODE' && each.value.split('@')[1]?.includes('.'));
     return hasOtherDefault ? [] : changing(subject, title, { mode: 'sname' });
   }
   const own = valuePlace(subject, key, container?.variables.get(key));

@@ -3,10 +3,11 @@ import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/ori
 import { callsTo, type FileFacts, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
-import type { Rule } from '../../lint/rule';
+import { placedIn, suggest } from '../../lint/edits/code';
+import type { Rule, Suggestion } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
-import { rendezvousSuggestions } from './edits/rendezvous';
+import { rendezvousEdits } from './edits/rendezvous';
 
 const picks = ['Enum.at/2', 'Enum.at/3', 'Enum.fetch/2', 'Enum.fetch!/2', 'Kernel.elem/2', ':lists.nth/2', ':erlang.element/2'];
 const hashes = [
@@ -30,14 +31,7 @@ export default {
   triggers: { calls: hashes, pattern: /\bNode\b|nodes\b/ },
 
   *check(file, { project }) {
-    for (const call of callsTo(file, picks)) {
-      // Of Erlang's functions the index comes first.
-      const [first, second] = call.args as [Expr, Expr];
-      const [list, index] = call.module?.startsWith(':') ? [second, first] : [first, second];
-      const nodes = nodesIn(file, list);
-      const modulus = nodes && modulusOf(file, index);
-      if (!modulus || !countsSame(file, modulus.size, list) || isSpread(file, modulus.key)) continue;
-      const lacksSelf = nodes.kind === 'visible' && !nodes.self;
+    for (const { call, list, modulus, lacksSelf } of picksIn(file)) {
       // Between one node and two, no scheme moves fewer keys.
       if (!lacksSelf && project && mostNodesOf(project) === 2) continue;
       yield {
@@ -46,12 +40,42 @@ export default {
           ? 'Inconsistent key ownership: `Node.list/0` excludes the local node, so nodes compute different owners for a key. Use a hash ring that includes `node()`.'
           : 'Hash modulo the node count: almost every key changes its owner when a node joins or leaves. Use rendezvous hashing or a consistent hash ring.',
         ...(!lacksSelf && !comesOnlyFrom(file, list, 'nodes') && { severity: 'info' as const }),
-        suggestions: () => rendezvousSuggestions(file, call, list, modulus.key, lacksSelf),
+        suggestions: () => rendezvousSuggestions(file, project),
         related: [{ message: 'The owner is computed here.', range: modulus.at.range }],
       };
     }
   },
 } satisfies Rule;
+
+/** The places that choose a node by hash modulo the number of nodes. */
+function picksIn(file: FileFacts) {
+  return callsTo(file, picks).flatMap((call) => {
+    // Of Erlang's functions the index comes first.
+    const [first, second] = call.args as [Expr, Expr];
+    const [list, index] = call.module?.startsWith(':') ? [second, first] : [first, second];
+    const nodes = nodesIn(file, list);
+    const modulus = nodes && modulusOf(file, index);
+    if (!modulus || !countsSame(file, modulus.size, list) || isSpread(file, modulus.key)) return [];
+    return { call, list, modulus, lacksSelf: nodes.kind === 'visible' && !nodes.self };
+  });
+}
+
+const editsIn = (file: FileFacts) =>
+  picksIn(file).map(({ call, list, modulus, lacksSelf }) => ({
+    path: file.path,
+    edits: rendezvousEdits(file, call, list, modulus.key, lacksSelf),
+  }));
+
+/** All places change together: two of them may have to agree on the owner of a key. */
+function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const others = project?.code.gather([/phash|crc32|adler32|Murmur|crypto\.hash|md5|xxh32/, /\bNode\b|nodes\b/], editsIn) ?? [];
+  const places = [...editsIn(file), ...others.filter(({ path }) => path !== file.path)];
+  if (places.some(({ edits }) => edits.length === 0)) return [];
+  return suggest(
+    { title: 'Use rendezvous hashing', caveat: 'Keys move once: deploy to all nodes together.' },
+    ...places.flatMap(({ path, edits }) => edits.map((edit) => placedIn(file, path, edit))),
+  );
+}
 
 /** The size of the largest configured cluster. */
 function mostNodesOf(project: ProjectFacts): number {

@@ -3,6 +3,7 @@
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, moduleOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordPair, keywordValue } from '../../../elixir/ir';
+import { mnesiaCache } from '../../../libraries/pow';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
 import { addConfigAfter, addItemAfter, addItems, editIn, removeItem, suggestionOf } from '../../../lint/edits/lists';
@@ -42,8 +43,8 @@ function inCookie(file: FileFacts, call: Call, options: Expr): readonly Suggesti
 
 function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readonly Suggestion[] {
   // Mnesia replicates between connected nodes only.
-  if (!project.hasSigns) return [];
-  const cache = 'Pow.Store.Backend.MnesiaCache';
+  if (!project.hasSigns || project.code.versions?.(mnesiaCache.package, mnesiaCache.takesMfaSince)) return [];
+  const cache = mnesiaCache.child;
   const given = keywordValue(options, 'otp_app');
   const app = given?.kind === 'atom' ? given.value : appAt(project.apps, file.path)?.name;
   const setting = project.config.find((entry) => entry.app === app && entry.keys.join() === 'pow' && entry.environment === undefined);
@@ -60,7 +61,10 @@ function inMnesia(file: FileFacts, project: ProjectFacts, options: Expr): readon
     ...(included ? [included] : []),
   ];
   return suggestionOf(
-    { title: 'Keep the sessions in Pow’s replicated Mnesia cache', caveat: 'Give Mnesia a persistent directory.' },
+    {
+      title: 'Keep the sessions in Pow’s replicated Mnesia cache',
+      caveat: 'Give Mnesia a persistent directory, and move tests off `EtsCache`.',
+    },
     edits,
     file.path,
   );

@@ -40,8 +40,9 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
     .flatMap((state) => (state?.kind === 'variable' ? state.name.replace(/^_/, '') : []));
   const state = names.find((name) => name !== '') ?? 'state';
   const own = messages.map((message) => `def handle_info(${patternOf(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`);
+  const caveat = 'It ignores the message: fill in what this process should do with it.';
   const offers = [
-    [`Add a clause for ${own.length > 1 ? 'each message' : 'the message'}`, own.join('\n')],
+    [{ title: `Add a clause for ${own.length > 1 ? 'each message' : 'the message'}`, caveat }, own.join('\n')],
     ['Add a catch-all clause that ignores other messages', `def handle_info(_message, ${state}), do: {${reply}, ${state}}`],
   ] as const;
   return offers.flatMap(([title, code]) => suggest(title, addFunctionClause(file, def, code)));

@@ -8,7 +8,7 @@ import { callBehind } from '../../../analysis/values/bindings';
 import { dependenciesOf, dependsOn, inputsOf, precedes, reachedFrom, resultsOf } from '../../../analysis/values/data-flow';
 import { hasWord } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { type Call, type Expr, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 
 export function isHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
@@ -16,7 +16,7 @@ export function isHarmless(file: FileFacts, update: LostUpdate, all: readonly Lo
   return (isReadThrough(file, update) || isMemoFill(file, update)) && !isSumOf(file, update.write.value, update.read.call);
 }
 
-/** Names that lower the severity: of test support, of a transaction around both calls, or of its handle. Poolboy's only checks a worker out. */
+/** Names that lower the severity: of test support, of one connection, of a transaction around both calls, or of its handle. Poolboy's only checks a worker out. */
 export function isNamedHarmless(file: FileFacts, { read, write }: LostUpdate): boolean {
   const fn = summaryAround(file, write.call);
   if (fn && isTestSupport(fn)) return true;
@@ -24,7 +24,8 @@ export function isNamedHarmless(file: FileFacts, { read, write }: LostUpdate): b
   const isInside = (call: Call) => runnersOf(file, call).some(opens);
   const takesHandle = ({ args: [first, key] }: Call) =>
     key && first?.kind === 'variable' && /^(?:tx|txn|trx|transaction)$/.test(first.name);
-  return [isInside, takesHandle].some((holds) => holds(read.call) && holds(write.call));
+  const isOfConnection = ({ args: [first] }: Call) => isVariable(first, 'socket');
+  return [isInside, takesHandle, isOfConnection].some((holds) => holds(read.call) && holds(write.call));
 }
 
 const transactionWords = /^(?:transact(?:ion(?:al(?:ly)?)?)?|tx|txn|trx|atomic(?:ally)?)$/;

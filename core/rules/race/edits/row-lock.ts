@@ -33,9 +33,13 @@ export interface RowUse {
   readonly lock?: string;
 }
 
-const outside = searchFor(/./, (code, step) =>
-  /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(libraryOf(code, step)?.does ?? ''),
-);
+/** A function of a module that is chosen at run time, `handler.run(…)`, may do any of these. */
+const outside = searchFor(/./, (code, step) => {
+  const library = libraryOf(code, step);
+  return library
+    ? /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(library.does)
+    : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
+});
 
 const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
 

@@ -2,12 +2,12 @@
 
 import { type FileFacts, functionClauseOf, isInCapture } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
-import type { Suggestion } from '../../../lint/rule';
+import type { TextEdit } from '../../../text/positions';
 
-export function rendezvousSuggestions(file: FileFacts, pick: Call, list: Expr, key: Expr, lacksSelf: boolean): readonly Suggestion[] {
+export function rendezvousEdits(file: FileFacts, pick: Call, list: Expr, key: Expr, lacksSelf: boolean): readonly TextEdit[] {
   const keyCode = codeOf(file, key.range);
   if (functionClauseOf(file, key) !== functionClauseOf(file, pick) || pick.applied) return [];
   // Captures do not nest.
@@ -18,11 +18,10 @@ export function rendezvousSuggestions(file: FileFacts, pick: Call, list: Expr, k
   const others = isTuple ? `Tuple.to_list(${codeOf(file, list.range)})` : codeOf(file, list.range);
   const owner = `Enum.max_by(${lacksSelf ? `[node() | ${others}]` : others}, ${score})`;
   const staysPiped = pick.piped && pick.args[0] === list && !isTuple && !lacksSelf && pick.name !== 'fetch';
-  return suggest(
-    { title: 'Use rendezvous hashing', caveat: 'Keys move once: deploy to all nodes together.' },
+  return [
     staysPiped
       ? replaceCode(file, { start: pick.callee.start, end: pick.range.end }, `Enum.max_by(${score})`)
       : replaceCode(file, pick.range, pick.name === 'fetch' ? `{:ok, ${owner}}` : owner),
     ...withoutLeftovers(file, [pick], [list, key]),
-  );
+  ];
 }
