@@ -74,7 +74,7 @@ export function addDirective(file: FileFacts, module: ModuleDef | undefined, dir
 export function addCallbackClause(
   file: FileFacts,
   module: ModuleDef,
-  name: 'handle_call' | 'handle_cast' | 'handle_info',
+  name: 'handle_call' | 'handle_cast' | 'handle_info' | 'terminate',
   message: Shape,
   code: string,
 ): readonly TextEdit[] {
