@@ -480,3 +480,15 @@ for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...tr
     }
   });
 }
+
+test('the caveat warns of tests that seed a named table with wall-clock times', () => {
+  const [finding] = findingsIn(`defmodule Cache do
+    def put(key), do: :ets.insert(:cache, {key, System.system_time(:second) + 30})
+
+    def fresh?(key) do
+      [{_, expires_at}] = :ets.lookup(:cache, key)
+      System.system_time(:second) < expires_at
+    end
+  end`);
+  assert.match(finding?.suggestions?.()[0]?.caveat ?? '', /^Tests that put times into the ETS table/);
+});

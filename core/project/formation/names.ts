@@ -362,6 +362,8 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
   // Whoever sets the variable that switches discovery on may set the name as well.
   if (!option || !isComparable(basename) || wanted === '' || (!isMeant(dialer) && !node.name.place)) return undefined;
   const isOwnGroup = node.isNameCertain && literalOf(basename) !== undefined && findsOwnNodes(node, dialer);
+  // Beside a discovery that finds this application's nodes, this one is for another application.
+  if (!isOwnGroup && subject.dialers.some((other) => other.query && isOn(other) && seeksOwnName(node, other))) return undefined;
   const differs = ({ name: { value } }: Node): boolean => {
     if (!value || !isComparable(value.base) || show(value.base) === wanted) return false;
     return isNearly(show(value.base), wanted) || (isOwnGroup && literalOf(value.base) !== undefined);

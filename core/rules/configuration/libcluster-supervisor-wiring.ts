@@ -1,4 +1,4 @@
-import { branchesAround, onlyCallOf } from '../../analysis/values/data-flow';
+import { branchesAround, onlyCallOf, sameValue } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, listOf, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, collect, exprsAt, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
@@ -6,7 +6,7 @@ import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../e
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { insertAt, replace } from '../../lint/edits/basic';
-import { suggestionOf } from '../../lint/edits/lists';
+import { removeItem, suggestionOf } from '../../lint/edits/lists';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
@@ -99,15 +99,19 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
   for (const topology of topologiesIn(file)) {
     const entry = parentOf(file, topology.options);
     const list = entry?.kind === 'pair' && topology.nameRange ? parentOf(file, entry) : undefined;
-    if (list?.kind !== 'list' || !topology.nameRange) continue;
+    if (!entry || list?.kind !== 'list' || !topology.nameRange) continue;
+    const { nameRange } = topology;
     const first = names.get(`${list.id} ${topology.name}`);
     if (!first) names.set(`${list.id} ${topology.name}`, topology);
     else
       yield {
-        range: topology.nameRange,
-        message: `Duplicate topology name \`${topology.name}\`: \`Cluster.Supervisor\` fails to start, and so does the node. Rename one of the topologies.`,
+        range: nameRange,
+        message: `Duplicate topology name \`${topology.name}\`: \`Cluster.Supervisor\` fails to start, and so does the node. Rename or remove one of them.`,
         related: [{ message: 'The other topology with this name.', range: first.nameRange ?? first.range }],
-        suggestions: () => (topology.nameRange ? withOwnName(file, topology, topology.nameRange) : []),
+        suggestions: () =>
+          sameValue(file, first.options, topology.options)
+            ? suggestionOf('Remove this copy of the topology', [removeItem(file.text, entry.range)])
+            : withOwnName(file, topology, nameRange),
       };
   }
 }

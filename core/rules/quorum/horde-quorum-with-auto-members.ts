@@ -7,6 +7,7 @@ import type { Call } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
 import { codeOf } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
 import { configuredMembers, nameBeside } from './edits/configured-total';
 
@@ -30,10 +31,14 @@ export default {
       const pair = exprsAt(file, range).find((e) => e.kind === 'pair');
       yield {
         ...finding(range, visibleNodes && [{ message: 'This lists only the nodes that are currently visible.', range: visibleNodes }]),
-        suggestions: () => (pair ? configuredMembers(file, pair.value, nameBeside(file, pair, callback), project) : []),
+        suggestions: () =>
+          pair && !isOverridden(file, project, given.name?.constants[0])
+            ? configuredMembers(file, pair.value, nameBeside(file, pair, callback), project)
+            : [],
       };
     }
     const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
+    const isAuto = quorate.some(({ given }) => given.members?.constants.includes(':auto'));
     for (const call of membersSetOnNodedown(file)) {
       const [supervisor, members] = call.args;
       const name = constantOf(file, supervisor);
@@ -41,7 +46,10 @@ export default {
       if (nodes && names.some((other) => !other || (name ? name === other : supervisor?.kind === 'variable'))) {
         yield {
           ...finding(call.callee, [{ message: 'This list no longer includes the node that went down.', range: nodes.range }]),
-          suggestions: () => configuredMembers(file, members, supervisor && codeOf(file, supervisor.range), project),
+          suggestions: () =>
+            isAuto || isOverridden(file, project, name, call)
+              ? []
+              : configuredMembers(file, members, supervisor && codeOf(file, supervisor.range), project),
         };
       }
     }
@@ -55,6 +63,18 @@ function finding(range: Finding['range'], related: Finding['related']): Finding 
       'Horde quorum with dynamic membership: unreachable nodes stop counting, so each side of a partition has a quorum. Use a static, configured member list.',
     ...(related && { related }),
   };
+}
+
+const visibleMembersSetIn = (file: FileFacts) =>
+  callsTo(file, ['Horde.Cluster.set_members']).flatMap(({ id, args: [supervisor, members] }) =>
+    members && visibleNodesBehind(file, members) ? { path: file.path, id, name: constantOf(file, supervisor) } : [],
+  );
+
+/** Whether a call other than `own` may set the members of this supervisor to the visible nodes again. */
+function isOverridden(file: FileFacts, project: ProjectFacts | undefined, name: string | undefined, own?: Call): boolean {
+  const elsewhere = project?.code.gather(['set_members'], visibleMembersSetIn).filter(({ path }) => path !== file.path) ?? [];
+  const others = [...visibleMembersSetIn(file).filter(({ id }) => id !== own?.id), ...elsewhere];
+  return others.some((other) => !name || !other.name || other.name === name);
 }
 
 /** Calls of `Horde.Cluster.set_members` that run when a node goes down: in the clause for `:nodedown`, or a function that it calls. */

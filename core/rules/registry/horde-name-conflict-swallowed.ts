@@ -8,7 +8,8 @@ import { elixir, suggest } from '../../lint/edits/code';
 import { addCallbackClause } from '../../lint/edits/definitions';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
-import { stayingStopped } from './edits/name-conflict';
+import type { TextEdit } from '../../text/positions';
+import { duplicateStop, stayingStopped } from './edits/name-conflict';
 
 export default {
   id: 'horde-name-conflict-swallowed',
@@ -34,11 +35,7 @@ export default {
         related: relatedTo(registration.at, taker),
         suggestions: () =>
           module.behaviours.includes('GenServer')
-            ? suggest(
-                'Stop on a name conflict',
-                ...stayingStopped(file, module, project),
-                ...addCallbackClause(file, module, 'handle_info', conflict, stop),
-              )
+            ? suggest('Stop on a name conflict', ...stayingStopped(file, module, project), ...stopOnConflict(file, module))
             : [],
       };
     }
@@ -66,10 +63,14 @@ function takerOf(module: ModuleDef): FunctionClause | 'crash' | undefined {
 /** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */
 const conflict = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
 
-const stop = elixir`
-  def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state) do
-    {:stop, :shutdown, state}
-  end`;
+function stopOnConflict(file: FileFacts, module: ModuleDef): readonly TextEdit[] {
+  const { result, edits } = duplicateStop(file, module);
+  const stop = elixir`
+    def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state) do
+      ${result}
+    end`;
+  return [...edits, ...addCallbackClause(file, module, 'handle_info', conflict, stop)];
+}
 
 /** It has a guard, names the conflict, stops, or does something else than to go on. */
 function isHandled({ clause }: FunctionClause): boolean {

@@ -78,7 +78,12 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   }
   const title = 'Record and check this time with the monotonic clock';
   const types = retyped(file, module, operations, traces, helpers);
-  return rewrite.isComplete && types ? { title, edits: [...comments.values(), ...types, ...rewrite.edits()] } : undefined;
+  // The tests are not among the sources of a project.
+  const [table] = traces.flatMap((trace) => namedTablesHolding(file, module, trace));
+  const caveat = table && 'Tests that put times into the ETS table must use the monotonic clock too.';
+  return rewrite.isComplete && types
+    ? { title, ...(caveat && { caveat }), edits: [...comments.values(), ...types, ...rewrite.edits()] }
+    : undefined;
 }
 
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
@@ -93,14 +98,18 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, proje
 
   const name = lastPart(module.name);
   const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : fields)];
-  const inserts = trace.isStored ? callsTo(file, [':ets.insert', ':ets.insert_new'], module) : [];
-  const holdsIt = ({ args }: Call) => [...traceAll(file, each(args, [everything])).readings].some((reading) => trace.readings.has(reading));
-  const tables = inserts.filter(holdsIt).flatMap(({ args: [table] }) => (table && tableOf(file, table).name) || []);
+  const tables = namedTablesHolding(file, module, trace);
   const searches = [
     ...words.map((word): Words => [name, word]),
     ...tables.map((table): Words => [':ets.', /^[A-Z]/.test(table) ? lastPart(table) : `:${table}`]),
   ];
   return searches.some((search) => project?.code.filesWith(search).some(({ path }) => path !== file.path));
+}
+
+function namedTablesHolding(file: FileFacts, module: ModuleDef, trace: Trace): readonly string[] {
+  const inserts = trace.isStored ? callsTo(file, [':ets.insert', ':ets.insert_new'], module) : [];
+  const holdsIt = ({ args }: Call) => [...traceAll(file, each(args, [everything])).readings].some((reading) => trace.readings.has(reading));
+  return inserts.filter(holdsIt).flatMap(({ args: [table] }) => (table && tableOf(file, table).name) || []);
 }
 
 const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e) => (e.kind === 'sigil' ? e.text : [])).join());

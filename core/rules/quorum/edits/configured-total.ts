@@ -66,7 +66,8 @@ export function configuredMembers(file: FileFacts, members: Expr, name: string |
   const title = titleWith('Take the members from the configuration', 'List all nodes there.');
   const setting = nodesSetting('cluster_nodes');
   const nodes = configuredNodes(file, project, setting.key);
-  if (!nodes) return [];
+  const hasNoConfig = project?.config.length === 0 && ['config', 'runtime'].every((each) => !project.textOf(`config/${each}.exs`));
+  if (!nodes || hasNoConfig) return [];
   const offer = (...edits: readonly TextEdit[]) => withSetting(file, project, setting, suggest(title, ...edits));
   const visible = visibleListBehind(file, members);
   if (visible && members.kind !== 'variable') return offer(replaceCode(file, visible.range, nodes), ...withoutLeftovers(file, [visible]));

@@ -1,11 +1,13 @@
 /** Moves children, each with its comments. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evaluate';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr, List } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf, indented, losesComment } from '../../../lint/edits/code';
+import { childListsIn } from '../../../project/start-order';
 import { contains, indentationAt, type Range, type TextEdit } from '../../../text/positions';
 
 /** The innermost list that holds all the ranges. */
@@ -13,6 +15,14 @@ export function listAround(file: FileFacts, [first, ...others]: readonly Range[]
   const lists = (first ? exprsAt(file, first) : []).flatMap((e) => [...ancestorsOf(file, e)]).filter((e) => e.kind === 'list');
   return lists.find((list) => others.every((range) => contains(list.range, range)));
 }
+
+/** Under `:rest_for_one` the order also decides which children restart together. */
+const decidesRestarts = (file: FileFacts, list: Range): boolean =>
+  childListsIn(file).some(({ root, later }) => {
+    const call = parentOf(file, root);
+    const strategy = call?.kind === 'call' ? constantOf(file, optionsIn(file, call.args[1]).get('strategy')) : undefined;
+    return strategy === ':rest_for_one' && [...later.keys()].some(({ range }) => contains(list, range));
+  });
 
 /** Puts the items of `moved` behind the one at `index`; -1 is the beginning. */
 export function moveBehind(file: FileFacts, list: List, moved: readonly Expr[], index: number): TextEdit | undefined {
@@ -62,8 +72,9 @@ interface Item {
 const restOfLine = ({ text }: FileFacts, offset: number): string =>
   /^,?(?:[ \t]*#[^\r\n]*)?/.exec(text.slice(offset, offset + 1000))?.[0] ?? '';
 
+/** Undefined for a list that cannot be reordered. */
 function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly Item[] | undefined {
-  if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair')) return undefined;
+  if (tail || bare || items.length === 0 || items.some(({ kind }) => kind === 'pair') || decidesRestarts(file, range)) return undefined;
   let start = range.start + 1;
   const found = items.map((e, at): Item => {
     const lines = textOf(file, { start, end: e.range.start })

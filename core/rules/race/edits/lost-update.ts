@@ -6,9 +6,10 @@ import { backingOf, isExternal } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
+import { capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { isResultUsed } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, functionsIn } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, functionClauseOf, functionsIn, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { codeOf, indented, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
 import { exprsOf, isKnownBefore, type Section, sectionOf, wrap } from '../../../lint/edits/sections';
@@ -113,6 +114,18 @@ const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }
   /_async!?$|\.(?:async|noreply)_(?!stream)|^Task\.(?:Supervisor\.)?start|^Kernel\.spawn/.test(calls),
 );
 
+/** Whether it runs for each element of a collection: in the loop itself, or in a function that a loop of this file calls. */
+function isPerElement(file: FileFacts, e: Expr, hops = 3): boolean {
+  const isLoopBody = (part: Expr): boolean => {
+    const loop = parentOf(file, part);
+    if (loop?.kind !== 'call') return loop?.kind === 'for' && loop.body === part;
+    return /^(?:fn|capture)$/.test(part.kind) && (/^(?:Enum|Stream|:lists)$/.test(loop.module ?? '') || loop.name === 'async_stream');
+  };
+  const def = functionClauseOf(file, e)?.def;
+  const callers = def && hops > 0 ? [...localCallsOf(file, def), ...capturesOf(file, def)] : [];
+  return [e, ...ancestorsOf(file, e)].some(isLoopBody) || callers.some((caller) => isPerElement(file, caller, hops - 1));
+}
+
 function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
   const { read, write } = update;
   const { call } = write;
@@ -125,6 +138,8 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   if (findIn(asynchronous, code, file, call)) return undefined;
   // A migration races with the application's writers, which would not take its lock.
   if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
+  // A lock for each element costs more than the loop's own work.
+  if (section.statements.some((statement) => isPerElement(file, statement))) return undefined;
   // These arrays are chosen to avoid locks.
   if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
   const isFunction = isNamed(update) && update.writing.via === 'function';

@@ -2,6 +2,7 @@
 
 import { takesMessage } from '../../../analysis/processes/received-messages';
 import { codeAround } from '../../../analysis/summaries/project-code';
+import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { type Use, usesOfValue } from '../../../analysis/values/result-branches';
 import { atomsIn, exprsIn, type FileFacts, findFunction, functionClauseOf, type ModuleDef, moduleOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, hasPart, statementsOf, tagOf, tupleItems } from '../../../elixir/ir';
@@ -19,14 +20,42 @@ import { restartOf } from '../analysis/restarted-children';
 import { withRestart } from './standby';
 
 const notify = '&:global.random_notify_name/3';
-const stopsInOrder = 'Notify the process that loses the name, and stop it cleanly';
+
+/** The remedy for a kill is that `terminate/2` runs, so it is not skipped. */
+const stopsInOrder = (file: FileFacts, module: ModuleDef) => ({
+  title: 'Notify the process that loses the name, and stop it cleanly',
+  caveat: cleansUp(file, module) ? '`terminate/2` then runs in the loser: check that it leaves the winner’s data alone.' : undefined,
+});
+
+const plainStop = { result: '{:stop, :shutdown, state}', edits: [] as readonly TextEdit[] };
 
 const isGenServer = (module: ModuleDef): boolean => module.behaviours.includes('GenServer');
 
-function stopOnConflict(file: FileFacts, module: ModuleDef): readonly TextEdit[] {
+/** The result that stops a duplicate, and the clause that keeps its `terminate/2` from saving or unregistering what is now the winner's. */
+export function duplicateStop(file: FileFacts, module: ModuleDef): typeof plainStop {
+  if (!cleansUp(file, module)) return plainStop;
+  const skip = elixir`
+    def terminate({:shutdown, :name_conflict}, _state) do
+      # Another process goes on under this name. Release here only what this one holds alone.
+      :ok
+    end`;
+  const isSkipped = terminateOf(module).some(({ clause }) => atomOrTagOf(tupleItems(clause.patterns[0])[1]) === 'name_conflict');
+  const edits = isSkipped ? [] : addCallbackClause(file, module, 'terminate', ['shutdown', 'name_conflict'], skip);
+  return { result: '{:stop, {:shutdown, :name_conflict}, state}', edits };
+}
+
+const terminateOf = (module: ModuleDef) => findFunction(module, 'terminate', 2)?.clauses ?? [];
+
+const cleansUp = (file: FileFacts, module: ModuleDef): boolean =>
+  exprsRunBy(
+    file,
+    terminateOf(module).map(({ clause }) => clause.body),
+  ).some((e) => e.kind === 'call' && e.module !== 'Logger' && e.name !== 'inspect');
+
+function stopOnConflict(file: FileFacts, module: ModuleDef, { result, edits } = plainStop): readonly TextEdit[] {
   if (takesMessage(file, module, 'global_name_conflict', 2)) return [];
-  const clause = 'def handle_info({:global_name_conflict, _name}, state), do: {:stop, :shutdown, state}';
-  return addCallbackClause(file, module, 'handle_info', ['global_name_conflict', undefined], clause);
+  const clause = `def handle_info({:global_name_conflict, _name}, state), do: ${result}`;
+  return [...edits, ...addCallbackClause(file, module, 'handle_info', ['global_name_conflict', undefined], clause)];
 }
 
 /**
@@ -59,14 +88,15 @@ export function conflictClauseSuggestions(
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
   if (!isGenServer(module)) return [];
-  const edits = [...stayingStopped(file, module, project), ...stopOnConflict(file, module)];
+  const edits = [...stayingStopped(file, module, project), ...stopOnConflict(file, module, duplicateStop(file, module))];
   if (textOf(file, resolver.range) === notify) return suggest('Stop the process that loses the name', ...edits);
   return suggest('Notify only the process that loses the name, and stop it', replace(resolver.range, notify), ...edits);
 }
 
 /** For a registration without a resolver. `own` is the module whose process registers itself. */
 export function resolverSuggestions(file: FileFacts, call: Call, own: ModuleDef | undefined): readonly Suggestion[] {
-  if (own && isGenServer(own)) return suggest(stopsInOrder, spliceArguments(file, call, 2, 0, [notify]), ...stopOnConflict(file, own));
+  if (own && isGenServer(own))
+    return suggest(stopsInOrder(file, own), spliceArguments(file, call, 2, 0, [notify]), ...stopOnConflict(file, own));
   const module = moduleOf(file, call);
   if (module && findFunction(module, 'resolve_name_conflict', 3)?.kind === 'def')
     return suggest('Use resolve_name_conflict/3', spliceArguments(file, call, 2, 0, ['&__MODULE__.resolve_name_conflict/3']));
@@ -99,5 +129,5 @@ export function reRegisterSuggestions(file: FileFacts, module: ModuleDef, term: 
   const usesVariable = hasPart(term, 'variable');
   if (!first || other || first.kind === 'try' || !isGenServer(module) || usesVariable) return [];
   const code = `# Replaces the default resolver, which kills one of two processes after a partition.\n:yes = :global.re_register_name(${written}, self(), ${notify})`;
-  return suggest(stopsInOrder, insertBefore(file, first, code), ...stopOnConflict(file, module));
+  return suggest(stopsInOrder(file, module), insertBefore(file, first, code), ...stopOnConflict(file, module));
 }

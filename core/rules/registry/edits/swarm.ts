@@ -9,6 +9,7 @@ import { addCallbackClause } from '../../../lint/edits/definitions';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { type MissingClauses, swarmMessages } from '../analysis/swarm';
+import { duplicateStop } from './name-conflict';
 
 /** None where the state cannot move to another node as it is. */
 export function swarmClauses(file: FileFacts, module: ModuleDef, { handoff, die, conflict }: MissingClauses): readonly TextEdit[] {
@@ -25,11 +26,12 @@ export function swarmClauses(file: FileFacts, module: ModuleDef, { handoff, die,
     end`;
   const casts = [...(lacks(swarmMessages.resume) ? [resume] : []), ...(lacks(swarmMessages.conflict) ? [merge] : [])];
   const firstCast = lacks(swarmMessages.resume) ? swarmMessages.resume : swarmMessages.conflict;
-  const stop = 'def handle_info({:swarm, :die}, state), do: {:stop, :shutdown, state}';
+  const { result, edits: skip } = duplicateStop(file, module);
+  const stop = `def handle_info({:swarm, :die}, state), do: ${result}`;
   const edits = [
     ...(handoff ? addCallbackClause(file, module, 'handle_call', swarmMessages.handoff, handOver) : []),
     ...(casts.length > 0 ? addCallbackClause(file, module, 'handle_cast', firstCast, casts.join('\n\n')) : []),
-    ...(die ? addCallbackClause(file, module, 'handle_info', swarmMessages.die, stop) : []),
+    ...(die ? [...skip, ...addCallbackClause(file, module, 'handle_info', swarmMessages.die, stop)] : []),
   ];
   // At one place, a further clause of the function above must come before a new function.
   const continues = ({ newText }: TextEdit): number =>
