@@ -9,7 +9,8 @@ export function qualityPage(): string {
   const current = (name: string) => table(name).filter(({ round }) => round === newest);
   const [repositories, findings] = [current('repositories.tsv'), current('verdicts.tsv')];
   const lines = sum(repositories.map((one) => Number(one.lines)));
-  const [incidents, audited, decisions, edits] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv'), table('edits.tsv')];
+  const [incidents, audited, decisions] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv')];
+  const edits = table('edits.tsv').filter(({ sample }) => sample === '2');
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
   const heldBack = incidents.filter(({ half }) => half === 'held back');
@@ -28,8 +29,12 @@ export function qualityPage(): string {
     audited: recall(audited),
     lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length,
     edits: edits.length,
-    blindEdits: ['merge', 'refuse'].map((verdict) => tally(edits, 'verdict', verdict)).join(' | '),
-    rerunEdits: ['merge', 'refuse', 'not offered', 'not rerun'].map((verdict) => tally(edits, 'rerun', verdict)).join(' | '),
+    editVerdicts: [
+      tally(edits, 'verdict', 'merge'),
+      ...['harmless', 'worse', 'breaks-build'].map((harm) => tally(edits, 'harm', harm)),
+    ].join(' | '),
+    editRepositories: new Set(edits.map(({ repository }) => repository)).size,
+    infoEdits: tally(edits, 'severity', 'info'),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
   };
