@@ -405,3 +405,20 @@ test('a lost update in the steps of a with gets INCRBY', () => {
     assert.equal(offered(body)[0]?.title, 'Use INCRBY');
   }
 });
+
+test('a function that a loop calls gets no lock', () => {
+  const offersLock = (run: string): boolean => {
+    const text = `defmodule Driver do
+      def run(all), do: ${run}
+      defp step(pair), do: move(pair)
+
+      defp move({entity, velocity}) do
+        position = Position.get(entity)
+        Position.put(entity, position + velocity)
+      end
+    end`;
+    const { findings } = lint(extract('lib/driver.ex', text), { rules, context: { rpcWrappers: [] }, levelOf: ({ severity }) => severity });
+    return findings.some(({ suggestions }) => suggestions?.().some(({ title }) => title.includes('lock')));
+  };
+  assert.deepEqual(['step(hd(all))', 'Enum.each(all, &step/1)'].map(offersLock), [true, false]);
+});
