@@ -75,7 +75,10 @@ test('quorum: an off-by-one majority is corrected', async () => {
 });
 
 test('quorum: a majority of a membership that shrinks becomes one of the configured size', async () => {
-  assert.match(await quickFix('roll_call.ex', 'quorum-from-visible-nodes'), /div\(Application\.get_env\(:harbour, :cluster_size, .*\), 2\) \+ 1/);
+  assert.match(
+    await quickFix('roll_call.ex', 'quorum-from-visible-nodes'),
+    /div\(Application\.get_env\(:harbour, :cluster_size, .*\), 2\) \+ 1/,
+  );
 });
 
 test('lost update: a get and a put become a conditional write with a retry', async () => {
