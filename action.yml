@@ -91,13 +91,6 @@ runs:
         NETSPLIT_BUILD: ${{ steps.build.outputs.path }}
       run: exec "$NETSPLIT_NODEJS" "$GITHUB_ACTION_PATH/scripts/action/bootstrap.mjs" build "$NETSPLIT_BUILD"
 
-    - name: Save the build
-      if: inputs.cache == 'true' && steps.compile.outputs.built == 'true'
-      uses: actions/cache/save@v5
-      with:
-        path: ${{ steps.build.outputs.path }}
-        key: ${{ steps.build.outputs.key }}
-
     # Only this script gets the token, and it runs none of the project's code.
     - name: Read the inputs and fetch the base
       id: plan
@@ -117,6 +110,13 @@ runs:
         NETSPLIT_CACHE: ${{ inputs.cache }}
         NETSPLIT_TOKEN: ${{ inputs.token }}
       run: exec "$NETSPLIT_NODEJS" "$NETSPLIT_BUILD/dist/action.js" plan
+
+    - name: Save the build
+      if: inputs.cache == 'true' && steps.compile.outputs.built == 'true' && steps.plan.outputs.saves-build == 'true'
+      uses: actions/cache/save@v5
+      with:
+        path: ${{ steps.build.outputs.path }}
+        key: ${{ steps.build.outputs.key }}
 
     - name: Restore the cache
       id: cache

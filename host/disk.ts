@@ -41,7 +41,8 @@ export const disk: Disk = {
   stat(place) {
     try {
       const found = statSync(place, { throwIfNoEntry: false });
-      return found && { kind: kindOf(found), real: slashed(realpathSync(place)) };
+      // Only the native call gives the letter case that the disk has, as git does.
+      return found && { kind: kindOf(found), real: slashed(realpathSync.native(place)) };
     } catch {
       return undefined;
     }

@@ -108,7 +108,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
 
 function copiedDirectory(file: string): string {
   if (!existsSync(file)) throw new LabError(`${file} does not exist, so it cannot be copied to the nodes. Correct the path.`);
-  return realpathSync(file);
+  return realpathSync.native(file);
 }
 
 function checkNodeNames(names: readonly string[]): void {

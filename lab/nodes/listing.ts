@@ -90,7 +90,7 @@ export async function listFiles(selection: Selection): Promise<Listing> {
   function addLink(file: string): void {
     const named = path.resolve(path.dirname(file), readlinkSync(file));
     const follows = selection.followsLinks && existsSync(file);
-    const target = follows ? realpathSync(file) : named;
+    const target = follows ? realpathSync.native(file) : named;
     entries.set(file, { kind: 'link', target });
     if (follows && !roots.some((root) => isWithin(root, target) || isWithin(target, root))) {
       roots.push(target);

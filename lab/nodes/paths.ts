@@ -11,7 +11,7 @@ export function outOf(tree: string, file: string): string {
 /** Without links, as far as it exists. */
 export function resolved(file: string): string {
   try {
-    return realpathSync(file);
+    return realpathSync.native(file);
   } catch {
     return path.dirname(file) === file ? file : path.join(resolved(path.dirname(file)), path.basename(file));
   }

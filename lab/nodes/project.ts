@@ -86,7 +86,7 @@ const built = event<Omit<Description, 'dependencySources'> & { readonly paths: r
 export const resume = request<NoArgument, null>('Netsplit.Control', 'resume');
 
 export function findProjectRoot(cwd: string): string {
-  let root = realpathSync(cwd);
+  let root = realpathSync.native(cwd);
   while (!existsSync(path.join(root, 'mix.exs'))) {
     if (root === path.dirname(root))
       throw new LabError(`there is no mix.exs in ${cwd} or above it. Run this command in the directory of a Mix project.`);

@@ -13,7 +13,7 @@ export function cliPage(): string {
     const link = sharedPart.test(command.help) ? '\n\nIt also takes [the shared flags](#shared-flags).' : '';
     return `## netsplit ${name}\n\n${fenced(command.help.replace(sharedPart, ''))}${link}`;
   });
-  const shared = sharedFlags(formatNames, 'pretty; for check without a terminal, concise', 'warning; for doctor, info');
+  const shared = sharedFlags(formatNames, 'pretty; for check outside a terminal or GitHub, concise', 'warning; for doctor, info');
   const flags = fenced(sharedPart.exec(`${flagsAndStatus({}, shared)}\n\n`)?.[0] ?? '');
   return `# Command line
 

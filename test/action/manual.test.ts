@@ -139,4 +139,10 @@ test("GitLab's check reports what a merge request adds, and everything on the de
   };
   assert.deepEqual(reported({ CI_MERGE_REQUEST_DIFF_BASE_SHA: 'main' }), ['lib/new.ex']);
   assert.deepEqual(reported({ CI_MERGE_REQUEST_DIFF_BASE_SHA: '' }), ['lib/new.ex', 'lib/old.ex']);
+
+  // In a merged results pipeline, the target branch has moved on since the diff's base.
+  git(cwd, 'add', 'lib');
+  git(cwd, 'commit', '-m', 'Of somebody else');
+  writeProject({ 'lib/own.ex': faulty }, cwd);
+  assert.deepEqual(reported({ CI_MERGE_REQUEST_DIFF_BASE_SHA: 'main~1', CI_MERGE_REQUEST_TARGET_BRANCH_SHA: 'main' }), ['lib/own.ex']);
 });

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { clustered, files, names } from '../support/cross-file';
-import { clean, directory, elapsed, elapsedFixed, git, late, netsplit, read, repository, write } from './netsplit';
+import { clean, directory, elapsed, elapsedFixed, git, late, mix, netsplit, read, repository, write } from './netsplit';
 
 async function filesWithFindings(cwd: string, ...args: readonly string[]): Promise<readonly string[]> {
   const { status, stdout, stderr } = await netsplit(['check', '--format', 'concise', ...args], { cwd });
@@ -91,6 +91,62 @@ test('one more of the same is new, also beside a baseline', async (t) => {
   assert.deepEqual(await lines('--baseline', 'known.json'), ['a.ex:13:5:', '']);
 });
 
+test('findings stay old when their file, function or project moves; a copy is new', async (t) => {
+  const second = elapsed.replace('Elapsed', 'Second').replace('def run', 'def time');
+  const cwd = repository(t, { 'app/mix.exs': mix, 'app/lib/old.ex': elapsed + second });
+  const after = (texts: Record<string, string>, folder = 'app') => {
+    for (const name of ['app', 'moved']) rmSync(path.join(cwd, name), { recursive: true, force: true });
+    write(path.join(cwd, folder), { 'mix.exs': mix, ...texts });
+    return filesWithFindings(path.join(cwd, folder), '--changed-since', 'HEAD');
+  };
+  assert.deepEqual(await after({ 'lib/shop/new.ex': `# Edited.\n${elapsed.replace('Elapsed', 'Shop.New')}${second}` }), []);
+  assert.deepEqual(await after({ 'lib/old.ex': elapsed + second }, 'moved'), []);
+  assert.deepEqual(await after({ 'lib/old.ex': second, 'lib/first.ex': elapsed }), []);
+  assert.deepEqual(await after({ 'lib/a.ex': second, 'lib/b.ex': elapsed }), []);
+  assert.deepEqual(await after({ 'lib/old.ex': `# Edited.\n${elapsed}${second}`, 'lib/copy.ex': elapsed }), ['lib/copy.ex']);
+  assert.deepEqual(await after({ 'lib/copy.ex': elapsed, 'lib/moved.ex': elapsed + second }), ['lib/copy.ex']);
+  assert.deepEqual(await after({ 'lib/old.ex': elapsedFixed + second, 'lib/again.ex': elapsed }), ['lib/again.ex']);
+  assert.deepEqual(await after({ 'lib/other.ex': elapsed.replaceAll('start', 'begun') }), ['lib/other.ex']);
+});
+
+test('a submodule is compared with its former commit, and another repository with nothing', async (t) => {
+  const inner = repository(t, { 'mix.exs': mix, 'lib/old.ex': elapsed });
+  const cwd = repository(t, { 'mix.exs': mix, 'lib/own.ex': elapsed });
+  const added = () => filesWithFindings(cwd, '--changed-since', 'HEAD');
+  git(cwd, '-c', 'protocol.file.allow=always', 'submodule', 'add', inner, 'libs/inner');
+  assert.deepEqual(await added(), ['libs/inner/lib/old.ex']);
+  git(cwd, 'commit', '-m', 'Add the submodule');
+  git(cwd, 'worktree', 'add', '--detach', 'trees/other');
+  assert.deepEqual(await added(), []);
+  git(cwd, 'mv', 'libs/inner', 'libs/moved');
+  assert.deepEqual(await added(), []);
+  git(cwd, 'commit', '-m', 'Move it');
+  const moved = path.join(cwd, 'libs/moved');
+  write(moved, { 'lib/new.ex': elapsed });
+  git(moved, 'add', '.');
+  git(moved, 'commit', '-m', 'Go on');
+  assert.deepEqual(await added(), ['libs/moved/lib/new.ex']);
+
+  git(cwd, 'update-index', '--cacheinfo', `160000,${'1'.repeat(40)},libs/moved`);
+  git(cwd, 'commit', '-m', 'Name a commit that the submodule lacks');
+  const { status, stderr } = await netsplit(['check', '--changed-since', 'HEAD'], { cwd });
+  assert.equal(status, 0);
+  assert.match(stderr, /the submodule `libs\/moved` counts as unchanged.*git fetch origin 1{40}/);
+});
+
+test('a file outside a sparse checkout is not taken for a moved one', async (t) => {
+  const cwd = repository(t, { 'lib/a.ex': clean, 'other/old.ex': elapsed });
+  git(cwd, 'sparse-checkout', 'set', 'lib');
+  write(cwd, { 'lib/old.ex': elapsed });
+  assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD'), ['lib/old.ex']);
+});
+
+test('a path in another letter case is in the repository', async (t) => {
+  const cwd = repository(t, { 'lib/old.ex': elapsed });
+  if (!existsSync(path.join(cwd, 'LIB'))) return t.skip('this disk tells letter cases apart');
+  assert.deepEqual(await filesWithFindings(cwd, '--changed-since', 'HEAD', path.join(cwd.toUpperCase(), 'LIB')), []);
+});
+
 test('--fix leaves files alone that have not changed', async (t) => {
   const cwd = repository(t, { 'old.ex': elapsed, 'changed.ex': clean });
   write(cwd, { 'changed.ex': elapsed });
@@ -138,6 +194,12 @@ test('where git cannot tell: status 2, nothing on stdout, and what to do', async
     assert.deepEqual([status, stdout], [2, ''], args.join(' '));
     assert.match(stderr, message);
   }
+});
+
+test('a repository that git refuses is reported in its words', async (t) => {
+  const cwd = repository(t, { 'a.ex': elapsed });
+  write(cwd, { '.git/config': '[core' });
+  assert.match((await netsplit(['check', '--changed-since', 'HEAD'], { cwd })).stderr, /git cannot read the repository: .*bad config line/);
 });
 
 test('broadcasts that the other version cannot read', async (t) => {

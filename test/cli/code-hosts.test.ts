@@ -65,3 +65,13 @@ test('the line hash is that of the upload action of GitHub', () => {
     ]);
   assert.match(createLineHashes('line\n'.repeat(50))(2), /:2$/);
 });
+
+test('in GitHub Actions, no line of the default format looks like a compiler error', async (t) => {
+  const cwd = directory(t, { 'a.ex': 'Node.connect("shop@10.0.0.1")\n' });
+  const report = async (...args: readonly string[]) =>
+    (await netsplit(['check', ...args], { cwd, env: { GITHUB_ACTIONS: 'true' } })).stdout;
+  const compilerError = /^\S+:\d+:\d+: /m;
+  assert.match(await report('--format', 'concise'), compilerError);
+  assert.match(await report(), /node-name-as-string/);
+  assert.doesNotMatch(await report(), compilerError);
+});

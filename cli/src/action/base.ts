@@ -1,7 +1,7 @@
 /** The commit that a run compares with. */
 import { readFileSync } from 'node:fs';
 import { Failure } from '../failure';
-import { fetchMergeBase, parentsOfHead } from './checkout';
+import { CheckoutFailure, fetchFiles, fetchMergeBase, fetchSubmodules, parentsOfHead, requireCheckout } from './checkout';
 import { variable } from './runner';
 
 /** Without a commit, the run covers the whole project. */
@@ -19,16 +19,27 @@ interface Event {
 
 export function findBase(changedSince: string, directory: string): Base {
   // `github.event.before` is all zeros for a new branch.
-  if (/^(?:none|0{40,})$/.test(changedSince)) return {};
-  const reference = changedSince === 'auto' ? referenceOfEvent(directory) : changedSince;
+  if (/^(?:none|0{40,})$/i.test(changedSince)) return {};
+  const isAuto = changedSince.toLowerCase() === 'auto';
+  let reference = isAuto ? undefined : changedSince;
   try {
-    return reference === undefined ? {} : { commit: fetchMergeBase(directory, reference) };
+    reference ??= referenceOfEvent(directory);
+    if (reference === undefined) return {};
+    requireCheckout(directory);
+    const commit = fetchMergeBase(directory, reference);
+    fetchFiles(directory, commit);
+    const unread = fetchSubmodules(directory, commit).map((folder) => `\`${folder}\``);
+    if (unread.length === 0) return { commit };
+    return {
+      commit,
+      warning: `These submodules count as unchanged, because git could not fetch their former commits: ${unread.join(', ')}.`,
+    };
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    const problem = `compare with \`${reference}\`: ${error.message}`;
-    if (changedSince !== 'auto') throw new Failure(`The input \`changed-since\`: cannot ${problem}`);
-    const advice = 'Check out with `fetch-depth: 0`, or set `changed-since: none`.';
-    return { warning: `This run covers the whole project, because it cannot ${problem} ${advice}` };
+    const problem = `compare with ${reference === undefined ? 'the base' : `\`${reference}\``}: ${error.message}`;
+    if (!isAuto) throw new Failure(`The input \`changed-since\`: cannot ${problem}`);
+    const advice = error instanceof CheckoutFailure ? `${error.remedy}, or set` : 'To do so without a warning, set';
+    return { warning: `This run covers the whole project, because it cannot ${problem} ${advice} \`changed-since: none\`.` };
   }
 }
 
@@ -36,6 +47,7 @@ function referenceOfEvent(directory: string): string | undefined {
   const event: Event = JSON.parse(readFileSync(variable('GITHUB_EVENT_PATH'), 'utf8'));
   switch (variable('GITHUB_EVENT_NAME')) {
     case 'pull_request': {
+      requireCheckout(directory);
       // The merge commit can be on a newer base than the event names.
       const [base, merged] = parentsOfHead(directory);
       return merged === event.pull_request?.head.sha ? base : event.pull_request?.base.sha;

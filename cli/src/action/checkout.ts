@@ -1,10 +1,24 @@
 /** The job's clone, which is usually shallow and may have no credentials. */
 import { spawnSync } from 'node:child_process';
+import path from 'node:path';
 import { Failure } from '../failure';
-import { git } from '../git/files-at-commit';
+import { readPast } from '../git/files-at-commit';
+import { git, runGit } from '../git/run-git';
 import { input, variable } from './runner';
 
-const ask = (directory: string, ...args: readonly string[]) => git(directory, 'the checkout', args)?.toString().trim();
+/** Why the clone cannot be compared with a base, and how to check out so that it can. */
+export class CheckoutFailure extends Failure {
+  constructor(
+    message: string,
+    readonly remedy: string,
+  ) {
+    super(message);
+  }
+}
+
+const flag = 'the checkout';
+
+const ask = (directory: string, ...args: readonly string[]) => git(directory, flag, args)?.toString().trim();
 
 const commitOf = (directory: string, reference: string) =>
   ask(directory, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${reference}^{commit}`);
@@ -15,10 +29,20 @@ export function parentsOfHead(directory: string): readonly string[] {
   return header.match(/(?<=^parent )\w+$/gm) ?? [];
 }
 
+/** A Failure unless git can read the clone. */
+export function requireCheckout(directory: string): void {
+  const install = 'Install git before actions/checkout runs';
+  if (spawnSync('git', ['--version']).error) throw new CheckoutFailure('git is not installed.', install);
+  const { output, message } = runGit(directory, flag, ['rev-parse', '--verify', 'HEAD']);
+  if (output) return;
+  // Without git, actions/checkout downloads an archive.
+  if (message.includes('not a git repository')) throw new CheckoutFailure('the folder is not in a git repository.', install);
+  throw new Failure(`git cannot read the repository (${message}).`);
+}
+
 /** Fetches as much history as the merge base of `reference` and HEAD needs. A Failure if there is none. */
 export function fetchMergeBase(directory: string, reference: string): string {
-  const head = commitOf(directory, 'HEAD');
-  if (!head) throw new Failure('git finds no repository that it can read here.');
+  const head = commitOf(directory, 'HEAD') ?? 'HEAD';
   const baseWith = (other: string) => {
     const commit = commitOf(directory, other);
     return commit && ask(directory, 'merge-base', commit, head);
@@ -26,29 +50,73 @@ export function fetchMergeBase(directory: string, reference: string): string {
   const known = baseWith(reference);
   if (known) return known;
 
-  const remote = reference.replace(/^(?:refs\/remotes\/)?origin\//, 'refs/heads/');
-  if (/^[-+]/.test(remote) || ask(directory, 'check-ref-format', '--allow-onelevel', remote) === undefined)
+  // A server knows `main`, but not `main~2`.
+  const [name = ''] = reference.split(/[~^]/, 1);
+  const remote = name.replace(/^(?:refs\/remotes\/)?origin\//, 'refs/heads/');
+  const isHead = name === 'HEAD' || name === '@';
+  if (!isHead && (/^[-+]/.test(remote) || ask(directory, 'check-ref-format', '--allow-onelevel', remote) === undefined))
     throw new Failure('it is no branch, tag or commit.');
-  const isShallow = () => ask(directory, 'rev-parse', '--is-shallow-repository') === 'true';
+  // Nor does it know a short hash, which is looked for in the history of HEAD.
+  const isShortHash = /^[\da-f]{4,39}$/i.test(name) && !online(directory, ['ls-remote', 'origin', name]).trim();
+  const [wanted, fetched] = isHead || isShortHash ? [[], reference] : [[remote], `FETCH_HEAD${reference.slice(name.length)}`];
   // A depth below the present one would take history away from later steps.
   const present = Number(ask(directory, 'rev-list', '--count', head));
   for (const depth of [...[1, 50, 1000].map((more) => `--depth=${present + more}`), '--unshallow']) {
-    fetch(directory, isShallow() ? [depth, 'origin', remote, head] : ['origin', remote]);
-    const base = baseWith('FETCH_HEAD');
+    if (isShallow(directory)) fetch(directory, [depth, 'origin', ...wanted, head]);
+    else if (wanted.length > 0) fetch(directory, ['origin', ...wanted]);
+    const base = baseWith(fetched);
     if (base) return base;
-    if (!isShallow()) break;
+    if (!isShallow(directory)) break;
   }
-  throw new Failure('it has no common ancestor with HEAD.');
+  if (commitOf(directory, fetched)) throw new Failure('it has no common ancestor with HEAD.');
+  throw new Failure(isShortHash ? 'the history of HEAD has no such commit. Give the full hash.' : 'there is no such commit.');
 }
 
+/** Fetches what a partial clone lacks of the files at `base`. The commands have no token, and fetch nothing. */
+export function fetchFiles(directory: string, base: string): void {
+  if (!ask(directory, 'config', '--get-regexp', '^(extensions\\.partialclone|remote\\..*\\.promisor)$')) return;
+  const remedy = 'Check out without `filter` and `sparse-checkout`';
+  online(directory, ['ls-tree', '-r', '-d', '--full-tree', base], remedy);
+  // To count lines, git fetches all files that differ, in one request.
+  online(directory, ['diff-tree', '-r', '--shortstat', '--no-renames', '--no-ext-diff', '--no-textconv', base, 'HEAD'], remedy);
+}
+
+/** Fetches the commits that submodules had at `base`. Returns the submodules for which that failed. */
+export function fetchSubmodules(directory: string, base: string): readonly string[] {
+  const tried = new Set<string>();
+  // A fetched commit can name further submodules.
+  for (;;) {
+    const { root, unread } = readPast(base, directory, [], flag);
+    const untried = unread.filter(({ folder }) => !tried.has(folder));
+    if (untried.length === 0) return unread.map(({ folder }) => folder);
+    for (const { folder, commit } of untried) {
+      tried.add(folder);
+      const submodule = path.join(root, folder);
+      try {
+        fetch(submodule, [...(isShallow(submodule) ? ['--depth=1'] : []), 'origin', commit]);
+      } catch (error) {
+        if (!(error instanceof Failure)) throw error;
+      }
+    }
+  }
+}
+
+const isShallow = (directory: string): boolean => ask(directory, 'rev-parse', '--is-shallow-repository') === 'true';
+
 function fetch(directory: string, args: readonly string[]): void {
-  const options = ['--quiet', '--no-tags', '--no-recurse-submodules', '--no-auto-gc', '--no-filter', '--refmap='];
-  const { status, stderr, error } = spawnSync('git', ['-C', directory, 'fetch', ...options, ...args], {
-    env: { ...process.env, GIT_TERMINAL_PROMPT: '0', ...credentials(directory) },
+  online(directory, ['fetch', '--quiet', '--no-tags', '--no-recurse-submodules', '--no-auto-gc', '--no-filter', '--refmap=', ...args]);
+}
+
+/** Runs git with access to the origin, and returns its output. */
+function online(directory: string, args: readonly string[], remedy = 'Check out with `fetch-depth: 0`'): string {
+  const { status, stdout, stderr, error } = spawnSync('git', ['-C', directory, ...args], {
+    env: { ...process.env, GIT_TERMINAL_PROMPT: '0', GIT_NO_LAZY_FETCH: undefined, ...credentials(directory) },
     encoding: 'utf8',
     timeout: 300_000,
+    maxBuffer: 256 * 1024 * 1024,
   });
-  if (status !== 0) throw new Failure(`git could not fetch it (${error?.message ?? stderr.trim()}).`);
+  if (status !== 0) throw new CheckoutFailure(`git could not fetch it (${error?.message ?? stderr.trim()}).`, remedy);
+  return stdout;
 }
 
 /** As variables, the token is in no file and on no command line. Git sends it only to the workflow's own server. */

@@ -6,6 +6,7 @@ import { folderOf } from '../cache/user-folder';
 import { Failure } from '../failure';
 import { findBase } from './base';
 import { type CommandName, type Inputs, readInputs } from './inputs';
+import { trustCheckout } from './ownership';
 import { input, setOutputs, variable } from './runner';
 
 export interface Planned {
@@ -41,6 +42,7 @@ export function writePlan(): void {
       `The input \`working-directory\`: \`${inputs.directory}\` is no folder. Check the path, and run actions/checkout first.`,
     );
   const folder = path.relative(workspace, cwd);
+  const gitEnv = trustCheckout(cwd, workspace, temporary);
   const { commit, warning } = findBase(inputs.commands.some(compares) ? inputs.changedSince : 'none', cwd);
   // On a self-hosted runner, the user's cache folder has other repositories' findings too.
   const checkEnv = { XDG_CACHE_HOME: path.join(temporary, `netsplit-cache-${digestOf(folder)}`) };
@@ -52,7 +54,7 @@ export function writePlan(): void {
     return {
       name,
       args: parsed.args,
-      env: name === 'check' ? checkEnv : {},
+      env: { ...gitEnv, ...(name === 'check' && checkEnv) },
       since: compares(command) ? commit : undefined,
       shard,
       category,
@@ -66,7 +68,23 @@ export function writePlan(): void {
   // Not the lab's builds: they hold copies of ignored files such as `.env`, and a fork's pull request can read a cache.
   const agents = path.join(folderOf(process.env), 'lab/agents');
   const cached = new Set(commands.map(({ name }) => (name === 'check' ? checkEnv.XDG_CACHE_HOME : agents)));
-  mkdirSync(checkEnv.XDG_CACHE_HOME, { recursive: true });
+  for (const place of cached) createCacheFolder(place);
   const identity = digestOf(path.basename(variable('NETSPLIT_BUILD')), variable('GITHUB_JOB'), ...commands.map(({ category }) => category));
-  setOutputs({ file, 'cache-paths': [...cached].join('\n'), 'cache-prefix': `netsplit-cache-${identity}-` });
+  // Shards start together, and actions/cache warns in each that loses the race for a key.
+  const savesBuild = inputs.shard === '' || inputs.shard.startsWith('1/');
+  setOutputs({
+    file,
+    'cache-paths': [...cached].join('\n'),
+    'cache-prefix': `netsplit-cache-${identity}-`,
+    'saves-build': String(savesBuild),
+  });
+}
+
+/** actions/cache warns if it finds nothing to save, as after a shard that had nothing to run. */
+function createCacheFolder(folder: string): void {
+  try {
+    mkdirSync(folder, { recursive: true, mode: 0o700 });
+  } catch {
+    // A command that needs the folder reports why it cannot be written.
+  }
 }

@@ -16,10 +16,10 @@ export interface Project extends RunWorkspace {
 }
 
 export async function openProject(cwd: string, past?: Past): Promise<Project> {
-  const root = realpathSync(upwards(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
+  const root = realpathSync.native(upwards(cwd).find((directory) => existsSync(path.join(directory, '.git'))) ?? cwd);
   const holds = (file: string): boolean => {
     try {
-      return isWithin(root, realpathSync(file));
+      return isWithin(root, realpathSync.native(file));
     } catch {
       // It does not exist: then it is its name that counts.
       return isWithin(root, file);

@@ -38,7 +38,7 @@ const ownFlags: Flags = {
   'no-cache': { help: 'neither read nor write the cache' },
 };
 
-const shared = sharedFlags(formatNames, 'pretty on a terminal, else concise');
+const shared = sharedFlags(formatNames, 'pretty on a terminal or GitHub, else concise');
 
 export const flags: Flags = { ...ownFlags, ...shared };
 
@@ -93,7 +93,8 @@ export function readOptions(parsed: Parsed, host: Host): Options {
   return {
     ...readReporting(parsed, host, 'check'),
     paths: pathsOf(parsed),
-    format: formatOf(parsed, formatNames, host.stdout.isTTY ? 'pretty' : 'concise'),
+    // The problem matchers of erlef/setup-beam take each concise line for an error, unless it is a warning.
+    format: formatOf(parsed, formatNames, host.stdout.isTTY || host.env.GITHUB_ACTIONS === 'true' ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
     diff,
     jobs: wholeNumber(parsed, 'jobs', 9999),

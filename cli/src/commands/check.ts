@@ -19,7 +19,7 @@ import type { RunDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
 import { writeFixed } from '../files/write-fixed';
 import { formats } from '../format/formats';
-import { changedTargets, readPast } from '../git/files-at-commit';
+import { changedTargets, readPast, unreadNotes } from '../git/files-at-commit';
 import { byPath } from '../lint/collect-results';
 import { type Found, findTargets, type PlainTarget, type Target, targetOf } from '../lint/find-targets';
 import { type FixedFile, type LintRun, lintTargets } from '../lint/lint-targets';
@@ -84,6 +84,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const { targets } = found;
   const changed = past && changedTargets(past, targets, disk);
   if (changed) host.note(`${changed.length} of ${counted(targets.length, 'file')} changed since \`${since}\`.`);
+  for (const note of past ? unreadNotes(past, targets, disk) : []) host.note(oneLine(note));
 
   if (parsed.has('explain-project')) await explainProjects(targets, run, host);
   const fixable = changed && { fixable: new Set(changed.map(({ file }) => file)) };

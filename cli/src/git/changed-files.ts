@@ -3,7 +3,8 @@ import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
 import type { Changes } from '../../../lab/race/from-tests/changed/code';
 import { Failure } from '../failure';
-import { git, isBlob, mergeBase, readBlobs } from './files-at-commit';
+import { isBlob, mergeBase, readBlobs } from './files-at-commit';
+import { gitRecords } from './run-git';
 
 const isCode = (file: string) => /\.exs?$/.test(file);
 
@@ -12,9 +13,9 @@ export function readChanges(reference: string, cwd: string): Changes {
   const flag = `\`--changed-since ${reference}\``;
   const { root, base } = mergeBase(reference, cwd, flag);
   const list = (...args: readonly string[]) => {
-    const answer = git(root, flag, ['-c', 'core.fsmonitor=false', ...args]);
-    if (!answer) throw new Failure(`${flag}: git could not list the changed files.`);
-    return answer.toString().split('\0').slice(0, -1);
+    const records = gitRecords(root, flag, args);
+    if (!records) throw new Failure(`${flag}: git could not list the changed files.`);
+    return records;
   };
   const untracked = list('ls-files', '-z', '--others', '--exclude-standard').filter((file) => !isFetchedOrBuilt(file));
   const blobs = new Map<string, string>();

@@ -1,5 +1,4 @@
 /** The files of the repository as they were at a commit: what `--changed-since` compares with. */
-import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import path from 'node:path';
 import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
@@ -11,6 +10,8 @@ import { decode, readRegularFile, slashed } from '../../../host/disk';
 import { Failure } from '../failure';
 import type { RunDisk } from '../files/disk-snapshot';
 import type { PlainTarget } from '../lint/find-targets';
+import { type GitOptions, git, gitRecords, runGit } from './run-git';
+import { readIndex, untrackedRepositories } from './work-tree';
 
 /** Paths are relative to the root. */
 export interface Past {
@@ -18,16 +19,22 @@ export interface Past {
   readonly files: ReadonlyMap<string, Entry['kind']>;
   /** What the files held that are different now, or gone. */
   readonly changed: ReadonlyMap<string, Source>;
+  /** Folders that count as unchanged: repositories that are no submodules, and `unread`. */
+  readonly uncompared: readonly string[];
+  /** Submodules that lack their former commit, as a shallow one does after an update. */
+  readonly unread: readonly { readonly folder: string; readonly commit: string }[];
 }
 
 /** The commit where `reference` and the present branch part. A Failure where git cannot tell; `flag` is what it calls the question. */
 export function mergeBase(reference: string, cwd: string, flag: string): { readonly root: string; readonly base: string } {
-  const ask = (directory: string, ...args: readonly string[]) =>
-    git(directory, flag, args)
-      ?.toString()
-      .replace(/\r?\n$/, '');
-  const root = ask(cwd, 'rev-parse', '--show-toplevel');
-  if (root === undefined) throw new Failure(`${flag}: the working directory is not in a git repository.`);
+  const lineOf = (output: Buffer | undefined) => output?.toString().replace(/\r?\n$/, '');
+  const ask = (directory: string, ...args: readonly string[]) => lineOf(git(directory, flag, args));
+  const { output, message } = runGit(cwd, flag, ['rev-parse', '--show-toplevel']);
+  const root = lineOf(output);
+  if (root === undefined) {
+    if (message.includes('not a git repository')) throw new Failure(`${flag}: the working directory is not in a git repository.`);
+    throw new Failure(`${flag}: git cannot read the repository: ${message}`);
+  }
   const commit = ask(cwd, 'rev-parse', '--verify', '--quiet', '--end-of-options', `${reference}^{commit}`);
   if (!commit) throw new Failure(`${flag}: git cannot find this commit. In a shallow clone, as in CI, fetch it first.`);
   const base = ask(cwd, 'merge-base', commit, 'HEAD');
@@ -47,20 +54,59 @@ export function mergeBase(reference: string, cwd: string, flag: string): { reado
  */
 export function readPast(reference: string, cwd: string, named: readonly string[], flag = `\`--changed-since ${reference}\``): Past {
   const { root, base } = mergeBase(reference, cwd, flag);
-  const listed = git(root, flag, ['ls-tree', '-r', '-z', '--full-tree', base])?.toString();
-  if (listed === undefined) throw new Failure(`${flag}: git could not list the files of that commit.`);
   const asked = new Set(named.map((name) => pathWithin(root, slashed(path.resolve(cwd, name)))));
   const files = new Map<string, Entry['kind']>();
-  const blobs = new Map<string, string>();
-  for (const line of listed.split('\0').slice(0, -1)) {
+  const changed = new Map<string, Source>();
+  const uncompared: string[] = [];
+  const unread: Past['unread'][number][] = [];
+
+  /** Adds a commit of the repository that is in the folder `now`, and was in `then`. False if it lacks that commit. */
+  const add = (now: string, then: string, commit: string): boolean => {
+    const [directory, options] = [placeIn(root, now), { isNested: now !== '' }];
+    const tree = readTree(directory, flag, commit, options);
+    if (!tree) return false;
+    const { submodules, sparse } = readIndex(directory, flag, options);
+    const inPast = new Set(tree.map(({ name }) => name));
+    const blobs = new Map<string, string>();
+    for (const { mode, id, name } of tree) {
+      const file = path.posix.join(then, name);
+      if (sparse.has(name)) continue;
+      if (mode === '160000') {
+        // A submodule that was moved is a new one that has the commit.
+        const places = submodules.includes(name) ? [name] : submodules.filter((other) => !inPast.has(other));
+        if (isFetchedOrBuilt(file) || places.some((place) => add(path.posix.join(now, place), file, id))) continue;
+        if (submodules.includes(name)) unread.push({ folder: path.posix.join(now, name), commit: id });
+        continue;
+      }
+      files.set(file, mode === '120000' ? 'link' : 'file');
+      if (mode !== '120000' && (matters(file) || asked.has(file)) && !isBlob(id, placeIn(root, file))) blobs.set(file, id);
+    }
+    for (const [file, source] of readBlobs(directory, flag, blobs, options)) changed.set(file, source);
+    uncompared.push(...untrackedRepositories(directory, flag, options).map((name) => path.posix.join(now, name)));
+    return true;
+  };
+  if (!add('', '', base)) throw new Failure(`${flag}: git could not list the files of that commit.`);
+  return { root, files, changed, uncompared: [...uncompared, ...unread.map(({ folder }) => folder)], unread };
+}
+
+function readTree(directory: string, flag: string, commit: string, options: GitOptions) {
+  return gitRecords(directory, flag, ['ls-tree', '-r', '-z', '--full-tree', commit], options)?.map((record) => {
     // `100644 blob 5f3c…\tlib/a.ex`
-    const [mode = '', type, blob = ''] = line.split(/[ \t]/, 3);
-    const file = line.slice(line.indexOf('\t') + 1);
-    const kind = type !== 'blob' ? 'other' : mode === '120000' ? 'link' : 'file';
-    files.set(file, kind);
-    if (kind === 'file' && (matters(file) || asked.has(file)) && !isBlob(blob, placeIn(root, file))) blobs.set(file, blob);
-  }
-  return { root, files, changed: readBlobs(root, flag, blobs) };
+    const [mode = '', , id = ''] = record.split(/[ \t]/, 3);
+    return { mode, id, name: record.slice(record.indexOf('\t') + 1) };
+  });
+}
+
+const isUncompared = ({ uncompared }: Past, file: string): boolean => uncompared.some((folder) => pathWithin(folder, file) !== undefined);
+
+/** A note for each submodule with targets that could not be compared. */
+export function unreadNotes({ root, unread }: Past, targets: readonly PlainTarget[], disk: RunDisk): readonly string[] {
+  return unread
+    .filter(({ folder }) => targets.some(({ file }) => pathWithin(placeIn(root, folder), disk.stat(file)?.real ?? file) !== undefined))
+    .map(
+      ({ folder, commit }) =>
+        `the submodule \`${folder}\` counts as unchanged, because it lacks its former commit. Run \`git fetch origin ${commit}\` in it.`,
+    );
 }
 
 /** Whether findings may stand in a file, or depend on it. */
@@ -86,10 +132,15 @@ export function isBlob(name: string, file: string): boolean {
   );
 }
 
-export function readBlobs(root: string, flag: string, blobs: ReadonlyMap<string, string>): ReadonlyMap<string, Source> {
+export function readBlobs(
+  root: string,
+  flag: string,
+  blobs: ReadonlyMap<string, string>,
+  options: GitOptions = {},
+): ReadonlyMap<string, Source> {
   const found = new Map<string, Source>();
   if (blobs.size === 0) return found;
-  const answer = git(root, flag, ['cat-file', '--batch'], [...blobs.values(), ''].join('\n')) ?? Buffer.alloc(0);
+  const answer = git(root, flag, ['cat-file', '--batch'], { ...options, input: [...blobs.values(), ''].join('\n') }) ?? Buffer.alloc(0);
   let at = 0;
   for (const file of blobs.keys()) {
     // `5f3c… blob 120`, the content, and a line end.
@@ -102,34 +153,24 @@ export function readBlobs(root: string, flag: string, blobs: ReadonlyMap<string,
   return found;
 }
 
-/** What git answers; undefined where it says no. */
-export function git(directory: string, flag: string, args: readonly string[], input = ''): Buffer | undefined {
-  const { status, stdout, error } = spawnSync('git', ['-C', directory, ...args], {
-    // Windows looks for the program where it is started first, and a project may hold a `git.exe`.
-    cwd: path.dirname(process.execPath),
-    // A partial clone would fetch what it lacks, by a command that the repository names.
-    env: { ...process.env, GIT_NO_LAZY_FETCH: '1', GIT_ALLOW_PROTOCOL: '' },
-    input,
-    maxBuffer: 256 * 1024 * 1024,
-    stdio: ['pipe', 'pipe', 'ignore'],
+/** Those of the targets that are new or different. A Failure for one that is not in the repository. */
+export function changedTargets<T extends PlainTarget>(past: Past, targets: readonly T[], disk: RunDisk): readonly T[] {
+  return targets.filter(({ file, shown }) => {
+    const own = pathWithin(past.root, disk.stat(file)?.real ?? file);
+    if (own === undefined) throw new Failure(`\`--changed-since\`: \`${shown}\` is not in the repository of the working directory.`);
+    return isChanged(past, own);
   });
-  if (error) throw new Failure(`${flag}: git cannot be run: ${error.message}.`);
-  return status === 0 ? stdout : undefined;
 }
 
-/** Those of the targets that are new or different. A Failure for one that is not in the repository. */
-export function changedTargets<T extends PlainTarget>({ root, files, changed }: Past, targets: readonly T[], disk: RunDisk): readonly T[] {
-  return targets.filter(({ file, shown }) => {
-    const own = pathWithin(root, disk.stat(file)?.real ?? file);
-    if (own === undefined) throw new Failure(`\`--changed-since\`: \`${shown}\` is not in the repository of the working directory.`);
-    return changed.has(own) || !files.has(own);
-  });
-}
+/** Whether a file is new, different or gone; by its path from the root. */
+export const isChanged = (past: Past, file: string): boolean =>
+  !isUncompared(past, file) && (past.changed.has(file) || !past.files.has(file));
 
 const missing: Missing = { kind: 'missing', reason: 'does not exist' };
 
 /** The disk with the repository as it was. Links lead where they lead now. */
-export function pastDisk({ root, files, changed }: Past, now: RunDisk): RunDisk {
+export function pastDisk(past: Past, now: RunDisk): RunDisk {
+  const { root, files, changed } = past;
   const folders = new Map<string, Map<string, Entry['kind']>>([['', new Map()]]);
   const add = (file: string, kind: Entry['kind']): void => {
     const folder = file.slice(0, Math.max(file.lastIndexOf('/'), 0));
@@ -140,6 +181,7 @@ export function pastDisk({ root, files, changed }: Past, now: RunDisk): RunDisk 
     folders.get(folder)?.set(nameOf(file), kind);
   };
   for (const [file, kind] of files) add(file, kind);
+  for (const folder of past.uncompared) add(folder, 'directory');
 
   const reals = new Map<string, string>();
   /** Where a folder really is, or was. */
@@ -154,13 +196,14 @@ export function pastDisk({ root, files, changed }: Past, now: RunDisk): RunDisk 
     ...now,
     list(directory) {
       const folder = pathWithin(root, realOf(directory));
-      if (folder === undefined) return now.list(directory);
+      if (folder === undefined || isUncompared(past, folder)) return now.list(directory);
       const entries = folders.get(folder);
       return entries ? [...entries].map(([name, kind]) => ({ name, kind })) : missing;
     },
     read(file) {
       const own = pathWithin(root, placeIn(realOf(folderOf(file) ?? file), nameOf(file)));
-      return put.get(file) ?? (own === undefined || files.has(own) ? (changed.get(own ?? '') ?? now.read(file)) : missing);
+      if (own === undefined || isUncompared(past, own)) return put.get(file) ?? now.read(file);
+      return put.get(file) ?? (files.has(own) ? (changed.get(own) ?? now.read(file)) : missing);
     },
     put: (file, source) => void put.set(file, source),
   };

@@ -8,7 +8,7 @@ import type { Host } from '../terminal/host';
 export function repositoryRoot({ cwd, env }: Pick<Host, 'cwd' | 'env'>): string {
   const isRepository = (directory: string): boolean => existsSync(path.join(directory, '.git'));
   const job = [env.GITHUB_WORKSPACE, env.CI_PROJECT_DIR]
-    .flatMap((directory) => (directory && existsSync(directory) ? [realpathSync(directory)] : []))
+    .flatMap((directory) => (directory && existsSync(directory) ? [realpathSync.native(directory)] : []))
     .find((directory) => isWithin(directory, cwd));
   // A submodule counts from the repository around it; a job may also check out into a folder of its workspace.
   if (job !== undefined && isRepository(job)) return job;

@@ -39,7 +39,7 @@ export function projectAndFiles(parsed: Parsed, cwd: string, lab: typeof Lab): {
     const project = projectAt(first);
     // The directory of one application of an umbrella selects its tests, and a directory with race or drill files selects those.
     const selects = [...lab.raceFilesIn(project.directory), ...lab.drillFilesIn(project.directory)].length > 0;
-    if (project.root === realpathSync(project.directory) && !selects) return { project, files: [] };
+    if (project.root === realpathSync.native(project.directory) && !selects) return { project, files: [] };
   }
   const own = projectAt('.');
   const file = withoutLine(first);

@@ -13,20 +13,22 @@ import { codeOf } from '../../../core/text/livebook';
 import type { Source, SourceText } from '../../../core/workspace/files';
 import { type Fixed, fixAll, safetyOf } from '../../../core/workspace/fixing';
 import { createLinter, type Linted } from '../../../core/workspace/linting';
-import { placeIn } from '../../../core/workspace/places';
+import { pathWithin, placeIn } from '../../../core/workspace/places';
 import { offeringAt } from '../../../core/workspace/suggestions';
 import type { Workspace } from '../../../core/workspace/workspace';
 import type { Cache } from '../cache/index';
 import { withCache } from '../cache/linter';
 import type { RunDisk } from '../files/disk-snapshot';
 import { relativePath } from '../files/shown-paths';
-import { type Old, oldFindings } from '../output/baseline';
+import { isChanged } from '../git/files-at-commit';
+import type { Old } from '../output/baseline';
 import { type Coverage, type Findings, findingsOf, type Note } from '../output/report';
 import { byPath, collect } from './collect-results';
 import { createCoverage, problemNote } from './coverage';
 import { createFileLinter, type LintJob } from './file-linter';
-import type { Target } from './find-targets';
-import type { RunWorkspace } from './open-workspace';
+import type { PlainTarget, Target } from './find-targets';
+import { mayBeOrigin, oldAndMoved } from './moved-findings';
+import type { PastWorkspace, RunWorkspace } from './open-workspace';
 import type { Threads } from './parser-threads';
 import { noTimings, type Timings } from './timings';
 
@@ -64,7 +66,7 @@ export interface LintRequest {
   /** The files that may be fixed; absent: all. */
   readonly fixable?: ReadonlySet<string>;
   /** The files at the commit of `--changed-since`. */
-  readonly past?: RunWorkspace | undefined;
+  readonly past?: PastWorkspace | undefined;
   /** The flags that apply to the files of `past` too. */
   readonly asked?: Asked;
   readonly cwd: string;
@@ -226,7 +228,7 @@ export async function lintTargets(request: LintRequest): Promise<LintRun> {
   const files = targets.length - skipped.size - coverage.incomplete - coverage.templates;
   const [first, last] = [before.all(), after.all()];
   const withFindings = new Set([...findingsOf(first), ...findingsOf(last)].map(({ path: shown }) => shown));
-  const old = past ? await findOld(withFindings, request, past) : new Map();
+  const old = past ? await findOld(first, withFindings, request, past) : new Map();
   return { before: first, after: last, fixes, notes: [...notes, ...problems].sort(byPath), files, skipped: skipped.size, ...coverage, old };
 }
 
@@ -255,16 +257,33 @@ function lockNotes(root: string, { workspace, disk, cwd }: LintRequest): readonl
   return problem ? [problemNote(shown, text ?? '', problem)] : [];
 }
 
-/** What was found in these files in the past. */
-async function findOld(shown: ReadonlySet<string>, request: LintRequest, { workspace, disk }: RunWorkspace): Promise<Old> {
+/** What was found in the past: in the files `shown`, and in those from which findings of `now` may have moved. */
+async function findOld(now: Findings, shown: ReadonlySet<string>, request: LintRequest, past: PastWorkspace): Promise<Old> {
   const { rules, cwd, asked = { levels: new Map() } } = request;
+  const { workspace, disk, commit } = past;
+  const changedTexts = new Map<string, string>();
+  const addChanged = ({ file, shown }: PlainTarget): void => {
+    const source = request.disk.read(file);
+    changedTexts.set(shown, source.kind === 'text' ? source.text : '');
+  };
+  const plains: PlainTarget[] = request.targets.filter((target) => shown.has(target.shown));
+  const ownPaths = plains.map(({ file }) => pathWithin(commit.root, request.disk.stat(file)?.real ?? file));
+  for (const [at, plain] of plains.entries()) if (isChanged(commit, ownPaths[at] ?? '')) addChanged(plain);
+  const isOrigin = mayBeOrigin(now, changedTexts);
+  const withFindings = new Set(ownPaths);
+  for (const [own, source] of commit.changed) {
+    if (withFindings.has(own) || source.kind !== 'text' || !isOrigin(source.text)) continue;
+    const file = placeIn(commit.root, own);
+    const origin = { file, shown: relativePath(cwd, file), named: false };
+    plains.push(origin);
+    addChanged(origin);
+  }
   const targets: Target[] = [];
-  for (const { settings: _, ...plain } of request.targets) {
-    if (!shown.has(plain.shown)) continue;
+  for (const plain of plains) {
     const settings = await workspace.settingsOf(plain.file, (configuration) => withAsked(configuration, asked));
     if (plain.named || !settings.isExcluded) targets.push({ ...plain, settings });
   }
-  return oldFindings((await lintTargets({ workspace, disk, targets, rules, cwd })).before);
+  return oldAndMoved((await lintTargets({ workspace, disk, targets, rules, cwd })).before, now, changedTexts);
 }
 
 /** The targets of each project, by file. */

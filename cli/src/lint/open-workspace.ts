@@ -18,7 +18,11 @@ export interface RunWorkspace {
   /** The paths of the files that were lowered, the latest last. */
   readonly lowered: string[];
   /** The same at another commit. */
-  readonly past?: RunWorkspace;
+  readonly past?: PastWorkspace;
+}
+
+export interface PastWorkspace extends RunWorkspace {
+  readonly commit: Past;
 }
 
 interface RunOptions {
@@ -61,5 +65,5 @@ export async function openWorkspace(cwd: string, named: readonly string[], optio
   const before = pastDisk(past, disk);
   // What is asked for on the command line holds for both.
   if (configuration !== undefined) before.put(configuration, disk.read(configuration));
-  return { ...open(disk, options.cache), past: open(before) };
+  return { ...open(disk, options.cache), past: { ...open(before), commit: past } };
 }

@@ -73,7 +73,7 @@ function resolveTestFile(argument: string, cwd: string): string {
   const file = path.resolve(cwd, name);
   if (!existsSync(file)) throw new LabError(`\`${name}\`: does not exist.`);
   if (name.endsWith('.race.exs')) throw new LabError(`\`${name}\` is a race file. Run it without --from-tests.`);
-  return [realpathSync(file), ...lines].join(':');
+  return [realpathSync.native(file), ...lines].join(':');
 }
 
 function recordableDatabase({ database }: Lab): Database {

@@ -1,0 +1,54 @@
+/** In a job with a `container`, the checkout belongs to the runner's user, and git refuses it unless `safe.directory` names it. */
+import { appendFileSync, existsSync, mkdtempSync, realpathSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import path from 'node:path';
+import { isWithin, upwards } from '../../../host/paths';
+import { Failure } from '../failure';
+import { git, runGit } from '../git/run-git';
+import { readIndex } from '../git/work-tree';
+
+const flag = 'the checkout';
+
+const quoted = (value: string): string => `"${value.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
+
+/**
+ * Makes git trust the checkout that holds `cwd`, in this process. Returns the variables that do so for another; none if git does not refuse it.
+ *
+ * The setting is in a file: git before 2.38 ignores it in `GIT_CONFIG_COUNT`, and the lab's local clones do so in any version.
+ */
+export function trustCheckout(cwd: string, workspace: string, temporary: string): Readonly<Record<string, string>> {
+  const [inner, outer] = [realpathSync.native(cwd), realpathSync.native(workspace)];
+  const roots = upwards(inner).filter((folder) => isWithin(outer, folder) && existsSync(path.join(folder, '.git')));
+  if (!roots.some(isRefused)) return {};
+  const { GIT_CONFIG_GLOBAL, XDG_CONFIG_HOME } = process.env;
+  const usual = [path.join(XDG_CONFIG_HOME || path.join(homedir(), '.config'), 'git/config'), path.join(homedir(), '.gitconfig')];
+  const includes = (GIT_CONFIG_GLOBAL ? [path.resolve(GIT_CONFIG_GLOBAL)] : usual).map((name) => `[include]\npath = ${quoted(name)}\n`);
+  const file = path.join(mkdtempSync(path.join(temporary, 'netsplit-git-')), 'config');
+  writeFileSync(file, includes.join(''));
+  process.env.GIT_CONFIG_GLOBAL = file;
+  for (const root of roots) trustWithSubmodules(root, file);
+  return { GIT_CONFIG_GLOBAL: file };
+}
+
+function isRefused(root: string): boolean {
+  try {
+    return runGit(root, flag, ['rev-parse', '--git-dir']).message.includes('safe.directory');
+  } catch (error) {
+    if (error instanceof Failure) return false;
+    throw error;
+  }
+}
+
+function trustWithSubmodules(root: string, file: string): void {
+  // As the source of a fetch or clone, a repository goes by its `.git`.
+  const trust = (folder: string) =>
+    appendFileSync(file, `[safe]\ndirectory = ${quoted(folder)}\ndirectory = ${quoted(path.join(folder, '.git'))}\n`);
+  trust(root);
+  // The origin can be a mirror on the runner's disk.
+  const origin = git(root, flag, ['remote', 'get-url', 'origin'])
+    ?.toString()
+    .trim()
+    .replace(/^file:\/\//, '');
+  if (origin && path.isAbsolute(origin)) trust(origin);
+  for (const submodule of readIndex(root, flag, {}).submodules) trustWithSubmodules(path.join(root, submodule), file);
+}

@@ -1,0 +1,31 @@
+/** What a repository has checked out, besides plain files. Paths are relative to its root. */
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import { isFetchedOrBuilt } from '../../../core/analysis/sources/file-role';
+import { type GitOptions, gitRecords } from './run-git';
+
+export interface Index {
+  /** The submodules that are checked out. */
+  readonly submodules: readonly string[];
+  /** The files that a sparse checkout leaves out. */
+  readonly sparse: ReadonlySet<string>;
+}
+
+export function readIndex(root: string, flag: string, options: GitOptions): Index {
+  const submodules: string[] = [];
+  const sparse = new Set<string>();
+  for (const record of gitRecords(root, flag, ['ls-files', '-z', '-t', '--stage'], options) ?? []) {
+    // `H 100644 5f3c… 0\tlib/a.ex`
+    const [tag, mode] = record.split(' ', 2);
+    const file = record.slice(record.indexOf('\t') + 1);
+    if (tag === 'S' && !existsSync(path.join(root, file))) sparse.add(file);
+    else if (mode === '160000' && existsSync(path.join(root, file, '.git'))) submodules.push(file);
+  }
+  return { submodules, sparse };
+}
+
+/** Worktrees and clones inside the repository that are no submodules. Git lists each as a folder, and all else as files. */
+export function untrackedRepositories(root: string, flag: string, options: GitOptions): readonly string[] {
+  const untracked = gitRecords(root, flag, ['ls-files', '-z', '--others', '--exclude-per-directory=.gitignore'], options) ?? [];
+  return untracked.flatMap((name) => (name.endsWith('/') && !isFetchedOrBuilt(name) ? name.slice(0, -1) : []));
+}

@@ -1,0 +1,84 @@
+/** Findings that came to a file with their code: the file was moved, or the function was. */
+import { onceFor } from '../../../core/elixir/facts';
+import type { LintFinding } from '../../../core/lint/linter';
+import { nameOf } from '../../../core/workspace/places';
+import { createFingerprints } from '../format/fingerprint';
+import { type Old, oldFindings } from '../output/baseline';
+import { type Findings, findingsOf } from '../output/report';
+
+interface Placed {
+  readonly path: string;
+  readonly finding: LintFinding;
+  readonly fingerprint: string;
+  /** The rule and the code that it points at. */
+  readonly subject: string;
+  /** The whole text of its file. */
+  readonly text: string;
+}
+
+/** By shown path, the present texts of files that are new or different; empty for a deleted one. */
+export type ChangedTexts = ReadonlyMap<string, string>;
+
+const levelled = (text: string): string => text.replace(/\s+/g, ' ');
+
+const codeOf = (text: string, { range }: LintFinding): string => levelled(text.slice(range.start, range.end));
+
+function placedIn(findings: Findings): readonly Placed[] {
+  const fingerprintOf = createFingerprints(findings);
+  return findingsOf(findings).map(({ path, finding }) => {
+    const text = findings.documents.get(path)?.text ?? '';
+    return { path, finding, text, fingerprint: fingerprintOf(path, finding), subject: `${finding.rule.id}\0${codeOf(text, finding)}` };
+  });
+}
+
+/** Whether a former text has the code of a finding in a changed file. No other needs linting to find moves. */
+export function mayBeOrigin(now: Findings, changed: ChangedTexts): (text: string) => boolean {
+  const codes = new Set(placedIn(now).flatMap(({ path, text, finding }) => (changed.has(path) ? codeOf(text, finding) : [])));
+  return (text) => {
+    const former = levelled(text);
+    return [...codes].some((code) => former.includes(code));
+  };
+}
+
+/** The names of the function and macro clauses, in order. */
+const clausesIn = (text: string): readonly string[] =>
+  [...text.matchAll(/^[ \t]*def(?:macro)?p? ([\w?!]+)/gm)].map(([, name = '']) => name);
+
+const functionOf = onceFor(({ text, finding }: Placed) => ({ name: clausesIn(text.slice(0, finding.range.end)).at(-1) }));
+
+/** The old findings, with each moved one under its present fingerprint too. One old finding accounts for one, so a copy is new. */
+export function oldAndMoved(then: Findings, now: Findings, changed: ChangedTexts): Old {
+  const old = new Map(oldFindings(then));
+  const present = placedIn(now);
+  const kept = new Set(present.map(({ fingerprint }) => fingerprint));
+  const former = placedIn(then).filter(({ path }) => changed.has(path));
+  const gone = new Set(former.filter(({ fingerprint }) => !kept.has(fingerprint)));
+  const bySubject = new Map<string, Placed[]>();
+  for (const one of former) bySubject.set(one.subject, [...(bySubject.get(one.subject) ?? []), one]);
+
+  const isDeleted = (from: Placed) => changed.get(from.path) === '';
+  /** If the function is still in its file, the finding was fixed there, and the same mistake elsewhere is new. */
+  const hasFunctionMoved = (from: Placed, to: Placed) => {
+    const { name } = functionOf(from);
+    const count = (text: string) => clausesIn(text).filter((other) => other === name).length;
+    return name === functionOf(to).name && count(changed.get(from.path) ?? '') < count(from.text);
+  };
+  const surestFirst: readonly ((from: Placed, to: Placed) => boolean)[] = [
+    (from, to) => from.text === to.text,
+    (from, to) => nameOf(from.path) === nameOf(to.path) && hasFunctionMoved(from, to),
+    hasFunctionMoved,
+    isDeleted,
+  ];
+  for (const isMove of surestFirst) {
+    for (const to of present) {
+      if (old.has(to.fingerprint) || !changed.has(to.path)) continue;
+      const alike = bySubject.get(to.subject) ?? [];
+      // Of equal findings in one file, the last fingerprint goes, whichever of them has left.
+      const from = alike.find((one) => gone.has(one) && alike.some((twin) => twin.path === one.path && isMove(twin, to)));
+      if (!from) continue;
+      gone.delete(from);
+      old.set(to.fingerprint, from.finding.severity);
+    }
+  }
+  return old;
+}

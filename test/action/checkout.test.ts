@@ -1,0 +1,135 @@
+/** The step `plan` in the kinds of checkout that a job can have. The origins are on this disk. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { type Plan, writePlan } from '../../cli/src/action/plan';
+import { readPast } from '../../cli/src/git/files-at-commit';
+import { git } from '../cli/netsplit';
+import { type Files, temporaryDirectory, writeProject } from '../support/lab';
+import { defaults, type Texts } from './definition';
+import { askGit } from './origin';
+
+function commit(root: string, files: Files): string {
+  git(writeProject(files, root), 'add', '--all');
+  git(root, 'commit', '--message=Change');
+  return askGit(root, 'rev-parse', 'HEAD');
+}
+
+const [origin, inner] = [temporaryDirectory(), temporaryDirectory()];
+for (const root of [origin, inner]) git(root, 'init', '--initial-branch=main');
+git(origin, 'config', 'uploadpack.allowFilter', 'true');
+const local = ['-c', 'protocol.file.allow=always'];
+commit(inner, { 'a.ex': ':former' });
+git(origin, ...local, 'submodule', 'add', `file://${inner}`, 'inner');
+const first = commit(origin, { 'lib/a.ex': ':first', 'other/b.ex': ':other' });
+const base = commit(origin, { 'lib/a.ex': ':base' });
+git(origin, 'checkout', '-b', 'feature');
+commit(inner, { 'a.ex': ':updated' });
+git(path.join(origin, 'inner'), 'pull');
+const head = commit(origin, { 'lib/a.ex': ':head' });
+
+function clone(...flags: readonly string[]): string {
+  const workspace = temporaryDirectory();
+  git(workspace, ...local, 'clone', ...flags, `file://${origin}`, '.');
+  return workspace;
+}
+
+function withEnv<T>(env: Texts, work: () => T): T {
+  const before = { ...process.env };
+  Object.assign(process.env, env);
+  try {
+    return work();
+  } finally {
+    for (const name of Object.keys(process.env)) if (!(name in before)) delete process.env[name];
+    Object.assign(process.env, before);
+  }
+}
+
+function plan(workspace: string, inputs: Texts = {}, env: Texts = {}) {
+  const temporary = writeProject({ event: JSON.stringify({ pull_request: { base: { sha: base }, head: { sha: head } } }) });
+  const given = Object.entries({ ...defaults, token: '', ...inputs });
+  const variables = {
+    ...Object.fromEntries(given.map(([name, value]) => [`NETSPLIT_${name.toUpperCase().replaceAll('-', '_')}`, value])),
+    NETSPLIT_BUILD: 'build',
+    GITHUB_EVENT_NAME: 'pull_request',
+    GITHUB_EVENT_PATH: path.join(temporary, 'event'),
+    GITHUB_JOB: 'job',
+    GITHUB_OUTPUT: path.join(temporary, 'output'),
+    GITHUB_SERVER_URL: 'http://localhost',
+    GITHUB_WORKSPACE: workspace,
+    RUNNER_TEMP: temporary,
+    XDG_CACHE_HOME: path.join(temporary, 'cache'),
+  };
+  withEnv({ ...variables, ...env }, writePlan);
+  const output = (name: string) => readFileSync(variables.GITHUB_OUTPUT, 'utf8').split(`${name}<<`)[1]!.split('\n')[1]!;
+  const { commands, warning }: Plan = JSON.parse(readFileSync(output('file'), 'utf8'));
+  return { ...commands[0]!, warning, output };
+}
+
+/** What a command reads of the files that changed. */
+const formerTexts = (workspace: string) =>
+  [...readPast(base, workspace, []).changed.values()].map((source) => source.kind === 'text' && source.text).sort();
+
+const withSubmodules = ['--depth=1', '--recurse-submodules', '--shallow-submodules'];
+
+test('a checkout of another user is trusted, with its submodules, and nothing else is', () => {
+  const workspace = clone(...withSubmodules);
+  const home = writeProject({ config: '[user]\nname = Kept\n' });
+  // Git's own switch for tests, since only root can give files away.
+  const foreign = { GIT_TEST_ASSUME_DIFFERENT_OWNER: '1', GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: path.join(home, 'config') };
+  const { since, warning, env } = plan(workspace, { 'working-directory': 'lib' }, foreign);
+  assert.deepEqual([since, warning], [base, undefined]);
+  withEnv(foreign, () => assert.throws(() => formerTexts(workspace), /dubious ownership.*safe\.directory/));
+  const other = clone();
+  withEnv({ ...foreign, ...env }, () => {
+    assert.deepEqual(formerTexts(workspace), [':base', ':former']);
+    assert.equal(askGit(workspace, 'config', 'user.name'), 'Kept');
+    assert.throws(() => formerTexts(other), /dubious ownership/);
+  });
+});
+
+test('without git or a repository it warns, and does not advise more history', () => {
+  for (const { since, warning = '' } of [plan(clone(), {}, { PATH: temporaryDirectory() }), plan(temporaryDirectory())]) {
+    assert.equal(since, undefined);
+    assert.match(warning, /covers the whole project.*Install git/);
+    assert.doesNotMatch(warning, /fetch-depth/);
+  }
+});
+
+test('a submodule whose former commit cannot be fetched is named', () => {
+  const workspace = clone(...withSubmodules);
+  git(path.join(workspace, 'inner'), 'remote', 'remove', 'origin');
+  const { since, warning = '' } = plan(workspace);
+  assert.equal(since, base);
+  assert.match(warning, /count as unchanged.*`inner`/);
+});
+
+test("a partial clone gets the base's files, or a warning", () => {
+  for (const flags of [['--filter=blob:none'], ['--filter=tree:0'], ['--filter=blob:none', '--sparse']]) {
+    const workspace = clone(...flags);
+    if (flags.includes('--sparse')) git(workspace, 'sparse-checkout', 'set', 'lib');
+    assert.throws(() => formerTexts(workspace));
+    assert.equal(plan(workspace).since, base);
+    assert.deepEqual(formerTexts(workspace), [':base']);
+  }
+  const [workspace, gone] = [clone('--filter=blob:none'), temporaryDirectory()];
+  rmSync(gone, { recursive: true });
+  git(workspace, 'remote', 'set-url', 'origin', gone);
+  assert.match(plan(workspace).warning ?? '', /covers the whole project.*without `filter`/s);
+});
+
+test('at depth 1, `changed-since` takes ancestors, short hashes and keywords in any case', () => {
+  const since = (reference: string) => plan(clone('--depth=1'), { 'changed-since': reference }).since;
+  const references = ['HEAD~1', 'HEAD^^', 'origin/main~1', first.slice(0, 8), 'Auto', 'None'];
+  assert.deepEqual(references.map(since), [base, first, first, first, base, undefined]);
+  assert.throws(() => since('HEAD~9'), /no such commit/);
+  assert.throws(() => since('0123abcd'), /Give the full hash/);
+});
+
+test('a shard has a folder to cache, and only the first saves the build', () => {
+  const workspace = temporaryDirectory();
+  const [one, two] = ['1/3', '2/3'].map((shard) => plan(workspace, { check: 'false', race: 'true', shard }).output);
+  assert.ok(existsSync(two!('cache-paths')));
+  assert.deepEqual([one!('saves-build'), two!('saves-build')], ['true', 'false']);
+});
