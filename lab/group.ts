@@ -5,6 +5,7 @@ import type { Copy } from './database/isolation';
 import { DatabaseLinks } from './database/links';
 import type { Version } from './history/versions';
 import { diskError } from './nodes/explain';
+import type { Fence } from './nodes/fence';
 import { type Installation, introduce, LabNode, prepareVm } from './nodes/node';
 import type { Project } from './nodes/project';
 import { Relay } from './nodes/relay';
@@ -30,6 +31,7 @@ export class NodeGroup {
     private readonly members: readonly string[],
     /** One for each label that will boot. */
     private readonly copies: readonly WorkingCopy[],
+    readonly fence: Fence | undefined,
   ) {
     this.databaseLinks = new DatabaseLinks(run);
   }
@@ -45,7 +47,7 @@ export class NodeGroup {
     const { project, databases } = release;
     try {
       const booting = this.#install(project, label, name).then((installation) =>
-        LabNode.boot(this.run, project, label, name, isBare ? { ...installation, loadInto: async () => null } : installation),
+        LabNode.boot(this.run, project, label, name, isBare ? { ...installation, loadInto: async () => null } : installation, this.fence),
       );
       this.#boots.push(booting);
       const node = await booting;

@@ -2,12 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Database, Snapshot } from './database/database';
 import { type Connections, type Copy, type Isolation, isolateDatabases, type Template } from './database/isolation';
 import { LabError } from './error';
 import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
 import { diskError } from './nodes/explain';
+import { Fence, plainBootTailMs } from './nodes/fence';
 import { LabNode, prepareVm } from './nodes/node';
 import { watchLeftOut } from './nodes/notices';
 import { buildPrevious, type Previous } from './nodes/previous/previous';
@@ -37,6 +39,8 @@ export interface LabOptions {
   readonly nodeNames?: readonly string[] | undefined;
   /** `--copy`: absolute paths that the nodes get whole, however large. */
   readonly copies?: readonly string[] | undefined;
+  /** `--offline`: every node is behind the fence. */
+  readonly offline?: boolean | undefined;
 }
 
 /** What differs between the commands that use the lab. */
@@ -90,13 +94,14 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
   options.signal?.throwIfAborted();
   const run = new Run(options.env, path.join(options.cache, 'lab'), options.progress ?? (() => {}));
   options.signal?.addEventListener('abort', () => run.abort(options.signal?.reason), { once: true, signal: run.signal });
+  const outside = options.offline
+    ? 'after its boot, a node opens no connection, starts no program and writes only in its copy'
+    : 'mail, HTTP calls and other stores are real';
   try {
-    run.progress(
-      `This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; mail, HTTP calls and other stores are real.`,
-    );
+    run.progress(`This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${outside}.`);
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
     const newDatabases = (of: Project, initial?: Snapshot) => isolateDatabases(run, of, options.databaseHosts ?? [], use.inGroups, initial);
-    const lab = new Lab(run, project, newDatabases, options.nodeNames ?? []);
+    const lab = new Lab(run, project, newDatabases, options.nodeNames ?? [], options.offline ?? false);
     if (!use.runsTests) await lab.isolated;
     return lab;
   } catch (error) {
@@ -124,6 +129,8 @@ export class Lab {
   readonly #nodes: LabNode[] = [];
   /** Ends when the scratch databases are migrated. Until then only `boot` and `mixTest` may be called, which wait for it. */
   readonly isolated: Promise<void>;
+  /** Of the nodes of `boot`, if the lab is offline. */
+  readonly fence: Fence | undefined;
   #isolation: Isolation | undefined;
   #booted = 0;
   readonly #twins: Lab[] = [];
@@ -138,7 +145,9 @@ export class Lab {
     readonly project: Project,
     private readonly newDatabases: (project: Project, initial?: Snapshot) => Promise<Isolation>,
     private readonly nodeNames: readonly string[],
+    readonly isOffline: boolean,
   ) {
+    this.fence = isOffline ? new Fence() : undefined;
     this.isolated = newDatabases(project).then(
       (isolation) => void (this.#isolation = isolation),
       (error) => Promise.reject(diskError(error)),
@@ -184,7 +193,13 @@ export class Lab {
   /** A lab of the same build with its own cookie, nodes and scratch databases. It closes with this one. */
   twin(): Lab {
     // A migration may draw ids, which the application reads at its start.
-    const twin = new Lab(this.run, this.project, (project) => this.newDatabases(project, this.database?.initial), this.nodeNames);
+    const twin = new Lab(
+      this.run,
+      this.project,
+      (project) => this.newDatabases(project, this.database?.initial),
+      this.nodeNames,
+      this.isOffline,
+    );
     this.#twins.push(twin);
     return twin;
   }
@@ -215,7 +230,7 @@ export class Lab {
    * The files of the `members`, and of `later` more nodes, are copied now, before the group's relay runs.
    * With `previous`, nodes of both versions can boot, and the databases are as the old one has migrated them.
    */
-  async openGroup(poolLimit: number, members: readonly string[], later = 0, previous?: Previous): Promise<NodeGroup> {
+  async openGroup(poolLimit: number, members: readonly string[], later = 0, previous?: Previous, fence?: Fence): Promise<NodeGroup> {
     const copies = await this.#copies(members.length + later, previous?.project);
     const copyOf = async ({ template, guard }: Isolation, former?: Copy): Promise<Copy> =>
       template?.copy(poolLimit, former) ?? {
@@ -228,7 +243,7 @@ export class Lab {
     const isolation = previous && this.#formerDatabases.get(previous);
     const old = isolation && { project: previous.project, databases: await copyOf(isolation) };
     const present = { project: this.project, databases: await copyOf(this.isolation, old?.databases) };
-    return new NodeGroup(this.run, { new: present, ...(old && { old }) }, members, copies);
+    return new NodeGroup(this.run, { new: present, ...(old && { old }) }, members, copies, fence);
   }
 
   async #copies(count: number, project = this.project): Promise<WorkingCopy[]> {
@@ -251,7 +266,7 @@ export class Lab {
       const label = labelOf(index);
       const name = this.nameOf(index, label);
       const installation = await prepareVm(this.run, this.project, label, erlFlags, { name, cookie: this.#cookie }, copy);
-      const node = await LabNode.boot(this.run, this.project, label, name, installation);
+      const node = await LabNode.boot(this.run, this.project, label, name, installation, this.fence);
       this.#nodes.push(node);
       void node.vm.exited.then(() => this.#nodes.splice(this.#nodes.indexOf(node), 1));
       await this.isolation.guard(node.vm, 'node');
@@ -271,6 +286,9 @@ export class Lab {
   async start(nodes: readonly LabNode[]): Promise<void> {
     await this.connect(nodes);
     for (const node of nodes) await node.startApplication(!this.#nodes.some((other) => other.isRunning));
+    if (!this.fence || this.fence.isClosed) return;
+    await delay(plainBootTailMs);
+    await this.fence.close();
   }
 
   /** Stops the application on all nodes and removes the files that it created. With `start` this is a restart. */

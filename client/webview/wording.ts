@@ -16,6 +16,7 @@ const inBoth: Readonly<Record<string, Way>> = {
   'database-host': { setting: 'lab.databaseHosts' },
   'node-name': { setting: 'lab.nodeNames' },
   copy: { setting: 'lab.copy' },
+  offline: { setting: 'lab.offline' },
 };
 
 const keywords = (...flags: string[]) => Object.fromEntries(flags.map((flag) => [flag, { keyword: flag.replaceAll('-', '_') }]));

@@ -1,9 +1,11 @@
 /** `--explore`: lists the functions that use the application's processes, and rehearses them on a throw-away node of each version. */
+import { setTimeout as delay } from 'node:timers/promises';
 import { LabError } from '../error';
 import type { NodeGroup } from '../group';
 import type { CallOutline, Exploration, Omission, Survey } from '../history/traffic';
 import type { Version } from '../history/versions';
 import type { Lab } from '../lab';
+import { Fence, plainBootTailMs } from '../nodes/fence';
 import { type LabNode, start } from '../nodes/node';
 import { request } from '../nodes/protocol';
 import { prepare } from './agent';
@@ -18,7 +20,7 @@ export interface ExploreOptions {
   confirm(survey: Survey): Promise<boolean>;
 }
 
-export type Explored = Required<Pick<DrillSpec, 'calls' | 'keys' | 'explored'>>;
+export type Explored = Required<Pick<DrillSpec, 'calls' | 'keys' | 'explored' | 'passes'>>;
 
 interface Rehearsal {
   readonly calls: readonly (Pick<CallOutline, 'role' | 'text'> & {
@@ -45,12 +47,14 @@ export async function explore(lab: Lab, from: string | undefined, { confirm, ...
   const previous = from === undefined ? undefined : await lab.previous(from);
   const name = lab.nameOf(0, 'a');
   const groups: NodeGroup[] = [];
+  const passes = new Set<string>();
   const open = async (version: Version) => {
-    const group = await lab.openGroup(poolLimit, [name], 0, version === 'old' ? previous : undefined);
+    const fence = new Fence(passes);
+    const group = await lab.openGroup(poolLimit, [name], 0, version === 'old' ? previous : undefined, fence);
     groups.push(group);
     const node = await group.boot('a', name, false, version);
     await node.call(prepare, { program: {}, labels: new Map([[name, 'a']]) });
-    return { node, ...(await node.call(survey, { ...choice, changed: previous?.changed })) };
+    return { node, fence, ...(await node.call(survey, { ...choice, changed: previous?.changed })) };
   };
   try {
     const sides = await Promise.all([open('new'), ...(previous ? [open('old')] : [])]);
@@ -64,7 +68,7 @@ export async function explore(lab: Lab, from: string | undefined, { confirm, ...
 
     // The old version tries the new one's arguments first: values that only one of them accepts would clash by themselves.
     const rehearsals: Rehearsal[] = [];
-    for (const { node } of sides) rehearsals.push(await rehearseOn(node, functions, rehearsals[0]?.calls ?? [], lab.signal));
+    for (const { node, fence } of sides) rehearsals.push(await rehearseOn(node, fence, functions, rehearsals[0]?.calls ?? [], lab.signal));
     const [{ calls }, old] = rehearsals as [Rehearsal, Rehearsal?];
     const isNeverCalled = (omission: Omission) => !rehearsals.some((each) => each.calls.some((call) => call.name === omission.name));
     const explored: Exploration = {
@@ -73,7 +77,12 @@ export async function explore(lab: Lab, from: string | undefined, { confirm, ...
       leftOut,
       dropped: byName(rehearsals.flatMap(({ dropped }) => dropped)).filter(isNeverCalled),
     };
-    return { calls: merged(calls, old?.calls ?? calls), keys: Math.min(...rehearsals.map(({ keys }) => keys)), explored };
+    return {
+      calls: merged(calls, old?.calls ?? calls),
+      keys: Math.min(...rehearsals.map(({ keys }) => keys)),
+      explored,
+      passes: [...passes],
+    };
   } finally {
     await Promise.all(groups.map((group) => group.close()));
   }
@@ -84,6 +93,7 @@ const byName = (omissions: readonly Omission[]): readonly Omission[] => [...new 
 /** If the application does not run on one node, the drill's own boots say whether that is an error. */
 async function rehearseOn(
   node: LabNode,
+  fence: Fence,
   functions: readonly string[],
   preferred: Rehearsal['calls'],
   signal: AbortSignal,
@@ -91,6 +101,8 @@ async function rehearseOn(
   let reason = 'the application does not start on one node alone';
   try {
     if (functions.length > 0) await node.call(start, {}, aloneMs);
+    if (functions.length > 0) await delay(plainBootTailMs, undefined, { signal });
+    await fence.close();
     reason = 'the rehearsal did not finish';
     return await node.call(rehearse, { functions, preferred }, rehearsalMs);
   } catch (error) {

@@ -8,6 +8,7 @@ import { mixtureOf } from '../oracles/drill/mixture';
 import { describeClashes } from './clash';
 import { adviceOn, type Coverage, coverageOf } from './coverage';
 import { describeFailure } from './failure';
+import { behindFence } from './fenced';
 import type { DrillFailure, DrillResult, DrillStatus, ScenarioOutcome } from './result';
 
 /** One scenario on one cluster. */
@@ -55,13 +56,13 @@ function runsOf(history: DrillHistory, timeline: Timeline, cluster: number, { si
     const failures = mixture
       ? describeClashes(history, timeline, mixture.clashes)
       : causesOf(own).map((cause) => describeFailure(history, timeline, cause));
-    return {
+    return behindFence(events, start?.at ?? 0, end?.at ?? Infinity, {
       scenario,
       durationMs: ((end ?? events.at(-1))?.at ?? 0) - (start?.at ?? 0),
       doubt: end ? (mixture?.doubt ?? end.aborted ?? unknown) : (history.stopped?.message ?? 'It did not run to its end.'),
       failures: failures.map((failure) => ({ ...failure, cluster })),
       notes: [...notes.flatMap((note) => (note.scenario === scenario ? [note.text] : [])), ...(mixture?.notes ?? [])],
-    };
+    });
   });
 }
 

@@ -3,6 +3,7 @@ import { setMaxListeners } from 'node:events';
 import { consoleLabel, type Label, type Outline, type ScenarioName, type Timeline } from '../history/drill';
 import type { Version } from '../history/versions';
 import { type Lab, labelOf, type Previous } from '../lab';
+import { Fence } from '../nodes/fence';
 import { examine } from '../oracles/drill/index';
 import { type Capacity, capacityOf } from './capacity';
 import { consoleNameOf } from './console-name';
@@ -134,9 +135,11 @@ export class Runner {
     const { traits, nextValue, onStep } = this.options;
     const isControl = role === 'control';
     let count = 0;
+    const { spec, previous } = this.drill;
+    const fence = spec.explored || this.lab.isOffline ? new Fence(new Set(spec.passes)) : undefined;
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
     const stage = new Stage(
-      await this.lab.openGroup(this.capacity.poolLimit, members, later, roll?.from === 'old' ? this.drill.previous : undefined),
+      await this.lab.openGroup(this.capacity.poolLimit, members, later, roll?.from === 'old' ? previous : undefined, fence),
       {
         roll,
         history: this.history,
@@ -144,6 +147,7 @@ export class Runner {
         repetition,
         keys: this.drill.spec.keys,
         isControl,
+        isOffline: this.lab.isOffline,
         hide: this.secrets.hide,
         names: this.#names,
         mixEnv: this.lab.project.mixEnv,
@@ -235,7 +239,8 @@ export class Runner {
       // An unusual boot may be what broke an expression. A cluster that boots in the usual way will tell.
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
-      if (error instanceof ExpressionError && mayBeBoot) {
+      const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');
+      if (error instanceof ExpressionError && (mayBeBoot || mayBeFence)) {
         stage.abandon();
         return end(error.message);
       }

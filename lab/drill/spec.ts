@@ -35,6 +35,8 @@ export interface DrillSpec {
   readonly keys?: number;
   /** Where the calls come from, if not from the user. */
   readonly explored?: Exploration;
+  /** What the functions of `--explore-with` reached in the rehearsal, which the fence lets through. */
+  readonly passes?: readonly string[];
   /** The git ref of the version that is deployed from. */
   readonly from?: string;
   /** A `unique-name` has the name as its expression. */

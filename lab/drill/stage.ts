@@ -37,6 +37,8 @@ export interface StageOptions extends ClusterOptions {
   readonly keys: number | undefined;
   /** The control run needs fewer looks and writes. */
   readonly isControl: boolean;
+  /** The fence is for written calls too. */
+  readonly isOffline: boolean;
   /** Masks the secrets in a text. */
   hide(text: string): string;
   nextValue(): number;
@@ -72,7 +74,7 @@ export class Stage {
   #isAbandoned = false;
 
   constructor(
-    group: NodeGroup,
+    private readonly group: NodeGroup,
     private readonly options: StageOptions,
   ) {
     const prepare = async (node: LabNode, version: Version | undefined) => {
@@ -83,6 +85,7 @@ export class Stage {
     this.traits = options.traits;
     this.labels = [...options.names.keys()];
     this.cluster = new Cluster(group, { ...options, prepare });
+    if (group.fence) group.fence.onMet = (node, target, isBoot) => this.#onFence(node, target, options.isOffline && !isBoot);
     this.roll = options.roll;
     this.cluster.version = options.roll?.from;
     this.timeline = { repetition: options.repetition, events: this.cluster.events };
@@ -92,6 +95,14 @@ export class Stage {
     this.traffic = this.history.drill.calls && new Traffic(this.cluster, this.watch, this.history, this.timeline, options.keys);
     const loops = [this.watch.run(), this.traffic?.run(), ...(this.history.drill.expressions.write ? [this.#workload.run()] : [])];
     for (const loop of loops) loop?.catch((error) => this.cluster.signal.aborted || options.fail(error));
+  }
+
+  /** A scenario has each target once, however often a client retries. */
+  #onFence(node: Label, target: string, blocksCalls: boolean): void {
+    const { events } = this.cluster;
+    const since = events.slice(events.map(({ type }) => type).lastIndexOf('scenario') + 1);
+    if (!since.some((event) => event.type === 'fence' && event.target === target && event.blocksCalls === blocksCalls))
+      this.cluster.record({ type: 'fence', node, target, blocksCalls });
   }
 
   /** A further fault would only show the consequences of an earlier one. */
@@ -245,7 +256,9 @@ export class Stage {
     const { expressions, invariants } = this.history.drill;
     const [first] = this.cluster.up;
     if (first === undefined) return;
+    if (this.options.isOffline) await this.#closeFence();
     if (expressions.setup) await this.#runSetup(first);
+    await this.#closeFence();
     if (this.traffic) {
       this.step('the calls start and change processes');
       await this.traffic.fill();
@@ -263,6 +276,10 @@ export class Stage {
     if ('digest' in observed) this.#comparison.expected = observed.digest;
     // The control shows whether the value changes without a fault.
     this.watch.isObserving = this.options.isControl;
+  }
+
+  async #closeFence(): Promise<void> {
+    if (this.group.fence) await this.cluster.race(this.group.fence.close());
   }
 
   async #runSetup(label: Label): Promise<void> {

@@ -171,6 +171,8 @@ export type DrillEvent = { readonly at: number } & (
       readonly changed: Readonly<Record<Label, Look>>;
     }
   | { readonly type: 'report'; readonly node: Label; readonly report: Report }
+  /** The fence has stopped something, such as `run git`. With `blocksCalls`, that may have been a written call. */
+  | { readonly type: 'fence'; readonly node: Label; readonly target: string; readonly blocksCalls: boolean }
   /** `setup` has returned. `expected` is what `observe` returned once the nodes agreed; it comes later. */
   | { readonly type: 'setup'; readonly node: Label }
   | { readonly type: 'expected'; readonly observed: Observation }

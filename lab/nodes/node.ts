@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Command, killGroup } from './child';
 import { configurationError, nodeNamesError, startError, startTimeoutError } from './explain';
+import type { Fence } from './fence';
 import { variablesOf } from './layout';
 import { watchLeftOut } from './notices';
 import { outOf } from './paths';
@@ -129,8 +130,16 @@ export class LabNode {
     private readonly mixEnv: string,
   ) {}
 
-  static async boot(run: Run, project: Project, label: string, name: string, { copy, command, loadInto }: Installation): Promise<LabNode> {
+  static async boot(
+    run: Run,
+    project: Project,
+    label: string,
+    name: string,
+    { copy, command, loadInto }: Installation,
+    fence?: Fence,
+  ): Promise<LabNode> {
     const vm = run.startVm(`node ${label}`, command);
+    await fence?.enclose(run, project, label, vm, copy);
     await loadInto(vm);
     return new LabNode(label, name, await vm.call(listeningPort, {}), vm, copy, project.mixEnv);
   }

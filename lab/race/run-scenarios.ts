@@ -1,6 +1,7 @@
 /** Examines the scenarios of a run within its time budget, and reports the progress. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
+import { metText } from '../nodes/fence';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import { Crashes } from './crashes';
 import { timeLeft } from './estimate';
@@ -39,10 +40,24 @@ export async function runScenarios(
     let examination: Examination | undefined;
     let crashes: Crashes | undefined;
     let runs = 0;
+    const met: string[] = [];
+    if (runner.fence) runner.fence.onMet = (_node, target, isBoot) => void (isBoot || met.push(target));
     const result = (status: Status, reason?: string): ScenarioResult => {
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
       const summary = { ...found, failures: found.failures.map((failure) => ifLikely(failure, scenario)) };
+      // A refusal may be the cause of any failure.
+      if (met.length > 0 && status !== 'not-run') {
+        const why = `${metText(met)}. Stub that in this Mix environment, or run without --offline.`;
+        return {
+          scenario,
+          ...summary,
+          failures: [],
+          status: 'inconclusive',
+          reason: why,
+          durationMs: Math.round(performance.now() - began),
+        };
+      }
       const isFailed = summary.failures.some(({ severity }) => severity !== 'info');
       const outcome = isFailed ? { status: 'failed' as const } : { status, ...(reason !== undefined && { reason: mask(reason) }) };
       return { scenario, ...summary, ...outcome, durationMs: Math.round(performance.now() - began) };
@@ -50,6 +65,7 @@ export async function runScenarios(
     const beforeRun = (): void => {
       const now = performance.now();
       if (now - start > budgetMs) throw new OutOfTime();
+      if (met.length > 0) throw new ScenarioError(metText(met));
       if (limits.scenarioMs !== undefined && now - began > limits.scenarioMs)
         throw new ScenarioError(`the scenario takes more than ${limits.scenarioMs / 1000} s.`);
       const waiting = Math.max(0, (scenarios.length - durations.length) / lanes.size - 1);

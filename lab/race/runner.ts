@@ -105,6 +105,10 @@ export class Runner {
     readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {}
 
+  get fence(): Lab['fence'] {
+    return this.lab.fence;
+  }
+
   /** Boots two nodes, or one for SQLite. One scheduler each makes the order in which woken processes run repeatable. */
   static async boot(lab: Lab): Promise<Runner> {
     // Other projects copy their files while their databases are migrated.

@@ -1,6 +1,6 @@
 /** `netsplit drill --explore` on real nodes: what it calls, what it leaves out, and what the calls then show. */
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -89,21 +89,24 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     const { root, mark } = desk();
     const unrun = ['--explore', '--time-budget', '1ms'];
     const { result, stderr } = await drill(root, ...unrun, '--no-progress');
-    assert.match(stderr, /calls 4 functions[^\n]*\n\s+Desk\.label\/1\n/);
+    assert.match(stderr, /calls 6 functions[^\n]*\n\s+Desk\.archive\/0\n/);
     assert.deepEqual(
       result.explored.leftOut.map(({ name, reason }: { name: string; reason: string }) => `${name}: ${reason}`),
       [
-        'Bell.ring/1: it can reach an HTTP client (:httpc.request)',
-        `Desk.archive/0: it can reach files outside the node's copy (File.write, ${mark})`,
         'Desk.clear/0: its name says that it ends or removes something',
         'Desk.notify/1: it can reach an HTTP client (:httpc.request)',
         'Desk.page/1: it can reach a socket (:gen_tcp.send)',
-        'Desk.print/1: it can reach a port (System.cmd)',
         'Desk.remotely/1: it can reach an HTTP client (:httpc.request)',
         'Desk.track/1: it can reach an HTTP client (:httpc.request)',
-        'Outbox.add/1: it can reach an HTTP client (:httpc.request)',
       ],
     );
+    assert.deepEqual(result.explored.dropped, [
+      { name: 'Desk.archive/0', reason: `it meets the fence: it tries to write in ${path.dirname(mark)}` },
+      {
+        name: 'Desk.print/1',
+        reason: `it meets the fence: it tries to run ${execFileSync('which', ['touch'], { encoding: 'utf8' }).trim()}`,
+      },
+    ]);
     assert.deepEqual(callsOf(result).sort(), [
       'change Desk.label("K#{key}")',
       'change Desk.shelve(%{"row" => key}, {i, i}, :left)',
@@ -113,7 +116,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     assert.deepEqual((await drill(root, ...unrun)).result.calls, result.calls);
 
     const listed = await drill(root, '--explore-list', '--explore-with', 'Desk.archive', '--explore-without', 'Desk.weigh/2,Desk.shelve');
-    assert.deepEqual([listed.status, listed.report.functions], [0, ['Desk.archive/0', 'Desk.label/1', 'Desk.notes/0']]);
+    assert.deepEqual([listed.status, listed.report.functions], [0, ['Desk.archive/0', 'Desk.label/1', 'Desk.notes/0', 'Desk.print/1']]);
     const wrong = await netsplit(root, ['drill', '--explore', '--explore-without', 'Desk.wiegh']);
     assert.equal(wrong.status, 2);
     assert.match(wrong.stderr, /`Desk\.wiegh` is no module or public function/);

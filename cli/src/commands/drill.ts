@@ -36,7 +36,7 @@ Without drill files, it watches the applications, cluster-wide names and members
 Flags override what a drill file says.
 
 This runs your code, with MIX_ENV=dev unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
-other stores are real. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
+other stores are real without --offline. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
 
 Scenarios:
 ${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}

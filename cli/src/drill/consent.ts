@@ -18,7 +18,10 @@ export function surveyText({ functions, leftOut }: Survey): string {
       : '--explore finds no function to call.',
     ...functions.map((name) => `  ${oneLine(name)}`),
     ...(functions.length > 0
-      ? ['Reading the code can miss an outside effect, so check this list. --explore-without removes a function.']
+      ? [
+          'A fence stops new connections, programs and files outside the copy, but not a NIF or an open connection.',
+          'Check this list. --explore-without removes a function.',
+        ]
       : []),
     ...(leftOut.length > 0 ? ['It leaves out, unless --explore-with names them:'] : []),
     ...leftOut.map(({ name, reason }) => `  ${oneLine(`${name}: ${reason}`)}`),

@@ -24,6 +24,7 @@ export const bootFlags: Flags = {
   'database-host': { value: 'HOST', repeatable: true, help: 'allow a scratch database on this server, which is not on this machine' },
   'node-name': { value: 'NAME@HOST', repeatable: true, help: 'the name of a node, for an application that has node names in its code' },
   copy: { value: 'PATH', repeatable: true, help: 'copy this folder to the nodes, although it is large and git ignores it' },
+  offline: { help: 'let no call open a connection, start a program or write outside its copy' },
 };
 
 export const sharedLabFlags = sharedFlags(labFormats, 'pretty');
@@ -35,6 +36,7 @@ export function readRunOptions(parsed: Parsed) {
     budgetMs: duration(parsed, 'time-budget'),
     databaseHosts: parsed.values('database-host'),
     nodeNames: parsed.values('node-name'),
+    offline: parsed.has('offline'),
   };
 }
 

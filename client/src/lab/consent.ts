@@ -42,7 +42,9 @@ export async function confirm(
   if (workspaceState.get(key) !== terms) {
     const detail = [
       `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${tools[tool].effect}`,
-      'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real.',
+      args.includes('--offline')
+        ? 'Ecto Repos use a scratch database. After its boot, a node opens no connection, starts no program and writes only in its copy. NIFs, open connections and recorded tests are not fenced.'
+        : 'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real. The setting netsplit.lab.offline stops new connections.',
       ...described,
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
       'You are asked once for this project and these settings.',

@@ -38,24 +38,3 @@ defmodule Desk do
     {:noreply, state}
   end
 end
-
-defmodule Outbox do
-  def add(letter), do: Agent.update(__MODULE__, &[letter | &1])
-end
-
-defmodule Postman do
-  use GenServer
-  def init(_), do: :timer.send_interval(50, :collect)
-  def handle_info(:collect, state), do: {:noreply, Courier.track(Outbox.add(state))}
-end
-
-defmodule Bell do
-  use GenServer
-  def ring(id), do: GenServer.call(__MODULE__, {:ring, id})
-  def init(action), do: {:ok, action}
-  def handle_call({:ring, id}, _, action), do: {:reply, action.(id), action}
-end
-
-defmodule Lobby do
-  def children, do: [{Bell, &Courier.track/1}]
-end

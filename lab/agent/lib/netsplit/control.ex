@@ -136,6 +136,7 @@ defmodule Netsplit.Control do
 
   @spec halt() :: no_return
   defp halt do
+    Netsplit.Fence.exempt_process()
     Enum.each(Process.get(:before_halt, []), & &1.())
 
     groups = for pid <- programs(%{}), do: " -#{pid}"

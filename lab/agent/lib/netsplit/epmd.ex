@@ -30,8 +30,13 @@ defmodule Netsplit.Epmd do
           {:ok, :inet.ip_address(), :inet.port_number(), 6} | {:error, :nxdomain}
   def address_please(name, host, _family) do
     case Netsplit.Cluster.lookup(:"#{name}@#{host}") do
-      nil -> {:error, :nxdomain}
-      port -> {:ok, {127, 0, 0, 1}, port, 6}
+      nil ->
+        {:error, :nxdomain}
+
+      port ->
+        # This process goes on to connect.
+        Netsplit.Fence.exempt_process()
+        {:ok, {127, 0, 0, 1}, port, 6}
     end
   end
 end

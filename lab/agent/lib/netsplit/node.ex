@@ -48,7 +48,9 @@ defmodule Netsplit.Node do
   end
 
   @spec start(map) :: nil
-  def start(_) do
+  def start(_), do: Netsplit.Fence.boot(&start_applications/0)
+
+  defp start_applications do
     Netsplit.Patch.verify()
     :persistent_term.put(@baseline, state())
 

@@ -72,7 +72,7 @@ defmodule Netsplit.Rewrite do
     known = Map.new(atoms, fn {index, atom} -> {atom, index} end)
     added = for {{m, f}, _} <- calls, atom <- [m, f], known[atom] == nil, uniq: true, do: atom
     index = Enum.into(Enum.with_index(added, abs(count) + 1), known)
-    names = for atom <- added, into: names, do: atom_entry(Atom.to_string(atom), count)
+    names = IO.iodata_to_binary([names | Enum.map(added, &atom_entry(Atom.to_string(&1), count))])
 
     table =
       for {{m, f}, arity} <- calls, into: <<>>, do: <<index[m]::32, index[f]::32, arity::32>>

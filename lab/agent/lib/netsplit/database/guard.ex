@@ -106,7 +106,7 @@ defmodule Netsplit.Database.Guard do
       original.(options)
     else
       with {:ok, options} <- redirect(Target, options),
-           do: tap(original.(options), &Relay.report/1)
+           do: tap(Netsplit.Fence.exempt(fn -> original.(options) end), &Relay.report/1)
     end
   end
 

@@ -1,7 +1,7 @@
 defmodule Netsplit.Explore.Graph do
   @moduledoc """
   What a function can lead to: through calls, messages, started processes, jobs, the configuration
-  and dependencies. Where it cannot tell, it includes more.
+  and dependencies. It follows what the code names, and leaves the rest to the fence.
   """
 
   alias Netsplit.Drill.Places
@@ -13,8 +13,8 @@ defmodule Netsplit.Explore.Graph do
   @contained ~w(ecto ecto_sql db_connection postgrex oban phoenix phoenix_pubsub phoenix_live_view
                 plug horde delta_crdt syn swarm libcluster ra khepri telemetry tzdata gettext)
 
-  # A library calls these in a module that it is given.
-  @entries ~w(init start_link child_spec terminate perform process run apply state_enter)a
+  # A library calls these in a module that it is given. What `init/1` opens is new, and so fenced.
+  @entries ~w(perform process run apply state_enter)a
   @servers [GenServer, GenStateMachine, GenStage, :gen_server, :gen_statem, :gen_event]
 
   @doc "The user's functions that it calls directly or in turn, and what those call."
@@ -29,23 +29,14 @@ defmodule Netsplit.Explore.Graph do
       for({:call, _, _} = call <- uses, do: call)
   end
 
-  @doc "All calls, modules and paths. It does not look into a call for which `stop?` holds."
+  @doc "All calls and modules. It does not look into a call for which `stop?` holds."
   @spec all(function_name, (term -> as_boolean(term))) :: MapSet.t()
   def all(function, stop?) do
     next = fn node ->
       if stop?.(node), do: [], else: Modules.once({:next, node}, fn -> next(node) end)
     end
 
-    found = closure([function], next, MapSet.new())
-
-    # A message that the caller supplies can be any that the server handles.
-    if Enum.any?(found, &sends?/1) and
-         not Enum.any?(found, &match?({:handler, _, _, tag} when tag != nil, &1)) do
-      servers = for {:module, module} <- found, readable?(module), do: module
-      closure(Enum.flat_map(servers, &handlers/1) ++ own_handlers(nil), next, found)
-    else
-      found
-    end
+    closure([function], next, MapSet.new())
   end
 
   defp closure([], _next, seen), do: seen
@@ -56,21 +47,12 @@ defmodule Netsplit.Explore.Graph do
       else: closure(next.(node) ++ rest, next, MapSet.put(seen, node))
   end
 
-  defp next({:call, :telemetry, name}) when name in [:execute, :span] do
-    for module <- Modules.own(),
-        {name, uses} <- Modules.get(module).functions,
-        name != :start or Application not in Modules.get(module).behaviours,
-        Enum.any?(uses, &match?({:call, :telemetry, f} when f in [:attach, :attach_many], &1)),
-        do: {:call, module, name}
-  end
-
-  defp next({:call, module, name}) do
-    cond do
-      readable?(module) -> follow(Modules.get(module).functions[name] || [], module)
-      "#{name}" =~ ~r/broadcast|publish|dispatch|members/ -> own_handlers(nil)
-      true -> []
-    end
-  end
+  defp next({:call, module, name}),
+    do:
+      if(readable?(module),
+        do: follow(Modules.get(module).functions[name] || [], module),
+        else: []
+      )
 
   defp next({:handler, module, name, tag}),
     do:
@@ -103,23 +85,8 @@ defmodule Netsplit.Explore.Graph do
   defp follow(uses, module) do
     uses = uses ++ configured(uses, module)
     atoms = for {:atom, atom} <- uses, do: atom
-    sends? = Enum.any?(uses, &sends?/1)
-
-    stores? =
-      sends? or Enum.any?(uses, &match?({:call, m, _} when m in [Agent, :ets, :mnesia], &1))
-
-    Enum.flat_map(uses, &follow(&1, module, atoms)) ++
-      if(sends?, do: receivers(module), else: []) ++ if(stores?, do: pollers(module), else: [])
-  end
-
-  # A function value may be an argument of the child.
-  defp follow({:fun, nil}, module, _atoms) do
-    for parent <- Modules.own(),
-        {_, uses} <- Modules.get(parent).functions,
-        parent != module and {:atom, module} in uses,
-        use when elem(use, 0) in [:call, :local] <- uses ++ configured(uses, parent),
-        node <- follow(use, parent, []),
-        do: node
+    receivers = if Enum.any?(uses, &sends?/1), do: receivers(module), else: []
+    Enum.flat_map(uses, &follow(&1, module, atoms)) ++ receivers
   end
 
   defp follow({:local, name}, module, _atoms),
@@ -131,55 +98,10 @@ defmodule Netsplit.Explore.Graph do
     [{:module, atom} | named] ++ if(atom && Places.own?(module), do: own_handlers(atom), else: [])
   end
 
-  defp follow({:apply, module}, _from, _atoms),
-    do: [
-      {:module, module}
-      | for(
-          true <- [readable?(module)],
-          {name, _} <- Modules.get(module).exports,
-          do: {:call, module, name}
-        )
-    ]
-
-  defp follow({:dynamic, nil, _}, _module, atoms),
-    do: for(name <- atoms, {module, _} <- own_exports(name), do: {:call, module, name})
-
-  # `map.field` compiles to a call without arguments.
-  defp follow({:dynamic, name, 0}, _module, atoms),
+  defp follow({:dynamic, name, _arity}, _module, atoms),
     do: for(module <- atoms, exports?(module, name), do: {:call, module, name})
 
-  defp follow({:dynamic, name, arity}, from, atoms) do
-    siblings = Modules.exporting(Modules.application(from))[name] || []
-    given = for {:atom, module} <- Enum.concat(Map.values(configuration())), do: module
-
-    for(
-      {module, n} <- siblings ++ own_exports(name),
-      arity in [nil, n],
-      not Modules.get(module).framework?,
-      do: {:call, module, name}
-    ) ++
-      for module <- atoms ++ given, exports?(module, name), do: {:call, module, name}
-  end
-
-  defp follow({:text, text} = use, _module, _atoms),
-    do: [use, {:module, Module.concat([String.slice(text, 0, 200)])}]
-
   defp follow(use, _module, _atoms), do: [use]
-
-  # Another server may take what a module stores, as from an outbox.
-  defp pollers(module) do
-    Modules.once(:pollers, fn ->
-      polled =
-        for server <- Modules.own(),
-            not Modules.get(server).framework?,
-            {:call, store, _} <- direct({:call, server, :handle_info}),
-            store != server and Places.own?(store),
-            uniq: true,
-            do: {store, {:module, server}}
-
-      Enum.group_by(polled, &elem(&1, 0), &elem(&1, 1))
-    end)[module] || []
-  end
 
   # A dependency's client is often apart from its server, and is given the server's name.
   defp receivers(module) do
@@ -205,15 +127,8 @@ defmodule Netsplit.Explore.Graph do
   defp exports?(module, name) do
     if readable?(module),
       do: List.keymember?(Modules.get(module).exports, name, 0),
-      else: module in [File, System, Port, :os, :httpc, :gen_tcp, :gen_udp]
+      else: module in [System, Port, :httpc, :gen_tcp, :gen_udp]
   end
-
-  defp own_exports(name),
-    do:
-      Enum.flat_map(
-        Netsplit.Node.project().applications,
-        &(Modules.exporting("#{&1}")[name] || [])
-      )
 
   defp handlers(module),
     do:
@@ -242,9 +157,8 @@ defmodule Netsplit.Explore.Graph do
       else: []
   end
 
-  @doc "What each key of each application's environment mentions."
-  @spec configuration() :: %{{String.t(), term} => [tuple]}
-  def configuration do
+  # What each key of each application's environment mentions.
+  defp configuration do
     Modules.once(:configuration, fn ->
       for path <- Enum.map(:code.get_path(), &to_string/1),
           Netsplit.Files.real(path) != path,
@@ -258,12 +172,8 @@ defmodule Netsplit.Explore.Graph do
   end
 
   defp mentions(atom) when is_atom(atom), do: [{:atom, atom}]
-  defp mentions(text) when is_binary(text), do: [{:path, text}]
   defp mentions(tuple) when is_tuple(tuple), do: mentions(Tuple.to_list(tuple))
   defp mentions(map) when is_map(map), do: mentions(Map.values(map))
-
-  defp mentions([?/ | _] = text),
-    do: [{:path, for(c when is_integer(c) <- text, into: "", do: <<c>>)}]
 
   defp mentions([head | tail]), do: mentions(head) ++ mentions(tail)
 

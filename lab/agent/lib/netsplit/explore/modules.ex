@@ -86,7 +86,7 @@ defmodule Netsplit.Explore.Modules do
       for {:function, _, name, arity, clauses} <- forms,
           name != :__info__,
           {:clause, _, patterns, guards, _} = clause <- clauses do
-        references = Enum.uniq(Compiled.references(clause) ++ paths(clause) ++ funs(clause))
+        references = Enum.uniq(Compiled.references(clause))
         %{name: name, arity: arity, head: {patterns, List.flatten(guards)}, uses: references}
       end
 
@@ -125,29 +125,4 @@ defmodule Netsplit.Explore.Modules do
   defp tag({:tuple, _, [first | _]}), do: tag(first)
   defp tag({:match, _, left, right}), do: tag(left) || tag(right)
   defp tag(_pattern), do: nil
-
-  # The calls of a function value.
-  defp funs({:call, _, callee, _}) when elem(callee, 0) not in [:atom, :remote, :fun],
-    do: [{:fun, nil}]
-
-  defp funs(form) when is_tuple(form), do: funs(Tuple.to_list(form))
-  defp funs(forms) when is_list(forms), do: Enum.flat_map(forms, &funs/1)
-  defp funs(_leaf), do: []
-
-  # The strings and charlists that start as an absolute path does.
-  defp paths({:bin, _, [first | rest]}),
-    do: paths([first | Enum.reject(rest, &match?({_, _, {:string, _, _}, _, _}, &1))])
-
-  defp paths({:string, _, [first | _] = text}) when first in ~c"/~",
-    do: [{:path, to_string(text)}]
-
-  defp paths({:cons, at, {:integer, _, _}, _} = list) do
-    paths({:string, at, :erl_parse.normalise(list)})
-  rescue
-    _ -> []
-  end
-
-  defp paths(form) when is_tuple(form), do: paths(Tuple.to_list(form))
-  defp paths(forms) when is_list(forms), do: Enum.flat_map(forms, &paths/1)
-  defp paths(_leaf), do: []
 end

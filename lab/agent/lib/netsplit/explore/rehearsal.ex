@@ -6,7 +6,7 @@ defmodule Netsplit.Explore.Rehearsal do
   that what a timer changes once is not taken for its effect.
   """
 
-  alias Netsplit.Explore.{Arguments, Candidates, Trial}
+  alias Netsplit.Explore.{Arguments, Candidates, Fenced, Trial}
 
   @seconds 45
   @keys 6
@@ -23,9 +23,11 @@ defmodule Netsplit.Explore.Rehearsal do
       dropped: %{},
       deploy?: deploy?,
       last?: false,
+      cleared: [],
       deadline: System.monotonic_time(:second) + @seconds
     }
 
+    if Netsplit.Fence.needs?(), do: Fenced.idle()
     world = Enum.reduce(candidates, world, &consider/2)
 
     # A call may need one that came after it.
@@ -34,7 +36,7 @@ defmodule Netsplit.Explore.Rehearsal do
         do: [],
         else: Enum.filter(candidates, &world.dropped[&1.name])
 
-    world = again |> Enum.reduce(%{world | last?: true}, &consider/2) |> confirm()
+    world = again |> Enum.reduce(%{world | last?: true}, &consider/2) |> confirm() |> clear()
 
     %{
       calls: Enum.map(world.plan, &Map.take(&1, [:role, :text, :name, :arguments, :key])),
@@ -88,6 +90,7 @@ defmodule Netsplit.Explore.Rehearsal do
   defp rank(%{outcome: :ok, role: role, seen?: seen?}),
     do: if(seen? or role == :read, do: 0, else: 1)
 
+  defp rank(%{outcome: {:fenced, _}}), do: 0
   defp rank(%{outcome: {:refused, _}}), do: 2
   defp rank(_failed), do: 3
 
@@ -155,7 +158,55 @@ defmodule Netsplit.Explore.Rehearsal do
     changes? = shown.outcome == :ok and changes?(call, trials)
     role = if once?, do: :start, else: role(call, trials, changes?)
     call = Map.merge(call, %{role: role, seen?: changes? or spawned > 0})
-    {call, if(crashed? or (failed?(shown) and spawned > 0), do: renew(world), else: world)}
+
+    cond do
+      match?({:fenced, _}, shown.outcome) -> blame(call, world)
+      crashed? or (failed?(shown) and spawned > 0) -> {call, renew(world)}
+      true -> {call, world}
+    end
+  end
+
+  # What has met the fence may be the late effect of an earlier call.
+  defp blame(call, world) do
+    cleared = world |> clear() |> renew()
+    if cleared.plan == world.plan, do: {call, cleared}, else: attempt(call, cleared)
+  end
+
+  # Drops the calls that meet the fence some time after they have returned.
+  defp clear(%{plan: plan, cleared: plan} = world), do: world
+
+  defp clear(%{plan: plan} = world) do
+    world = renew(%{world | plan: []})
+
+    world =
+      case meet(plan, world) do
+        {world, nil} ->
+          %{world | plan: plan}
+
+        {world, _} ->
+          world = renew(world)
+          Fenced.idle()
+          Enum.reduce(plan, world, &sift/2)
+      end
+
+    %{world | cleared: world.plan}
+  end
+
+  defp sift(call, world) do
+    late? = System.monotonic_time(:second) > world.deadline + @seconds
+
+    case if(late?, do: {world, objection(nil, world)}, else: meet([call], world)) do
+      {world, nil} -> %{world | plan: world.plan ++ [call]}
+      {world, why} when late? -> put_in(world.dropped[call.name], why)
+      {world, why} -> renew(put_in(world.dropped[call.name], why))
+    end
+  end
+
+  defp meet(calls, world) do
+    case replay(calls, world, 1, [:fenced]) do
+      {world, nil} -> {world, Fenced.linger()}
+      {world, {_call, why}} -> {world, why}
+    end
   end
 
   defp failed?(%{outcome: outcome}), do: match?({kind, _} when kind != :refused, outcome)
@@ -197,8 +248,11 @@ defmodule Netsplit.Explore.Rehearsal do
     end
   end
 
-  defp make(%{text: text}, world, key, i),
-    do: Trial.run(text, key: key, i: i, started: world.started[key])
+  defp make(%{text: text, candidate: candidate}, world, key, i),
+    do:
+      Fenced.trial(candidate, fn ->
+        Trial.run(text, key: key, i: i, started: world.started[key])
+      end)
 
   # `started` is the result of the last start above a call, so a start that made nothing is left out.
   defp keep(%{role: :start, spawned: 0, candidate: %{does: does, name: name}} = call, world) do
@@ -251,17 +305,20 @@ defmodule Netsplit.Explore.Rehearsal do
 
   # A crash loses state, and enough of them end the application.
   defp renew(world) do
-    Netsplit.Node.stop(%{})
-    Netsplit.Node.start(%{})
+    Fenced.restart(fn ->
+      Netsplit.Node.stop(%{})
+      Netsplit.Node.start(%{})
+    end)
+
     world = %{world | keys: Enum.map(world.keys, &(&1 + 2)), started: %{}}
     world.plan |> Enum.reject(&(&1.role == :read)) |> replay(world, 1) |> elem(0)
   end
 
-  defp replay(calls, world, i) do
+  defp replay(calls, world, i, failures \\ [:crashed]) do
     Enum.reduce(calls, {world, nil}, fn call, {world, crash} ->
       trials = Enum.map(world.keys, &make(call, world, &1, i))
       started = Map.new(Enum.zip(world.keys, Enum.map(trials, & &1.value)))
-      found = List.first(for %{outcome: {:crashed, why}} <- trials, do: {call, why})
+      found = List.first(for %{outcome: {kind, why}} <- trials, kind in failures, do: {call, why})
       {if(call.role == :start, do: %{world | started: started}, else: world), crash || found}
     end)
   end

@@ -4,7 +4,7 @@ defmodule Netsplit.Explore.Trial do
   alias Netsplit.Drill.{Calls, Evaluation, Places, Processes, Reports, State, Text}
 
   @type t :: %{
-          outcome: :ok | {:refused | :raised | :crashed, String.t()},
+          outcome: :ok | {:refused | :raised | :crashed | :fenced, String.t()},
           value: term,
           changed: [term],
           spawned: non_neg_integer

@@ -1,0 +1,173 @@
+defmodule Netsplit.Fence do
+  @moduledoc """
+  Decides what this node may reach outside itself. `lab/nodes/fence.ts` describes the requests.
+
+  Until `close/1` the boot is plain: it may reach this machine, and that is counted. Afterwards only
+  another boot may, and only as often. `Netsplit.Fence.Gates` leads every process here.
+  """
+
+  alias Netsplit.Control
+  alias Netsplit.Fence.{Disk, Gates}
+
+  @typedoc "What a process tries, as in `connect to 127.0.0.1:6379` or `run /bin/sh`."
+  @type target :: String.t()
+  @type needs :: %{target => pos_integer}
+
+  # Clients connect after their `init/1` has returned.
+  @boot_tail 1_000
+
+  @spec install(%{writable: [Path.t()], journal: Path.t(), needs: needs | nil, passed: [target]}) ::
+          nil
+  def install(%{needs: needs, passed: passed} = options) do
+    :ok = :proc_lib.start(__MODULE__, :own_tables, [options])
+    for target <- passed, do: put({:permitted, target}, true)
+    put(:needs, needs)
+    begin_boot()
+    Gates.install()
+    nil
+  end
+
+  @doc false
+  @spec own_tables(map) :: no_return
+  def own_tables(options) do
+    :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
+    Disk.start(options)
+    :proc_lib.init_ack(:ok)
+    Process.sleep(:infinity)
+  end
+
+  @doc "Ends the plain boot."
+  @spec close(%{needs: needs}) :: nil
+  def close(%{needs: needs}) do
+    put(:needs, needs)
+    put(:boot_ends, now())
+    nil
+  end
+
+  @doc "Runs the start of the application. It does nothing else on a node without a fence."
+  @spec boot((() -> result)) :: result when result: term
+  def boot(start) do
+    if installed?() do
+      # Its download would meet the fence some seconds after each boot.
+      Application.put_env(:tzdata, :autoupdate, :disabled, persistent: true)
+      begin_boot()
+
+      try do
+        start.()
+      after
+        put(:boot_ends, now() + @boot_tail)
+      end
+    else
+      start.()
+    end
+  end
+
+  defp begin_boot do
+    :ets.match_delete(__MODULE__, {{:used, :_}, :_})
+    put(:boot_ends, :infinity)
+  end
+
+  @doc "Whether no call can be running: the boot is plain, or the application is starting."
+  @spec starting?() :: boolean
+  def starting?, do: get(:needs) == nil or get(:boot_ends) == :infinity
+
+  defp booting?, do: get(:needs) == nil or now() < get(:boot_ends)
+
+  @doc "Runs a function of the lab. What it reaches stays permitted, as for a query's cancellation."
+  @spec exempt((() -> result)) :: result when result: term
+  def exempt(function) do
+    exempt_process()
+    function.()
+  after
+    Process.delete(__MODULE__)
+  end
+
+  @spec exempt_process() :: term
+  def exempt_process, do: Process.put(__MODULE__, :exempt)
+
+  @doc "`:boot` if only a boot may reach the target. A refusal is reported."
+  @spec admit(target, boolean) :: :permitted | :boot | :refused
+  def admit(target, local?) do
+    needs = get(:needs)
+
+    cond do
+      Process.get(__MODULE__) == :exempt ->
+        put({:permitted, target}, true)
+        :permitted
+
+      passes?(target) ->
+        :permitted
+
+      needs == nil and local? ->
+        Control.emit(:fence_needed, %{target: target, count: count({:used, target})})
+        :boot
+
+      needs != nil and booting?() and count({:used, target}) <= Map.get(needs, target, 0) ->
+        :boot
+
+      true ->
+        meet(target)
+    end
+  end
+
+  @doc "Whether the target is the lab's own, or that of a function which `--explore-with` names."
+  @spec passes?(target) :: boolean
+  def passes?(target) do
+    passing? = get(:trial) == :passing and not booting?()
+    if passing?, do: Control.emit(:fence_passed, target)
+    passing? or get({:permitted, target}) == true
+  end
+
+  @spec meet(target) :: :refused
+  def meet(target) do
+    if get(:trial) == :idle, do: put({:background, target}, true)
+    unless get({:background, target}) || get(:needs) == nil, do: put(:met, target)
+    Control.emit(:fence_met, %{target: target, isBoot: starting?()})
+    :refused
+  end
+
+  @doc "Notes a socket that a boot has connected, or the port of a program that it has started."
+  @spec opened(term, target) :: true
+  def opened(socket, target), do: put({:socket, socket}, target)
+
+  @doc "A rehearsal sends nothing on a boot's connection, unless the idle application uses it too."
+  @spec may_send?(term) :: boolean
+  def may_send?(socket) do
+    target = get({:socket, socket})
+
+    cond do
+      target == nil or get(:trial) == nil or booting?() -> true
+      get(:trial) == :idle -> put({:busy, target}, true)
+      true -> get({:busy, target}) == true or passes?(target) or meet(target) != :refused
+    end
+  end
+
+  @doc """
+  Sets what a rehearsal does next on this node. What meets the fence while it is `:idle` is no
+  call's doing, and while it is `:passing` the fence is open.
+  """
+  @spec rehearse(:idle | :fenced | :passing) :: true
+  def rehearse(trial) do
+    # A call must not be taken for a part of the boot.
+    if needs?(), do: Process.sleep(max(get(:boot_ends) - now(), 0))
+    put(:boot_ends, now())
+    put(:trial, trial)
+  end
+
+  @doc "Whether the plain boot reached anything."
+  @spec needs?() :: boolean
+  def needs?, do: get(:needs) not in [nil, %{}]
+
+  @doc "The last target that was refused since this was last asked."
+  @spec take_met() :: target | nil
+  def take_met,
+    do: with([{_, target}] <- :ets.take(__MODULE__, :met), do: target, else: (_ -> nil))
+
+  defp installed?, do: :ets.whereis(__MODULE__) != :undefined
+  defp now, do: :erlang.monotonic_time(:millisecond)
+  defp count(key), do: :ets.update_counter(__MODULE__, key, 1, {key, 0})
+  defp put(key, value), do: :ets.insert(__MODULE__, {key, value})
+
+  defp get(key),
+    do: with([{_, value}] <- :ets.lookup(__MODULE__, key), do: value, else: (_ -> nil))
+end

@@ -1,0 +1,193 @@
+defmodule Netsplit.Fence.Disk do
+  @moduledoc """
+  The fence at files: a path outside the node's copy is diverted into it when it is first written.
+
+  From then on the node reads it there too, also after a restart, for which the `journal` lists
+  such paths. The write meets the fence unless a boot, DETS or Mnesia makes it, or made the first.
+  """
+
+  alias Netsplit.{Fence, Files}
+  alias Netsplit.Files.Copy
+
+  # What each function does with its leading arguments. A `:name` is changed, and not its link's target.
+  @uses %{
+    open: [:write],
+    write_file: [:write],
+    write_file_info: [:write],
+    copy: [:read, :write],
+    delete: [:name],
+    del_dir: [:name],
+    make_dir: [:name],
+    rename: [:name, :name],
+    make_link: [:write, :name],
+    make_symlink: [:text, :name],
+    read_file: [:read],
+    read_file_info: [:read],
+    read_link_info: [:read_name],
+    read_link: [:read_name],
+    read_link_all: [:read_name],
+    list_dir: [:read],
+    list_dir_all: [:read],
+    set_cwd: [:read]
+  }
+  @devices ~w(/dev/null /dev/zero /dev/tty /dev/stdout /dev/stderr)
+  @max_links 40
+
+  @spec functions() :: [atom]
+  def functions, do: Map.keys(@uses)
+
+  @doc "The calling process must live as long as the VM."
+  @spec start(%{writable: [Path.t()], journal: Path.t()}) :: term
+  def start(%{writable: writable, journal: journal}) do
+    :ets.new(__MODULE__, [:named_table, :public, read_concurrency: true])
+    :persistent_term.put(__MODULE__, {Enum.map(writable, &resolve(&1, true)), journal})
+
+    with {:ok, entries} <- :prim_file.read_file(journal) do
+      for <<size::32, entry::binary-size(size) <- entries>>,
+        do: :ets.insert(__MODULE__, :erlang.binary_to_term(entry))
+    end
+  end
+
+  @spec call(:prim_file, atom, [term]) :: term
+  def call(:prim_file, name, arguments) do
+    uses = if reads?(name, arguments), do: [:read], else: @uses[name]
+    {paths, rest} = Enum.split(arguments, length(uses))
+    led = for {use, path} <- Enum.zip(uses, paths), do: lead(use, path, name)
+    result = apply(:prim_file, name, led ++ rest)
+    if name in [:list_dir, :list_dir_all], do: listed(result, hd(paths), name), else: result
+  end
+
+  defp reads?(:open, [_, modes]), do: not Enum.any?([:write, :append, :exclusive], &(&1 in modes))
+  defp reads?(_name, _arguments), do: false
+
+  defp lead(:text, name, _function), do: name
+
+  defp lead(use, name, _function) when use in [:read, :read_name] do
+    with true <- :ets.info(__MODULE__, :size) > 0,
+         path when path != nil <- resolve(name, use == :read),
+         true <- diverted?(path),
+         do: copy(path),
+         else: (_ -> name)
+  end
+
+  defp lead(use, name, function) do
+    {writable, _} = :persistent_term.get(__MODULE__)
+    path = resolve(name, use == :write)
+
+    cond do
+      path == nil or text(name) in @devices or Files.within?(path, writable) -> name
+      function == :make_dir and not diverted?(path) and Copy.stat(path) != nil -> name
+      true -> divert(path, function) || name
+    end
+  end
+
+  defp divert(path, function) do
+    target = "write in #{Path.dirname(path)}"
+    known = :ets.lookup(__MODULE__, path)
+    expected? = known == [{path, true}] or Fence.starting?() or store?(path)
+
+    if expected? or not Fence.passes?(target) do
+      # A folder holds no data, and DETS deletes a file before it creates it.
+      empty? = function == :make_dir or (function == :delete and Copy.stat(copy(path)) == nil)
+      unless expected? or empty?, do: Fence.meet(target)
+      if known != [{path, expected?}], do: note({path, expected?})
+      copy(path)
+    else
+      # What passes the fence needs its folder, which a boot may have created in the copy.
+      if diverted?(Path.dirname(path)), do: make_directories(Path.dirname(path))
+      :ets.delete(__MODULE__, path)
+      nil
+    end
+  end
+
+  defp make_directories(path) do
+    with {:error, :enoent} <- :prim_file.make_dir(path) do
+      make_directories(Path.dirname(path))
+      :prim_file.make_dir(path)
+    end
+  end
+
+  defp store?(path) do
+    case {Process.get(:"$initial_call"), :application.get_env(:mnesia, :dir)} do
+      {{:dets, _, _}, _} -> true
+      {_, {:ok, directory}} -> Files.within?(path, List.wrap(resolve(directory, true)))
+      _ -> false
+    end
+  end
+
+  defp note(entry) do
+    {_, journal} = :persistent_term.get(__MODULE__)
+    :ets.insert(__MODULE__, entry)
+    encoded = :erlang.term_to_binary(entry)
+
+    with {:ok, file} <- :prim_file.open(journal, [:append, :binary]) do
+      :prim_file.write(file, <<byte_size(encoded)::32, encoded::binary>>)
+      :prim_file.close(file)
+    end
+  end
+
+  defp diverted?("/"), do: false
+  defp diverted?(path), do: :ets.member(__MODULE__, path) or diverted?(Path.dirname(path))
+
+  defp copy(path) do
+    Copy.fetch(path)
+    Files.layout().tree <> path
+  end
+
+  # A folder has its real entries, and the diverted ones as they are in the copy.
+  defp listed({:ok, names} = result, name, function) do
+    {writable, _} = :persistent_term.get(__MODULE__)
+
+    with true <- :ets.info(__MODULE__, :size) > 0,
+         path when path != nil <- resolve(name, true),
+         false <- Files.within?(path, writable) do
+      others =
+        for folder <- [path, Files.layout().tree <> path],
+            {:ok, entries} <- [apply(:prim_file, function, [folder])],
+            entry <- entries,
+            do: entry
+
+      exists? = &(Copy.stat(lead(:read_name, Path.join(path, text(&1)), function)) != nil)
+      {:ok, Enum.filter(Enum.uniq(names ++ others), exists?)}
+    else
+      _ -> result
+    end
+  end
+
+  defp listed(error, _name, _function), do: error
+
+  # The absolute path without links, or nil if it is no name of a file.
+  defp resolve(name, follow?) do
+    with text when is_binary(text) and text != "" <- text(name),
+         {:ok, directory} <- :prim_file.get_cwd() do
+      walk("/", tl(Path.split(Path.absname(text, text(directory)))), follow?, @max_links)
+    else
+      _ -> nil
+    end
+  end
+
+  defp walk(at, [], _follow?, _links), do: at
+  defp walk(at, ["." | names], follow?, links), do: walk(at, names, follow?, links)
+  defp walk(at, [".." | names], follow?, links), do: walk(Path.dirname(at), names, follow?, links)
+  defp walk(at, [name], false, _links), do: Path.join(at, name)
+
+  defp walk(at, [name | names], follow?, links) do
+    next = Path.join(at, name)
+    stored = if diverted?(next), do: copy(next), else: next
+
+    case links > 0 and :prim_file.read_link_all(stored) do
+      {:ok, link} ->
+        walk("/", tl(Path.split(Path.absname(text(link), at))) ++ names, follow?, links - 1)
+
+      _ ->
+        walk(next, names, follow?, links)
+    end
+  end
+
+  defp text(name) when is_binary(name), do: name
+
+  defp text(name) when is_list(name) or is_atom(name),
+    do: :unicode.characters_to_binary(:filename.flatten(name))
+
+  defp text(_other), do: nil
+end

@@ -1,0 +1,82 @@
+defmodule Netsplit.Fence.Gates do
+  @moduledoc """
+  Puts the fence between all code and the VM's primitives for programs, sockets and files.
+
+  The modules of most primitives hold NIFs and cannot be replaced. So the import table of each
+  module that calls one is pointed here: now if it is loaded, and otherwise when it is. `:erlang` is
+  such a module, which covers `open_port/2` and the loading of code.
+  """
+
+  alias Netsplit.Fence.{Disk, Network, Programs}
+  alias Netsplit.Rewrite
+
+  # In every arity, since those differ between releases of OTP.
+  gates = [
+    {__MODULE__, :erts_internal, ~w(prepare_loading)a},
+    {Programs, :erts_internal, ~w(open_port port_command)a},
+    {Network, :inet_gethost_native, ~w(gethostbyname)a},
+    {Network, :prim_inet, ~w(connect async_connect connectx sendto sendmsg send sendfile)a},
+    {Network, :prim_socket, ~w(connect sendto sendmsg send sendv sendfile)a},
+    {Disk, :prim_file, Disk.functions()}
+  ]
+
+  links =
+    for {handler, module, names} <- gates, name <- names, arity <- 1..5, into: %{} do
+      gate = :"#{module}:#{name}"
+      arguments = Macro.generate_arguments(arity, __MODULE__)
+
+      @doc false
+      def unquote(gate)(unquote_splicing(arguments)),
+        do: unquote(handler).call(unquote(module), unquote(name), unquote(arguments))
+
+      {{module, name, arity}, {__MODULE__, gate}}
+    end
+
+  @links links
+  @primitives for {_, module, _} <- gates, uniq: true, do: Atom.to_string(module)
+
+  @spec install() :: :ok
+  def install do
+    # The code server runs the gates too, and cannot load a module for itself.
+    own = [Netsplit.Fence, Disk, Network, Programs, Rewrite, Netsplit.JSON]
+    :ok = :code.ensure_modules_loaded(own ++ [:beam_lib, :binary, :sets, :maps, Map, Atom])
+    agent = :filename.dirname(:code.which(__MODULE__))
+
+    for {module, [_ | _] = file} <- :code.all_loaded(),
+        :filename.dirname(file) != agent,
+        {:ok, beam} <- [:prim_file.read_file(file)],
+        do: reload(module, beam)
+
+    case :code.get_object_code(:erlang) do
+      {_, beam, _} -> true = reload(:erlang, beam)
+      :error -> raise "the fence needs erlang.beam, which this installation of Erlang lacks."
+    end
+
+    :ok
+  end
+
+  defp reload(module, <<31, 139, _::binary>> = zipped), do: reload(module, :zlib.gunzip(zipped))
+
+  defp reload(module, beam) do
+    with code when code != beam <- fenced(beam) do
+      :code.purge(module)
+      {:module, ^module} = :erlang.load_module(module, code)
+      true
+    end
+  end
+
+  @doc false
+  @spec call(:erts_internal, :prepare_loading, [term]) :: term
+  def call(:erts_internal, :prepare_loading, [module, beam]),
+    do: :erts_internal.prepare_loading(module, fenced(beam))
+
+  defp fenced(beam) do
+    with true <- is_binary(beam) and :binary.match(beam, @primitives) != :nomatch,
+         {:ok, {_, [imports: imports]}} <- :beam_lib.chunks(beam, [:imports]),
+         true <- :lists.any(&is_map_key(@links, &1), imports) do
+      Rewrite.relink(beam, @links)
+    else
+      _ -> beam
+    end
+  end
+end

@@ -1,0 +1,77 @@
+defmodule Netsplit.Fence.Network do
+  @moduledoc "The fence at connections, datagrams and name lookups, in both of OTP's socket backends."
+
+  alias Netsplit.Fence
+
+  @spec call(module, atom, [term]) :: term
+  def call(:inet_gethost_native, name, [host | _] = arguments) do
+    text = if is_atom(host), do: Atom.to_charlist(host), else: host
+    {:ok, own} = :inet.gethostname()
+
+    known? =
+      not is_list(text) or text in [~c"localhost", own] or
+        match?({:ok, _}, :inet.parse_address(text))
+
+    # A name may stand for this machine, which only its address tells.
+    if known? or Fence.admit("look up #{text}", true) != :refused,
+      do: apply(:inet_gethost_native, name, arguments),
+      else: {:error, :notfound}
+  end
+
+  def call(module, name, [socket | rest] = arguments) do
+    allowed? =
+      case destinations(module, name, rest) do
+        [] -> Fence.may_send?(socket)
+        addresses -> Enum.all?(addresses, &admit?(socket, name, &1))
+      end
+
+    if allowed?, do: apply(module, name, arguments), else: {:error, :eacces}
+  end
+
+  defp admit?(socket, name, address) do
+    {place, local?} = describe(address)
+    datagram? = name in [:sendto, :sendmsg]
+    verdict = Fence.admit(if(datagram?, do: "send to ", else: "connect to ") <> place, local?)
+    if verdict == :boot and not datagram?, do: Fence.opened(socket, "send to " <> place)
+    verdict != :refused
+  end
+
+  defp destinations(:prim_socket, :connect, [_ref, address]), do: [address]
+  defp destinations(:prim_socket, :sendto, [_data, %{} = address | _]), do: [address]
+  defp destinations(:prim_socket, :sendmsg, [%{addr: address} | _]), do: [address]
+  defp destinations(:prim_inet, :connectx, [addresses | _]), do: List.wrap(addresses)
+  # This is how a connected UDP socket sends.
+  defp destinations(:prim_inet, :sendto, [{any, 0}, _, _]) when not is_tuple(any), do: []
+  defp destinations(:prim_inet, :sendto, [{{0, 0, 0, 0}, 0}, _, _]), do: []
+  defp destinations(:prim_inet, :sendto, [{{0, 0, 0, 0, 0, 0, 0, 0}, 0}, _, _]), do: []
+
+  defp destinations(:prim_inet, name, [address, port | _])
+       when name in [:connect, :async_connect, :sendto],
+       do: if(is_map(address) or tuple_size(address) == 2, do: [address], else: [{address, port}])
+
+  defp destinations(_module, _name, _arguments), do: []
+
+  defp describe(%{path: path}), do: describe({:local, path})
+  defp describe(%{addr: ip, port: port}), do: describe({ip, port})
+  defp describe({:local, path}), do: {inspect(IO.chardata_to_string(path)), true}
+  defp describe({family, {_, _} = address}) when is_atom(family), do: describe(address)
+  defp describe({ip, port}) when ip in [:loopback, :any], do: describe({{127, 0, 0, 1}, port})
+
+  defp describe({ip, port}) when tuple_size(ip) in [4, 8] do
+    host = if tuple_size(ip) == 4, do: "#{:inet.ntoa(ip)}", else: "[#{:inet.ntoa(ip)}]"
+    {"#{host}:#{port}", local?(ip)}
+  end
+
+  defp describe(address), do: {inspect(address), false}
+
+  defp local?({127, _, _, _}), do: true
+  defp local?({0, 0, 0, 0}), do: true
+  defp local?({0, 0, 0, 0, 0, 0, 0, last}) when last in [0, 1], do: true
+
+  defp local?(ip) do
+    case :inet.getifaddrs() do
+      {:ok, interfaces} -> Enum.any?(interfaces, fn {_, options} -> {:addr, ip} in options end)
+      {:error, _} -> false
+    end
+  end
+end

@@ -1,0 +1,52 @@
+defmodule Netsplit.Fence.Programs do
+  @moduledoc "The fence at `:erlang.open_port/2`, by which every program and driver starts."
+
+  alias Netsplit.Fence
+
+  # They reach nothing, or `Netsplit.Fence.Network` guards their use.
+  @drivers ~w(tcp_inet udp_inet sctp_inet ram_file_drv)
+
+  @doc "A refusal is the reason that the function of `:erlang` raises."
+  @spec call(:erts_internal, :open_port | :port_command, [term]) :: term
+  def call(:erts_internal, :open_port, [name, settings]) do
+    case if(harmless?(name), do: :permitted, else: Fence.admit("run #{program(name)}", true)) do
+      :refused -> :eacces
+      :permitted -> :erts_internal.open_port(name, settings)
+      :boot -> started(:erts_internal.open_port(name, settings), name)
+    end
+  end
+
+  def call(:erts_internal, :port_command, [port, data, flags]) do
+    if Fence.may_send?(if is_atom(port), do: Process.whereis(port), else: port),
+      do: :erts_internal.port_command(port, data, flags),
+      else: :badarg
+  end
+
+  defp started(reply, name) when is_reference(reply),
+    do: receive(do: ({^reply, result} -> started(result, name)))
+
+  defp started(port, name) do
+    if is_port(port), do: Fence.opened(port, "send to the program #{program(name)}")
+    port
+  end
+
+  defp harmless?({:fd, _, _}), do: true
+
+  defp harmless?({kind, name}) do
+    (kind != :spawn_executable and text(name) in @drivers) or
+      Process.info(self(), :registered_name) == {:registered_name, :inet_gethost_native} or
+      match?({:inet_gethost_native, _, _}, Process.get(:"$initial_call"))
+  end
+
+  defp harmless?(_name), do: false
+
+  defp program({:spawn_executable, file}), do: Netsplit.Files.real(text(file))
+  # The arguments may hold a secret.
+  defp program({_, command}), do: Enum.find(String.split(text(command)), &(not (&1 =~ "=")))
+  defp program(name), do: text(name)
+
+  defp text(name) when is_list(name), do: List.to_string(name)
+  defp text(name) when is_binary(name), do: name
+  defp text(name) when is_atom(name), do: Atom.to_string(name)
+  defp text(name), do: inspect(name)
+end

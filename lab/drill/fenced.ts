@@ -1,0 +1,23 @@
+/** What a scenario still shows after something has met the fence. */
+import type { DrillEvent } from '../history/drill';
+import { metText } from '../nodes/fence';
+
+interface Outcome {
+  readonly doubt: string | undefined;
+  readonly failures: readonly unknown[];
+  readonly notes: readonly string[];
+}
+
+/** A refusal may crash a process or lose state, at once or in a later scenario, so no failure of that cluster is reported. */
+export function behindFence<Run extends Outcome>(events: readonly DrillEvent[], from: number, to: number, run: Run): Run {
+  const met = events.flatMap((event) => (event.type === 'fence' && event.at <= to ? [event] : []));
+  const own = met.filter(({ at }) => at >= from);
+  const text = (these: typeof met) => `T${metText(these.map(({ target }) => target)).slice(1)}.`;
+  const advice = met.some(({ blocksCalls }) => blocksCalls)
+    ? 'Stub that in this Mix environment, or run without --offline.'
+    : 'Stub that in this Mix environment, or leave out the function with --explore-without.';
+  if (met.length > 0 && run.failures.length > 0)
+    return { ...run, failures: [], doubt: `${text(met)} What went wrong afterwards may follow from that. ${advice}` };
+  if (own.some(({ blocksCalls }) => blocksCalls)) return { ...run, doubt: `${text(own)} ${advice}` };
+  return own.length > 0 ? { ...run, notes: [...run.notes, text(own)] } : run;
+}

@@ -1,0 +1,80 @@
+/** The fence of `--explore` and `--offline`, against listeners and a folder that each test sets up. */
+import assert from 'node:assert/strict';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
+import path from 'node:path';
+import { describe, type TestContext, test } from 'node:test';
+import { shop } from '../support/drill-projects';
+import { stateOf, writeProject } from '../support/lab';
+import { netsplit } from '../support/race';
+
+const root = writeProject(shop(['routes'], 'Depot'));
+
+/** A boot connects to the store. Anything else that arrives is listed. */
+async function world(t: TestContext) {
+  const arrived: string[] = [];
+  const outside = writeProject({ kept: 'mine', other: 'mine' });
+  const listener = (name: string) => createServer(() => arrived.push(name));
+  const hook = listener('hook').listen(0, '127.0.0.1');
+  const local = listener('socket').listen(path.join(outside, 'socket'));
+  const store = createServer((client) => client.on('data', () => arrived.push('store')).on('error', () => {})).listen(0, '127.0.0.1');
+  const metrics = createSocket('udp4', () => arrived.push('metrics')).bind(0, '127.0.0.1');
+  const servers = [hook, local, store, metrics];
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  t.after(() => servers.map((server) => server.close()));
+  const [HOOK, STORE, METRICS] = [hook, store, metrics].map((server) => String((server.address() as AddressInfo).port));
+  const env = { HOOK, STORE, METRICS, OUTSIDE: outside };
+  const before = stateOf(outside);
+  const run = async (...args: string[]) => {
+    const { status, stdout, stderr } = await netsplit(root, [...args, '--format', 'json'], { env });
+    assert.notEqual(stdout, '', stderr);
+    return { status, report: JSON.parse(stdout), effects: [...arrived, ...stateOf(outside).filter((file) => !before.includes(file))] };
+  };
+  return { env, run };
+}
+
+describe('the fence', () => {
+  test('an explored call that meets it is dropped and named, also after a timer or on a connection of the boot', async (t) => {
+    const { env, run } = await world(t);
+    const { status, report, effects } = await run(
+      'drill',
+      '--explore',
+      '--explore-without',
+      'Routes',
+      '--scenario',
+      'kill',
+      '--nodes',
+      '2',
+    );
+    const [{ explored, calls, scenarios }] = report.drills;
+    assert.deepEqual(
+      explored.dropped.map(({ name, reason }: { name: string; reason: string }) => `${name}: ${reason}`),
+      [
+        `Depot.export/1: it meets the fence: it tries to write in ${env.OUTSIDE}`,
+        `Depot.mirror/1: it meets the fence: it tries to send to 127.0.0.1:${env.STORE}`,
+        `Depot.post/1: it meets the fence: it tries to connect to 127.0.0.1:${env.HOOK}`,
+        `Depot.queue/1: it meets the fence: it tries to connect to 127.0.0.1:${env.HOOK}`,
+      ],
+    );
+    assert.deepEqual([status, effects, calls.length, scenarios[0].notes], [0, [], 1, []]);
+  });
+
+  test('with --offline no route gets through, and the drill is inconclusive', async (t) => {
+    const { run } = await world(t);
+    const setup = 'true = Enum.all?(Routes.sockets(), &match?({:error, _}, &1)); Routes.programs(); Routes.files()';
+    const { status, report, effects } = await run('drill', '--offline', '--scenario', 'boot', '--nodes', '2', '--setup', setup);
+    const [scenario] = report.drills[0].scenarios;
+    assert.deepEqual([status, effects, report.findings, scenario.status], [2, [], [], 'inconclusive']);
+    assert.match(scenario.reason, /^The application tried to connect to 127\.0\.0\.1:\d+, .* the fence stopped it\. Stub .*--offline\.$/);
+  });
+
+  test('with --offline a race whose call meets it is inconclusive, and another passes', async (t) => {
+    const { run } = await world(t);
+    const race = (name: string) => `race "${name}" do\n  a Depot.${name}(1)\n  b Depot.${name}(1)\nend\n`;
+    writeProject({ 'test/netsplit/depot.race.exs': race('post') + race('keep') }, root);
+    const { report, effects } = await run('race', '--offline');
+    const statuses = report.scenarios.map(({ status }: { status: string }) => status);
+    assert.deepEqual([effects, report.findings, statuses], [[], [], ['inconclusive', 'passed']], JSON.stringify(report.scenarios));
+  });
+});
