@@ -121,7 +121,10 @@ defmodule Netsplit.Fence do
   @spec meet(target) :: :refused
   def meet(target) do
     if get(:trial) == :idle, do: put({:background, target}, true)
-    unless get({:background, target}) || get(:needs) == nil, do: put(:met, target)
+
+    unless get({:background, target}) || get(:needs) == nil,
+      do: :ets.insert_new(__MODULE__, {:met, target})
+
     Control.emit(:fence_met, %{target: target, isBoot: starting?()})
     :refused
   end
@@ -158,7 +161,7 @@ defmodule Netsplit.Fence do
   @spec needs?() :: boolean
   def needs?, do: get(:needs) not in [nil, %{}]
 
-  @doc "The last target that was refused since this was last asked."
+  @doc "The first target that was refused since this was last asked."
   @spec take_met() :: target | nil
   def take_met,
     do: with([{_, target}] <- :ets.take(__MODULE__, :met), do: target, else: (_ -> nil))
