@@ -71,6 +71,12 @@ defmodule SqlCase do
     1..count |> Enum.map(&Task.async(fn -> function.(&1) end)) |> Task.await_many(:infinity)
   end
 
+  @doc "The result of a call inside a transaction, which must be able to go on and commit."
+  def in_transaction(call) do
+    {:ok, {result, [[1]]}} = Repo.transaction(fn -> {call.(), sql("SELECT 1")} end)
+    result
+  end
+
   @doc "Sends a process the message of its timer, and returns when it has handled it."
   def tick(server, message) do
     send(server, message)

@@ -47,10 +47,13 @@ defmodule MyApp.Thing do
   """
   @spec write(id, pos_integer, function) :: {:ok, term} | {:error, :lost | term}
   def write(id, fence, write) when is_function(write, 0) do
-    Repo.transaction(fn ->
-      if Repo.query!(@lock, [text(id), fence]).num_rows == 0, do: Repo.rollback(:lost)
-      write.()
-    end)
+    fenced = fn ->
+      held = Repo.query!(@lock, [text(id), fence])
+      if held.num_rows == 1, do: {:ok, write.()}, else: {:error, :lost}
+    end
+
+    # A refusal has written nothing, and a rollback would also abort the caller's transaction.
+    with {:ok, result} <- Repo.transaction(fenced), do: result
   end
 
   @doc "Extends the claim to `seconds` from now."

@@ -39,8 +39,8 @@ defmodule MyApp.Thing do
     locked(item, fn ->
       case Repo.query!(@reserved, key).rows do
         [] -> insert(key ++ [quantity, seconds / 1])
-        [[^quantity]] -> :reserved
-        [[other]] -> Repo.rollback({:already_reserved, other})
+        [[^quantity]] -> {:ok, :reserved}
+        [[other]] -> {:error, {:already_reserved, other}}
       end
     end)
   end
@@ -49,22 +49,26 @@ defmodule MyApp.Thing do
   @spec buy(id, id) :: {:ok, :bought} | {:error, :over}
   def buy(order_id, item) do
     locked(item, fn ->
-      if Repo.query!(@buy, [text(order_id), text(item)]).num_rows == 0, do: Repo.rollback(:over)
-      :bought
+      bought = Repo.query!(@buy, [text(order_id), text(item)])
+      if bought.num_rows == 1, do: {:ok, :bought}, else: {:error, :over}
     end)
   end
 
   defp insert(values) do
-    if Repo.query!(@reserve, values).num_rows == 1, do: :reserved, else: Repo.rollback(:sold_out)
+    reserved = Repo.query!(@reserve, values)
+    if reserved.num_rows == 1, do: {:ok, :reserved}, else: {:error, :sold_out}
   end
 
   # Lock the item first and read the clock afterwards, because waiting for the lock takes time.
   defp locked(item, change) do
-    Repo.transaction(fn ->
+    work = fn ->
       Repo.query!(@lock, [text(item)])
       Repo.query!(@expire, [text(item)])
       change.()
-    end)
+    end
+
+    # A refusal needs no rollback, which would also abort the caller's transaction.
+    with {:ok, result} <- Repo.transaction(work), do: result
   end
 
   defp text(id) when id != nil, do: to_string(id)

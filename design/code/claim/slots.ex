@@ -24,12 +24,15 @@ defmodule MyApp.Thing do
   def take(client, id, limit) when is_integer(limit) do
     client = text(client)
 
-    Repo.transaction(fn ->
+    take = fn ->
       Repo.query!(@lock, ["thing:#{client}"])
       Repo.query!(@expire, [client])
-      if Repo.query!(@take, [client, text(id), limit]).num_rows == 0, do: Repo.rollback(:full)
-      :taken
-    end)
+      taken = Repo.query!(@take, [client, text(id), limit])
+      if taken.num_rows == 1, do: {:ok, :taken}, else: {:error, :full}
+    end
+
+    # A refusal needs no rollback, which would also abort the caller's transaction.
+    with {:ok, result} <- Repo.transaction(take), do: result
   end
 
   @doc "Frees a slot before it expires."

@@ -41,14 +41,16 @@ defmodule MyApp.Thing do
 
   # The lock is released when the transaction ends, including when the node dies.
   defp locked(function) do
-    Repo.transaction(
-      fn ->
-        if Repo.query!(@lock).rows == [[false]], do: Repo.rollback(:busy)
+    attempt = fn ->
+      if Repo.query!(@lock).rows == [[true]] do
         Repo.query!(@drop_snapshot)
-        function.()
-      end,
-      timeout: :infinity
-    )
+        {:ok, function.()}
+      else
+        {:error, :busy}
+      end
+    end
+
+    with {:ok, result} <- Repo.transaction(attempt, timeout: :infinity), do: result
   end
 
   @impl true

@@ -28,20 +28,23 @@ defmodule MyApp.Thing do
     {transfer_id, from, to} = {text(transfer_id), text(from), text(to)}
     entries = [[from, -amount], [to, amount]]
 
-    Repo.transaction(fn ->
+    move = fn ->
       Repo.query!(@lock_transfer, ["thing:#{transfer_id}"])
       balances = Map.new(Repo.query!(@lock_accounts, [from, to]).rows, &List.to_tuple/1)
       booked = Repo.query!(@booked, [transfer_id]).rows
 
       cond do
-        booked == entries -> :moved
-        booked != [] -> Repo.rollback(:conflict)
-        from == to -> Repo.rollback(:same_account)
-        map_size(balances) < 2 -> Repo.rollback(:unknown_account)
-        balances[from] < amount -> Repo.rollback(:not_enough)
+        booked == entries -> {:ok, :moved}
+        booked != [] -> {:error, :conflict}
+        from == to -> {:error, :same_account}
+        map_size(balances) < 2 -> {:error, :unknown_account}
+        balances[from] < amount -> {:error, :not_enough}
         true -> book(transfer_id, entries)
       end
-    end)
+    end
+
+    # A refusal has written nothing, and a rollback would also abort the caller's transaction.
+    with {:ok, result} <- Repo.transaction(move), do: result
   end
 
   defp book(transfer_id, entries) do
@@ -50,7 +53,7 @@ defmodule MyApp.Thing do
       Repo.query!(@add, entry)
     end
 
-    :moved
+    {:ok, :moved}
   end
 
   defp text(id) when id != nil, do: to_string(id)

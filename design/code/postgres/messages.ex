@@ -32,11 +32,12 @@ defmodule MyApp.Thing do
       Repo.transaction(fn ->
         Repo.query!(@lock, [name(topic)])
         stored = Repo.query!(@post, [text(topic), text(client_id), body])
-        if stored.num_rows == 0, do: Repo.rollback(:conflict)
+        if stored.num_rows == 0, do: {:error, :conflict}, else: :ok
       end)
 
     # After the commit: do not call this within another transaction.
-    with {:ok, _} <- result,
+    with {:ok, outcome} <- result,
+         :ok <- outcome,
          do: Phoenix.PubSub.broadcast(MyApp.PubSub, name(topic), {:posted, topic})
   end
 

@@ -40,12 +40,17 @@ defmodule MyApp.Thing do
       Repo.transaction(fn ->
         Repo.query!(@lock, [name(topic)])
         stored = Repo.query!(@post, [text(topic), text(client_id), body])
-        if stored.num_rows == 0, do: Repo.rollback(:conflict)
-        # Postgres sends the notification on commit.
-        Repo.query!("SELECT pg_notify($1, '')", [name(topic)])
+
+        if stored.num_rows == 1 do
+          # Postgres sends the notification on commit.
+          Repo.query!("SELECT pg_notify($1, '')", [name(topic)])
+          :ok
+        else
+          {:error, :conflict}
+        end
       end)
 
-    with {:ok, _} <- result, do: :ok
+    with {:ok, outcome} <- result, do: outcome
   end
 
   @doc """

@@ -22,18 +22,23 @@ defmodule MyApp.Thing do
   Runs `work` for a new key, and returns the stored result for a known one. Results are JSON, so map
   keys come back as strings. `request` is what must be the same in each retry: another one gets
   `{:error, :key_reused}`. After an error or an exception, a retry runs the work again.
+
+  `work` returns `{:ok, result}` or `{:error, reason}`. A schema struct is not JSON and raises, so
+  return its id. An error of `work` rolls back, which also aborts a transaction around this call.
   """
   @spec once(String.t(), binary, function) :: {:ok, term} | {:error, term}
   def once(key, request, work) when is_binary(key) and is_function(work, 0) do
-    Repo.transaction(fn ->
+    run = fn ->
       # A concurrent duplicate waits here until the first has committed or rolled back.
       if Repo.query!(@claim, [key, request]).num_rows == 1, do: store(key, work.())
 
       case Repo.query!(@stored, [key, request]).rows do
-        [[true, result]] -> result
-        [[false, _result]] -> Repo.rollback(:key_reused)
+        [[true, result]] -> {:ok, result}
+        [[false, _result]] -> {:error, :key_reused}
       end
-    end)
+    end
+
+    with {:ok, outcome} <- Repo.transaction(run), do: outcome
   end
 
   @doc "Forgets keys after 30 days, and returns their number. Call it daily."

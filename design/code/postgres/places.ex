@@ -19,11 +19,14 @@ defmodule MyApp.Thing do
   @doc "Takes one of the room's `limit` places. A holder who has one keeps it."
   @spec join(id, id, non_neg_integer) :: {:ok, :joined} | {:error, :full}
   def join(room, holder, limit) when is_integer(limit) do
-    Repo.transaction(fn ->
+    take = fn ->
       Repo.query!(@lock, ["thing:#{text(room)}"])
       joined = Repo.query!(@join, [text(room), text(holder), limit])
-      if joined.num_rows == 1, do: :joined, else: Repo.rollback(:full)
-    end)
+      if joined.num_rows == 1, do: {:ok, :joined}, else: {:error, :full}
+    end
+
+    # A refusal has written nothing, and a rollback would also abort the caller's transaction.
+    with {:ok, result} <- Repo.transaction(take), do: result
   end
 
   @doc "Frees the holder's place."

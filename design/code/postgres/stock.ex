@@ -21,6 +21,7 @@ defmodule MyApp.Thing do
   INSERT INTO "thing_reservations" (order_id, item, quantity) VALUES ($1, $2, $3)
   ON CONFLICT DO NOTHING
   """
+  @delete ~s|DELETE FROM "thing_reservations" WHERE order_id = $1 AND item = $2|
   @held "order_id = $1 AND item = $2 AND NOT released"
   @reserved ~s|SELECT quantity FROM "thing_reservations" WHERE #{@held}|
   @release ~s|UPDATE "thing_reservations" SET released = true WHERE #{@held} RETURNING quantity|
@@ -35,11 +36,9 @@ defmodule MyApp.Thing do
   def reserve(order_id, item, quantity) when is_integer(quantity) and quantity > 0 do
     {order_id, item} = {text(order_id), text(item)}
 
-    Repo.transaction(fn ->
-      if Repo.query!(@exists, [item]).num_rows == 0, do: Repo.rollback(:unknown_item)
-
+    change(item, fn ->
       case Repo.query!(@insert, [order_id, item, quantity]).num_rows do
-        1 -> subtract(item, quantity)
+        1 -> subtract(order_id, item, quantity)
         0 -> repeated(order_id, item, quantity)
       end
     end)
@@ -50,28 +49,36 @@ defmodule MyApp.Thing do
   def release(order_id, item) do
     {order_id, item} = {text(order_id), text(item)}
 
-    Repo.transaction(fn ->
-      if Repo.query!(@exists, [item]).num_rows == 0, do: Repo.rollback(:unknown_item)
+    change(item, fn ->
       # The release may arrive before the reservation.
       Repo.query!(@insert, [order_id, item, 0])
       released = Repo.query!(@release, [order_id, item]).rows
       for [quantity] <- released, do: Repo.query!(@add, [item, quantity])
-      :released
+      {:ok, :released}
     end)
   end
 
-  defp subtract(item, quantity) do
-    case Repo.query!(@subtract, [item, quantity]).num_rows do
-      1 -> :reserved
-      0 -> Repo.rollback(:sold_out)
+  # A refusal leaves nothing behind, and a rollback would also abort the caller's transaction.
+  defp change(item, work) do
+    if Repo.query!(@exists, [item]).num_rows == 1,
+      do: with({:ok, result} <- Repo.transaction(work), do: result),
+      else: {:error, :unknown_item}
+  end
+
+  defp subtract(order_id, item, quantity) do
+    if Repo.query!(@subtract, [item, quantity]).num_rows == 1 do
+      {:ok, :reserved}
+    else
+      Repo.query!(@delete, [order_id, item])
+      {:error, :sold_out}
     end
   end
 
   defp repeated(order_id, item, quantity) do
     case Repo.query!(@reserved, [order_id, item]).rows do
-      [[^quantity]] -> :reserved
-      [[other]] -> Repo.rollback({:already_reserved, other})
-      [] -> Repo.rollback(:released)
+      [[^quantity]] -> {:ok, :reserved}
+      [[other]] -> {:error, {:already_reserved, other}}
+      [] -> {:error, :released}
     end
   end
 

@@ -28,7 +28,8 @@ defmodule ClaimTest do
       assert Claims.write(:ticket, 1, fn -> nil end) == {:ok, nil}
       sql(~s|UPDATE "grant" SET held_until = now()|)
       assert Claims.take(:ticket, :bob, 600) == {:ok, 2}
-      assert Claims.write(:ticket, 1, fn -> flunk("wrote") end) == {:error, :lost}
+      assert in_transaction(fn -> Claims.write(:ticket, 1, fn -> flunk("wrote") end) end) ==
+               {:error, :lost}
       assert Claims.renew(:ticket, 1, 600) == {:error, :lost}
       Claims.release(:ticket, 1)
       assert Claims.holder(:ticket) == "bob"
@@ -48,10 +49,12 @@ defmodule ClaimTest do
 
     test "a known order with another quantity is an error" do
       assert Reservations.reserve("x", "a", 1, 600) == {:ok, :reserved}
-      assert Reservations.reserve("x", "a", 50, 600) == {:error, {:already_reserved, 1}}
+      assert in_transaction(fn -> Reservations.reserve("x", "a", 50, 600) end) ==
+               {:error, {:already_reserved, 1}}
       assert Reservations.reserve(:x, :a, 1, 600) == {:ok, :reserved}
       assert sql(~s|SELECT quantity FROM "placing_reservations"|) == [[1]]
-      assert Reservations.reserve("y", "a", 10_000_000_000, 600) == {:error, :sold_out}
+      assert in_transaction(fn -> Reservations.reserve("y", "a", 10_000_000_000, 600) end) ==
+               {:error, :sold_out}
       assert Reservations.reserve("y", "unknown", 1, 600) == {:error, :sold_out}
     end
 
@@ -64,7 +67,7 @@ defmodule ClaimTest do
       for order <- 1..2, do: assert(Reservations.reserve(order, :a, 5, 600) == {:ok, :reserved})
       assert Reservations.buy(1, :a) == {:ok, :bought}
       sql(~s|UPDATE "placing_reservations" SET held_until = held_until - interval '1 hour'|)
-      assert Reservations.buy(2, :a) == {:error, :over}
+      assert in_transaction(fn -> Reservations.buy(2, :a) end) == {:error, :over}
       assert Reservations.reserve(3, :a, 6, 600) == {:error, :sold_out}
       assert Reservations.reserve(3, :a, 5, 600) == {:ok, :reserved}
     end
@@ -79,7 +82,7 @@ defmodule ClaimTest do
     assert Slots.take("1", holder, 3) == {:ok, :taken}
     assert Slots.release(1, holder) == :ok
     assert Slots.take(1, :next, 3) == {:ok, :taken}
-    assert Slots.take(1, :last, 3) == {:error, :full}
+    assert in_transaction(fn -> Slots.take(1, :last, 3) end) == {:error, :full}
     sql(~s|UPDATE "window" SET held_until = now()|)
     assert Slots.take(1, :last, 1) == {:ok, :taken}
   end

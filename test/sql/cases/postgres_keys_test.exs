@@ -9,7 +9,8 @@ defmodule PostgresKeysTest do
     results = concurrently(10, &Unique.once("a", "body", fn -> pay.(&1) end))
     assert [[_caller]] = paid = sql("SELECT caller FROM paid")
     assert Enum.uniq(results) == [{:ok, paid}]
-    assert Unique.once("a", "other", fn -> pay.(0) end) == {:error, :key_reused}
+    assert in_transaction(fn -> Unique.once("a", "other", fn -> pay.(0) end) end) ==
+             {:error, :key_reused}
 
     assert Unique.once("b", "", fn -> {:error, :declined} end) == {:error, :declined}
     assert_raise RuntimeError, fn -> Unique.once("b", "", fn -> raise "down" end) end
@@ -58,7 +59,7 @@ defmodule PostgresKeysTest do
     assert Enum.frequencies(results) == %{{:ok, :joined} => 3, {:error, :full} => 7}
     [first, _second, _third] = Some.holders(:room)
     assert Some.join(:room, first, 1) == {:ok, :joined}
-    assert Some.join(:closed, first, 0) == {:error, :full}
+    assert in_transaction(fn -> Some.join(:closed, first, 0) end) == {:error, :full}
     Some.leave(:room, first)
     assert Some.join(:room, :late, 3) == {:ok, :joined}
   end

@@ -20,22 +20,28 @@ defmodule PostgresTest do
       assert available() == [[0]]
     end
 
+    test "an order that was refused holds nothing, and leaves the caller's transaction alive" do
+      assert in_transaction(fn -> Stock.reserve(1, 7, 11) end) == {:error, :sold_out}
+      assert Stock.reserve(1, 7, 10) == {:ok, :reserved}
+    end
+
     test "retries take once and give back once" do
       assert Enum.uniq(concurrently(10, fn _ -> Stock.reserve(@uuid, 7, 3) end)) == [
                ok: :reserved
              ]
 
-      assert Stock.reserve(@uuid, "7", 4) == {:error, {:already_reserved, 3}}
+      assert in_transaction(fn -> Stock.reserve(@uuid, "7", 4) end) ==
+               {:error, {:already_reserved, 3}}
       assert available() == [[7]]
       assert Enum.uniq(concurrently(10, fn _ -> Stock.release(@uuid, 7) end)) == [ok: :released]
-      assert Stock.reserve(@uuid, 7, 3) == {:error, :released}
+      assert in_transaction(fn -> Stock.reserve(@uuid, 7, 3) end) == {:error, :released}
       assert available() == [[10]]
     end
 
     test "a release that overtakes its reservation wins, and unknown items are errors" do
       assert Stock.release(:early, 7) == {:ok, :released}
       assert Stock.reserve(:early, 7, 1) == {:error, :released}
-      assert Stock.reserve(1, 8, 1) == {:error, :unknown_item}
+      assert in_transaction(fn -> Stock.reserve(1, 8, 1) end) == {:error, :unknown_item}
       assert Stock.release(1, 8) == {:error, :unknown_item}
       assert available() == [[10]]
     end
@@ -81,9 +87,10 @@ defmodule PostgresTest do
     end
 
     test "both accounts must exist and differ" do
-      assert Ledger.transfer(1, 1, :nobody, 1) == {:error, :unknown_account}
+      assert in_transaction(fn -> Ledger.transfer(1, 1, :nobody, 1) end) ==
+               {:error, :unknown_account}
       assert Ledger.transfer(1, :nobody, 1, 1) == {:error, :unknown_account}
-      assert Ledger.transfer(1, 1, "1", 1) == {:error, :same_account}
+      assert in_transaction(fn -> Ledger.transfer(1, 1, "1", 1) end) == {:error, :same_account}
     end
   end
 
@@ -218,7 +225,7 @@ defmodule PostgresTest do
       messages.subscribe("1")
       assert Enum.uniq(concurrently(10, fn _ -> messages.post(1, 7, "hello") end)) == [:ok]
       assert_receive announcement when elem(announcement, 0) in [:posted, :notification]
-      assert messages.post(1, 7, "other") == {:error, :conflict}
+      assert in_transaction(fn -> messages.post(1, 7, "other") end) == {:error, :conflict}
       assert messages.post(:elsewhere, 7, "other") == :ok
       assert messages.post(1, @uuid, "again") == :ok
       assert [%{id: id, client_id: "7", body: "hello"}, second] = messages.since(1)
