@@ -1,7 +1,7 @@
 // npm run package [-- FILE]: writes the extension as netsplit-VERSION.vsix, or as FILE, and beside it the Mix package as a folder and an archive.
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { writeMixArchive, writeMixPackage } from './bundling/mix';
+import { oldestTargetOtp, writeMixArchive, writeMixPackage } from './bundling/mix';
 import { buildProducts } from './bundling/products';
 import { packageExtension } from './bundling/vsix';
 import { root } from './root';
@@ -22,4 +22,8 @@ console.log(`${file}  ${megabytes(await packageExtension(path.resolve(file)))}`)
 writeMixPackage(root, folder);
 console.log(`${folder}/  a Mix dependency`);
 const obstacle = writeMixArchive(folder, path.resolve(archive));
-console.log(obstacle ? `${archive} is left out: ${obstacle}.` : `${archive}  ${megabytes(statSync(archive).size)}`);
+console.log(
+  obstacle
+    ? `${archive} is left out: ${obstacle}.`
+    : `${archive}  ${megabytes(statSync(archive).size)}, for OTP ${oldestTargetOtp()} or later`,
+);

@@ -20,6 +20,15 @@ export function writeMixPackage(root: string, folder: string): void {
   writeFileSync(path.join(folder, 'priv/package.json'), `${JSON.stringify({ name, version, homepage, type: 'commonjs' })}\n`);
 }
 
+/** The oldest OTP, from `wanted` on, for which the compiler on the PATH writes modules. Each release of OTP drops an old one. */
+export function oldestTargetOtp(environment = process.env, wanted = 25): number {
+  const accepts = 'element(1, compile:forms([{attribute, 1, module, a}], [list_to_atom("r" ++ integer_to_list(N)), return_errors])) == ok';
+  const search = `Find = fun Next(N) -> case N > 99 orelse ${accepts} of true -> N; false -> Next(N + 1) end end, halt(Find(${wanted})).`;
+  const env = { ...environment, ERL_COMPILER_OPTIONS: undefined, ERL_CRASH_DUMP_SECONDS: '0' };
+  const { status } = spawnSync('erl', ['-noinput', '-eval', search], { env });
+  return status !== null && status > wanted && status <= 99 ? status : wanted;
+}
+
 /** Compiles the package in `folder` into an archive. Returns why not if there is no working Elixir; throws if that fails to build it. */
 export function writeMixArchive(folder: string, file: string, environment = process.env): string | undefined {
   rmSync(file, { force: true });
@@ -27,13 +36,13 @@ export function writeMixArchive(folder: string, file: string, environment = proc
     return 'it needs Elixir 1.14 or later, and `mix` does not run here';
   const build = mkdtempSync(path.join(tmpdir(), 'netsplit-archive-'));
   try {
-    // `r25` makes a later compiler write modules that OTP 25 loads. An installed Netsplit archive must stay out of the build.
+    // `rNN` makes a later compiler write modules that OTP NN loads. An installed Netsplit archive must stay out of the build.
     const env = {
       ...environment,
       MIX_ENV: 'prod',
       MIX_BUILD_PATH: build,
       MIX_ARCHIVES: path.join(build, 'none'),
-      ERL_COMPILER_OPTIONS: '[r25]',
+      ERL_COMPILER_OPTIONS: `[r${oldestTargetOtp(environment)}]`,
     };
     const { status, stdout, stderr } = spawnSync('mix', ['archive.build', '-o', file], { cwd: folder, env, encoding: 'utf8' });
     if (status !== 0) throw new Error(`mix archive.build failed:\n${stdout}${stderr}`);

@@ -5,7 +5,7 @@ import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { before, describe } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { writeMixArchive } from '../../scripts/bundling/mix';
+import { oldestTargetOtp, writeMixArchive } from '../../scripts/bundling/mix';
 import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { converse, inTerminal, packageIn, shell, succeeds, toolchains } from '../support/mix-package';
 
@@ -106,6 +106,8 @@ test('without Node, or with an old one, it says what to install', () => {
 });
 
 test('mix help describes it', () => assert.match(succeeds('mix help netsplit', temporaryDirectory(), oldest.env), /mix netsplit --help/));
+
+test('a target that the compiler has dropped gives way to its oldest', () => assert.equal(oldestTargetOtp(oldest.env, 18), 22));
 
 test('without Elixir the archive is left out, and no stale one stays', () => {
   const stale = path.join(writeProject({ 'stale.ez': '' }), 'stale.ez');
