@@ -26,6 +26,7 @@ interface Work {
   readonly count?: number;
 }
 
+/** Without a defect: the work on a seed begins, or, with its text, the reading does. */
 type Report = { readonly seed: number; readonly defect?: string; readonly text?: string };
 
 /** Seconds after which a text of at most `longest` is taken to hang. */
@@ -44,7 +45,8 @@ async function fuzz(args: readonly string[]): Promise<number> {
   const first = seed ?? (process.env.CI ? 0 : Math.floor(Math.random() * 1e9));
   const work: Work = { paths, first, ...(seed !== undefined && { count: 1 }) };
   const defects = new Map<string, Report>();
-  let [running, tried] = [first, 0];
+  let running: Report = { seed: first };
+  let tried = 0;
   const worker = new Worker(new URL(import.meta.url), { workerData: work, resourceLimits: { maxOldGenerationSizeMb: 2000 } });
   const reason = await new Promise<string | undefined>((resolve) => {
     let waiting: ReturnType<typeof setTimeout> | undefined;
@@ -54,19 +56,20 @@ async function fuzz(args: readonly string[]): Promise<number> {
       resolve(why);
     };
     worker.on('message', (report: Report) => {
+      const begins = report.text === undefined;
       // It ends between two texts, or one that hangs would count as read.
-      if (report.defect === undefined && performance.now() > deadline) return end();
+      if (begins && performance.now() > deadline) return end();
       clearTimeout(waiting);
       waiting = setTimeout(end, patience * 1000, 'hangs');
-      running = report.seed;
-      if (report.defect === undefined) tried++;
-      else if (!defects.has(report.defect)) defects.set(report.defect, report);
+      running = report;
+      if (begins) tried++;
+      else if (report.defect !== undefined && !defects.has(report.defect)) defects.set(report.defect, report);
     });
     worker.on('error', (error) => end(`ends the process: ${placeOf(error)}`));
     worker.on('exit', () => end());
   });
   await worker.terminate();
-  if (reason) defects.set(reason, { seed: running, defect: reason });
+  if (reason) defects.set(reason, { ...running, defect: reason });
   for (const { seed, defect, text } of defects.values()) {
     console.log(`${defect}\n  again: npm run fuzz -- --seed ${[seed, ...paths].join(' ')}`);
     if (text === undefined) continue;
@@ -89,6 +92,8 @@ async function run({ paths, first, count = Number.POSITIVE_INFINITY }: Work): Pr
   for (let seed = first; seed < first + count; seed++) {
     parentPort?.postMessage({ seed } satisfies Report);
     const text = changed(texts, seed, extract);
+    // A seed means another text once an example changes, and a thread that hangs sends nothing more.
+    parentPort?.postMessage({ seed, text } satisfies Report);
     for (const defect of defectsOf(text, extract)) parentPort?.postMessage({ seed, defect, text } satisfies Report);
   }
 }
