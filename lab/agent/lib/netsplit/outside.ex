@@ -89,10 +89,16 @@ defmodule Netsplit.Outside do
     headers = List.keydelete(headers, "cache-control", 0)
     json = {"content-type", "application/json; charset=utf-8"}
 
-    case json in headers && apply(Jason, :decode, [body]) do
+    case json in headers && decode(body) do
       {:ok, data} -> {:ok, %{status: status, headers: headers -- [json], json?: true, body: data}}
       _ -> {:ok, %{status: status, headers: headers, json?: false, body: body}}
     end
+  end
+
+  # Req needs Jason before 0.8, and Elixir has JSON since 1.18.
+  defp decode(body) do
+    decoder = Enum.find([Jason, JSON], &Code.ensure_loaded?/1)
+    decoder && decoder.decode(body)
   end
 
   @doc "The reverse of `response/1`."

@@ -15,8 +15,11 @@ defmodule Netsplit.Race.Retry do
   @doc "Lets a call name its job through `Oban.Testing.perform_job`, where that can be wrapped."
   @spec watch_jobs(map) :: nil
   def watch_jobs(_) do
-    unless Patch.wrapped?(Oban.Testing),
-      do: Patch.wrap(Oban.Testing, [perform_job: 2], {__MODULE__, :perform_job})
+    if Code.ensure_loaded?(Oban.Testing) and not Patch.wrapped?(Oban.Testing) do
+      # Since Oban 2.19, `perform_job/3` builds the job and calls `perform_job/2`.
+      arity = if function_exported?(Oban.Testing, :perform_job, 2), do: 2, else: 3
+      Patch.wrap(Oban.Testing, [perform_job: arity], {__MODULE__, :perform_job})
+    end
 
     nil
   rescue
@@ -27,6 +30,12 @@ defmodule Netsplit.Race.Retry do
   @spec perform_job(atom, list, function) :: term
   def perform_job(_name, [%{__struct__: Oban.Job} = job, options], original),
     do: original.(attempt(Module.concat([job.worker]), job), options)
+
+  def perform_job(_name, [worker, args, options], original) when is_atom(worker) do
+    given = Map.new(Keyword.take(options, [:attempt, :max_attempts]))
+    job = attempt(worker, Map.merge(struct(Oban.Job, attempt: 1), given))
+    original.(worker, args, Keyword.put(options, :attempt, job.attempt))
+  end
 
   def perform_job(_name, arguments, original), do: apply(original, arguments)
 
