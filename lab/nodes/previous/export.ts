@@ -8,6 +8,7 @@ import type { Overlay } from '../overlay';
 import { resolved } from '../paths';
 import type { Run } from '../run';
 import { Git, shellWord } from './git';
+import { resolvePointer } from './lfs';
 
 /** `hidden` has every file that differs. */
 export interface Export extends Overlay {
@@ -37,12 +38,20 @@ export async function exportCommit(run: Run, repository: string, commit: string)
     const input = files.map(({ mode, blob, name }) => `${mode} ${blob}\t${name}\0`).join('');
     await git.read(['update-index', '-z', '--index-info'], { index, input });
     await git.read(['checkout-index', '--all', `--prefix=${tree}${top}/`], { index });
+    const pointers: string[] = [];
     for (const { mode, blob, name } of differences) {
       const file = path.join(top, name);
       if (mode === submodule) await addSubmodule(file, blob);
       else hidden.add(file);
-      if (mode !== submodule && mode !== absent) entries.set(file, entryOf(tree, file, `${mode} ${blob}`));
+      if (mode === submodule || mode === absent) continue;
+      const content = await resolvePointer(git, top, tree + file);
+      if (content === 'missing') pointers.push(path.relative(repository, file));
+      // The mirror may have the pointer from a run before its content was fetched.
+      entries.set(file, entryOf(tree, file, `${mode} ${blob}${content === 'resolved' ? ' content' : ''}`));
     }
+    if (pointers.length === 0) return;
+    const named = pointers.slice(0, 3).join(', ') + (pointers.length > 3 ? ` and ${pointers.length - 3} more` : '');
+    run.notice(`The old version has only a Git LFS pointer for ${named}. Run \`git lfs fetch origin ${id}\` in ${top}.`);
   }
 
   async function addSubmodule(directory: string, id: string): Promise<void> {
