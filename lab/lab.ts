@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { limits } from '../core/text/limits';
 import type { Database, Snapshot } from './database/database';
 import { type Connections, type Copy, type Isolation, isolateDatabases, type Template } from './database/isolation';
 import { LabError } from './error';
@@ -72,7 +73,7 @@ export interface MixTestOptions {
   readonly onOutput?: (text: string) => void;
 }
 
-export const maxNodes = 9;
+export const maxNodes = limits.drillNodes.most;
 
 export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
 

@@ -1,10 +1,12 @@
 /** Finds and reads race files and drill files. The agent parses them. */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { decodeText } from '../core/text/encoding';
+import { amountOf, limits } from '../core/text/limits';
 import { LabError } from './error';
 import { entriesOf } from './nodes/directories';
 import { resolved } from './nodes/paths';
+import { appsPathOf } from './nodes/project';
 
 type Kind = 'race' | 'drill';
 
@@ -27,30 +29,61 @@ export type Parsed<Block> =
   | { readonly prelude: Text; readonly blocks: readonly Block[] }
   | { readonly error: string; readonly line: number };
 
-/** The files in `test/netsplit`, also of the children of an umbrella. */
-export function findFiles(kind: Kind, root: string): readonly string[] {
-  const projects = [root, ...entriesOf(path.join(root, 'apps')).map((name) => path.join(root, 'apps', name))];
-  const files = projects.flatMap((project) => filesIn(kind, path.join(project, 'test', 'netsplit')));
+/** Told of a file that looks as if it should run, but has another name. */
+export type OnMisnamed = (file: string) => void;
+
+/** The files in and below `test/netsplit`, also of the children of an umbrella. */
+export function findFiles(kind: Kind, root: string, onMisnamed?: OnMisnamed): readonly string[] {
+  const apps = path.resolve(root, appsPathOf(root) ?? 'apps');
+  const projects = [root, ...entriesOf(apps).map((name) => path.join(apps, name))];
+  const files = projects.flatMap((project) => filesIn(kind, path.join(project, 'test', 'netsplit'), onMisnamed));
   // Before the project is copied and compiled.
   for (const file of files) contentOf(kind, file, path.relative(root, file));
   return files;
 }
 
-export function filesIn(kind: Kind, directory: string): readonly string[] {
-  // Editors and macOS leave hidden files with the same ending, such as `.#a.race.exs` and `._a.race.exs`.
-  const names = entriesOf(directory).filter((name) => name.endsWith(`.${kind}.exs`) && !name.startsWith('.'));
-  return names.sort().map((name) => path.join(directory, name));
+/** The files in and below a directory. Of a Mix project's own directory, only those in it. */
+export function filesIn(kind: Kind, directory: string, onMisnamed?: OnMisnamed): readonly string[] {
+  const isProject = existsSync(path.join(directory, 'mix.exs'));
+  const files = isProject ? visibleIn(directory) : filesBelow(directory, new Set());
+  if (!isProject) for (const file of files.filter(isMisnamed)) onMisnamed?.(file);
+  return files.filter((file) => file.endsWith(`.${kind}.exs`));
 }
 
-/** A saved race holds at most 2 MB of rows. */
-const maxBytes = 20e6;
+const isMisnamed = (file: string): boolean =>
+  /\.(?:exs|(?:race|drill)(?:\.ex)?)$/i.test(file) && !/(?:\.race|\.drill|_test|\/test_helper|\/mix)\.exs$/.test(file);
+
+function visibleIn(directory: string): readonly string[] {
+  try {
+    // Editors and macOS leave hidden files with the same ending, such as `.#a.race.exs` and `._a.race.exs`.
+    const names = readdirSync(directory).filter((name) => !name.startsWith('.'));
+    return names.sort().map((name) => path.join(directory, name));
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ENOTDIR') return [];
+    throw new LabError(`the folder ${directory} cannot be read (${code}). Check its permissions, or where it links to.`);
+  }
+}
+
+/** Follows links, and enters each directory once. */
+function filesBelow(directory: string, seen: Set<string>): readonly string[] {
+  const real = resolved(directory);
+  if (seen.has(real)) return [];
+  seen.add(real);
+  const fetched = ['node_modules', ...(existsSync(path.join(directory, 'mix.exs')) ? ['deps', '_build'] : [])];
+  return visibleIn(directory).flatMap((file) => {
+    // A folder with the name of a file is refused when it is read.
+    if (/\.(?:race|drill)\.exs$/.test(file) || !existsSync(`${file}/`)) return [file];
+    return fetched.includes(path.basename(file)) ? [] : filesBelow(file, seen);
+  });
+}
 
 function contentOf(kind: Kind, file: string, shown: string): Buffer {
   try {
     const stat = statSync(file);
     if (!stat.isFile()) throw new LabError(`${shown} is not a file. Rename or remove it.`);
-    if (stat.size > maxBytes)
-      throw new LabError(`${shown} has more than ${maxBytes / 1e6} MB, too much for a ${kind} file. Split or remove it.`);
+    if (stat.size > limits.labFile.most)
+      throw new LabError(`${shown} has more than ${amountOf(limits.labFile)}, too much for a ${kind} file. Split or remove it.`);
     return readFileSync(file);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
@@ -72,6 +105,8 @@ export async function readWritten<Block extends { readonly name: string; readonl
   // Elixir takes LF and CRLF, but not CR alone.
   const parsed = await parse(decoded.text.replace(/\r(?!\n)/g, '\n'));
   if ('error' in parsed) throw new LabError(`${shown}:${parsed.line}: ${parsed.error}`);
+  const extra = parsed.blocks[limits.blocks.most];
+  if (extra) throw new LabError(`${shown}:${extra.line}: a file has at most ${limits.blocks.most} ${kind}s. Split it.`);
   const twice = parsed.blocks.find((block, index) => parsed.blocks.findIndex(({ name }) => name === block.name) < index);
   if (twice) throw new LabError(`${shown}:${twice.line}: another ${kind} in this file has the same name. Rename one.`);
   const blocks = line === undefined ? parsed.blocks : parsed.blocks.filter((block) => block.line <= line).slice(-1);

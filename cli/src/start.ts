@@ -2,12 +2,10 @@
 import path from 'node:path';
 import { runBundle } from './process/bytecode';
 import { restartUnderLimit } from './process/memory-limit';
+import { watchOutput } from './process/output-errors';
 import { useRelayedInput } from './process/relayed-input';
 
-// A reader that has seen enough, such as `head`, is no failure.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code !== 'EPIPE') throw error;
-});
+watchOutput();
 
 if (!restartUnderLimit()) {
   useRelayedInput();

@@ -4,13 +4,15 @@
  * Desugared already: pipes, captures, aliases, imports, `__MODULE__`, `apply/3` with literals, `do`/`do:`. Code that never runs
  * (docs, comments, quoted code, type specs) is not here. Every expression carries its range in the text.
  */
+
+import { limits } from '../text/limits';
 import type { Range } from '../text/positions';
 
 /**
  * Deeper nesting than this is not code that a person wrote: real files reach 60. It also bounds the recursion here and in every walk of the IR,
  * which must leave room on the stack of a browser's worker.
  */
-export const depthLimit = 200;
+export const depthLimit = limits.nesting.most;
 
 /** Fields that an expression may lack are there all the same, as undefined: objects of one kind have one shape, which keeps reading them fast. */
 interface Base {

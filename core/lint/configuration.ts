@@ -1,7 +1,9 @@
 /** `.netsplit.json`: parsing, and the severity of a rule for a file. */
 import { createScanner, type Node, type ParseError, parseTree, printParseErrorCode } from 'jsonc-parser';
 import { onceFor } from '../elixir/facts';
+import { codeFenceIn } from '../text/code-fence';
 import { compileGlob } from '../text/glob-pattern';
+import { limits } from '../text/limits';
 import { didYouMean } from '../text/nearest';
 import type { Range } from '../text/positions';
 import { labRule } from './lab-rules';
@@ -107,6 +109,12 @@ export function parseConfiguration(
   const syntaxErrors: ParseError[] = [];
   const root = parseTree(text.replace(/^\uFEFF/, ' '), syntaxErrors, { allowTrailingComma: true });
   const [firstError] = syntaxErrors;
+  const fence = firstError && codeFenceIn(text);
+  if (fence)
+    return {
+      configuration: emptyConfiguration,
+      errors: [{ message: fence.message, range: { start: fence.offset, end: fence.offset + 3 } }],
+    };
   if (firstError) errors.push(syntaxError(firstError, text));
 
   const configuration = {
@@ -150,7 +158,7 @@ export function parseConfiguration(
   };
 
   function report(node: Node, message: string): void {
-    errors.push({ message, range: { start: node.offset, end: node.offset + node.length } });
+    if (errors.length < limits.errors.most) errors.push({ message, range: { start: node.offset, end: node.offset + node.length } });
   }
 
   function readOverride(node: Node): void {
@@ -239,12 +247,9 @@ function functionError(value: string): string | undefined {
   return `\`${value}\` is not a function. Write the module and the name, without the arity: \`MyApp.Remote.call\`.`;
 }
 
-/** Bounds the time that matching takes. */
-const maxGlob = 1000;
-
 function globError(value: string): string | undefined {
   if (value.trim() === '') return 'A glob must not be empty.';
-  if (value.length > maxGlob) return `A glob can have at most ${maxGlob} characters.`;
+  if (value.length > limits.glob.most) return `A glob can have at most ${limits.glob.most} characters.`;
   if (value.startsWith('!')) return `\`${value}\`: a glob cannot be negated. List the files to match instead.`;
   if (value.includes('\\')) return `\`${value}\`: use \`/\` as the path separator.`;
   if (value.startsWith('/') || /^[A-Za-z]:/.test(value) || value.split('/').includes('..')) {

@@ -1,6 +1,17 @@
 /** Data that people write into files: JSON with comments, or YAML, with the places of its parts. */
-import { findNodeAtLocation, getNodeValue, type Node, type ParseError, parseTree, printParseErrorCode, visit } from 'jsonc-parser';
-import { isMap, isNode, isScalar, parseAllDocuments, parseDocument } from 'yaml';
+import {
+  createScanner,
+  findNodeAtLocation,
+  getNodeValue,
+  type Node,
+  type ParseError,
+  parseTree,
+  printParseErrorCode,
+  visit,
+} from 'jsonc-parser';
+import { isMap, isNode, isScalar, Lexer, parseAllDocuments, parseDocument } from 'yaml';
+import { codeFenceIn } from './code-fence';
+import { limits } from './limits';
 
 /** Where a part stands in its whole: keys and indices. */
 type Segments = readonly (string | number)[];
@@ -30,9 +41,45 @@ type Outcome = Parsed | { readonly errors: readonly DataError[] };
 export function parseData(name: string, text: string): ParsedData | { readonly errors: readonly DataError[] } | undefined {
   const parse = parsers[/\.[^.]*$/.exec(name)?.[0].toLowerCase() ?? ''];
   if (!parse) return undefined;
+  const excess = excessIn(parse === parseJson ? jsonTokens(text) : yamlTokens(text));
+  if (excess) return { errors: [excess] };
   const parsed = parse(text);
+  const fence = 'errors' in parsed || typeof parsed.value === 'string' ? codeFenceIn(text) : undefined;
+  if (fence) return { errors: [fence] };
   if ('errors' in parsed) return parsed;
   return { value: parsed.value, offsetOf: (path) => nearestOffset(parsed, segmentsOf(path)) };
+}
+
+type Token = readonly [text: string, offset: number];
+
+function* jsonTokens(text: string): Iterable<Token> {
+  const scanner = createScanner(text, true);
+  for (scanner.scan(); scanner.getTokenOffset() < text.length; scanner.scan())
+    yield [text.slice(scanner.getTokenOffset(), scanner.getPosition()), scanner.getTokenOffset()];
+}
+
+function* yamlTokens(text: string): Iterable<Token> {
+  let offset = 0;
+  for (const token of new Lexer().lex(text)) {
+    yield [token, offset];
+    // The lexer's own marks are not in the text.
+    if (text.startsWith(token, offset)) offset += token.length;
+  }
+}
+
+/** Where a text passes a limit. The parsers recurse, and compare each key of YAML with all before it. */
+function excessIn(tokens: Iterable<Token>): DataError | undefined {
+  const { dataEntries, dataDepth } = limits;
+  let [entries, depth] = [0, 0];
+  for (const [token, offset] of tokens) {
+    if (token === '[' || token === '{') depth++;
+    if (token === ']' || token === '}') depth = Math.max(0, depth - 1);
+    if (token.length === 1 && (depth > 0 ? '[{,' : ':-?').includes(token)) entries++;
+    if (depth > dataDepth.most) return { message: `More than ${dataDepth.most} levels of brackets. Is this the right file?`, offset };
+    if (entries > dataEntries.most)
+      return { message: `More than ${dataEntries.most} keys and list items. Is this the right file?`, offset };
+  }
+  return undefined;
 }
 
 const parsers: Readonly<Record<string, (text: string) => Outcome>> = {

@@ -1,5 +1,6 @@
 /** What Netsplit needs of the place where it runs: directories and texts. Everything else here stands on it. */
 import type { Encoding } from '../text/encoding';
+import { limits } from '../text/limits';
 
 export interface Entry {
   readonly name: string;
@@ -53,7 +54,7 @@ export interface FileSystem {
 type Answer<Value> = Value | Promise<Value>;
 
 /** Larger files are generated or data, never linted; bytes. */
-export const maxFileSize = 2 * 1024 * 1024;
+export const maxFileSize = limits.sourceFile.most;
 
 /** The text of a file; undefined when there is none to lint. */
 export async function textOf(files: FileSystem, file: string): Promise<string | undefined> {

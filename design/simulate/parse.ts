@@ -1,4 +1,5 @@
 /** Reads a scenario from a file, a command argument or a message, and says what is wrong with it and where. */
+import { limits } from '../../core/text/limits';
 import { fromFile, type ScenarioFile } from './file/format';
 import { protocols } from './file/protocols';
 import { stories } from './stories';
@@ -65,14 +66,14 @@ function wayShape(input: Fields): Shape {
     way: oneOf(Object.keys(ways)),
     kind: way ? oneOf(way.kinds) : () => [],
     story: optional(oneOf(Object.keys(stories))),
-    nodes: whole(2, 9),
+    nodes: whole(limits.simulatedNodes.least, limits.simulatedNodes.most),
     ...commonShape(input, way?.database ? ['db'] : [], { take: request, put: request, add: request, read: request }),
   };
 }
 
 function commonShape(input: Fields, machines: readonly string[], requests: Readonly<Record<string, Shape>>): Shape {
   const valid = (value: unknown, high: number): number => (whole(1, high)(value, '').length === 0 ? Number(value) : high);
-  const node = oneOf([...nodeNames(valid(input.nodes, 9)), ...machines]);
+  const node = oneOf([...nodeNames(valid(input.nodes, limits.simulatedNodes.most)), ...machines]);
   const link = inOrder(
     check('two different nodes, as [n1, n2]', (value) => Array.isArray(value) && value.length === 2 && value[0] !== value[1]),
     list(node),
@@ -157,8 +158,8 @@ function inOrder(first: Validator, second: Validator): Validator {
 function list(element: Validator): Validator {
   return (value, path) => {
     if (!Array.isArray(value)) return expected('a list', value, path);
-    return value.length > 1000
-      ? expected('at most 1000 entries', value, path)
+    return value.length > limits.scenarioList.most
+      ? expected(`at most ${limits.scenarioList.most} entries`, value, path)
       : value.flatMap((item, index) => element(item, `${path}[${index}]`));
   };
 }

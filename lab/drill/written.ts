@@ -1,10 +1,10 @@
 /** Drills that the user wrote: on the command line, or in drill files. */
 
+import { limits } from '../../core/text/limits';
 import type { Invariant, ScenarioName } from '../history/drill';
-import { maxNodes } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { request } from '../nodes/protocol';
-import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
+import { type FileArgument, filesIn, findFiles, type OnMisnamed, type Parsed, readWritten, type Text } from '../written';
 import type { DrillPlanner } from './drill';
 import { scenarioNames } from './scenarios/index';
 import type { Call, DrillSpec, Expression } from './spec';
@@ -21,13 +21,13 @@ interface Drill
   readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Text })[];
 }
 
-const parse = request<{ text: string; scenarios: readonly ScenarioName[]; max_nodes: number }, Parsed<Drill>>(
+const parse = request<{ text: string; scenarios: readonly ScenarioName[]; limits: typeof limits }, Parsed<Drill>>(
   'Netsplit.Drill.DrillFile',
   'parse',
 );
 
-export const findDrillFiles = (root: string) => findFiles('drill', root);
-export const drillFilesIn = (directory: string) => filesIn('drill', directory);
+export const findDrillFiles = (root: string, onMisnamed?: OnMisnamed) => findFiles('drill', root, onMisnamed);
+export const drillFilesIn = (directory: string, onMisnamed?: OnMisnamed) => filesIn('drill', directory, onMisnamed);
 
 /** The first node checks the expressions when it compiles them, before the application starts. */
 export function planExpressions(spec: DrillSpec): DrillPlanner {
@@ -41,7 +41,7 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
       const specs = new Map<string, DrillSpec>();
       for (const file of files) {
         const { shown, prelude, blocks } = await readWritten('drill', lab.project.root, file, (text) =>
-          node.call(parse, { text, scenarios: scenarioNames, max_nodes: maxNodes }),
+          node.call(parse, { text, scenarios: scenarioNames, limits }),
         );
         for (const drill of blocks) specs.set(`${shown}:${drill.name}`, specOf(drill, prelude, shown));
       }

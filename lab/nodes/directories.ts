@@ -1,7 +1,7 @@
 /** Directories that belong to a live process: the temporary one of a run, and locks. What a dead process left is removed. */
 import { createHash } from 'node:crypto';
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, readlinkSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
+import { hostname, uptime } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 
@@ -62,28 +62,50 @@ export function createRunDirectory(parent: string): string {
   return realpathSync(mkdtempSync(path.join(parent, `${prefix}${owner()}-`)));
 }
 
+/** The boot and the moment at which a process started, which tell it from a later one with its id. Only Linux shows them. */
+function startOf(pid: number): string | undefined {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    // The fields after the program's name, which may have spaces.
+    const [state, ...fields] = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    return state === 'Z' ? 'exited' : digest(readFileSync('/proc/sys/kernel/random/boot_id', 'utf8'), fields[18] ?? '');
+  } catch {
+    return undefined;
+  }
+}
+
+function isHeld(holder: string, sinceMs: number): boolean {
+  const [host, pid, start] = holder.split('-');
+  // A lock from another container cannot be checked, and a restored CI cache may hold one.
+  if (host !== machine() || isDead(holder)) return false;
+  const present = start === undefined ? undefined : startOf(Number(pid));
+  return present === undefined ? sinceMs > Date.now() - (uptime() + 1) * 1000 : present === start;
+}
+
 /** Takes the lock `file` unless a live run holds it. Removing the file releases it. */
 export function tryLock(file: string): boolean {
+  const start = startOf(process.pid);
   try {
-    symlinkSync(owner(), file);
+    symlinkSync(start === undefined ? owner() : `${owner()}-${start}`, file);
     return true;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
   }
   const holder = linkTarget(file);
-  // A lock from another container cannot be checked, and a restored CI cache may hold one.
-  if (holder === undefined || (!isDead(holder) && holder.startsWith(machine()))) return false;
-  rmSync(file, { force: true });
+  const stat = lstatSync(file, { throwIfNoEntry: false });
+  // What is no link was left by a tool that copied the cache.
+  if (!stat || (stat.isSymbolicLink() && (holder === undefined || isHeld(holder, stat.mtimeMs)))) return false;
+  remove(file);
   return tryLock(file);
 }
 
-/** Runs `work` while no other run holds the lock `file`. */
-export async function withLock<T>(file: string, signal: AbortSignal, onWait: () => void, work: () => Promise<T>): Promise<T> {
+/** Runs `work` while no other run holds the lock `file`. `onWait` gets the holder and the lock in words. */
+export async function withLock<T>(file: string, signal: AbortSignal, onWait: (holder: string) => void, work: () => Promise<T>): Promise<T> {
   for (let tries = 0; ; tries++) {
     signal.throwIfAborted();
     if (tryLock(file)) break;
     await delay(100);
-    if (tries === 10) onWait();
+    if (tries === 10) onWait(`process ${linkTarget(file)?.split('-')[1] ?? 'unknown'} holds ${file}`);
   }
   try {
     return await work();

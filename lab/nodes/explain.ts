@@ -62,7 +62,14 @@ export function missingNodesError(names: readonly string[], own: readonly string
 export function diskError(error: unknown): unknown {
   const { code = '', message = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   if (!['ENOSPC', 'EDQUOT', 'EROFS', 'EACCES', 'ENOTDIR'].includes(code)) return error;
-  return new LabError(
-    `the lab cannot write its files (${message}). Set TMPDIR and XDG_CACHE_HOME to writable directories with free space.`,
-  );
+  return cannotWrite(message);
 }
+
+/** The error for a compiler whose output says that the disk is full. */
+export function fullDiskIn(output: string): LabError | undefined {
+  const [cause] = /no space left on device|dis[ck] quota exceeded|\b(?:enospc|edquot)\b/i.exec(output) ?? [];
+  return cause === undefined ? undefined : cannotWrite(cause);
+}
+
+const cannotWrite = (cause: string): LabError =>
+  new LabError(`the lab cannot write its files (${cause}). Set TMPDIR and XDG_CACHE_HOME to writable directories with free space.`);

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import type { Aliases } from './aliases';
 import type { Command, Environment } from './child';
-import { digest, entriesOf, remove, withLock } from './directories';
-import { missingVariable } from './explain';
+import { digest, withLock } from './directories';
+import { fullDiskIn, missingVariable } from './explain';
 import { foreignDirectories, type Layout, layoutOf, variablesOf } from './layout';
 import { Mirror, type Sources } from './mirror';
 import { noticeCopy, watchLeftOut } from './notices';
@@ -15,6 +15,7 @@ import { event, type NoArgument, request } from './protocol';
 import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
+import { removeUnusedBuilds } from './unused';
 import { followUserBuild } from './user-build';
 import { type Vm, withoutSpinning } from './vm';
 
@@ -93,9 +94,14 @@ export function findProjectRoot(cwd: string): string {
     root = path.dirname(root);
   }
   const umbrella = path.resolve(root, '../..');
-  const manifest = path.join(umbrella, 'mix.exs');
-  const appsPath = existsSync(manifest) ? /\bapps_path: *"([^"]+)"/.exec(readFileSync(manifest, 'utf8'))?.[1] : undefined;
+  const appsPath = appsPathOf(umbrella);
   return appsPath !== undefined && path.resolve(umbrella, appsPath) === path.dirname(root) ? umbrella : root;
+}
+
+/** The `apps_path` of the project in `root`, if it is an umbrella. */
+export function appsPathOf(root: string): string | undefined {
+  const manifest = path.join(root, 'mix.exs');
+  return existsSync(manifest) ? /\bapps_path: *"([^"]+)"/.exec(readFileSync(manifest, 'utf8'))?.[1] : undefined;
 }
 
 export function mixEnvOf(env: Environment, fallback: string): string {
@@ -133,9 +139,9 @@ export async function buildProject(
   runsTests = false,
 ): Promise<Project> {
   const home = homeOf(run, { root, mixEnv, toolchain });
-  removeOrphans(path.dirname(home));
+  removeUnusedBuilds(path.dirname(home), home);
   mkdirSync(home, { recursive: true, mode: 0o700 });
-  const onWait = () => run.progress('Waiting for another run that is compiling or testing this project');
+  const onWait = (holder: string) => run.progress(`Waiting for another run that is compiling or testing this project (${holder})`);
   const exclusively = <T>(work: () => Promise<T>) => withLock(path.join(home, 'lock'), run.signal, onWait, work);
   return exclusively(() => {
     run.progress(`Compiling the project (MIX_ENV=${mixEnv})`);
@@ -179,7 +185,7 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
       continue;
     }
     noticeCopy(run, root, mirror);
-    if (!description) throw variant?.explain(output, location.compiledIn) ?? compileError(output, mixEnv);
+    if (!description) throw fullDiskIn(output) ?? variant?.explain(output, location.compiledIn) ?? compileError(output, mixEnv);
     let mix = waiting;
     const isUntouched = () => mirror.isUntouched();
     const takeMix = async () => {
@@ -236,18 +242,6 @@ function isOwn(directory: string, root: string): boolean {
   if (repository === undefined || repositoryOf(directory) !== repository || !existsSync(manifest)) return false;
   const isVendored = /(?:^|\/)(?:\w*deps|vendor\w*|third[_-]party)\//.test(path.relative(root, directory));
   return !isVendored && !/\bpackage:/.test(readFileSync(manifest, 'utf8'));
-}
-
-/** Removes the builds of projects that no longer exist. */
-function removeOrphans(builds: string): void {
-  for (const name of entriesOf(builds)) {
-    try {
-      const root = readFileSync(path.join(builds, name, 'project'), 'utf8');
-      if (root !== '' && !existsSync(root)) remove(path.join(builds, name));
-    } catch {
-      // Another run is creating or removing it.
-    }
-  }
 }
 
 export const lacksDependencies = (output: string): boolean => /mix deps\.get|Could not find an SCM|Could not find Hex/.test(output);

@@ -6,14 +6,14 @@ import path from 'node:path';
 import { excerpt, LabError } from '../error';
 import { createRunDirectory, digest, entriesOf, remove, withLock } from './directories';
 import { type Elixir, findElixir } from './elixir';
+import { fullDiskIn } from './explain';
 import type { Run } from './run';
+import { unusedLifetimeMs } from './unused';
 
 export interface Toolchain extends Elixir {
   /** The directory of the agent's compiled modules. */
   readonly agent: string;
 }
-
-const unusedAgentLifetimeMs = 30 * 24 * 3600 * 1000;
 
 export async function findToolchain(run: Run, root: string): Promise<Toolchain> {
   const found = await findElixir(run, root);
@@ -47,7 +47,8 @@ async function findAgent(run: Run, root: string, version: string): Promise<strin
   mkdirSync(agents, { recursive: true, mode: 0o700 });
   // Of runs that start together, one compiles it.
   const compile = async () => (isIntact(compiled) ? undefined : compileAgent(run, root, version, compiled));
-  await withLock(`${compiled}.lock`, run.signal, () => {}, compile);
+  const onWait = (holder: string) => run.progress(`Waiting for another run that is compiling the agent (${holder})`);
+  await withLock(`${compiled}.lock`, run.signal, onWait, compile);
   return compiled;
 }
 
@@ -65,7 +66,10 @@ async function compileAgent(run: Run, root: string, version: string, compiled: s
     const ebin = path.join(staging, 'ebin');
     mkdirSync(ebin);
     const { status, output } = await run.execute({ program: 'elixirc', args: ['-o', ebin, ...files], cwd: root, env: run.env });
-    if (status !== 0) throw new LabError(`Netsplit's agent does not compile on Elixir ${version}. Please report this.${excerpt(output)}`);
+    if (status !== 0)
+      throw (
+        fullDiskIn(output) ?? new LabError(`Netsplit's agent does not compile on Elixir ${version}. Please report this.${excerpt(output)}`)
+      );
     writeFileSync(path.join(ebin, checksumFile), checksumOf(ebin));
     try {
       renameSync(ebin, compiled);
@@ -78,6 +82,6 @@ async function compileAgent(run: Run, root: string, version: string, compiled: s
   }
   for (const name of entriesOf(agents)) {
     const used = statSync(path.join(agents, name), { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
-    if (Date.now() - used > unusedAgentLifetimeMs) remove(path.join(agents, name));
+    if (Date.now() - used > unusedLifetimeMs) remove(path.join(agents, name));
   }
 }

@@ -1,7 +1,9 @@
 /** Scenarios that the user wrote: on the command line, or in race files. */
+
+import { limits } from '../../core/text/limits';
 import { request } from '../nodes/protocol';
 import { maskSource } from '../oracles/race/secrets';
-import { type FileArgument, filesIn, findFiles, type Parsed, readWritten, type Text } from '../written';
+import { type FileArgument, filesIn, findFiles, type OnMisnamed, type Parsed, readWritten, type Text } from '../written';
 import type { Planner } from './race';
 import type { FailureKind, Scenario, Source } from './scenario';
 
@@ -24,7 +26,7 @@ interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe',
   readonly pause_in?: readonly string[];
 }
 
-const parse = request<{ text: string }, Parsed<Race>>('Netsplit.Race.RaceFile', 'parse');
+const parse = request<{ text: string; limits: typeof limits }, Parsed<Race>>('Netsplit.Race.RaceFile', 'parse');
 
 const oneLine = ({ text }: Source): string => maskSource(text.trim().replace(/\s+/g, ' '));
 
@@ -59,15 +61,15 @@ export function planCalls({ setup, calls, observe }: Calls): Planner {
   return async () => ({ scenarios: withDistinctIds(scenarios) });
 }
 
-export const findRaceFiles = (root: string) => findFiles('race', root);
-export const raceFilesIn = (directory: string) => filesIn('race', directory);
+export const findRaceFiles = (root: string, onMisnamed?: OnMisnamed) => findFiles('race', root, onMisnamed);
+export const raceFilesIn = (directory: string, onMisnamed?: OnMisnamed) => filesIn('race', directory, onMisnamed);
 
 export function planFiles(files: readonly FileArgument[]): Planner {
   return async ({ lab, node }) => {
     const scenarios = new Map<string, Scenario>();
     for (const file of files) {
       const { shown, prelude, blocks } = await readWritten('race', lab.project.root, file, async (text) =>
-        (await node()).call(parse, { text }),
+        (await node()).call(parse, { text, limits }),
       );
       for (const scenario of blocks.flatMap((race) => withDistinctIds(scenariosOf(race, prelude, shown))))
         scenarios.set(scenario.id, scenario);

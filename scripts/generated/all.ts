@@ -14,6 +14,7 @@ import { cliPage } from './cli-page';
 import { conceptsPage } from './concepts-page';
 import { formatted } from './formatted';
 import { namesSource } from './known-names';
+import { limitsPage } from './limits-page';
 import { lists } from './lists';
 import { qualityPage } from './quality-page';
 import { recipesPage } from './recipes-page';
@@ -33,6 +34,7 @@ const pages = new Map<string, string>([
   ['docs/rules/README.md', rulesPage()],
   ['docs/cli.md', cliPage()],
   ['docs/concepts.md', conceptsPage()],
+  ['docs/limits.md', limitsPage()],
   ['docs/recipes.md', recipesPage()],
   ['docs/snippets.md', snippetsPage(snippets)],
 ]);

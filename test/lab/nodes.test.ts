@@ -152,16 +152,20 @@ test('an umbrella on a recent Elixir', { skip: skipRecent }, (t) => runUmbrella(
 
 test("the lab's build starts again when the user deletes or rebuilds theirs, and only then", async () => {
   // Mix cannot see that this module is stale.
-  const root = writeProject({
-    'mix.exs': mixExs('shop'),
-    'lib/shop.ex': 'defmodule Shop do @flavour System.get_env("FLAVOUR"); def flavour, do: @flavour end',
-  });
+  const root = writeProject(
+    {
+      'mix.exs': mixExs('shop'),
+      'lib/shop.ex': 'defmodule Shop do @flavour System.get_env("FLAVOUR"); def flavour, do: @flavour end',
+    },
+    path.join(temporaryDirectory(), 'shop[1]'),
+  );
   const mix = (FLAVOUR: string, ...args: string[]) =>
     execFileSync('mix', args, { cwd: root, env: { ...labEnv, FLAVOUR, MIX_ENV: 'test' } });
   const built = async (FLAVOUR: string) => {
     const lab = await openTestLab(root, { env: { FLAVOUR } });
     try {
       const [node] = await lab.boot(1);
+      assert.equal(await node!.eval('Shop in Netsplit.Node.modules()'), 'true', 'Mix lists no module below a path with brackets');
       return await node!.eval('Shop.flavour()');
     } finally {
       await lab.close();

@@ -207,6 +207,7 @@ test('bad input that ends the run', async (t) => {
     [['races/future.race.exs'], /races\/future\.race\.exs:1: this Netsplit reads version 1 or 2, not 3/],
     [[raceFile('typo', { typo: 'a :ok\nobserv 1' })], /typo\.race\.exs:3: expected setup, a, b/],
     [[raceFile('old', { old: 'setup :ok\ncrash :ok' })], /old\.race\.exs:3: `crash` is not in version 1\. Write `version 2`/],
+    [[raceFile('many', { many: `calls [${':ok, '.repeat(101)}]` })], /many\.race\.exs:2: `calls` takes at most 100 calls/],
     [['--call', ':ok', '--pause-in', 'metre'], /no dependency `metre`/],
     [['--call', ':ok', '--nodes', '3'], /`--nodes` must be a whole number from 1 to 2/],
     [['--call', ':ok', '--shard', '3/2'], /`--shard` must be I\/N/],

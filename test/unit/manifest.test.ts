@@ -62,7 +62,7 @@ test('the icon is a small PNG of 256 by 256 pixels', () => {
 test('nothing starts before an Elixir file is opened, a notebook, a race file or a drill file is there or a page of ours comes back, and every kind of workspace is supported', () => {
   assert.ok(
     manifest.activationEvents.every((event) =>
-      /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
+      /^(onLanguage:elixir|workspaceContains:\*\*\/(\*\.livemd|test\/netsplit\/\*\*\/\*\.(race|drill)\.exs)|onWebviewPanel:netsplit\.\w+)$/.test(
         event,
       ),
     ),

@@ -18,7 +18,7 @@ import { type Change, patchOf } from './patch';
 
 /** Which edit of the line is meant, counted from 1. */
 export function readChoice(parsed: Parsed): number {
-  return wholeNumber(parsed, 'choice', 9999) ?? 1;
+  return wholeNumber(parsed, 'choice', { most: 9999 }) ?? 1;
 }
 
 interface Wanted {

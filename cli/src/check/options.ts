@@ -1,6 +1,7 @@
 /** The flags of `netsplit check`, and what they ask for. */
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { limits } from '../../../core/text/limits';
 import { Failure } from '../failure';
 import { type FormatName, formatNames } from '../format/formats';
 import type { Fixing } from '../lint/lint-targets';
@@ -97,7 +98,7 @@ export function readOptions(parsed: Parsed, host: Host): Options {
     format: formatOf(parsed, formatNames, host.stdout.isTTY || host.env.GITHUB_ACTIONS === 'true' ? 'pretty' : 'concise'),
     fixing: parsed.has('fix') || diff ? (unsafe ? 'unsafe' : 'safe') : 'none',
     diff,
-    jobs: wholeNumber(parsed, 'jobs', 9999),
+    jobs: wholeNumber(parsed, 'jobs', limits.jobs),
     changedSince: parsed.value('changed-since'),
     progress: lintProgressOf(parsed, host),
   };

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { placesOf } from '../../../core/lint/causes';
 import { rules } from '../../../core/rules/index';
+import { amountOf, limits } from '../../../core/text/limits';
 import { counted } from '../../../core/text/words';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { decode, slashed } from '../../../host/disk';
@@ -121,7 +122,9 @@ async function readInput(parsed: Parsed, host: Host, disk: RunDisk): Promise<Pla
   if (!asked || parsed.positionals.length > 1) throw new Failure('`--stdin-filename` requires `-` as the only path.');
   if (parsed.has('fix') && !parsed.has('diff')) throw new Failure('`--fix` cannot write to standard input: use `--diff`.');
   const file = slashed(path.resolve(host.cwd, name));
-  disk.put(file, decode(await host.readInput()));
+  const { sourceFile } = limits;
+  const bytes = await host.readInput(sourceFile.most);
+  disk.put(file, bytes.length > sourceFile.most ? { kind: 'not text', reason: `larger than ${amountOf(sourceFile)}` } : decode(bytes));
   return { file, shown: relativePath(host.cwd, file), named: true };
 }
 

@@ -31,7 +31,7 @@ Usage: netsplit drill [FLAG…] [FILE[:LINE]…]
        netsplit drill [FLAG…] [--explore] [--from REF]
        netsplit drill [FLAG…] --render HISTORY
 
-FILE is a drill file or a directory of them (default: test/netsplit/*.drill.exs), or the directory of a project.
+FILE is a drill file or a directory of them (default: test/netsplit/**/*.drill.exs), or the directory of a project.
 Without drill files, it watches the applications, cluster-wide names and membership through all scenarios.
 Flags override what a drill file says.
 

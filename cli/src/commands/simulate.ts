@@ -1,5 +1,6 @@
 /** `netsplit simulate`: what a partition does to something that a cluster keeps or runs. */
 
+import { limits } from '../../../core/text/limits';
 import { didYouMean } from '../../../core/text/nearest';
 import { timelineFile } from '../../../design/simulate/draw';
 import { fromFile } from '../../../design/simulate/file/format';
@@ -99,7 +100,7 @@ function wayScenario(way: string, kind: string | undefined, parsed: Parsed): Sce
   }
   if (kind !== undefined && !scenarioFor(way, kind))
     throw new Failure(`\`${way}\` cannot be simulated with \`${kind}\`. Expected one of ${ways[way]?.kinds.join(', ')}.`);
-  const [nodes = known.nodes, story] = [wholeNumber(parsed, 'nodes', 9, 2), parsed.value('story')];
+  const [nodes = known.nodes, story] = [wholeNumber(parsed, 'nodes', limits.simulatedNodes), parsed.value('story')];
   return tell(way, kind ?? known.kind, nodes, story && asChoice(story, Object.keys(stories), '`--story`'));
 }
 

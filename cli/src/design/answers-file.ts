@@ -4,7 +4,7 @@ import { type ReadAnswers, readAnswers } from '../../../design/decide/answers';
 import { type SavedDecision, savedDecisions } from '../../../design/show/saved';
 import { disk } from '../../../host/disk';
 import { Failure } from '../failure';
-import { readData } from '../files/data-file';
+import { errorLines, readData } from '../files/data-file';
 import { relativePath } from '../files/shown-paths';
 import { printable } from '../terminal/text';
 
@@ -27,8 +27,8 @@ export function answersIn(given: string, cwd: string): GivenAnswers {
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` cannot be read: ${source.reason}.`);
   const saved = chosen(savedDecisions(source.text), id, shown);
   if (saved.errors.length === 0) return { ...saved, isSaved: true };
-  const lines = saved.errors.map((error) => printable(`${error.path}: ${error.message}`));
-  throw new Failure(`the answers of \`${printable(saved.id)}\` in \`${shown}\` contain errors.\n${lines.join('\n')}`);
+  const lines = errorLines(saved.errors, (error) => `${error.path}: ${error.message}`);
+  throw new Failure(`the answers of \`${printable(saved.id)}\` in \`${shown}\` contain errors.\n${lines}`);
 }
 
 function chosen(saved: readonly SavedDecision[], id: string | undefined, shown: string): SavedDecision {

@@ -2,6 +2,7 @@
 import { mkdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { decodeText } from '../../../core/text/encoding';
+import { limits } from '../../../core/text/limits';
 import { readRegularFile } from '../../../host/disk';
 import type { DrillHistory, HistoryFile } from '../../../lab/history/drill';
 import type * as Lab from '../../../lab/index';
@@ -31,10 +32,8 @@ export function historyText(drills: readonly DrillHistory[]): string {
   return `${JSON.stringify({ format: 'netsplit-drill-history', version, drills } satisfies HistoryFile)}\n`;
 }
 
-const mostHistoryBytes = 256 * 1024 * 1024;
-
 export function readHistory(file: string, cwd: string, lab: typeof Lab): readonly DrillHistory[] {
-  const bytes = readRegularFile(path.resolve(cwd, file), mostHistoryBytes);
+  const bytes = readRegularFile(path.resolve(cwd, file), limits.history.most);
   if ('kind' in bytes) throw new Failure(`the history \`${file}\` cannot be read: ${bytes.reason}.`);
   const decoded = decodeText(bytes);
   if ('reason' in decoded) throw new Failure(`the history \`${file}\` cannot be read: it is ${decoded.reason}.`);

@@ -1,6 +1,7 @@
 /** The flags of `netsplit drill`, and what they ask of the lab. Whatever can be wrong without Elixir is found here. */
 
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
+import { limits } from '../../../core/text/limits';
 import type { ExploreOptions } from '../../../lab/drill/explore';
 import type { DrillSpec } from '../../../lab/drill/spec';
 import type { ScenarioName } from '../../../lab/history/drill';
@@ -56,15 +57,15 @@ export function checkRenderFlags(parsed: Parsed): void {
   if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
 }
 
-const [leastNodes, mostNodes] = [2, 9];
+const mostNodes = limits.drillNodes.most;
 
 /** What holds for every drill, in place of what its file says. */
 export function readOverrides(parsed: Parsed): DrillSpec {
-  const given = wholeNumber(parsed, 'nodes', mostNodes, leastNodes);
+  const given = wholeNumber(parsed, 'nodes', limits.drillNodes);
   const split = splitOf(parsed.value('split'), given);
   const nodes = split?.reduce((sum, size) => sum + size) ?? given;
   const scenarios = scenariosOf(parsed.values('scenario'));
-  const repeat = wholeNumber(parsed, 'repeat', 100);
+  const repeat = wholeNumber(parsed, 'repeat', limits.repeat);
   const settleMs = duration(parsed, 'settle');
   const consoleName = parsed.value('console-name');
   if (consoleName !== undefined && !/^\w[\w-]{0,99}(?:@[\w.-]{1,100})?$/.test(consoleName))
@@ -118,7 +119,7 @@ export function readExplore(parsed: Parsed): Omit<ExploreOptions, 'confirm'> | u
         throw new Failure(`\`--${flag}\` takes a function or a module, such as Shop.add/2, Shop.add or Shop; got \`${value}\`.`);
       });
   return {
-    seed: wholeNumber(parsed, 'seed', 2 ** 31 - 1, 0) ?? 1,
+    seed: wholeNumber(parsed, 'seed', limits.seed) ?? 1,
     added: functionsOf('explore-with'),
     removed: functionsOf('explore-without'),
   };
@@ -136,6 +137,8 @@ export function readExpressions(parsed: Parsed): DrillSpec {
     const named = new Map(parsed.values(kind).map((text) => [text.trim().replace(/\s+/g, ' '), { text }]));
     return [...named].map(([name, expression]) => ({ kind, name, expression }));
   });
+  if (invariants.length > limits.invariants.most)
+    throw new Failure(`a drill has at most ${limits.invariants.most} invariants; got ${invariants.length}. Split it.`);
   if (new Set(invariants.map(({ name }) => name)).size < invariants.length)
     throw new Failure('`--at-most-one` and `--eventually` have the same expression, which cannot be true on one node only and on all.');
   return {
@@ -147,18 +150,19 @@ export function readExpressions(parsed: Parsed): DrillSpec {
 }
 
 /** The drill files to run. None means the one drill that the flags describe. */
-export function drillFilesOf(parsed: Parsed, { lab, project }: LabRun, cwd: string): readonly FileArgument[] {
+export function drillFilesOf(parsed: Parsed, { lab, project, noteMisnamed }: LabRun, cwd: string): readonly FileArgument[] {
   const { positionals } = parsed;
   const [first] = positionals;
   const own = [...expressionFlags, 'save', 'no-files', 'explore-list'].find((flag) => parsed.has(flag));
-  if (first === undefined) return own || parsed.has('explore') ? [] : lab.findDrillFiles(project.requireRoot()).map((file) => ({ file }));
+  if (first === undefined)
+    return own || parsed.has('explore') ? [] : lab.findDrillFiles(project.requireRoot(), noteMisnamed).map((file) => ({ file }));
   const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word));
   if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
   if (own)
     throw new Failure(
       `\`--${own}\` cannot be combined with files; got \`${first}\`.${expressionFlags.includes(own) ? ' Quote each expression.' : ''}`,
     );
-  const files = namedFiles(parsed, cwd, { name: 'drill', filesIn: lab.drillFilesIn, adviceFor });
+  const files = namedFiles(parsed, cwd, { name: 'drill', filesIn: (directory) => lab.drillFilesIn(directory, noteMisnamed), adviceFor });
   if (files.length === 0) throw new Failure(`there are no drill files (*.drill.exs) in ${positionals.join(', ')}.`);
   return files;
 }

@@ -1,6 +1,7 @@
 /** Data that people write into files, read from the disk; what is wrong with it is shown at its place. */
 import path from 'node:path';
 import { parseData } from '../../../core/text/data';
+import { limits } from '../../../core/text/limits';
 import { lineStarts, positionAt } from '../../../core/text/positions';
 import { disk } from '../../../host/disk';
 import { Failure } from '../failure';
@@ -18,6 +19,12 @@ export interface Data {
 
 const decimalAfterKey = /^[^:\n]*:\s*(\d+\.\d+)(?![\w.])/;
 
+/** A line for each of the first errors, and the number of the others. */
+export function errorLines<Item>(errors: readonly Item[], lineOf: (error: Item) => string): string {
+  const lines = errors.slice(0, limits.errors.most).map((error) => printable(lineOf(error)));
+  return [...lines, ...(errors.length > lines.length ? [`… and ${errors.length - lines.length} more.`] : [])].join('\n');
+}
+
 /** Reads a file; `what` is what it should hold: `answers`, `a scenario`. Throws a Failure when it cannot be read or parsed. */
 export function readData(given: string, what: string, cwd: string): Data {
   const file = path.resolve(cwd, given);
@@ -34,18 +41,18 @@ export function readData(given: string, what: string, cwd: string): Data {
     return `${shown}:${line}:${column}`;
   };
   if ('errors' in parsed) {
-    const lines = parsed.errors.map(({ message, offset }) => printable(`${placeAt(offset)}: ${message}`));
-    throw new Failure(`\`${shown}\` cannot be parsed.\n${lines.join('\n')}`);
+    const lines = errorLines(parsed.errors, ({ message, offset }) => `${placeAt(offset)}: ${message}`);
+    throw new Failure(`\`${shown}\` cannot be parsed.\n${lines}`);
   }
   return {
     value: parsed.value,
     numberSource: (at) => (/\.ya?ml$/i.test(file) ? decimalAfterKey.exec(text.slice(parsed.offsetOf(at)))?.[1] : undefined),
     refuse(errors) {
-      const lines = errors.map((error) => {
+      const lines = errorLines(errors, (error) => {
         const place = placeAt(parsed.offsetOf(error.path));
-        return printable(error.path === '' ? `${place}: ${error.message}` : `${place}: ${error.path}: ${error.message}`);
+        return error.path === '' ? `${place}: ${error.message}` : `${place}: ${error.path}: ${error.message}`;
       });
-      throw new Failure(`\`${shown}\` contains errors.\n${lines.join('\n')}`);
+      throw new Failure(`\`${shown}\` contains errors.\n${lines}`);
     },
   };
 }

@@ -3,7 +3,7 @@ import type { Place } from '../../../lab/history/place';
 import type * as Lab from '../../../lab/index';
 import { type Command, type Definition, defineCommand } from '../commands/command';
 import { Failure } from '../failure';
-import { type Shown, shownFrom } from '../files/shown-paths';
+import { relativePath, type Shown, shownFrom } from '../files/shown-paths';
 import { formatOf, type Parsed } from '../options/arguments';
 import { openConfigured, openReporter } from '../output/publish-findings';
 import type { Note, Report } from '../output/report';
@@ -37,6 +37,8 @@ export interface Outcome extends Occurrences {
 export interface LabRun {
   readonly lab: typeof Lab;
   readonly project: LabProject;
+  /** Says that a file among the race and drill files does not run. */
+  noteMisnamed(file: string): void;
   /** Writes the report to stdout and to the files that the flags name. */
   report(outcome: Outcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;
 }
@@ -55,7 +57,9 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
         return await withLab(host, async (lab) => {
           const { project, files } = projectAndFiles(parsed, host.cwd, lab);
           const report = await openLabReporter(name, parsed, format, project, host);
-          return run({ ...parsed, positionals: files }, host, { lab, project, report });
+          const noteMisnamed = (file: string) =>
+            host.note(`${relativePath(host.cwd, file)} is not run: its name ends in neither .race.exs nor .drill.exs.`);
+          return run({ ...parsed, positionals: files }, host, { lab, project, noteMisnamed, report });
         });
       } catch (error) {
         if (format === 'events' && error instanceof Failure) writeEvent(host, { type: 'error', message: error.message });

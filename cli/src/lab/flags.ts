@@ -1,6 +1,7 @@
 /** The flags that `race` and `drill` share, and the kinds of value that their own flags take. */
 
 import path from 'node:path';
+import { limits } from '../../../core/text/limits';
 import { slashed } from '../../../host/disk';
 import type { Shard } from '../../../lab/shard';
 import type { FileArgument } from '../../../lab/written';
@@ -42,8 +43,9 @@ export function readRunOptions(parsed: Parsed) {
 
 function shardOf(value: string | undefined): Shard | undefined {
   if (value === undefined) return undefined;
-  const [index = 0, count = 0] = /^(\d{1,4})\/(\d{1,4})$/.exec(value)?.slice(1).map(Number) ?? [];
+  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(value)?.slice(1).map(Number) ?? [];
   if (index < 1 || index > count) throw new Failure(`\`--shard\` must be I/N with I from 1 to N, such as 2/4; got \`${value}\`.`);
+  if (count > limits.shards.most) throw new Failure(`\`--shard\` must be I/N with N up to ${limits.shards.most}; got \`${value}\`.`);
   return { index, count };
 }
 

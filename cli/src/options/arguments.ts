@@ -1,5 +1,6 @@
 /** Command lines: one table of flags says what is parsed and what the help shows. */
 import { parseArgs } from 'node:util';
+import { amountOf, type Limit, limits } from '../../../core/text/limits';
 import { didYouMean } from '../../../core/text/nearest';
 import { enumerated } from '../../../core/text/words';
 import { Failure } from '../failure';
@@ -130,10 +131,10 @@ export function asChoice<T extends string>(value: string, choices: readonly T[],
   return choice;
 }
 
-export function wholeNumber(parsed: Parsed, flag: string, most = 1_000_000, least = 1): number | undefined {
+export function wholeNumber(parsed: Parsed, flag: string, { least = 1, most }: Pick<Limit, 'least' | 'most'>): number | undefined {
   const value = parsed.value(flag);
   if (value === undefined) return undefined;
-  if (!/^[1-9]\d*$/.test(value) || Number(value) > most || Number(value) < least)
+  if (!/^(?:0|[1-9]\d*)$/.test(value) || Number(value) > most || Number(value) < least)
     throw new Failure(`\`--${flag}\` must be a whole number from ${least} to ${most}; got \`${value}\`.`);
   return Number(value);
 }
@@ -143,10 +144,10 @@ const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h:
 export function duration(parsed: Parsed, flag: string): number | undefined {
   const value = parsed.value(flag);
   if (value === undefined) return undefined;
-  const [, amount, unit = 's'] = /^(\d{1,6})(ms|s|m|h)?$/.exec(value) ?? [];
+  const [, amount, unit = 's'] = /^(\d{1,9})(ms|s|m|h)?$/.exec(value) ?? [];
   const ms = Number(amount) * (unitMs[unit] ?? 0);
-  if (!(ms > 0 && ms <= 86_400_000))
-    throw new Failure(`\`--${flag}\` must be a duration of up to 24h, such as 90s or 10m; got \`${value}\`.`);
+  if (!(ms >= limits.duration.least && ms <= limits.duration.most))
+    throw new Failure(`\`--${flag}\` must be a duration of up to ${amountOf(limits.duration)}, such as 90s or 10m; got \`${value}\`.`);
   return ms;
 }
 

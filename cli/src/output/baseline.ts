@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
 import { decodeText } from '../../../core/text/encoding';
+import { limits } from '../../../core/text/limits';
 import { readRegularFile } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
@@ -35,13 +36,10 @@ export interface Compared {
   readonly gone: number;
 }
 
-/** A finding takes some 200 bytes. */
-const maxSize = 64 * 1024 * 1024;
-
 /** Reads `--baseline`. A file that cannot be read or is no baseline is a Failure. */
 export function readBaseline(given: string, cwd: string): Baseline {
   const file = path.resolve(cwd, given);
-  const bytes = readRegularFile(file, maxSize);
+  const bytes = readRegularFile(file, limits.baseline.most);
   if ('kind' in bytes)
     throw new Failure(`the baseline \`${given}\` cannot be read: ${bytes.reason}. \`--write-baseline ${given}\` creates it.`);
   const wrong = (what: string) =>

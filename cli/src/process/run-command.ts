@@ -5,9 +5,14 @@ import { openStatusLine } from '../terminal/status-line';
 import { noteText } from '../terminal/text';
 import { tooLittleMemory } from './memory-limit';
 
-async function readInput(): Promise<Buffer> {
+async function readInput(most: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of process.stdin) chunks.push(chunk);
+  let size = 0;
+  for await (const chunk of process.stdin) {
+    chunks.push(chunk);
+    size += chunk.length;
+    if (size > most) break;
+  }
   return Buffer.concat(chunks);
 }
 

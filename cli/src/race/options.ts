@@ -1,5 +1,6 @@
 /** The flags of `netsplit race`, and what they ask of the lab. */
 
+import { limits } from '../../../core/text/limits';
 import type { Planner, RaceOptions } from '../../../lab/race/race';
 import { Failure } from '../failure';
 import { readChanges } from '../git/changed-files';
@@ -38,12 +39,12 @@ export const ownFlags: Flags = {
 };
 
 export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {
-  const nodes = wholeNumber(parsed, 'nodes', 2) as 1 | 2 | undefined;
-  const switches = wholeNumber(parsed, 'switches', 3);
-  const limits = {
-    steps: wholeNumber(parsed, 'max-steps'),
-    schedules: wholeNumber(parsed, 'max-schedules'),
-    rows: wholeNumber(parsed, 'max-rows'),
+  const nodes = wholeNumber(parsed, 'nodes', limits.raceNodes) as 1 | 2 | undefined;
+  const switches = wholeNumber(parsed, 'switches', limits.switches);
+  const budgets = {
+    steps: wholeNumber(parsed, 'max-steps', limits.raceBudget),
+    schedules: wholeNumber(parsed, 'max-schedules', limits.raceBudget),
+    rows: wholeNumber(parsed, 'max-rows', limits.raceBudget),
     callMs: duration(parsed, 'call-timeout'),
   };
   const kinds = parsed.value('accept')?.split(',');
@@ -56,7 +57,7 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
       ...(switches && { switches }),
       ...(accept && { accept }),
       ...(parsed.has('reveal-race-files') && { revealsRaceFile: true }),
-      limits: Object.fromEntries(Object.entries(limits).filter(([, value]) => value !== undefined)),
+      limits: Object.fromEntries(Object.entries(budgets).filter(([, value]) => value !== undefined)),
     },
     crashes: !parsed.has('no-crashes'),
     serial: parsed.has('serial'),
@@ -67,7 +68,7 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
 }
 
 /** Where the scenarios come from. Whatever can be wrong without Elixir is found here, before anything runs. */
-export function plannerOf(parsed: Parsed, { lab, project }: LabRun, cwd: string): Planner {
+export function plannerOf(parsed: Parsed, { lab, project, noteMisnamed }: LabRun, cwd: string): Planner {
   const { positionals } = parsed;
   requireWith(parsed, 'changed-since', ['from-tests']);
   if (parsed.has('from-tests')) {
@@ -78,15 +79,18 @@ export function plannerOf(parsed: Parsed, { lab, project }: LabRun, cwd: string)
   if (parsed.has('call')) {
     if (positionals.length > 0)
       throw new Failure(`\`--call\` cannot be combined with files; got \`${positionals[0]}\`. Quote each expression.`);
-    return lab.planCalls({ setup: parsed.value('setup'), calls: parsed.values('call'), observe: parsed.value('observe') });
+    const calls = parsed.values('call');
+    if (calls.length > limits.calls.most)
+      throw new Failure(`\`--call\` can be given at most ${limits.calls.most} times; got ${calls.length}. Split the race.`);
+    return lab.planCalls({ setup: parsed.value('setup'), calls, observe: parsed.value('observe') });
   }
   for (const flag of ['setup', 'observe']) requireWith(parsed, flag, ['call']);
   const named = namedFiles(parsed, cwd, {
     name: 'race',
-    filesIn: lab.raceFilesIn,
+    filesIn: (directory) => lab.raceFilesIn(directory, noteMisnamed),
     adviceFor: () => ' For a test file, add `--from-tests`.',
   });
-  const files = positionals.length > 0 ? named : lab.findRaceFiles(project.requireRoot()).map((file) => ({ file }));
+  const files = positionals.length > 0 ? named : lab.findRaceFiles(project.requireRoot(), noteMisnamed).map((file) => ({ file }));
   if (files.length === 0)
     throw new Failure(
       `there are no race files (*.race.exs) in ${positionals.join(', ') || 'test/netsplit'}. Use \`--from-tests\`, or name the calls with \`--call\`.`,

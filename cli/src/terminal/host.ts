@@ -20,8 +20,8 @@ export interface Host {
   readonly stdout: Output;
   /** Where questions are asked: standard output is the report only. */
   readonly stderr: NodeJS.WriteStream;
-  /** Everything that has come in on standard input, once it has ended. */
-  readInput(): Promise<Buffer>;
+  /** Everything that has come in on standard input, once it has ended or has more than `most` bytes. */
+  readInput(most: number): Promise<Buffer>;
   /** A line on stderr: notes and errors. */
   note(message: string): void;
   /** On stderr, if that is a terminal. `stdout` and `note` erase it before they write. */

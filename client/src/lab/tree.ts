@@ -35,7 +35,7 @@ export const declaredId = (tool: ToolName, file: Uri, name: string): string => `
 
 export const unwrittenId = (kind: Unwritten['kind'], root: Uri | string): string => `${kind} ${root}`;
 
-const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit\/[^/.][^/]*\.(?:race|drill)\.exs$/.test(path);
+const isLabFile = ({ path }: Uri): boolean => /\/test\/netsplit(?:\/[^/.][^/]*)+\.(?:race|drill)\.exs$/.test(path);
 const isWatched = (uri: Uri): boolean =>
   uri.scheme === 'file' && (isLabFile(uri) || describesProject(uri)) && !isFetchedOrBuilt(workspace.asRelativePath(uri, false));
 
@@ -105,7 +105,7 @@ export function createTree(controller: TestController, client: BaseLanguageClien
   }
 
   async function scan(): Promise<void> {
-    const patterns = '{**/mix.exs,**/config/**/*.exs,**/test/netsplit/*.race.exs,**/test/netsplit/*.drill.exs}';
+    const patterns = '{**/mix.exs,**/config/**/*.exs,**/test/netsplit/**/*.race.exs,**/test/netsplit/**/*.drill.exs}';
     const files = (await workspace.findFiles(patterns, notOwn)).filter(isWatched);
     mixProjects = await projectsAmong(files);
     const projects: TestItem[] = [];
@@ -113,8 +113,9 @@ export function createTree(controller: TestController, client: BaseLanguageClien
       const offered = unwrittenItems.filter(({ kind }) => !obstacles[kind] || requested.has(unwrittenId(kind, root)));
       const written = files.filter(isLabFile).flatMap((uri) => {
         // In the project itself, or in a child of an umbrella.
-        const [, child, name] = /^(?:[^/]+\/([^/]+)\/)?test\/netsplit\/([^/]+)$/.exec(pathWithin(root, uri) ?? '') ?? [];
-        if (name === undefined || (child && mixProjects.some((other) => other.root.path === Uri.joinPath(uri, '../../..').path))) return [];
+        const [, folder, child, name] = /^([^/]+\/([^/]+)\/)??test\/netsplit\/(.+)$/.exec(pathWithin(root, uri) ?? '') ?? [];
+        const isOfOther = folder && mixProjects.some((other) => other.root.path === Uri.joinPath(root, folder.slice(0, -1)).path);
+        if (name === undefined || isOfOther) return [];
         return { uri, name: child ? `${child}: ${name}` : name };
       });
       if (offered.length + written.length === 0) continue;

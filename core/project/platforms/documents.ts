@@ -1,5 +1,6 @@
 /** YAML and JSON documents as plain trees in which each node has its place. */
 import { isMap, isScalar, type Node } from 'yaml';
+import { limits } from '../../text/limits';
 import type { Place, Range } from '../../text/positions';
 import type { ReadProblem } from '../../text/problem';
 import { readDocuments, type YamlTree } from '../../text/yaml';
@@ -24,7 +25,7 @@ export interface Documents {
 }
 
 /** Of YAML, which takes seconds to parse where other files take milliseconds. */
-export const textLimit = 500_000;
+export const textLimit = limits.manifest.most;
 
 export const at = (data: Data | undefined, ...path: readonly string[]): Data | undefined =>
   path.reduce((node, key) => node?.entries?.get(key), data);

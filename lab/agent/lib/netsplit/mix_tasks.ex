@@ -18,6 +18,8 @@ defmodule Mix.Tasks.Netsplit.Build do
     own = Mix.Project.apps_paths() || %{config[:app] => "."}
     ebin = &Path.join([Mix.Project.build_path(), "lib", to_string(&1), "ebin"])
 
+    for name <- Map.keys(own) ++ Mix.Project.deps_apps(), do: list_modules(name, ebin.(name))
+
     describe = fn {name, path} ->
       %{name: name, directory: Path.expand(path), ebin: ebin.(name)}
     end
@@ -38,6 +40,20 @@ defmodule Mix.Tasks.Netsplit.Build do
       Mix.Tasks.Netsplit.Test.run([])
     else
       Netsplit.Control.emit(:built, built)
+    end
+  end
+
+  # Mix finds an application's modules with a glob, so it lists none below a path such as `shop[1]`.
+  defp list_modules(name, ebin) do
+    file = Path.join(ebin, "#{name}.app")
+
+    with true <- String.contains?(ebin, ["[", "{", "*", "?"]),
+         {:ok, [{:application, ^name, keys}]} <- :file.consult(file),
+         [] <- keys[:modules] do
+      beams = ebin |> File.ls!() |> Enum.filter(&String.ends_with?(&1, ".beam")) |> Enum.sort()
+      modules = Enum.map(beams, &String.to_atom(Path.basename(&1, ".beam")))
+      term = {:application, name, List.keystore(keys, :modules, 0, {:modules, modules})}
+      File.write!(file, :unicode.characters_to_binary(:io_lib.format(~c"~tp.~n", [term])))
     end
   end
 

@@ -84,6 +84,11 @@ defmodule Netsplit.Source do
     Enum.min(lines, fn -> fallback end)
   end
 
+  @doc "Whether a value is a whole number within a limit of `core/text/limits.ts`."
+  @spec within?(term, %{:least => integer, :most => integer, optional(atom) => term}) :: boolean
+  def within?(value, %{least: least, most: most}),
+    do: is_integer(value) and value >= least and value <= most
+
   @spec invalid(Macro.t(), String.t()) :: no_return
   def invalid(form, message), do: throw({:invalid, line(form), message})
 

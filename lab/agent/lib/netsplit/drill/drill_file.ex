@@ -1,17 +1,20 @@
 defmodule Netsplit.Drill.DrillFile do
   @moduledoc "Reads a `.drill.exs` file, format version 1 or 2, without running any of it."
 
-  import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2]
+  import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2, within?: 2]
 
   @version 2
   @calls [:start, :change, :read]
+  @unit_ms %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}
   @code [:setup, :write, :observe]
   @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
-  @doc "`scenarios` are the names that a drill may list, and `max_nodes` is the lab's limit."
-  @spec parse(%{text: String.t(), scenarios: [String.t()], max_nodes: pos_integer}) :: map
-  def parse(%{text: text} = limits),
-    do: Netsplit.Source.parse_file(text, @version, &drill(&1, Map.put(limits, :version, &2)))
+  @doc "`scenarios` are the names that a drill may list. `limits` is the table of the flags too."
+  @spec parse(%{text: String.t(), scenarios: [String.t()], limits: map}) :: map
+  def parse(%{text: text, scenarios: scenarios, limits: limits}) do
+    limits = Map.put(limits, :names, scenarios)
+    Netsplit.Source.parse_file(text, @version, &drill(&1, Map.put(limits, :version, &2)))
+  end
 
   defp drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
     start = %{name: name, line: line(form), invariants: []}
@@ -42,7 +45,7 @@ defmodule Netsplit.Drill.DrillFile do
   defp add(_drill, {key, _, _} = form, _, %{version: 1}) when key in [:from, :keys | @calls],
     do: invalid(form, "`#{key}` needs `version 2` at the top of the file")
 
-  defp add(drill, {role, _, arguments} = form, _, _) when role in @calls do
+  defp add(drill, {role, _, arguments} = form, _, limits) when role in @calls do
     {code, options} =
       case arguments do
         [code] ->
@@ -63,6 +66,9 @@ defmodule Netsplit.Drill.DrillFile do
 
     calls = drill[:calls] || []
 
+    if length(calls) >= limits.workload.most,
+      do: invalid(form, "a workload has at most #{limits.workload.most} calls. Split the drill.")
+
     if Enum.any?(Macro.prewalker(code), &match?({:started, _, nil}, &1)) and
          not Enum.any?(calls, &(&1.role == :start)),
        do:
@@ -78,12 +84,12 @@ defmodule Netsplit.Drill.DrillFile do
     )
   end
 
-  defp add(drill, {key, _, [name, code]} = form, _, _)
+  defp add(drill, {key, _, [name, code]} = form, _, limits)
        when is_map_key(@invariants, key) and is_binary(name),
-       do: add_invariant(drill, @invariants[key], name, code, form)
+       do: add_invariant(drill, @invariants[key], name, code, form, limits)
 
-  defp add(drill, {:unique_name, _, [name]} = form, _, _),
-    do: add_invariant(drill, "unique-name", Macro.to_string(name), name, form)
+  defp add(drill, {:unique_name, _, [name]} = form, _, limits),
+    do: add_invariant(drill, "unique-name", Macro.to_string(name), name, form, limits)
 
   defp add(drill, {key, _, _} = form, _, limits) when is_atom(key) do
     value = value(form, limits) || invalid(form, expected(key, limits))
@@ -96,7 +102,10 @@ defmodule Netsplit.Drill.DrillFile do
   defp add(_drill, _literal, drill_form, limits),
     do: invalid(drill_form, expected(:unknown, limits))
 
-  defp add_invariant(drill, kind, name, code, form) do
+  defp add_invariant(drill, kind, name, code, form, %{invariants: %{most: most}}) do
+    if length(drill.invariants) >= most,
+      do: invalid(form, "a drill has at most #{most} invariants. Split it.")
+
     if Enum.any?(drill.invariants, &(&1.name == name)),
       do: invalid(form, "another invariant of this drill has the same name. Rename one.")
 
@@ -108,25 +117,29 @@ defmodule Netsplit.Drill.DrillFile do
   defp code(code, form), do: source(code, line(form))
 
   defp value({key, _, [code]} = form, _limits) when key in @code, do: code(code, form)
-  defp value({:nodes, _, [count]}, limits), do: if(count in 2..limits.max_nodes, do: count)
-  defp value({:keys, _, [count]}, _limits) when count in 1..50, do: count
+  defp value({:nodes, _, [count]}, limits), do: if(within?(count, limits.drillNodes), do: count)
+  defp value({:keys, _, [count]}, limits), do: if(within?(count, limits.keys), do: count)
   defp value({:from, _, [ref]}, _limits) when is_binary(ref) and ref != "", do: ref
-  defp value({:repeat, _, [count]}, _limits) when is_integer(count) and count > 0, do: count
+  defp value({:repeat, _, [count]}, limits), do: if(within?(count, limits.repeat), do: count)
 
   defp value({:split, _, [[_, _ | _] = sides]}, limits) do
-    if Enum.all?(sides, &(is_integer(&1) and &1 > 0)) and Enum.sum(sides) <= limits.max_nodes,
-      do: sides
+    if Enum.all?(sides, &(is_integer(&1) and &1 > 0)) and
+         within?(Enum.sum(sides), limits.drillNodes),
+       do: sides
   end
 
   defp value({:scenarios, _, [[_ | _] = names]}, limits) do
     names = for name <- names, do: is_atom(name) && String.replace(Atom.to_string(name), "_", "-")
-    if Enum.all?(names, &(&1 in limits.scenarios)), do: names
+
+    if within?(length(names), limits.scenarios) and Enum.all?(names, &(&1 in limits.names)),
+      do: names
   end
 
-  defp value({:settle, _, [text]}, _limits) when is_binary(text) do
-    with true <- text =~ ~r/^\d{1,9}(\.\d+)?(ms|s|m|h)$/,
+  defp value({:settle, _, [text]}, limits) when is_binary(text) do
+    with true <- text =~ ~r/^\d{1,9}(\.\d{1,9})?(ms|s|m|h)$/,
          {number, unit} when number > 0 <- Float.parse(text) do
-      ceil(number * %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}[unit])
+      ms = ceil(number * @unit_ms[unit])
+      if within?(ms, limits.duration), do: ms
     else
       _ -> nil
     end
@@ -138,11 +151,14 @@ defmodule Netsplit.Drill.DrillFile do
   defp value(_form, _limits), do: nil
 
   defp expected(key, _) when key in @code, do: "`#{key}` takes one expression or a `do` block"
-  defp expected(:nodes, limits), do: "`nodes` is a number from 2 to #{limits.max_nodes}"
-  defp expected(:keys, _), do: "`keys` is a number from 1 to 50"
+  defp expected(:nodes, limits), do: number(:nodes, limits.drillNodes)
+  defp expected(:keys, limits), do: number(:keys, limits.keys)
   defp expected(:from, _), do: ~s(`from` takes a git ref, such as "origin/main")
-  defp expected(:repeat, _), do: "`repeat` is a number from 1 up"
-  defp expected(:settle, _), do: ~s(`settle` takes a duration such as "30s" or "2m")
+  defp expected(:repeat, limits), do: number(:repeat, limits.repeat)
+
+  defp expected(:settle, %{duration: %{most: ms}}),
+    do: ~s|`settle` takes a duration of up to #{div(ms, @unit_ms["h"])}h, such as "30s" or "2m"|
+
   defp expected(:unique_name, _), do: "`unique_name` takes one cluster-wide name"
 
   defp expected(:console_name, _),
@@ -150,11 +166,12 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp expected(:split, limits),
     do:
-      "`split` takes the sizes of two or more sides, such as [3, 2], with at most #{limits.max_nodes} nodes in all"
+      "`split` takes the sizes of two or more sides, such as [3, 2], with at most #{limits.drillNodes.most} nodes in all"
 
   defp expected(:scenarios, limits) do
     "`scenarios` takes a list of " <>
-      Enum.map_join(limits.scenarios, ", ", &":#{String.replace(&1, "-", "_")}")
+      Enum.map_join(limits.names, ", ", &":#{String.replace(&1, "-", "_")}") <>
+      ", with at most #{limits.scenarios.most} items"
   end
 
   defp expected(key, _) when is_map_key(@invariants, key),
@@ -164,4 +181,6 @@ defmodule Netsplit.Drill.DrillFile do
     "expected nodes, split, scenarios, repeat, settle, console_name, setup, write, observe, " <>
       "from, keys, start, change, read, at_most_one, always, eventually or unique_name"
   end
+
+  defp number(key, limit), do: "`#{key}` is a number from #{limit.least} to #{limit.most}"
 end

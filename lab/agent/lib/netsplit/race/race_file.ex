@@ -1,7 +1,7 @@
 defmodule Netsplit.Race.RaceFile do
   @moduledoc "Reads a `.race.exs` file, format version 1 or 2, without running any of it."
 
-  import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2]
+  import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2, within?: 2]
 
   alias Netsplit.Source
 
@@ -10,12 +10,14 @@ defmodule Netsplit.Race.RaceFile do
   @code [:setup, :a, :b, :crash, :observe]
   @kinds [:hangs, :raises, :answers]
 
-  @spec parse(%{text: String.t()}) :: map
-  def parse(%{text: text}), do: Source.parse_file(text, @version, &race/2)
+  @doc "`limits` is the table of the flags too."
+  @spec parse(%{text: String.t(), limits: map}) :: map
+  def parse(%{text: text, limits: limits}),
+    do: Source.parse_file(text, @version, &race(&1, &2, limits))
 
-  defp race({:race, _, [name, [do: body]]} = form, version) when is_binary(name) do
+  defp race({:race, _, [name, [do: body]]} = form, version, limits) when is_binary(name) do
     start = %{name: name, line: line(form), version: version}
-    race = Enum.reduce(forms(body), start, &add(&2, &1, form))
+    race = Enum.reduce(forms(body), start, &add(&2, check_limit(&1, limits), form))
 
     case race do
       %{crash: _} ->
@@ -36,8 +38,22 @@ defmodule Netsplit.Race.RaceFile do
     end
   end
 
-  defp race(form, _version),
+  defp race(form, _version, _limits),
     do: invalid(form, ~s(expected `race "NAME" do … end`, `alias`, `import`, `require` or `def`))
+
+  defp check_limit({key, _, arguments} = form, limits) when key in [:nodes, :switches] do
+    limit = if key == :nodes, do: limits.raceNodes, else: limits.switches
+
+    if is_list(arguments) and length(arguments) == 1 and within?(hd(arguments), limit),
+      do: form,
+      else: invalid(form, "`#{key}` is a number from #{limit.least} to #{limit.most}")
+  end
+
+  defp check_limit({:calls, _, [calls]} = form, %{calls: %{most: most}})
+       when length(calls) > most,
+       do: invalid(form, "`calls` takes at most #{most} calls. Split the race")
+
+  defp check_limit(form, _limits), do: form
 
   defp add(%{version: 1}, {key, _, _} = form, _) when key in @since_2,
     do: invalid(form, "`#{key}` is not in version 1. Write `version 2` at the top of the file")
@@ -60,8 +76,7 @@ defmodule Netsplit.Race.RaceFile do
   defp value({key, _, [code]} = form) when key in @code, do: source(code, line(form))
   defp value({:calls, _, [[_ | _] = calls]} = form), do: Enum.map(calls, &source(&1, line(form)))
   defp value({:crashes, _, [on?]}) when is_boolean(on?), do: on?
-  defp value({:nodes, _, [count]}) when count in 1..2, do: count
-  defp value({:switches, _, [count]}) when count in 1..3, do: count
+  defp value({key, _, [count]}) when key in [:nodes, :switches], do: count
   defp value({:ignore, _, [names]} = form), do: list(names, &is_binary/1, form)
   defp value({:pause_in, _, [names]} = form), do: list(names, &is_atom/1, form)
   defp value(form), do: invalid(form, expected(elem(form, 0)))
@@ -75,8 +90,6 @@ defmodule Netsplit.Race.RaceFile do
   defp expected(key) when key in @code, do: "`#{key}` takes one expression or a `do` block"
   defp expected(:calls), do: "`calls` takes a list of calls"
   defp expected(:crashes), do: "`crashes` is true or false. To crash one call, write `crash CALL`"
-  defp expected(:nodes), do: "`nodes` is 1 or 2"
-  defp expected(:switches), do: "`switches` is 1, 2 or 3"
   defp expected(:ignore), do: ~s(`ignore` takes a list such as ["audit_logs", "users.seen_at"])
   defp expected(:pause_in), do: "`pause_in` takes a list of dependencies, such as [:hammer]"
 

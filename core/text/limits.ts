@@ -1,0 +1,66 @@
+/** The limits on what a user gives Netsplit. A flag and a file share one, and docs/limits.md is generated from this table. */
+
+export interface Limit {
+  /** What is limited, as Markdown. */
+  readonly of: string;
+  /** Absent where nothing is too little. */
+  readonly least?: number;
+  readonly most: number;
+  /** Absent for a count. */
+  readonly unit?: 'bytes' | 'ms';
+  /** What happens past it, if the command is not refused. */
+  readonly past?: string;
+}
+
+const mebibyte = 1024 * 1024;
+const textFile = 2 * mebibyte;
+const notLinted = 'The file is not linted.';
+
+export const limits = {
+  sourceFile: { of: 'A source file, also on standard input', most: textFile, unit: 'bytes', past: notLinted },
+  manifest: { of: 'Kubernetes or Compose YAML', most: 500_000, unit: 'bytes', past: notLinted },
+  nesting: { of: 'Levels of nested expressions; each step of a pipeline is one', most: 200, past: 'The deeper code is not checked.' },
+  dataFile: { of: 'Answers, a scenario, or `.netsplit.json`', most: textFile, unit: 'bytes' },
+  dataEntries: { of: 'Keys and list items in answers or a scenario', most: 20_000 },
+  dataDepth: { of: 'Levels of brackets in answers or a scenario', most: 100 },
+  glob: { of: 'Characters of a glob in `.netsplit.json`', most: 1000 },
+  errors: { of: 'Errors in answers, a scenario, or `.netsplit.json`', most: 50, past: 'The others are not listed.' },
+  baseline: { of: 'A baseline', most: 64 * mebibyte, unit: 'bytes' },
+  history: { of: 'A history for `drill --render`', most: 256 * mebibyte, unit: 'bytes' },
+  labFile: { of: 'A race file or a drill file', most: 20e6, unit: 'bytes' },
+  blocks: { of: 'Races or drills in one file', most: 1000 },
+  duration: { of: '`--time-budget`, `--call-timeout`, `--settle` and `settle`', least: 1, most: 24 * 3_600_000, unit: 'ms' },
+  shards: { of: 'The parts of `--shard`', least: 1, most: 9999 },
+  raceNodes: { of: '`race --nodes` and `nodes` in a race', least: 1, most: 2 },
+  switches: { of: '`--switches` and `switches`', least: 1, most: 3 },
+  calls: { of: 'Uses of `--call`, and the length of `calls`', most: 100 },
+  raceBudget: { of: '`--max-steps`, `--max-schedules` and `--max-rows`', least: 1, most: 1_000_000 },
+  drillNodes: { of: '`drill --nodes` and `nodes` in a drill; the sum of `--split` and `split`', least: 2, most: 9 },
+  repeat: { of: '`--repeat` and `repeat`', least: 1, most: 100 },
+  scenarios: { of: 'The length of `scenarios`', least: 1, most: 100 },
+  invariants: { of: 'Invariants of a drill, as flags or in a file', most: 100 },
+  workload: { of: 'Lines `start`, `change` and `read` of a drill', most: 1000 },
+  keys: { of: '`keys`', least: 1, most: 50 },
+  seed: { of: '`drill --seed`', least: 0, most: 2 ** 31 - 1 },
+  simulatedNodes: { of: '`simulate --nodes` and `nodes` in a scenario', least: 2, most: 9 },
+  scenarioList: { of: 'The length of a list in a scenario', most: 1000 },
+  jobs: { of: '`check --jobs`', least: 1, most: 9999 },
+} as const satisfies Record<string, Limit>;
+
+const scales = {
+  bytes: [
+    [mebibyte, ' MiB'],
+    [1e6, ' MB'],
+    [1e3, ' kB'],
+  ],
+  ms: [
+    [3_600_000, 'h'],
+    [1, 'ms'],
+  ],
+} as const;
+
+/** An amount in the largest unit that divides it: `2 MiB`, `24h`, `100`. */
+export function amountOf({ unit, most }: Limit, amount = most): string {
+  const [size, name] = (unit && scales[unit].find(([size]) => amount % size === 0)) || [1, ''];
+  return `${amount / size}${name}`;
+}

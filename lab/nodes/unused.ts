@@ -1,0 +1,27 @@
+/** What the lab removes from its cache. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import path from 'node:path';
+import { entriesOf, remove, tryLock } from './directories';
+
+/** Of a build, and of the agent for one version of Elixir. */
+export const unusedLifetimeMs = 30 * 24 * 3600 * 1000;
+
+/** Removes the builds of projects that no longer exist, and those that have expired, except the `wanted` one. */
+export function removeUnusedBuilds(builds: string, wanted: string): void {
+  for (const name of entriesOf(builds)) {
+    const home = path.join(builds, name);
+    try {
+      if (home !== wanted && isUnused(home) && tryLock(path.join(home, 'lock'))) remove(home);
+    } catch {
+      // Another run is creating or removing it.
+    }
+  }
+}
+
+function isUnused(home: string): boolean {
+  // Each run writes the project's root to this file.
+  const record = path.join(home, 'project');
+  const hasRecord = existsSync(record);
+  const root = hasRecord ? readFileSync(record, 'utf8') : '';
+  return (root !== '' && !existsSync(root)) || Date.now() - statSync(hasRecord ? record : home).mtimeMs > unusedLifetimeMs;
+}
