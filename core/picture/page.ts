@@ -31,13 +31,13 @@ export function signOf(status: Status): string {
   return statuses[status].sign;
 }
 
-export function verdictOf({ status, failures, scenarios }: Picture): string {
+export function verdictOf({ status, failures, scenarios, isExplored }: Picture): string {
   const having = (wanted: Status): string =>
     `${scenarios.filter((each) => each.status === wanted).length} of ${counted(scenarios.length, 'scenario')}`;
   return {
     failed: `${findingsIn(failures)} in ${having('failed')}`,
     passed: `${having('passed')} passed`,
-    survived: 'Not a pass: the nodes survived, but no name, group or state of your own was checked',
+    survived: `Not a pass: the nodes survived, but ${isExplored ? 'exploring wrote nothing that they could lose' : 'no name, group or state of your own was checked'}`,
     inconclusive: 'Inconclusive: the drill could not tell',
     'not-run': 'Not run',
   }[status];

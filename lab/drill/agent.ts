@@ -3,7 +3,7 @@
 import type { DrillHistory, Invariant, Label, Look, Observation, ObservedValue, Report } from '../history/drill';
 import type { Place } from '../history/place';
 import type { CallOutcome } from '../history/traffic';
-import type { Version } from '../history/versions';
+import type { Clause, Version } from '../history/versions';
 import { event, type NoArgument, request } from '../nodes/protocol';
 import type { DrillSpec, Expression } from './spec';
 
@@ -66,6 +66,7 @@ export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');
 export const write = request<{ i: number; timeoutMs: number }, WriteOutcome>('Netsplit.Drill', 'write');
 export const makeCalls = request<{ calls: readonly AgentCall[] }, readonly AgentOutcome[]>('Netsplit.Drill', 'calls');
+export const clauses = request<NoArgument, readonly Omit<Clause, 'version'>[]>('Netsplit.Drill.Messages', 'clauses');
 /** Before the application starts: rewrites the reads of the wall clock. Returns notes on what it could not rewrite. */
 export const prepareClock = request<NoArgument, readonly string[]>('Netsplit.Drill.Clock', 'prepare');
 export const shiftClock = request<{ offsetMs: number }, null>('Netsplit.Drill.Clock', 'shift');

@@ -2,6 +2,7 @@
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../history/drill';
 import type { Place } from '../history/place';
 import type { Version } from '../history/versions';
+import { unsharedClauses } from './crossing';
 
 type PlaceOf = (place: Place, version: Version) => Place;
 
@@ -25,12 +26,13 @@ export function withBothPlaces(history: DrillHistory, placeOf: PlaceOf): DrillHi
     });
     return { ...timeline, events };
   };
+  const clauses = unsharedClauses(deploy?.clauses ?? []).map((clause) => placed(clause, clause.version));
   return {
     ...history,
     drill: { ...placed(drill, 'new'), ...(drill.calls && { calls: drill.calls.map((call) => placed({ ...call }, call.only ?? 'new')) }) },
     landmarks: placed(landmarks, 'new'),
     clusters: clusters.map(placedIn),
-    ...(deploy && { deploy: { ...deploy, alone: mapped(deploy.alone, placedIn) } }),
+    ...(deploy && { deploy: { ...deploy, clauses, alone: mapped(deploy.alone, placedIn) } }),
   };
 }
 

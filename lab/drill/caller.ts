@@ -1,5 +1,6 @@
-/** Makes a drill's `start`, `change` and `read` calls on a node, and records how they end. */
+/** Makes a drill's `start`, `change`, `read` and `remove` calls on a node, and records how they end. */
 import type { CallOutcome, CallOutline } from '../history/traffic';
+import { takesKey } from '../oracles/drill/text';
 import { type AgentOutcome, makeCalls, type Started } from './agent';
 import type { Cluster } from './cluster';
 import type { Member } from './member';
@@ -12,8 +13,8 @@ export class Caller {
   /** By call and key. */
   readonly #started = new Map<string, Started & { readonly on: Member }>();
   readonly #lastReads = new WeakMap<Member, string>();
-  /** A pid is worthless after a fault: its process may have moved. */
-  #pidsAreFresh = true;
+  /** A pid is worthless after a fault: its process may have moved. Later keys are used up before the next one. */
+  #lastStaleKey = 0;
 
   constructor(
     private readonly cluster: Cluster,
@@ -26,12 +27,12 @@ export class Caller {
 
   /** Each of these calls for each key, or once if it has none. */
   forKeys(calls: readonly number[], keys: readonly number[]): readonly Wanted[] {
-    const hasKey = (call: number) => this.calls[call]?.role === 'start' || /\b(?:key|started)\b/.test(this.calls[call]?.text ?? '');
+    const hasKey = (call: number) => this.calls[call]?.role === 'start' || takesKey(this.calls[call]?.text ?? '');
     return calls.flatMap((call) => (hasKey(call) ? keys : keys.slice(0, 1)).map((key) => ({ call, key })));
   }
 
-  forgetPids(): void {
-    this.#pidsAreFresh = false;
+  forgetPids(lastKey: number): void {
+    this.#lastStaleKey = lastKey;
   }
 
   /** Leaves out the calls that this node cannot make. What is `unjudged` may fail, as a read of a key that does not exist yet. */
@@ -63,7 +64,7 @@ export class Caller {
     // Only a start of the other version is passed over.
     const index = starts.filter((each) => !this.calls[each]?.only || this.#started.has(`${each} ${key}`)).at(-1);
     const started = this.#started.get(`${index} ${key}`);
-    if (!started || (started.isPid && !this.#pidsAreFresh)) return undefined;
+    if (!started || (started.isPid && key <= this.#lastStaleKey)) return undefined;
     // The drill itself must not carry a struct to the other version.
     return started.isMap && started.on.version !== member.version && /\bstarted\b(?!\.)/.test(text) ? undefined : started.term;
   }

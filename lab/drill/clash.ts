@@ -4,6 +4,7 @@ import type { DrillHistory, Timeline } from '../history/drill';
 import type { Place } from '../history/place';
 import { type Cause, causesOf } from '../oracles/drill/causes';
 import type { Suspect } from '../oracles/drill/mixture';
+import { crossingOf } from './crossing';
 import { describeFailure } from './failure';
 import type { DrillFailure } from './result';
 
@@ -74,9 +75,21 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
   const others = clashes.filter((each) => !each.raised);
   const describe = (cause: Cause, kind: Kind, error = ''): Failure => {
     const failure = describeFailure(history, timeline, cause);
+    const crossing = crossingOf(
+      history,
+      clashes.filter((each) => cause.sightings.includes(each) || (each.raised && cause.consequences.includes(each))),
+    );
     const remedy = `Release in two steps: first ${kind.releases[0]}; when every node runs that, ${kind.releases[1]}.`;
-    const details = [...failure.details, ...placesOf(history, failure.place, kind === schema ? error : undefined), remedy];
-    return { ...failure, rule: 'drill-versions-clash', message: `Only with two versions: ${failure.message}`, details };
+    const details = [
+      ...failure.details,
+      ...(crossing?.details ?? placesOf(history, failure.place, kind === schema ? error : undefined)),
+      remedy,
+    ];
+    const placed = crossing && {
+      place: crossing.place,
+      steps: [...failure.steps, ...crossing.steps.map((step) => ({ ...step, at: failure.at }))],
+    };
+    return { ...failure, ...placed, rule: 'drill-versions-clash', message: `Only with two versions: ${failure.message}`, details };
   };
   // A change that one module drops in silence has nothing to do with another module's exception.
   const isApart = ({ problem }: Suspect) =>

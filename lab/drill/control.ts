@@ -77,6 +77,7 @@ export class Control {
     stage.step('the changes are repeated');
     for (const end = cluster.now() + catchUpMs; traffic.round < rounds && cluster.now() < end; ) await traffic.change();
     await traffic.compare();
+    if (await traffic.remove()) await stage.hold(500);
   }
 
   /** Call it for a new cluster of which no node is up. An application that does not run alone either is bad input, not a finding. */

@@ -15,7 +15,7 @@ import { viewText } from '../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from './result';
 import { trafficCoverage } from './traffic-coverage';
 
-export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage'> {
+export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage' | 'caveat'> {
   /** Whether there was anything of the user's own to check, besides that the application stays up. */
   readonly checked: boolean;
   /** Why a check that the user asked for could not be made. */
@@ -113,6 +113,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
       4,
     );
   const coverage = [
+    traffic.caveat,
     'Watched: boots, exits and shutdowns, connections, deadlocks, and crashes that a single node does not have.',
     !history.control.events.some((event) => event.type === 'node' && event.state === 'up') &&
       'The application did not start on a single node, so crashes could not be compared with a control run.',
@@ -163,7 +164,11 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   return {
     watched: { names, views, own, ...(expressions.write && { writes }) },
     coverage,
-    checked: amounts.length > 0,
+    ...(traffic.caveat && { caveat: traffic.caveat }),
+    // What the user wrote beside the explored calls still counts.
+    checked: traffic.caveat
+      ? own.expressions.length > traffic.checked.length || (amounts.length > 0 && !!expressions.setup)
+      : amounts.length > 0,
     doubt: doubts[0],
   };
 }

@@ -8,7 +8,7 @@ import type { Recorder } from './recorder';
 const advertise = request<{ members: readonly string[] }, null>('Netsplit.Cluster', 'advertise');
 const join = request<NoArgument, null>('Netsplit.Cluster', 'join');
 const keepConnected = request<NoArgument, null>('Netsplit.Cluster', 'keep_connected');
-const discovers = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?');
+export const discovers = request<NoArgument, boolean>('Netsplit.Cluster', 'discovers?');
 export const discoveryStarted = event<null>('discovery_started');
 
 /** Connects a node to those that it can find. A failure shows in what the nodes see. */

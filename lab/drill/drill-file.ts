@@ -20,6 +20,7 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
     ...(settleMs ? [`  settle "${settleMs % 1000 === 0 ? `${settleMs / 1000}s` : `${settleMs}ms`}"`] : []),
     ...(consoleName ? [`  console_name ${elixirString(consoleName)}`] : []),
   ];
+  const hasRemoval = calls.some(({ role }) => role === 'remove');
   const lines = [
     ...settings,
     ...clause('setup', setup?.text),
@@ -28,11 +29,13 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
     ...invariants.flatMap(({ kind, name, expression }) =>
       clause(kind.replaceAll('-', '_'), expression.text, kind === 'unique-name' ? undefined : name),
     ),
-    ...(calls.length > 0 ? [...legend, ...(keys ? [`  keys ${keys}`] : [])] : []),
+    ...(calls.length > 0
+      ? [...legend, ...(hasRemoval ? ['  # A `remove` comes last, for a key of its own.'] : []), ...(keys ? [`  keys ${keys}`] : [])]
+      : []),
     ...calls.map(({ role, expression, only }) => `  ${role} ${expression.text}${only ? `, only: :${only}` : ''}`),
   ];
   // An earlier release can read a file that needs nothing newer.
-  const version = from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
+  const version = hasRemoval ? 3 : from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
   const { subject, title } = purposeOf(spec);
   const body = lines.map((line) => `${line}\n`).join('');
   return {

@@ -15,7 +15,7 @@ import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
-import { listedNodes, traitsOf } from './traits';
+import { listedNodes, type Traits, traitsOf } from './traits';
 
 export type DrillPlanner = (lab: Lab) => Promise<readonly DrillSpec[]>;
 
@@ -55,13 +55,14 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
   try {
     const { root } = lab.project;
     const written = (await planner(lab)).map((spec) => withOverrides(spec, options.overrides));
-    const specs = options.explore ? await withExplored(lab, written, options.explore) : written;
+    const traits = traitsOf(lab, options.env, options.nodeNames ?? [], options.serial);
+    const specs = options.explore ? await withExplored(lab, written, options.explore, traits) : written;
     if (!specs) return { root, histories: [] };
     const drills: PlannedDrill[] = [];
     for (const planned of specs.flatMap((spec) => plan(lab, spec, options)))
       drills.push({ ...planned, previous: planned.spec.from ? await lab.previous(planned.spec.from) : undefined });
     options.onEvent({ type: 'planned', root, drills: drills.map(({ outline }) => outline) });
-    return { root, specs, histories: await runDrills(lab, drills, options) };
+    return { root, specs, histories: await runDrills(lab, drills, options, traits) };
   } finally {
     await lab.close();
   }
@@ -76,19 +77,28 @@ function plan({ project, template }: Lab, spec: DrillSpec, { shard, nodeNames = 
   return chains.length > 0 ? [{ spec, chains, outline: { ...outline, scenarios: inShard } }] : [];
 }
 
-async function withExplored(lab: Lab, specs: readonly DrillSpec[], options: ExploreOptions): Promise<readonly DrillSpec[] | undefined> {
+async function withExplored(
+  lab: Lab,
+  specs: readonly DrillSpec[],
+  options: ExploreOptions,
+  traits: Traits,
+): Promise<readonly DrillSpec[] | undefined> {
   const found = new Map<string | undefined, Explored>();
   for (const from of new Set(specs.filter(({ calls }) => !calls).map((spec) => spec.from))) {
-    const explored = await explore(lab, from, options);
+    const explored = await explore(lab, from, options, traits);
     if (!explored) return undefined;
     found.set(from, explored);
   }
   return specs.map((spec) => (spec.calls ? spec : { ...found.get(spec.from), ...spec }));
 }
 
-async function runDrills(lab: Lab, drills: readonly PlannedDrill[], options: DrillOptions): Promise<readonly DrillHistory[]> {
+async function runDrills(
+  lab: Lab,
+  drills: readonly PlannedDrill[],
+  options: DrillOptions,
+  traits: Traits,
+): Promise<readonly DrillHistory[]> {
   const { budgetMs = Number.POSITIVE_INFINITY, onEvent } = options;
-  const traits = traitsOf(lab, options.env, options.nodeNames ?? [], options.serial);
   const budget = new AbortController();
   const timer = setTimeout(() => budget.abort(new OutOfTime()), Math.min(budgetMs, 2 ** 31 - 1));
   const interruption = new AbortController();

@@ -1,4 +1,4 @@
-/** `--explore`: lists the functions that use the application's processes, and rehearses them on a throw-away node of each version. */
+/** `--explore`: lists the functions that use the application's processes, and rehearses them on two throw-away nodes of each version. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { LabError } from '../error';
 import type { NodeGroup } from '../group';
@@ -6,10 +6,13 @@ import type { CallOutline, Exploration, Omission, Survey } from '../history/traf
 import type { Version } from '../history/versions';
 import type { Lab } from '../lab';
 import { Fence, plainBootTailMs } from '../nodes/fence';
-import { type LabNode, start } from '../nodes/node';
-import { request } from '../nodes/protocol';
+import type { LabNode } from '../nodes/node';
+import { resume } from '../nodes/project';
+import { event, request } from '../nodes/protocol';
 import { prepare } from './agent';
+import { RehearsalPair } from './rehearsal-pair';
 import type { Call, DrillSpec } from './spec';
+import type { Traits } from './traits';
 
 export interface ExploreOptions {
   readonly seed: number;
@@ -27,6 +30,8 @@ interface Rehearsal {
     readonly name: string;
     readonly arguments: readonly string[];
     readonly key: string | null;
+    /** The function whose result it takes. */
+    readonly from: string | null;
   })[];
   readonly keys: number;
   readonly dropped: readonly Omission[];
@@ -36,25 +41,37 @@ type Choice = Omit<ExploreOptions, 'confirm'> & { readonly changed: readonly str
 
 const survey = request<Choice, Survey & { readonly unknown: readonly string[] }>('Netsplit.Explore', 'survey');
 const rehearse = request<{ functions: readonly string[]; preferred: Rehearsal['calls'] }, Rehearsal>('Netsplit.Explore', 'rehearse');
+/** The rehearsal waits until the application has restarted. */
+const damaged = event<null>('rehearsal_damaged');
 
 const poolLimit = 5;
-const aloneMs = 30_000;
 /** Well beyond the rehearsal's own limit. */
 const rehearsalMs = 180_000;
 
 /** Returns nothing without consent. */
-export async function explore(lab: Lab, from: string | undefined, { confirm, ...choice }: ExploreOptions): Promise<Explored | undefined> {
+export async function explore(
+  lab: Lab,
+  from: string | undefined,
+  { confirm, ...choice }: ExploreOptions,
+  traits: Traits,
+): Promise<Explored | undefined> {
   const previous = from === undefined ? undefined : await lab.previous(from);
-  const name = lab.nameOf(0, 'a');
+  const names = new Map(['a', 'b'].map((label, index) => [label, lab.nameOf(index, label)]));
+  const labels = new Map([...names].map(([label, name]) => [name, label]));
   const groups: NodeGroup[] = [];
   const passes = new Set<string>();
   const open = async (version: Version) => {
     const fence = new Fence(passes);
-    const group = await lab.openGroup(poolLimit, [name], 0, version === 'old' ? previous : undefined, fence);
+    const group = await lab.openGroup(poolLimit, [...names.values()], 0, version === 'old' ? previous : undefined, fence);
     groups.push(group);
-    const node = await group.boot('a', name, false, version);
-    await node.call(prepare, { program: {}, labels: new Map([[name, 'a']]) });
-    return { node, fence, ...(await node.call(survey, { ...choice, changed: previous?.changed })) };
+    const boot = async (label: string) => {
+      const node = await group.boot(label, names.get(label) ?? label, false, version);
+      await node.call(prepare, { program: {}, labels });
+      return node;
+    };
+    const node = await boot('a');
+    const pair = async () => new RehearsalPair(group, names, node, await boot('b'), traits, lab.signal);
+    return { node, fence, pair, ...(await node.call(survey, { ...choice, changed: previous?.changed })) };
   };
   try {
     const sides = await Promise.all([open('new'), ...(previous ? [open('old')] : [])]);
@@ -68,7 +85,12 @@ export async function explore(lab: Lab, from: string | undefined, { confirm, ...
 
     // The old version tries the new one's arguments first: values that only one of them accepts would clash by themselves.
     const rehearsals: Rehearsal[] = [];
-    for (const { node, fence } of sides) rehearsals.push(await rehearseOn(node, fence, functions, rehearsals[0]?.calls ?? [], lab.signal));
+    for (const { node, fence, pair } of sides)
+      rehearsals.push(
+        functions.length > 0
+          ? await rehearseOn(node, await pair(), fence, functions, rehearsals[0]?.calls ?? [], lab.signal)
+          : { calls: [], keys: 1, dropped: [] },
+      );
     const [{ calls }, old] = rehearsals as [Rehearsal, Rehearsal?];
     const isNeverCalled = (omission: Omission) => !rehearsals.some((each) => each.calls.some((call) => call.name === omission.name));
     const explored: Exploration = {
@@ -90,21 +112,32 @@ export async function explore(lab: Lab, from: string | undefined, { confirm, ...
 
 const byName = (omissions: readonly Omission[]): readonly Omission[] => [...new Map(omissions.map((each) => [each.name, each])).values()];
 
-/** If the application does not run on one node, the drill's own boots say whether that is an error. */
+/** If the application does not start here, the drill's own boots say whether that is an error. */
 async function rehearseOn(
   node: LabNode,
+  pair: RehearsalPair,
   fence: Fence,
   functions: readonly string[],
   preferred: Rehearsal['calls'],
   signal: AbortSignal,
 ): Promise<Rehearsal> {
-  let reason = 'the application does not start on one node alone';
+  let reason = 'the application does not start on two nodes';
   try {
-    if (functions.length > 0) await node.call(start, {}, aloneMs);
-    if (functions.length > 0) await delay(plainBootTailMs, undefined, { signal });
+    await pair.start();
+    await delay(plainBootTailMs, undefined, { signal });
     await fence.close();
     reason = 'the rehearsal did not finish';
-    return await node.call(rehearse, { functions, preferred }, rehearsalMs);
+    return await new Promise<Rehearsal>((resolve, reject) => {
+      node.on(
+        damaged,
+        () =>
+          void pair
+            .restart()
+            .then(() => node.call(resume, {}))
+            .catch(reject),
+      );
+      node.call(rehearse, { functions, preferred }, rehearsalMs).then(resolve, reject);
+    });
   } catch (error) {
     signal.throwIfAborted();
     reason += `: ${(error as Error).message.split('\n')[0]}`;

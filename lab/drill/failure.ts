@@ -7,6 +7,7 @@ import { type Cause, ruleOf } from '../oracles/drill/causes';
 import type { Problem, Sighting } from '../oracles/drill/index';
 import { cascadeMs, gaveUpText, isUnusual } from '../oracles/drill/lifecycle';
 import { nodesText } from '../oracles/drill/text';
+import { madeUpCallsOf } from './made-up-calls';
 import type { DrillFailure, DrillStep } from './result';
 
 const mostDetails = 12;
@@ -37,6 +38,7 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
     steps: stepsOf(timeline, cause, baselineOf(history), details.slice(0, mostDetails - 1)),
     details: [
       ...(details.length > mostDetails ? [...details.slice(0, mostDetails - 1), `and ${details.length - mostDetails + 1} more`] : details),
+      ...madeUpCallsOf(history, timeline, cause),
       ...waitOf(timeline, first),
     ],
   };
@@ -140,6 +142,8 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
       return `${module ?? subject} runs twice ${occasion}: the process that lost ${many ? 'its name' : `the name`} keeps running, so its work is done twice.`;
     case 'runs-twice':
       return `${subject} runs on ${on} ${occasion}, but only once in a healthy cluster: its work is done twice.`;
+    case 'true-twice':
+      return `Split brain ${occasion}: ${subject} stays true on ${on}, but on only one node before the fault.`;
     case 'name-unknown':
       return `${name} cannot be found from ${on} ${occasion}: the registry does not converge.`;
     case 'views-differ':

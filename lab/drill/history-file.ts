@@ -16,7 +16,7 @@ import type { Place } from '../history/place';
 import { Secrets } from './secrets';
 import { array, boolean, type Check, either, Mismatch, number, object, oneOf, optional, record, string, tagged, where } from './shape';
 
-const version = 2;
+const version = 3;
 
 const count = where(number, Number.isSafeInteger, 'an integer');
 const positive = where(count, (value) => value > 0, 'a positive integer');
@@ -78,7 +78,7 @@ const look: Check<Look> = object({
 });
 
 const report = tagged<Report, 'kind'>('kind', {
-  crash: object({ module: string, reason: string, place: somewhere, inJob: optional(boolean) }),
+  crash: object({ module: string, reason: string, place: somewhere, inJob: optional(boolean), message: optional(string) }),
   'child-exit': object({ module: string, reason: string, place: somewhere }),
   'supervisor-gave-up': object({ supervisor: string, child: optional(string), module: string, place: somewhere }),
   'application-exit': object({ application: string, reason: string, place: somewhere }),
@@ -99,7 +99,7 @@ const event = tagged<DrillEvent, 'type'>('type', {
     at: time,
     since: time,
     node: string,
-    outcomes: array(object({ call: count, key: count, error: optional(string), place: somewhere })),
+    outcomes: array(object({ call: count, key: count, error: optional(string), place: somewhere, isTrue: optional(boolean) })),
   }),
   disagreement: object({ at: time, call: count }),
   spread: object({ at: time, change: count, call: count, from: string, seen: strings, unseen: strings }),
@@ -147,7 +147,9 @@ const outline: Check<Outline> = object({
   invariants: array(invariant),
   expressions: object({ setup: expression, observe: expression, write: expression }),
   calls: optional(
-    array(object({ role: oneOf('start', 'change', 'read'), text: string, only: side, target: somewhere, own: optional(boolean) })),
+    array(
+      object({ role: oneOf('start', 'change', 'read', 'remove'), text: string, only: side, target: somewhere, own: optional(boolean) }),
+    ),
   ),
   from: optional(string),
 });
@@ -178,6 +180,18 @@ const history: Check<DrillHistory> = object({
     object({
       commit: string,
       migrations: array(object({ place, text: string })),
+      clauses: optional(
+        array(
+          object({
+            version: oneOf('old', 'new'),
+            handler: string,
+            message: string,
+            pattern: count,
+            place,
+            senders: array(object({ function: string, place })),
+          }),
+        ),
+      ),
       alone: object({ old: optional(timeline), new: optional(timeline) }),
     }),
   ),
@@ -186,7 +200,7 @@ const history: Check<DrillHistory> = object({
   stopped: optional(object({ why: oneOf('interrupted', 'time-budget', 'error'), message: string })),
 });
 
-const file: Check<HistoryFile> = object({ format: oneOf('netsplit-drill-history'), version: oneOf(1, version), drills: array(history) });
+const file: Check<HistoryFile> = object({ format: oneOf('netsplit-drill-history'), version: oneOf(1, 2, version), drills: array(history) });
 
 /** Masks its secrets, which an earlier release did not. Throws a `LabError` that says what is wrong. */
 export function parseHistoryFile(text: string): HistoryFile {

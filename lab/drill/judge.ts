@@ -40,6 +40,7 @@ export function judge(history: DrillHistory): DrillResult {
     scenarios,
     failures,
     watched: covered.watched,
+    ...(covered.caveat && { caveat: covered.caveat }),
     coverage: [...covered.coverage, ...adviceOn(scenarios)],
   };
 }

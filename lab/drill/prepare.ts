@@ -3,7 +3,7 @@ import type { DrillHistory, Label } from '../history/drill';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError } from '../nodes/vm';
-import { prepare, prepareClock } from './agent';
+import { clauses, prepare, prepareClock } from './agent';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
 
@@ -38,6 +38,8 @@ export async function prepareNode(
     .call(prepare, { program, labels })
     .catch((error) => Promise.reject(error instanceof AgentError ? new ExpressionError(error.message + advice) : error));
 
+  if (version) await noteClauses(node, version, history);
+
   // Places are those of the working tree, except for calls that it does not make.
   const described = history.drill.calls?.map((call, index) => {
     const { target, own } = prepared.calls.find((each) => each.index === index && (version !== 'old' || call.only === 'old')) ?? {};
@@ -51,4 +53,12 @@ export async function prepareNode(
   });
   history.landmarks = prepared.landmarks;
   history.drill = { ...history.drill, invariants: prepared.invariants, expressions: Object.fromEntries(expressions) };
+}
+
+async function noteClauses(node: LabNode, version: Version, history: GrowingHistory): Promise<void> {
+  const isKnown = () => history.deploy?.clauses?.some((clause) => clause.version === version);
+  const found = isKnown() ? [] : await node.call(clauses, {});
+  const { deploy } = history;
+  if (deploy && !isKnown())
+    history.deploy = { ...deploy, clauses: [...(deploy.clauses ?? []), ...found.map((clause) => ({ ...clause, version }))] };
 }

@@ -4,7 +4,7 @@ import type { DrillHistory, Label, Outline, ScenarioName } from '../history/dril
 import type { Place } from '../history/place';
 import type { DrillSpec } from './spec';
 
-/** `survived`: nothing failed, but there was no expression, name or view of the user's own. */
+/** `survived`: nothing failed, but there was no expression, name or view of the user's own, or `--explore` wrote nothing. */
 export type DrillStatus = 'failed' | 'passed' | 'survived' | 'inconclusive' | 'not-run';
 
 export interface DrillStep {
@@ -67,6 +67,8 @@ export interface DrillResult {
     /** `unchecked`: acknowledged, but not read back after the last fault. `lost` says nothing about those. */
     readonly writes?: Readonly<Record<'acknowledged' | 'indeterminate' | 'lost' | 'duplicated' | 'unchecked', number>>;
   };
+  /** Set if `--explore` called nothing or wrote nothing. It is also the first sentence of `coverage`. */
+  readonly caveat?: string;
   /** Sentences on what was watched and what was not. */
   readonly coverage: readonly string[];
 }

@@ -192,8 +192,9 @@ export class Runner {
       const scenario = scenarios[name];
       const obstacle = scenario.obstacle?.(this.options.traits, stage);
       const needsCluster = !stage || stage.isDamaged || stage.isUnavailable || scenario.form !== undefined;
+      const isLast = chain.slice(index + 1).every((each) => scenarios[each].obstacle?.(this.options.traits, stage));
       if (obstacle) this.#skip(name, obstacle);
-      else if (stage && !needsCluster) await this.#runScenario(stage, name, false);
+      else if (stage && !needsCluster) await this.#runScenario(stage, name, false, isLast);
       else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
         await stage?.cluster.close();
         const joining = chain.slice(index).map((each) => (each === 'replace' ? this.drill.outline.nodes : Number(each === 'console')));
@@ -208,7 +209,7 @@ export class Runner {
         // In a drill that has the scenario `boot`, a failure to boot belongs to that.
         const bootsFirst = !scenario.form && this.drill.outline.scenarios.includes('boot');
         if (bootsFirst) await this.#runScenario(stage, 'boot', true);
-        if (!bootsFirst || !stage.isDamaged) await this.#runScenario(stage, name, !bootsFirst);
+        if (!bootsFirst || !stage.isDamaged) await this.#runScenario(stage, name, !bootsFirst, isLast);
       }
       this.options.onScenarioEnd(name);
     }
@@ -219,7 +220,7 @@ export class Runner {
     if (!this.#skipped.some((each) => each.scenario === scenario)) this.#skipped.push({ scenario, reason });
   }
 
-  async #runScenario(stage: Stage, name: ScenarioName, isNew: boolean): Promise<void> {
+  async #runScenario(stage: Stage, name: ScenarioName, isNew: boolean, isLast = false): Promise<void> {
     const { form = bootOneByOne, run, obstacle } = scenarios[name];
     const { repetition } = stage.timeline;
     const end = (aborted?: string) => stage.cluster.record({ type: 'scenario-end', scenario: name, ...(aborted && { aborted }) });
@@ -232,6 +233,7 @@ export class Runner {
       const reason = isHealthy ? obstacle?.(stage.traits, stage) : run && 'No healthy cluster formed.';
       if (isHealthy && reason) this.#skip(name, reason);
       if (!reason) await run?.(stage);
+      if (!reason && isLast) await stage.finish();
       await stage.cluster.checkNames();
       end(reason);
       this.hasResults = true;

@@ -211,6 +211,11 @@ export class Stage {
     await this.#whileCallsFail();
   }
 
+  /** Ends the last scenario of a cluster. Before a fault, a removal would hide a loss. */
+  async finish(): Promise<void> {
+    if (this.#isSetUp && !this.isDamaged && (await this.traffic?.remove())) await this.#judge();
+  }
+
   async #judge(): Promise<void> {
     this.watch.isObserving = this.#isSetUp;
     const since = this.cluster.now();

@@ -1,8 +1,8 @@
 /** What a drill's calls checked, and what `--explore` did not call. */
 import { counted, shortened } from '../../core/text/words';
 import type { DrillHistory } from '../history/drill';
-import type { Omission } from '../history/traffic';
-import { workingCalls } from '../oracles/drill/no-longer-works';
+import type { Exploration, Omission } from '../history/traffic';
+import { isRepeated, workingCalls } from '../oracles/drill/no-longer-works';
 import { reachesOwnCode } from '../oracles/drill/own-code';
 import { namesWithState } from '../oracles/drill/reset';
 import { calledIn, listOf } from '../oracles/drill/text';
@@ -12,6 +12,8 @@ export interface TrafficCoverage {
   readonly checked: readonly string[];
   readonly lines: readonly string[];
   readonly doubts: readonly string[];
+  /** Why what was explored gave the application nothing to lose. */
+  readonly caveat: string | undefined;
 }
 
 const mostReasons = 4;
@@ -27,15 +29,24 @@ function omitted(title: string, omissions: readonly Omission[] = []): readonly s
     : lines;
 }
 
+function caveatOf({ functions, leftOut }: Exploration, kept: number): string {
+  const remedy = 'Add a function with --explore-with, or write the calls with --setup or --write.';
+  if (kept > 0)
+    return `--explore wrote nothing: none of its calls started a process or changed state, so there was none to lose. ${remedy}`;
+  if (functions.length > 0) return `--explore called nothing in the drill: the rehearsal dropped every function. ${remedy}`;
+  return `--explore called nothing: ${leftOut.length > 0 ? 'it left out every function' : 'it found no public function that uses a process'}. ${remedy}`;
+}
+
 export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const { explored, clusters, drill } = history;
   const { calls = [] } = drill;
   const outcomes = clusters.flatMap(({ events }) => events.flatMap((event) => (event.type === 'calls' ? event.outcomes : [])));
   const worked = workingCalls(history);
-  // The new version's calls are first made in the middle of the deploy.
+  // The new version's calls are first made in the middle of the deploy, and a removal after the last fault.
   const works = (index: number) =>
-    worked.has(index) || (calls[index]?.only && outcomes.some(({ call, error }) => call === index && !error));
-  const checked = calls.filter((call, index) => works(index) && call.role !== 'start' && reachesOwnCode(call)).map(({ text }) => text);
+    worked.has(index) ||
+    ((calls[index]?.only || calls[index]?.role === 'remove') && outcomes.some(({ call, error }) => call === index && !error));
+  const checked = calls.filter((call, index) => works(index) && isRepeated(call) && reachesOwnCode(call)).map(({ text }) => text);
   const broken = calls.flatMap(({ text }, index) => {
     const error = works(index) ? undefined : outcomes.find(({ call }) => call === index)?.error;
     return error ? [`${text} never worked, so it was not checked: ${shortened(error, 200)}`] : [];
@@ -44,7 +55,6 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
   const lines = [
     history.deploy &&
       `Deployed from ${drill.from} (${history.deploy.commit.slice(0, 7)}) to the working tree. Only code that the drill ran was compared.`,
-    explored?.functions.length === 0 && 'Explored: there is no public function to call. Add one with --explore-with, or use --setup.',
     explored?.functions.length &&
       `Explored ${counted(explored.functions.length, 'function')} with seed ${explored.seed}, and kept ${counted(calls.length, 'call')}.`,
     ...omitted('Left out', explored?.leftOut),
@@ -60,5 +70,12 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
       'To check that rows or other state survive each fault, add --write and --observe.',
     ...(explored ? broken : []),
   ];
-  return { checked, lines: lines.filter((line) => typeof line === 'string'), doubts: explored ? [] : broken };
+  const hasWritten =
+    states > 0 || calls.some(({ role }, index) => (role === 'start' || role === 'change') && (works(index) || outcomes.length === 0));
+  return {
+    caveat: explored && !hasWritten ? caveatOf(explored, calls.length) : undefined,
+    checked,
+    lines: lines.filter((line) => typeof line === 'string'),
+    doubts: explored ? [] : broken,
+  };
 }

@@ -1,5 +1,5 @@
 /** When and where a drill's calls are made: they fill the application, read it throughout, and use it again after each fault. */
-import type { DrillHistory, Label, Timeline } from '../history/drill';
+import { type DrillHistory, type Label, removalStep, type Timeline } from '../history/drill';
 import { failingCalls } from '../oracles/drill/no-longer-works';
 import { isRole, liveHolders, stateOf } from '../oracles/drill/state';
 import { Caller } from './caller';
@@ -85,29 +85,30 @@ export class Traffic {
     for (const call of this.#caller.withRole('change'))
       if ([...this.#origins.values()].includes(call)) await this.#onEachKey(call, 1, true);
     await this.watch.now();
-    this.#caller.forgetPids();
+    this.#caller.forgetPids(this.#lastKey);
   }
 
   /** After a fault, reads on every node. A process that is still missing is started as it was the first time, as a client would do. */
   async recover(): Promise<void> {
-    const readAll = () => Promise.all(this.#up.map((member) => this.#probe(member)));
     const missing = () => [...this.#origins].filter(([name]) => !liveHolders(stateOf(this.timeline)).has(name));
     this.#isReading = true;
     await this.#until(() => this.watch.isConnected, registryMs);
-    await readAll();
+    await this.#readAll();
     await this.#until(() => missing().length === 0, takeoverMs);
     if (missing().length === 0) return;
     for (const call of new Set(missing().map(([, origin]) => origin))) await this.#onEachKey(call, 1, true);
     await this.#untilRegistered();
     // Its call starts another process each time.
     for (const [name] of missing()) this.#origins.delete(name);
-    await readAll();
+    await this.#readAll();
   }
 
   /** Makes each change once more, for each key on another node than the last time. */
   async change(): Promise<void> {
     const round = ++this.round;
     for (const call of this.#caller.withRole('change')) await this.#onEachKey(call, round);
+    // What the changes do to a read must be known before the next fault.
+    if (this.#isReading) await this.#readAll();
     await this.watch.now();
   }
 
@@ -120,15 +121,43 @@ export class Traffic {
   async exchange(order: readonly Label[]): Promise<void> {
     const up = order.map((label) => this.cluster.member(label)).filter(({ state }) => state === 'up');
     for (const member of new Set([...up.slice(0, 1), ...up.slice(-1)])) {
-      const key = ++this.#lastKey;
-      for (const call of this.#caller.withRole('start')) await this.#caller.make(member, [{ call, key }], 1);
-      await this.#untilRegistered();
-      await this.#spread.follow(member, key, ++this.round);
+      await this.#spread.follow(member, await this.#startKey(member), ++this.round);
+      for (const call of this.#caller.withRole('remove')) await this.#removeOn(member, call);
     }
+  }
+
+  /** Makes each removal, on one node after another. Returns whether there was any. */
+  async remove(): Promise<boolean> {
+    const [removals, up] = [this.#caller.withRole('remove'), this.#up];
+    if (removals.length > 0) this.cluster.record({ type: 'step', text: removalStep });
+    for (const [index, call] of removals.entries()) {
+      const member = up[index % up.length];
+      if (member) await this.#removeOn(member, call);
+    }
+    return removals.length > 0;
+  }
+
+  /** The removal gets a new key with something to remove, so that the other keys keep their state. */
+  async #removeOn(member: Member, removal: number): Promise<void> {
+    const key = await this.#startKey(member);
+    for (const call of this.#caller.withRole('change')) await this.#caller.make(member, [{ call, key }], 1, true);
+    await this.#untilRegistered();
+    await this.#caller.make(member, [{ call: removal, key }], 1);
+  }
+
+  async #startKey(member: Member): Promise<number> {
+    const key = ++this.#lastKey;
+    for (const call of this.#caller.withRole('start')) await this.#caller.make(member, [{ call, key }], 1);
+    await this.#untilRegistered();
+    return key;
   }
 
   get #up(): readonly Member[] {
     return this.cluster.members.filter(({ state }) => state === 'up');
+  }
+
+  #readAll(): Promise<unknown> {
+    return Promise.all(this.#up.map((member) => this.#probe(member)));
   }
 
   async #probe(member: Member): Promise<void> {

@@ -106,8 +106,15 @@ export interface Look {
 
 /** What OTP logged or a monitor saw on a node. */
 export type Report =
-  /** `place` is the innermost frame in the user's code, or else the place of the user's module that crashed. Jobs count only in a deploy. */
-  | { readonly kind: 'crash'; readonly module: string; readonly reason: string; readonly place?: Place; readonly inJob?: boolean }
+  /** `place` is the innermost frame in the user's code, or else the place of the user's module that crashed. Only in a deploy, jobs count, and `message` is one that no clause matched. */
+  | {
+      readonly kind: 'crash';
+      readonly module: string;
+      readonly reason: string;
+      readonly place?: Place;
+      readonly inJob?: boolean;
+      readonly message?: string;
+    }
   /** A supervised process ended without a crash of its own: through a link, by a kill, or because it stopped. */
   | { readonly kind: 'child-exit'; readonly module: string; readonly reason: string; readonly place?: Place }
   /** `module` and `place` are those of the child whose restarts exhausted the supervisor. If that is a supervisor, it is `child`, and they are of the process below it. */
@@ -275,8 +282,8 @@ export interface DrillHistory {
 /** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
 export interface HistoryFile {
   readonly format: 'netsplit-drill-history';
-  /** 2 if it has traffic, or the scenario `deploy` or `database-cut`. */
-  readonly version: 1 | 2;
+  /** 2 if it has traffic, or the scenario `deploy` or `database-cut`; 3 if it has a `remove` call. */
+  readonly version: 1 | 2 | 3;
   readonly drills: readonly DrillHistory[];
 }
 
@@ -285,5 +292,8 @@ export const consoleLabel: Label = 'console';
 
 /** The `answer` of a write whose node ended, or did not reply to the drill. */
 export const nodeIsSilent = 'its node did not answer';
+
+/** The `step` after which processes lose their state on purpose. */
+export const removalStep = 'the removals are called, each for a key of its own';
 
 export type EventOf<Type extends DrillEvent['type']> = Extract<DrillEvent, { type: Type }>;

@@ -3,8 +3,8 @@ import type { Place } from './place';
 import type { Version } from './versions';
 
 export interface CallOutline {
-  /** A `start` is made once for each key, a `change` again after each fault, and a `read` throughout. */
-  readonly role: 'start' | 'change' | 'read';
+  /** A `start` is made once for each key, a `change` again after each fault, a `read` throughout, and a `remove` last, for a key of its own. */
+  readonly role: 'start' | 'change' | 'read' | 'remove';
   /** Elixir source, which may use `key`, `i` and `started`. */
   readonly text: string;
   /** In a deploy, only nodes of this version make it. */
@@ -22,6 +22,8 @@ export interface CallOutcome {
   /** Set if it raised or exited, here or on another node, or gave `no answer`. */
   readonly error?: string;
   readonly place?: Place;
+  /** A read returned `true`, the name of its own node, or a role such as `:leader`. */
+  readonly isTrue?: boolean;
 }
 
 /** The parts of a server's state. `text` is shortened, and starts with the field, by which a secret is recognised; `digest` ignores pids, times and the order of lists. */

@@ -169,7 +169,8 @@ describe('the agent of a drill', { concurrency: true }, () => {
         const booted = Object.assign(Object.create(lab), { boot: async () => [node] });
         const drill = (body: string) => `drill "x" do\n${body}\nend`;
         for (const [text, message] of [
-          [`version 3\n${drill('unknown 1')}`, /:1: this Netsplit reads version 1 or 2, not 3/],
+          [`version 4\n${drill('unknown 1')}`, /:1: this Netsplit reads version 1 to 3, not 4/],
+          [`version 2\n${drill('remove Shop.close(key)')}`, /`remove` needs `version 3`/],
           [drill('read Shop.all()'), /:2: `read` needs `version 2`/],
           [`version 2\n${drill('read Shop.get(started)')}`, /:3: `started` is the result of the last `start`/],
           [`version 2\n${drill('change Shop.add(i), only: :both')}`, /:3: `change` takes one expression/],

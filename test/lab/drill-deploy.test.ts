@@ -23,7 +23,7 @@ const old: Files = {
   end`,
   'lib/stock.ex': server(
     'Stock',
-    `def sell(sku), do: GenServer.abcast(Stock, {:sold, sku})\ndef handle_cast({:sold, sku}, all), do: {:noreply, [sku | all]}`,
+    `def sell(sku), do: GenServer.abcast(Stock, {:sold, sku})\ndef handle_cast(:close, _), do: {:noreply, []}\ndef handle_cast({:sold, sku}, all), do: {:noreply, [sku | all]}`,
   ),
   'lib/flags.ex': server(
     'Flags',
@@ -64,16 +64,20 @@ describe('netsplit drill --from', { concurrency: 2 }, () => {
     const { status, result } = await deploy(root, '--from', 'v1', '--explore', '--nodes', '2', '--settle', '3s', '--history', history);
     const failures: { rule: string; path: string; line: number; message: string; details: string[] }[] = result.failures;
     assert.deepEqual(failures.map(({ path, line, message }) => `${path}:${line} ${message.replace(/.* fails /, '')}`).sort(), [
-      'lib/flags.ex:7 Only with two versions: Flags.enable has no effect on the nodes of the other version, and nothing raises.',
+      'lib/flags.ex:8 Only with two versions: Flags.enable has no effect on the nodes of the other version, and nothing raises.',
       'lib/parcels.ex:8 on a struct or map that differs between the versions.',
       'lib/report.ex:2 on a closure, which runs only in the version that made it.',
-      'lib/stock.ex:10 on a message that only one version knows.',
+      'lib/stock.ex:11 on a message that only one version knows.',
       'lib/visits.ex:2 on a function that only one version has.',
     ]);
     assert.deepEqual([status, [...new Set(failures.map(({ rule }) => rule))]], [1, ['drill-versions-clash']]);
     assert.match(
       failures.find(({ path }) => path === 'lib/stock.ex')?.details.join('\n') ?? '',
-      /given \{:sold, "K\d+".*\nold version \(v1, \w{7}\): lib\/stock\.ex:8\nnew version: lib\/stock\.ex:10\nRelease in two steps: first receivers/s,
+      /given \{:sold, "K\d+".*\nStock\.sell of the new version sends \{:sold, _, _\}: lib\/stock\.ex:9\nthe old version lacks this clause of Stock\.handle_cast for \{:sold, _, _\}: lib\/stock\.ex:11\nRelease in two steps: first receivers/s,
+    );
+    assert.match(
+      failures.find(({ path }) => path === 'lib/parcels.ex')?.details.join('\n') ?? '',
+      /\nold version \(v1, \w{7}\): lib\/parcels\.ex:8\nnew version: lib\/parcels\.ex:8\n/,
     );
     assert.deepEqual(stateOf(root), before);
     assert.deepEqual((await deploy(root, '--render', history)).result, result);

@@ -62,6 +62,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     assert.equal(first.status, 1);
     const details = JSON.stringify(first.result.failures);
     assert.match(details, /before, on node \w: state\.bids: \[3, 2, 1\]".*after, on node \w: state\.bids: \[\]"/);
+    assert.match(details, /It followed [^.]*Auction\.open\(.*Auction\.bid\(.*which --explore made up/);
     assert.match(
       JSON.stringify(first.result.explored.dropped),
       /Auction\.appraise\/1","reason":"with made-up arguments it crashes Auction"/,
@@ -77,23 +78,41 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     assert.deepEqual([saved.found, callsOf(saved.result), saved.result.explored], [first.found, callsOf(first.result), undefined]);
   });
 
-  test('recovered state, a limit, a gauge and local state give no alarm', async () => {
-    const root = writeProject(shop(['profiles'], `Backup, Recent, ${lots}`));
+  test('recovered state, a limit, a gauge, local state, replicas and removals give no alarm', async () => {
+    const root = writeProject(shop(['profiles', 'ledger'], `Backup, Ledger, Recent, ${lots}`));
     const { status, found, result } = await drill(root, '--explore', '--scenario', 'kill');
     assert.deepEqual([found, status, result.status], [[], 0, 'passed'], JSON.stringify([result.failures, result.scenarios]));
     assert.match(result.coverage.join('\n'), /Watched for a return to the first state: 6 cluster-wide names/);
     assert.match(result.scenarios[0].notes.join('\n'), /The nodes answer Recent\.pages differently/);
+    assert.deepEqual(
+      callsOf(result)
+        .filter((call) => /Ledger|Chair/.test(call))
+        .sort(),
+      [
+        'read Chair.current()',
+        'read Ledger.get(started.id)',
+        'read Ledger.kill_count()',
+        'remove Ledger.archive(started.id)',
+        'start Ledger.post("K#{key}")',
+      ],
+    );
+    assert.deepEqual(
+      result.explored.dropped.filter(({ name }: { name: string }) => name.startsWith('Ledger')),
+      [
+        { name: 'Ledger.copy/1', reason: 'with made-up arguments it crashes Ledger on another node' },
+        { name: 'Ledger.wipe/0', reason: 'it removes what all keys share, which would hide a loss' },
+      ],
+    );
   });
 
   test('it leaves out what can reach the outside, and makes the same arguments each time', async () => {
     const { root, mark } = desk();
     const unrun = ['--explore', '--time-budget', '1ms'];
     const { result, stderr } = await drill(root, ...unrun, '--no-progress');
-    assert.match(stderr, /calls 6 functions[^\n]*\n\s+Desk\.archive\/0\n/);
+    assert.match(stderr, /calls 7 functions[^\n]*\n\s+Desk\.archive\/0\n/);
     assert.deepEqual(
       result.explored.leftOut.map(({ name, reason }: { name: string; reason: string }) => `${name}: ${reason}`),
       [
-        'Desk.clear/0: its name says that it ends or removes something',
         'Desk.notify/1: it can reach an HTTP client (:httpc.request)',
         'Desk.page/1: it can reach a socket (:gen_tcp.send)',
         'Desk.remotely/1: it can reach an HTTP client (:httpc.request)',
@@ -102,6 +121,7 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     );
     assert.deepEqual(result.explored.dropped, [
       { name: 'Desk.archive/0', reason: `it meets the fence: it tries to write in ${path.dirname(mark)}` },
+      { name: 'Desk.clear/0', reason: 'it removes what all keys share, which would hide a loss' },
       {
         name: 'Desk.print/1',
         reason: `it meets the fence: it tries to run ${execFileSync('which', ['touch'], { encoding: 'utf8' }).trim()}`,
@@ -116,7 +136,10 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
     assert.deepEqual((await drill(root, ...unrun)).result.calls, result.calls);
 
     const listed = await drill(root, '--explore-list', '--explore-with', 'Desk.archive', '--explore-without', 'Desk.weigh/2,Desk.shelve');
-    assert.deepEqual([listed.status, listed.report.functions], [0, ['Desk.archive/0', 'Desk.label/1', 'Desk.notes/0', 'Desk.print/1']]);
+    assert.deepEqual(
+      [listed.status, listed.report.functions],
+      [0, ['Desk.archive/0', 'Desk.clear/0', 'Desk.label/1', 'Desk.notes/0', 'Desk.print/1']],
+    );
     const wrong = await netsplit(root, ['drill', '--explore', '--explore-without', 'Desk.wiegh']);
     assert.equal(wrong.status, 2);
     assert.match(wrong.stderr, /`Desk\.wiegh` is no module or public function/);

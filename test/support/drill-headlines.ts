@@ -1,5 +1,6 @@
 /** For each kind of problem that an oracle reports, a history that has it, and what the picture must then show. */
 import type { DrillEvent, DrillHistory, Look, NodeState, Process, Timeline } from '../../lab/history/drill';
+import type { CallOutline } from '../../lab/history/traffic';
 import type { Version } from '../../lab/history/versions';
 import type { ruleOf } from '../../lab/oracles/drill/causes';
 import { Cluster, type Design, historyOf, listsEveryNode, type Plant, placeOf, processOf } from './drill-model';
@@ -58,6 +59,25 @@ function withCalls(plant: Plant): DrillHistory {
   const last = events.filter(({ type }) => type === 'judged').at(-1);
   const unsettled = events.map((event) => (event === last ? { ...event, settled: false } : event));
   return { ...history, drill, control: { repetition: 1, events: calm }, clusters: [{ repetition: 1, events: unsettled }] };
+}
+
+/** The first call is true on the nodes `before` after the setup, and on those `after` when a cut has healed. Node a makes the others. */
+export function withLeaders(
+  before: string,
+  after: string,
+  made: readonly CallOutline[] = [{ role: 'read', text: 'Election.leader?()', target: placeOf('Election') }],
+): DrillHistory {
+  const reads = (at: number, leaders: string) =>
+    [...'abc'].map((node): DrillEvent => {
+      const others = node === 'a' ? made.slice(1).map((_, index) => ({ call: index + 1, key: 1 })) : [];
+      return { at, since: at, type: 'calls', node, outcomes: [{ call: 0, key: 1, isTrue: leaders.includes(node) }, ...others] };
+    });
+  const history = withCalls({});
+  const events = history.clusters[0]!.events.flatMap((event) => {
+    if (event.type === 'setup') return [event, ...reads(event.at, before)];
+    return event.type === 'links' && event.state === 'open' ? [event, ...reads(event.at, after)] : [event];
+  });
+  return { ...history, drill: { ...history.drill, calls: made }, clusters: [{ repetition: 1, events }] };
 }
 
 /** Node c is replaced, and then `act` runs: with two versions, and with each alone. */
@@ -154,6 +174,7 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     on('c', (look) => running(look, { 'c/x': processOf('Clock') })),
     ['b: Clock: Clock, also on c', 'c: Clock: Clock, also on b'],
   ),
+  'true-twice': { history: () => withLeaders('a', 'ac'), red: ['a: Election.leader?: true', 'c: Election.leader?: true'] },
   'name-unknown': planted(
     on('c', ({ names }) => ({ names: names.filter(({ pid }) => !pid.endsWith('Worker') || pid.startsWith('c')) })),
     ['c: Worker lookup: 2 names not found', 'cluster: Worker lookup: 2 names not found'],

@@ -28,7 +28,12 @@ export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () 
 }
 
 export function historyText(drills: readonly DrillHistory[]): string {
-  const version = drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut')) ? 2 : 1;
+  const hasRemoval = drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'));
+  const version = hasRemoval
+    ? 3
+    : drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut'))
+      ? 2
+      : 1;
   return `${JSON.stringify({ format: 'netsplit-drill-history', version, drills } satisfies HistoryFile)}\n`;
 }
 

@@ -20,7 +20,13 @@ export function formatDrill(report: Report, results: readonly DrillResult[], sho
       '',
       ...story(finding, results.length > 1, shown, colours),
     ]);
-  const blocks = [...findings, ...results.map((result) => summaryOf(result, shown, colours)), [colours.bold(report.conclusion ?? '')]];
+  const caveats = [...new Set(results.flatMap(({ caveat }) => caveat ?? []))].map((text) => [colours.yellow(oneLine(text))]);
+  const blocks = [
+    ...caveats,
+    ...findings,
+    ...results.map((result) => summaryOf(result, shown, colours)),
+    [colours.bold(report.conclusion ?? '')],
+  ];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
 }
 
@@ -52,7 +58,7 @@ function story({ failure, occurrences }: DrillFinding, hasSeveral: boolean, show
 }
 
 /** A line for each scenario, then what was and was not watched. */
-function summaryOf({ drill, scenarios, coverage }: DrillResult, shown: Shown, colours: Colours): readonly string[] {
+function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: Shown, colours: Colours): readonly string[] {
   const paints: Partial<Record<DrillStatus, Colours['dim']>> = { failed: colours.red, passed: colours.green, inconclusive: colours.yellow };
   const width = (texts: readonly string[]) => Math.max(0, ...texts.map(({ length }) => length));
   const nameWidth = width(scenarios.map(({ scenario }) => scenario));
@@ -70,7 +76,11 @@ function summaryOf({ drill, scenarios, coverage }: DrillResult, shown: Shown, co
   });
   const where = drill.place ? ` (${shown(drill.place.path)}:${drill.place.line})` : '';
   const shape = `${counted(drill.nodes, 'node')}, split ${drill.split.join(' | ')}`;
-  return [`${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`, ...lines, ...coverage.map(oneLine)];
+  return [
+    `${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`,
+    ...lines,
+    ...coverage.filter((text) => text !== caveat).map(oneLine),
+  ];
 }
 
 /** `2 drills, 9 scenarios: 1 failed, 8 passed.` */

@@ -34,6 +34,7 @@ export interface DrillResult extends ScenarioResult {
   readonly scenarios: readonly Outcome[];
   readonly failures: readonly DrillFailure[];
   readonly coverage: readonly string[];
+  readonly caveat?: string;
   readonly picture: Picture;
 }
 
@@ -55,14 +56,15 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     reasonOf: ({ status, scenarios }) =>
       (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
     durationOf: ({ scenarios }) => scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0),
-    linesOf: ({ name, status, scenarios, failures, coverage }) => [
-      `${name}: ${status === 'survived' ? 'survived, but no name, group or state of your own was checked' : status.replace('-', ' ')}`,
+    linesOf: ({ name, status, scenarios, failures, coverage, caveat }) => [
+      `${name}: ${status === 'survived' && !caveat ? 'survived, but no name, group or state of your own was checked' : status.replace('-', ' ')}`,
+      ...(caveat ? [caveat] : []),
       ...scenarios.flatMap((outcome) => [
         outcomeLine(outcome),
         ...failures.flatMap(({ scenario, message }) => (scenario === outcome.scenario ? `  ${message}` : [])),
         ...outcome.notes.map((note) => `  ${note}`),
       ]),
-      ...coverage,
+      ...coverage.filter((text) => text !== caveat),
     ],
     detailsOf: ({ details, steps }) => [
       ...(details.length > 0 ? [...details, ''] : []),

@@ -6,6 +6,7 @@ import { type Baseline, viewKey } from '../../oracles/drill/baseline';
 import { mustSurvive } from '../../oracles/drill/observed';
 import { nodeOf } from '../../oracles/drill/state';
 import { viewText } from '../../oracles/drill/views';
+import { exclusiveReadsOf } from './reads';
 import { record, recordOnNodes, type Track, type Value } from './spans';
 
 /** One check at one moment. */
@@ -18,12 +19,12 @@ const longestValue = 60;
 const agreed: Value = { kind: 'agree' };
 const disagreed: Value = { kind: 'wrong', label: 'nodes disagree', short: 'disagree' };
 
-export function checksOf({ events }: Timeline, history: DrillHistory, baseline: Baseline): readonly Track[] {
+export function checksOf(timeline: Timeline, history: DrillHistory, baseline: Baseline): readonly Track[] {
   const looks = new Map<Label, Look>();
   const tracks = new Map<string, Track>();
   let expected: Observation | undefined;
   let calls = new Map<string, number>();
-  for (const event of events) {
+  for (const event of timeline.events) {
     if (event.type === 'expected' && mustSurvive({ history, baseline }, event.observed)) expected = event.observed;
     if (event.type === 'look') {
       for (const [node, look] of Object.entries(event.changed)) if (node !== consoleLabel) looks.set(node, look);
@@ -42,7 +43,7 @@ export function checksOf({ events }: Timeline, history: DrillHistory, baseline: 
       recordOnNodes(track.byNode, event.at, byTitle.get(title)?.byNode ?? new Map());
     }
   }
-  return [...tracks.values()];
+  return [...tracks.values(), ...exclusiveReadsOf(timeline, history)];
 }
 
 /** Title → node → what that node has. */

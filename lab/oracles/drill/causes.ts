@@ -28,6 +28,7 @@ export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> =
   'two-holders': 'drill-process-duplicated',
   twin: 'drill-process-duplicated',
   'runs-twice': 'drill-process-duplicated',
+  'true-twice': 'drill-process-duplicated',
   'name-unknown': 'drill-views-differ',
   'views-differ': 'drill-views-differ',
   'write-lost': 'drill-write-lost',
@@ -81,6 +82,8 @@ function explains(cause: Sighting, effect: Sighting): boolean {
   if (['write-lost', 'write-duplicated', 'overlap', 'always-false'].includes(problem.kind)) return false;
   if (problem.kind === 'no-longer-works') return kind === problem.kind || stopsCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return stopsCalls.includes(kind);
+  if (problem.kind === 'true-twice' && ['mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'].includes(kind))
+    return true;
   switch (kind) {
     case 'application-exits':
     case 'boot-fails':

@@ -29,6 +29,15 @@ export interface NameRecord extends Pick<Holder, 'registry' | 'name'> {
   releasedWithoutFault: boolean;
 }
 
+export interface CallRecord extends Pick<CallOutcome, 'call' | 'key'> {
+  /** The node that made it first. */
+  readonly firstOn: Label;
+  /** The nodes that are up, and on which it was true when they last made it. */
+  readonly trueOn: Set<Label>;
+  /** The only node on which it was true after the setup, unless that has since changed without a fault. */
+  onlyOn: Label | undefined;
+}
+
 export interface ClusterState {
   at: number;
   scenario: ScenarioName | undefined;
@@ -54,6 +63,8 @@ export interface ClusterState {
   unsettledAt: number;
   /** For each node that is up, the calls that failed when it last made them. */
   readonly failedCalls: Map<Label, readonly CallOutcome[]>;
+  /** By call and key. */
+  readonly calls: Map<string, CallRecord>;
   setupAt: number | undefined;
   expected: Observation | undefined;
   readonly writes: EventOf<'write'>[];

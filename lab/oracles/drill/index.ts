@@ -7,6 +7,7 @@ import type { ClusterState } from './cluster-state';
 import { crashProblem } from './crashes';
 import { deadNodeNotes, deadNodes } from './dead-nodes';
 import { deadlock } from './deadlock';
+import { exclusiveReads } from './exclusive-reads';
 import { brokenInvariants, type Claims, confirmedOverlaps, eventualInvariants, forbiddenOverlap } from './invariants';
 import { isBroken, lifecycleProblem } from './lifecycle';
 import { names, subjectOf } from './names';
@@ -34,6 +35,7 @@ const lookOracles: readonly LookOracle[] = [
   eventualInvariants,
   reset,
   noLongerWorks,
+  exclusiveReads,
 ];
 
 /** What is wrong at the last look. A cluster has settled when this stays empty. */

@@ -17,7 +17,7 @@ export interface Suspect extends Sighting {
   /** The same for what a control shows too. */
   readonly signature: string;
   /** What was raised, and in which version. */
-  readonly raised?: { readonly error: string; readonly version: Version; readonly inJob: boolean };
+  readonly raised?: { readonly error: string; readonly version: Version; readonly inJob: boolean; readonly message?: string | undefined };
 }
 
 export interface Mixture {
@@ -43,19 +43,27 @@ function raisedIn({ drill }: DrillHistory, event: DrillEvent, state: ClusterStat
     subject: string,
     error: string | undefined,
     place: Place | undefined,
-    inJob = false,
+    { inJob = false, message }: { readonly inJob?: boolean; readonly message?: string } = {},
   ): readonly Suspect[] => {
     if (error === undefined || deliberate.test(error) || ofRestart.test(error.replace(applicationData, ''))) return [];
     const signature = `${subject} ${errorKey(error).slice(0, 160)}`;
     const details = [`${subject} failed on node ${event.node} (${version}): ${shortened(error, 400)}`];
     const problem = { kind, key: signature, subject, module: subject, place, nodes: [event.node], details };
     return [
-      { problem, signature, raised: { error, version, inJob }, at: event.at, scenario: 'deploy', fault: state.fault, lasting: false },
+      {
+        problem,
+        signature,
+        raised: { error, version, inJob, message },
+        at: event.at,
+        scenario: 'deploy',
+        fault: state.fault,
+        lasting: false,
+      },
     ];
   };
   const { write } = drill.expressions;
   if (event.type === 'report' && event.report.kind === 'crash')
-    return suspect('crash', event.report.module, event.report.reason, event.report.place, event.report.inJob);
+    return suspect('crash', event.report.module, event.report.reason, event.report.place, event.report);
   if (event.type === 'write' && write && event.answer && isRaised(event.answer))
     return suspect('calls-fail', write.text, event.answer, event.place ?? write.target);
   return (event.type === 'calls' ? event.outcomes : []).flatMap(({ call, error, place }) => {

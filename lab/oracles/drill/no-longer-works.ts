@@ -1,6 +1,6 @@
 /** A call that worked before the first fault works again once the cluster has recovered. Only raises and exits fail; of a call that hangs, nothing is concluded. */
 import type { DrillEvent, DrillHistory, Label, Timeline } from '../../history/drill';
-import type { CallOutcome } from '../../history/traffic';
+import type { CallOutcome, CallOutline } from '../../history/traffic';
 import type { ClusterState } from './cluster-state';
 import type { LookOracle, Problem } from './problem';
 import { applyEvent, emptyState, incremental, stateOf, upNodes } from './state';
@@ -36,6 +36,9 @@ export function isUsual({ control, clusters }: DrillHistory, outcome: CallOutcom
   return timelines.some((timeline) => soundOf(timeline).errors.has(failureKey(outcome)));
 }
 
+/** A start or a removal is made once for a key, so its failure cannot be seen to last. */
+export const isRepeated = (call: CallOutline | undefined): boolean => call?.role === 'change' || call?.role === 'read';
+
 type Failing = CallOutcome & { readonly node: Label };
 
 /** Without a majority of the nodes, a call may fail by design. */
@@ -43,7 +46,7 @@ function failingIn(history: DrillHistory, state: ClusterState): readonly Failing
   if (upNodes(state).length * 2 <= history.drill.nodes) return [];
   const worked = workingCalls(history);
   const counts = (outcome: CallOutcome) =>
-    worked.has(outcome.call) && history.drill.calls?.[outcome.call]?.role !== 'start' && !isUsual(history, outcome);
+    worked.has(outcome.call) && isRepeated(history.drill.calls?.[outcome.call]) && !isUsual(history, outcome);
   return [...state.failedCalls].flatMap(([node, outcomes]) => outcomes.filter(counts).map((outcome) => ({ ...outcome, node })));
 }
 

@@ -22,6 +22,7 @@ export type ProblemKind =
   | 'no-holder'
   | 'no-leader'
   | 'runs-nowhere'
+  | 'true-twice'
   | 'name-unknown'
   | 'views-differ'
   | 'write-lost'

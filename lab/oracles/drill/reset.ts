@@ -1,6 +1,6 @@
 /** A cluster-wide process that the calls have changed is not back at its first state after a fault. */
 import { shortened } from '../../../core/text/words';
-import type { DrillEvent, DrillHistory, Timeline } from '../../history/drill';
+import { type DrillEvent, type DrillHistory, removalStep, type Timeline } from '../../history/drill';
 import type { ProcessState } from '../../history/traffic';
 import type { ClusterState, NameRecord, Sample } from './cluster-state';
 import { belongsToNode, placeOf, subjectOf } from './names';
@@ -17,6 +17,8 @@ interface Habits {
   /** They returned to their first value in a process that did not restart. */
   readonly cyclic: Set<string>;
   isQuiet: boolean;
+  /** The removals have begun, so what follows is no habit. */
+  isOver: boolean;
 }
 
 const digestOf = (fields: ProcessState | undefined, name: string) => fields?.find(({ field }) => field === name)?.digest;
@@ -24,9 +26,13 @@ const digestOf = (fields: ProcessState | undefined, name: string) => fields?.fin
 const differing = (one: ProcessState, other: ProcessState): readonly string[] =>
   [...new Set([...one, ...other].map(({ field }) => field))].filter((field) => digestOf(one, field) !== digestOf(other, field));
 
+const beginsRemovals = (event: DrillEvent): boolean => event.type === 'step' && event.text === removalStep;
+
 const habitsOf = incremental<Habits>(
-  () => ({ state: emptyState(), watched: new Set(), restless: new Set(), cyclic: new Set(), isQuiet: false }),
+  () => ({ state: emptyState(), watched: new Set(), restless: new Set(), cyclic: new Set(), isQuiet: false, isOver: false }),
   (habits: Habits, event: DrillEvent) => {
+    habits.isOver ||= beginsRemovals(event);
+    if (habits.isOver) return;
     const { state } = habits;
     const earlier = event.type === 'look' ? [...state.names.values()].map((record) => [record, record.samples.at(-1)] as const) : [];
     applyEvent(state, event);
@@ -60,7 +66,11 @@ const isCyclic = (history: DrillHistory, module: string, field: string): boolean
 export function namesWithState(history: DrillHistory): readonly string[] {
   const hasMoved = ({ samples: [first, ...later] }: NameRecord) =>
     first && later.some((sample) => movedIn(history, first, sample).some((field) => !isCyclic(history, first.module, field)));
-  return [...new Set(history.clusters.flatMap((timeline) => [...stateOf(timeline).names.values()].filter(hasMoved).map(subjectOf)))];
+  const recordsOf = (timeline: Timeline) => {
+    const end = timeline.events.find(beginsRemovals)?.at ?? Infinity;
+    return [...stateOf(timeline).names.values()].filter(({ firstSeenAt }) => firstSeenAt < end);
+  };
+  return [...new Set(history.clusters.flatMap(recordsOf).filter(hasMoved).map(subjectOf))];
 }
 
 export const reset: LookOracle = (moment) => {

@@ -11,6 +11,7 @@ import {
   type Timeline,
 } from '../../history/drill';
 import type { ClusterState } from './cluster-state';
+import { noteCalls } from './exclusive-reads';
 import { noteExit, noteNames } from './name-records';
 
 export function emptyState(): ClusterState {
@@ -29,6 +30,7 @@ export function emptyState(): ClusterState {
     judgedAt: [],
     unsettledAt: 0,
     failedCalls: new Map(),
+    calls: new Map(),
     setupAt: undefined,
     expected: undefined,
     writes: [],
@@ -44,6 +46,7 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
   state.at = event.at;
   if (isFault(state, event)) state.fault = event;
   if (event === state.fault && state.unsettledAt <= (state.judgedAt.at(-1) ?? 0)) state.unsettledAt = event.at;
+  noteCalls(state, event);
   switch (event.type) {
     case 'scenario':
       state.scenario = event.scenario;

@@ -31,3 +31,6 @@ export function errorKey(answer = ''): string {
 
 /** `Shop.add` for `Shop.add(key, i)`. */
 export const calledIn = (text: string): string => /^[:A-Z][\w.]*[?!]?(?=\()/.exec(text)?.[0] ?? text;
+
+/** Whether a call differs from key to key. */
+export const takesKey = (text: string): boolean => /\b(?:key|started)\b/.test(text);

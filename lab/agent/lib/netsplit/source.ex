@@ -26,7 +26,7 @@ defmodule Netsplit.Source do
 
   defp version({:version, _, [given]} = form, earlier, latest) do
     version = Enum.find(1..latest, &(&1 == given))
-    known = Enum.join(1..latest, " or ")
+    known = if latest > 2, do: "1 to #{latest}", else: Enum.join(1..latest, " or ")
 
     cond do
       version == nil ->

@@ -1,5 +1,5 @@
 defmodule Netsplit.Drill.Calls do
-  @moduledoc "Makes the `start`, `change` and `read` calls of a drill, each in a process of its own."
+  @moduledoc "Makes the `start`, `change`, `read` and `remove` calls of a drill, each in a process of its own."
 
   alias Netsplit.Drill.{Evaluation, Places, Program, State, Text}
 
@@ -55,6 +55,7 @@ defmodule Netsplit.Drill.Calls do
     cond do
       failure = remote_failure(value) -> %{error: failure}
       keeps? -> %{started: result(unwrap(value))}
+      claims?(unwrap(value)) -> %{answer: State.digest(value), isTrue: true}
       true -> %{answer: State.digest(value)}
     end
   catch
@@ -62,6 +63,9 @@ defmodule Netsplit.Drill.Calls do
       error = remote_failure(reason) || Text.failure(kind, reason, __STACKTRACE__)
       Places.put(%{error: error}, Places.frame(__STACKTRACE__))
   end
+
+  # `leader?()`, `leader()` and `role()` each have their way to say that it is this node.
+  defp claims?(value), do: value in [true, node(), :leader, :primary, :master]
 
   defp result(value),
     do: %{

@@ -1,10 +1,10 @@
 defmodule Netsplit.Drill.DrillFile do
-  @moduledoc "Reads a `.drill.exs` file, format version 1 or 2, without running any of it."
+  @moduledoc "Reads a `.drill.exs` file, format version 1 to 3, without running any of it."
 
   import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2, within?: 2]
 
-  @version 2
-  @calls [:start, :change, :read]
+  @version 3
+  @calls [:start, :change, :read, :remove]
   @unit_ms %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}
   @code [:setup, :write, :observe]
   @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
@@ -41,6 +41,9 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp drill(form, _limits),
     do: invalid(form, ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require` or `def`))
+
+  defp add(_drill, {:remove, _, _} = form, _, %{version: version}) when version < 3,
+    do: invalid(form, "`remove` needs `version 3` at the top of the file")
 
   defp add(_drill, {key, _, _} = form, _, %{version: 1}) when key in [:from, :keys | @calls],
     do: invalid(form, "`#{key}` needs `version 2` at the top of the file")
@@ -179,7 +182,7 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp expected(_key, _) do
     "expected nodes, split, scenarios, repeat, settle, console_name, setup, write, observe, " <>
-      "from, keys, start, change, read, at_most_one, always, eventually or unique_name"
+      "from, keys, start, change, read, remove, at_most_one, always, eventually or unique_name"
   end
 
   defp number(key, limit), do: "`#{key}` is a number from #{limit.least} to #{limit.most}"

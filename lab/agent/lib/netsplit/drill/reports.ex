@@ -8,7 +8,7 @@ defmodule Netsplit.Drill.Reports do
 
   use GenServer
 
-  alias Netsplit.Drill.{Blame, Places, Processes, Swallowed, Text}
+  alias Netsplit.Drill.{Blame, Messages, Places, Processes, Swallowed, Text}
 
   # Their reports pass whatever the application sets the level to.
   @loggers [:proc_lib, :supervisor, :application_controller]
@@ -152,6 +152,7 @@ defmodule Netsplit.Drill.Reports do
     state = if place, do: %{state | crashes: {elem(state.crashes, 0) + 1, module}}, else: state
     report = Places.put(%{kind: "crash", module: inspect(module)}, place)
     report = if pid == :job, do: Map.put(report, :inJob, true), else: report
+    report = Map.merge(report, unmatched(reason, stack))
 
     emit(state, report, fn ->
       %{reason: Text.failure(kind, reason, stack) <> given(reason, stack)}
@@ -199,6 +200,15 @@ defmodule Netsplit.Drill.Reports do
   end
 
   defp given(_reason, _stack), do: ""
+
+  defp unmatched(reason, [{_, handler, [message | _], _} | _])
+       when handler in [:handle_call, :handle_cast, :handle_info] and
+              (reason == :function_clause or is_struct(reason, FunctionClauseError)) do
+    shape = Swallowed.watched?() && Messages.shape(message)
+    if shape, do: %{message: shape}, else: %{}
+  end
+
+  defp unmatched(_reason, _stack), do: %{}
 
   # A task exits with its error and the stack of that.
   defp unwrap(:exit, {reason, [{_, _, _, location} | _] = stack}, _stack) when is_list(location),

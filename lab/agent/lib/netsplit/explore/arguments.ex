@@ -31,20 +31,16 @@ defmodule Netsplit.Explore.Arguments do
   """
   @spec of(mfa, [String.t()]) :: [{[String.t()], String.t() | nil}]
   def of({module, name, arity}, keys) do
-    %{heads: heads, attributes: attributes} = Modules.get(module)
+    %{heads: heads, attributes: attributes, defaults: defaults} = Modules.get(module)
 
     # With default arguments, only the longest function has the names and the spec.
-    longest = Enum.max([arity | for({{^name, n}, _} <- heads, do: n)])
-    own = heads[{name, arity}] || [{List.duplicate({:var, 0, :_}, arity), []}]
+    {written, positions} = defaults[{name, arity}] || {arity, Enum.to_list(0..(arity - 1)//1)}
+    given = fn all -> Enum.map(positions, &Enum.at(all, &1)) end
+    types = given.(Enum.find_value(attributes, [], &parameters(&1, {name, written})))
 
-    unnamed? =
-      Enum.all?(elem(hd(own), 0), &(variable(&1) =~ ~r/^(x\d+)?$/ and elem(&1, 0) == :var))
-
-    written = if unnamed?, do: longest, else: arity
-    types = Enum.find_value(attributes, [], &parameters(&1, {name, written}))
-
-    for {patterns, guards} <- heads[{name, written}] || own do
-      patterns = Enum.take(patterns, arity)
+    for {patterns, guards} <-
+          heads[{name, written}] || [{List.duplicate({:var, 0, :_}, written), []}] do
+      patterns = given.(patterns)
       at = key_position(Enum.map(patterns, &variable/1))
 
       choices =

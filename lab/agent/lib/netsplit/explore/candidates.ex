@@ -11,12 +11,45 @@ defmodule Netsplit.Explore.Candidates do
           removed: [String.t()],
           changed: [Path.t()] | nil
         }
-  @type t :: %{mfa: mfa, name: String.t(), reaches: MapSet.t(), does: [atom]}
+  @type t :: %{
+          mfa: mfa,
+          name: String.t(),
+          reaches: MapSet.t(),
+          modules: MapSet.t(module),
+          does: [atom]
+        }
 
   @most 48
   @callbacks ~w(init start_link child_spec terminate code_change config_change module_info)a
   @undoing ~w(crash stop kill delete remove reset clear drop destroy shutdown leave halt flush purge
               close terminate restart unregister expire evict invalidate empty finish end)
+
+  # Where a node may keep who leads, apart from a server or a table.
+  @identity [
+    {:erlang, :node},
+    {:erlang, :whereis},
+    {Node, :self},
+    {Process, :whereis},
+    {GenServer, :whereis},
+    {:global, :whereis_name},
+    {:persistent_term, :get},
+    {:atomics, :get},
+    {:syn, :lookup},
+    {Registry, :lookup},
+    {Horde.Registry, :lookup}
+  ]
+  @environment for module <- [Application, :application],
+                   name <- [:get_env, :fetch_env, :fetch_env!],
+                   do: {module, name}
+  @claiming for name <- [:register_name, :re_register_name, :set_lock, :trans],
+                do: {:global, name}
+  @electing [{:erlang, :nodes}, {Node, :list}, {:net_kernel, :monitor_nodes} | @claiming]
+  @setting [
+    {:persistent_term, :put},
+    {:persistent_term, :erase},
+    {:atomics, :put},
+    {Application, :put_env} | @claiming
+  ]
 
   @servers ~w(GenServer Agent GenStateMachine :gen_server :gen_statem :rpc :erpc :ra :khepri DeltaCrdt)
   @stores ~w(:ets :mnesia Memento Cachex ConCache Nebulex)
@@ -30,19 +63,23 @@ defmodule Netsplit.Explore.Candidates do
           {name, arity} <- Modules.get(module).exports,
           do: {module, name, arity}
 
-    wanted = [:starts, :calls, :sends, :stores] ++ if(changed, do: [:queries], else: [])
+    wanted = [:starts, :calls, :sends, :stores, :asks] ++ if(changed, do: [:queries], else: [])
 
     judged =
       for mfa <- public,
           added? <- [Enum.any?(added, &matches?(mfa, &1))],
           interface?(mfa) or (added? and inspect(elem(mfa, 0)) not in added),
+          not defaulted?(mfa) or
+            Exception.format_mfa(elem(mfa, 0), elem(mfa, 1), elem(mfa, 2)) in added,
           candidate = describe(mfa, added?),
           added? or Enum.any?(candidate.does, &(&1 in wanted)),
           do: {candidate, objection(candidate, options)}
 
+    allowed = for {candidate, nil} <- judged, do: candidate
+
     {chosen, over} =
-      for({candidate, nil} <- judged, do: candidate)
-      |> Enum.sort_by(&priority(&1, options))
+      allowed
+      |> Enum.sort_by(&priority(&1, allowed, options))
       |> Enum.split(@most)
 
     capped =
@@ -65,13 +102,38 @@ defmodule Netsplit.Explore.Candidates do
   def inside?(%{mfa: {module, name, _}}, %{mfa: {m, f, _}, reaches: reaches}),
     do: {module, name} != {m, f} and MapSet.member?(reaches, {:call, module, name})
 
-  defp matches?({module, name, arity}, pattern),
-    do:
-      pattern in [
-        inspect(module),
-        "#{inspect(module)}.#{name}",
-        "#{inspect(module)}.#{name}/#{arity}"
-      ]
+  @doc "Whether two functions call or name the same module of the user."
+  @spec related?(t, t) :: boolean
+  def related?(one, other), do: not MapSet.disjoint?(one.modules, other.modules)
+
+  defp modules(reaches) do
+    for {:call, module, name} <- reaches,
+        Places.own?(module),
+        {:atom, atom} <- [{:atom, module} | Modules.get(module).functions[name] || []],
+        Places.own?(atom),
+        into: MapSet.new(),
+        do: atom
+  end
+
+  # The longer form of a function also stands for those with default arguments.
+  defp matches?({module, name, arity}, pattern) do
+    pattern in [
+      inspect(module),
+      "#{inspect(module)}.#{name}",
+      "#{inspect(module)}.#{name}/#{arity}"
+    ] or
+      case Modules.get(module).defaults[{name, arity}] do
+        {longer, _positions} -> matches?({module, name, longer}, pattern)
+        nil -> false
+      end
+  end
+
+  # Only the shortest form is called, since the defaults are right.
+  defp defaulted?({module, name, arity}) do
+    %{defaults: defaults, exports: exports} = Modules.get(module)
+    full = fn n -> elem(defaults[{name, n}] || {n, []}, 0) end
+    Enum.any?(for {^name, n} when n < arity <- exports, do: full.(n) == full.(arity))
+  end
 
   defp interface?({module, name, arity}) do
     %{framework?: framework?, behaviours: behaviours, exports: exports} = Modules.get(module)
@@ -108,6 +170,8 @@ defmodule Netsplit.Explore.Candidates do
     traits = [
       added: added?,
       creates: hd(words(name)) in ~w(start create new open spawn ensure launch register),
+      undoes: Enum.any?(words(name), &(&1 in @undoing)),
+      asks: does == [] and tells_leader?(mfa, reaches),
       internal: does != [] and internal?({:call, module, name})
     ]
 
@@ -115,9 +179,23 @@ defmodule Netsplit.Explore.Candidates do
       mfa: mfa,
       name: Exception.format_mfa(module, name, arity),
       reaches: reaches,
+      modules: modules(reaches),
       does: does ++ for({trait, true} <- traits, do: trait)
     }
   end
+
+  # A predicate about this node, or any getter of a module that holds an election.
+  defp tells_leader?({module, name, 0}, reaches) do
+    any? = fn calls, wanted -> Enum.any?(wanted, fn {m, f} -> {:call, m, f} in calls end) end
+    elects? = any?.(Enum.concat(Map.values(Modules.get(module).functions)), @electing)
+
+    not any?.(reaches, @setting) and
+      if elects?,
+        do: any?.(reaches, @identity ++ @environment),
+        else: "#{name}" =~ ~r/^is_|\?$/ and any?.(reaches, @identity)
+  end
+
+  defp tells_leader?(_mfa, _reaches), do: false
 
   defp does(module, name) do
     library = hd(String.split(module, "."))
@@ -180,20 +258,16 @@ defmodule Netsplit.Explore.Candidates do
       :added in does -> nil
       effect = Effects.of({:call, module, name}) -> effect
       :migrates in does -> "it runs migrations"
-      undoes?(name, options.changed != nil) -> "its name says that it ends or removes something"
       true -> nil
     end
   end
 
-  # In a deploy, the message of a removal can change as any other.
-  defp undoes?(name, true),
-    do: Enum.any?(words(name), &(&1 in ~w(crash stop kill shutdown halt terminate restart)))
-
-  defp undoes?(name, false), do: Enum.any?(words(name), &(&1 in @undoing))
-
   defp words(name), do: String.split("#{name}", ["_", "!"])
 
-  defp priority(%{does: does, reaches: reaches, name: name}, %{seed: seed, changed: changed}) do
+  defp priority(%{does: does, reaches: reaches, name: name} = candidate, all, %{
+         seed: seed,
+         changed: changed
+       }) do
     touched? =
       changed != nil and
         Enum.any?(reaches, fn {:call, module, function} ->
@@ -204,12 +278,17 @@ defmodule Netsplit.Explore.Candidates do
             )
         end)
 
-    {:added not in does, not touched?, :starts not in does, :erlang.phash2({seed, name})}
+    {:added not in does, not touched?, :undoes in does,
+     callers(candidate, all) > 0 and :asks not in does, :starts not in does,
+     :erlang.phash2({seed, name})}
   end
 
   # What starts processes comes first, a function before its parts, and removals last.
-  defp turn(%{does: does, mfa: {_, name, _}} = candidate, all) do
-    {undoes?(name, false), :starts not in does, :creates not in does,
-     Enum.count(all, &inside?(candidate, &1))}
+  defp turn(%{does: does} = candidate, all) do
+    callers = callers(candidate, all)
+    {:undoes in does, :starts not in does, callers > 0, :creates not in does, callers}
   end
+
+  defp callers(candidate, all),
+    do: Enum.count(all, &(:undoes not in &1.does and inside?(candidate, &1)))
 end

@@ -7,12 +7,14 @@ defmodule Netsplit.Explore.Modules do
 
   @typedoc """
   `handlers` has a server's clauses, each with the atom that its message starts with.
+  `defaults` maps a form with default arguments to the full arity, and the positions of its parameters.
   No process of a module that is `framework?` runs the user's code in a drill.
   """
   @type t :: %{
           functions: %{atom => [tuple]},
           handlers: [{atom, atom, [tuple]}],
           heads: %{{atom, arity} => [{[tuple], [tuple]}]},
+          defaults: %{{atom, arity} => {arity, [non_neg_integer]}},
           attributes: keyword,
           exports: keyword(arity),
           behaviours: [module],
@@ -108,6 +110,7 @@ defmodule Netsplit.Explore.Modules do
         clauses
         |> Enum.group_by(&{&1.name, &1.arity}, & &1.head)
         |> Map.new(fn {key, heads} -> {key, Enum.take(heads, 3)} end),
+      defaults: Map.new(Enum.flat_map(forms, &default/1)),
       attributes:
         for(
           {:attribute, _, key, value} when key in [:spec, :type, :opaque] <- forms,
@@ -120,6 +123,21 @@ defmodule Netsplit.Explore.Modules do
           List.keymember?(imports, Plug.Conn, 0) or Enum.any?(behaviours, &(&1 in @frameworks))
     }
   end
+
+  defp default(
+         {:function, _, name, arity,
+          [{:clause, _, patterns, [], [{:call, _, {:atom, _, name}, arguments}]}]}
+       )
+       when length(arguments) > arity do
+    positions =
+      for {:var, _, var} <- patterns,
+          at = Enum.find_index(arguments, &match?({:var, _, ^var}, &1)),
+          do: at
+
+    if length(positions) == arity, do: [{{name, arity}, {length(arguments), positions}}], else: []
+  end
+
+  defp default(_form), do: []
 
   defp tag({:atom, _, atom}), do: atom
   defp tag({:tuple, _, [first | _]}), do: tag(first)

@@ -1,46 +1,82 @@
 defmodule Netsplit.Explore.Trial do
-  @moduledoc "Makes one call on the throw-away node, and sees what it did to the application."
+  @moduledoc "Makes one call on a throw-away node, and sees what it did to the application on each."
 
-  alias Netsplit.Drill.{Calls, Evaluation, Places, Processes, Reports, State, Text}
+  alias Netsplit.Drill.{Calls, Evaluation, Text}
+  alias Netsplit.Explore.Snapshot
 
   @type t :: %{
           outcome: :ok | {:refused | :raised | :crashed | :fenced, String.t()},
           value: term,
           changed: [term],
-          spawned: non_neg_integer
+          spawned: non_neg_integer,
+          ended: non_neg_integer,
+          shrank?: boolean
         }
 
   @timeout 2_000
   # For the messages that follow a call.
   @pause 8
-  @largest_table 1_000
+  # For a registry to tell the other node of a new name.
+  @registry 2_000
 
-  @spec run(String.t(), keyword) :: t
-  def run(text, binding) do
-    {before, crashes} = {snapshot(), Reports.crashes()}
-    result = Evaluation.run(fn -> elem(Code.eval_string(text, binding), 0) end, @timeout)
+  @spec run(String.t(), keyword, node) :: t
+  def run(text, binding, node) do
+    before = Snapshot.take()
+    result = Evaluation.run(fn -> evaluate(text, binding, node) end, @timeout)
     # Asking a server waits for its mailbox.
-    snapshot()
+    Snapshot.take()
     Process.sleep(@pause)
-    now = snapshot()
+    now = Snapshot.take()
+    await_names(now, System.monotonic_time(:millisecond) + @registry)
 
     %{
-      outcome: outcome(result, with(^crashes <- Reports.crashes(), do: nil)),
+      outcome: outcome(result, crash(now.crashes -- before.crashes, node)),
       value: with({:ok, value} <- result, do: Calls.unwrap(value)),
       changed: changes(before, now),
-      spawned: length(now.processes -- before.processes)
+      spawned: length(now.processes -- before.processes),
+      ended: length(before.processes -- now.processes),
+      shrank?: shrank?(before.sizes, now.sizes)
     }
   end
 
   @doc "What changes in this time without a call."
   @spec idle(timeout) :: [term]
   def idle(ms) do
-    before = snapshot()
+    before = Snapshot.take()
     Process.sleep(ms)
-    changes(before, snapshot())
+    changes(before, Snapshot.take())
   end
 
-  defp outcome(_result, {_count, crash}),
+  defp evaluate(text, binding, node) when node == node(),
+    do: elem(Code.eval_string(text, binding), 0)
+
+  defp evaluate(text, binding, node),
+    do: elem(:erpc.call(node, Code, :eval_string, [text, binding]), 0)
+
+  # Registries that have once stayed apart are not waited for again.
+  defp await_names(%{names: names}, deadline) do
+    cond do
+      length(Enum.uniq(names)) == 1 or Process.get(:registries_differ) == true ->
+        :ok
+
+      System.monotonic_time(:millisecond) > deadline ->
+        Process.put(:registries_differ, true)
+
+      true ->
+        Process.sleep(40)
+        await_names(Snapshot.take(), deadline)
+    end
+  end
+
+  defp crash([], _caller), do: nil
+  defp crash([{caller, {_count, module}} | _], caller), do: module
+  defp crash([{_peer, {_count, module}} | _], _caller), do: "#{module} on another node"
+
+  # What moves from one server to another is not removed.
+  defp shrank?(before, now),
+    do: Enum.sum(for {owner, size} <- now, earlier = before[owner], do: size - earlier) < 0
+
+  defp outcome(_result, crash) when crash != nil,
     do: {:crashed, "with made-up arguments it crashes #{crash}"}
 
   defp outcome(:timeout, nil),
@@ -69,29 +105,5 @@ defmodule Netsplit.Explore.Trial do
         %{field: field} <- (fields -- earlier) ++ (earlier -- fields),
         uniq: true,
         do: {what, field}
-  end
-
-  defp snapshot do
-    {processes, modules} = Processes.list(Process.get(__MODULE__, %{}))
-    Process.put(__MODULE__, modules)
-    own = for {pid, module} <- processes, Places.own?(module), into: %{}, do: {pid, module}
-    servers = for {pid, fields} <- State.of(Map.keys(own)), do: {{pid, own[pid]}, fields}
-
-    tables =
-      for table <- :ets.all(),
-          is_map_key(own, :ets.info(table, :owner)),
-          do: {{table, :ets.info(table, :name)}, [%{field: "", digest: rows(table)}]}
-
-    %{
-      processes: Enum.filter(Map.keys(own), &Processes.behaviour/1),
-      states: Map.new(servers ++ tables)
-    }
-  end
-
-  defp rows(table) do
-    with size when size <= @largest_table <- :ets.info(table, :size),
-         do: :erlang.phash2(:ets.tab2list(table))
-  rescue
-    ArgumentError -> :ets.info(table, :size)
   end
 end

@@ -1,0 +1,108 @@
+defmodule Netsplit.Drill.Messages do
+  @moduledoc "Lists the messages that the user's servers have a clause for, and where they are sent."
+
+  alias Netsplit.Cache
+  alias Netsplit.Drill.{Outline, Places}
+
+  @handlers [handle_call: 3, handle_cast: 2, handle_info: 2]
+
+  @doc "`lab/history/versions.ts` describes the fields."
+  @spec clauses(map) :: [map]
+  def clauses(_) do
+    files =
+      for module <- Netsplit.Node.modules(),
+          Places.own?(module),
+          do: {module, to_string(:code.which(module))}
+
+    files = Enum.filter(files, &File.regular?(elem(&1, 1)))
+    key = {Cache.stamp(Enum.map(files, &elem(&1, 1))), __MODULE__.module_info(:md5)}
+    Cache.fetch("messages.drill", key, fn -> read(files) end)
+  end
+
+  @doc "A message without its values, as `{:sold, _, _}`. It is nil for one that has no tag."
+  @spec shape(term) :: String.t() | nil
+  def shape(%struct{}), do: "%#{inspect(struct)}{}"
+  def shape(message) when is_atom(message), do: inspect(message)
+  def shape(message) when is_tuple(message), do: tagged(Tuple.to_list(message))
+  def shape(_other), do: nil
+
+  defp read(files) do
+    # A clause with `:file` was quoted elsewhere, as the defaults of `use GenServer` are.
+    all =
+      for {module, file} <- files,
+          {function, _kind, _meta, clauses} <-
+            Outline.elixir(File.read!(file))[:definitions] || [],
+          {meta, arguments, guards, body} <- clauses,
+          meta[:file] == nil and meta[:line] != nil,
+          do: %{
+            module: module,
+            function: function,
+            line: meta[:line],
+            head: {arguments, guards},
+            body: body
+          }
+
+    all = Enum.sort_by(all, &{&1.module, &1.line})
+
+    senders =
+      for %{module: module, function: {name, _}} = clause <- all,
+          {shape, line} <- built(clause.body, clause.line),
+          uniq: true,
+          do: {shape, %{function: "#{inspect(module)}.#{name}", place: place(module, line)}}
+
+    senders = Enum.group_by(senders, &elem(&1, 0), &elem(&1, 1))
+
+    for %{module: module, function: {name, _} = function, head: {[message | _], guards}} = clause <-
+          all,
+        function in @handlers,
+        shape = written(message) do
+      %{
+        handler: "#{inspect(module)}.#{name}",
+        message: shape,
+        pattern: :erlang.phash2(anonymous([message | guards])),
+        place: place(module, clause.line),
+        senders: Enum.take(senders[shape] || [], 8)
+      }
+    end
+  end
+
+  defp place(module, line), do: %{Places.module(module) | line: line}
+
+  # The messages that code passes to a function, or binds to a variable. A literal has no line of its own.
+  defp built({:->, _, [_patterns, body]}, line), do: built(body, line)
+  defp built({:<-, meta, [_pattern, value]}, line), do: built(value, meta[:line] || line)
+  defp built({:=, meta, [_pattern, value]}, line), do: given([value], meta[:line] || line)
+
+  defp built({form, meta, arguments}, line) when is_list(arguments) do
+    line = meta[:line] || line
+    call? = not is_atom(form) or not Macro.special_form?(form, length(arguments))
+    if call?, do: given(arguments, line), else: built(arguments, line)
+  end
+
+  defp built({left, right}, line), do: built([left, right], line)
+  defp built(list, line) when is_list(list), do: Enum.flat_map(list, &built(&1, line))
+  defp built(_leaf, _line), do: []
+
+  defp given(values, line),
+    do: for(value <- values, shape = written(value), do: {shape, line}) ++ built(values, line)
+
+  defp written({:=, _, [left, right]}), do: written(left) || written(right)
+  defp written({:%, _, [struct, _]}) when is_atom(struct), do: shape(%{__struct__: struct})
+  defp written({:{}, _, items}), do: tagged(items)
+  defp written({tag, value}), do: tagged([tag, value])
+  defp written(atom) when is_atom(atom), do: shape(atom)
+  defp written(_other), do: nil
+
+  defp tagged([tag | values]) when is_atom(tag),
+    do: "{#{inspect(tag)}#{String.duplicate(", _", length(values))}}"
+
+  defp tagged(_items), do: nil
+
+  defp anonymous(code) do
+    Macro.prewalk(code, fn
+      {name, _, context} when is_atom(name) and is_atom(context) -> :_
+      {form, _meta, arguments} -> {form, [], arguments}
+      other -> other
+    end)
+  end
+end

@@ -1,0 +1,42 @@
+defmodule Netsplit.Explore.Removal do
+  @moduledoc """
+  Tells from its trials whether a call removes something. Among the other calls, a removal would hide
+  a loss.
+  """
+
+  alias Netsplit.Explore.Trial
+
+  @doc """
+  `trials` are the first call for each of two keys, and then the second. A removal is `:keyed` if it
+  takes only what belongs to its key. A name that suggests one counts only where a repeat does nothing.
+  """
+  @spec of([Trial.t()], keyed?: boolean, named?: boolean) :: :keyed | :shared | :restart | nil
+  def of([first | _] = trials, keyed?: keyed?, named?: named?) do
+    {firsts, repeats} = Enum.split(trials, 2)
+    each? = fn holds? -> length(firsts) == 2 and Enum.all?(firsts, holds?) end
+    # One trial alone may have met a timer.
+    shows? = fn holds? -> each?.(holds?) or (holds?.(first) and (named? or not keyed?)) end
+    scope = fn holds? -> if keyed? and each?.(holds?), do: :keyed, else: :shared end
+
+    cond do
+      shows?.(&(&1.ended > 0 and &1.spawned > 0)) -> :restart
+      shows?.(&(&1.ended > 0)) -> scope.(&(&1.ended > 0))
+      first.outcome != :ok or not (named? or first.shrank?) -> nil
+      lasting?(Enum.reject(repeats, & &1.shrank?)) -> nil
+      shows?.(& &1.shrank?) -> scope.(& &1.shrank?)
+      not named? or first.spawned > 0 -> nil
+      lasting?(if keyed?, do: firsts, else: [first, first]) -> scope.(&(&1.changed != []))
+      # Its effect is out of sight, as in a database. A read returns something else.
+      first.value in [:ok, true] -> scope.(&(&1.outcome == :ok))
+      true -> nil
+    end
+  end
+
+  # Whether both trials changed something that does not change by itself.
+  defp lasting?([one, other]) do
+    both = Enum.filter(one.changed, &(&1 in other.changed))
+    both != [] and both -- Trial.idle(80) != []
+  end
+
+  defp lasting?(_fewer), do: false
+end

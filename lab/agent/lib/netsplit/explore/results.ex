@@ -1,0 +1,58 @@
+defmodule Netsplit.Explore.Results do
+  @moduledoc """
+  Passes what one call returned to others, as `started`. A call's `from` names the function whose
+  result it takes.
+  """
+
+  @doc "The expressions that may identify what these results stand for: those to try before a made-up key, and after it."
+  @spec keys([term]) :: {[String.t()], [String.t()]}
+  def keys([same, same | _]), do: {[], []}
+  # A pid comes last: it does not lead to a process that has moved.
+  def keys([one, _ | _]) when is_pid(one), do: {[], ["started"]}
+
+  def keys([one, _ | _]) when is_map(one),
+    do: {for(field <- Enum.take(ids(one), 2), do: "started.#{field}"), ["started"]}
+
+  def keys([one, _ | _]) when not is_tuple(one), do: {["started"], []}
+  def keys(_values), do: {[], []}
+
+  @doc "Whether each call returned an identifier of its own, as one that stores a new record does."
+  @spec fresh?([term]) :: boolean
+  def fresh?(values) do
+    identities = Enum.map(values, &identity/1)
+    length(values) > 1 and nil not in identities and identities == Enum.uniq(identities)
+  end
+
+  @doc """
+  Orders a plan for a drill, in which `started` is the result of the last start above a call. A change
+  whose result is used becomes a start.
+  """
+  @spec arrange([map]) :: [map]
+  def arrange(plan) do
+    used = Enum.map(plan, & &1.from)
+    plan = for call <- plan, do: if(call.name in used, do: %{call | role: :start}, else: call)
+    below(nil, plan)
+  end
+
+  defp below(name, plan) do
+    calls = Enum.filter(plan, &(&1.from == name))
+
+    calls =
+      if name, do: Enum.sort_by(calls, &{&1.role == :start, &1.role == :remove}), else: calls
+
+    Enum.flat_map(calls, &[&1 | below(&1.name, plan)])
+  end
+
+  defp identity(id) when is_binary(id) or is_integer(id) or is_reference(id), do: id
+  defp identity(map) when is_map(map), do: if(ids(map) != [], do: Map.take(map, ids(map)))
+  defp identity(_other), do: nil
+
+  defp ids(map) do
+    fields =
+      for field when is_atom(field) <- Map.keys(map),
+          "#{field}" =~ ~r/^(\w+_)?(id|uuid|code|slug|ref|token)$/,
+          do: field
+
+    Enum.sort_by(fields, &{&1 != :id, &1})
+  end
+end

@@ -1,0 +1,94 @@
+defmodule Netsplit.Explore.Snapshot do
+  @moduledoc "Reads the application's processes and tables on all nodes of a rehearsal."
+
+  alias Netsplit.Drill.{Libraries, Places, Processes, Reports, State}
+
+  @typedoc """
+  `sizes` counts the elements in each server's state and the rows of each table. `names` has the
+  cluster-wide names as each node sees them, and `crashes` what `Reports.crashes/0` returns there.
+  """
+  @type t :: %{
+          processes: [pid],
+          states: %{{term, term} => list},
+          sizes: %{term => non_neg_integer},
+          names: [list],
+          crashes: [{node, {non_neg_integer, String.t()}}]
+        }
+
+  @largest_table 1_000
+  @timeout 200
+
+  @spec take() :: t
+  def take do
+    parts =
+      for {:ok, part} <- :erpc.multicall([node() | Node.list()], __MODULE__, :local, []), do: part
+
+    Enum.reduce(parts, fn part, all ->
+      Map.merge(all, part, fn
+        _key, one, other when is_map(one) -> Map.merge(one, other)
+        _key, one, other -> one ++ other
+      end)
+    end)
+  end
+
+  @doc "This node's part. One process reads them all, because it remembers which servers are idle."
+  @spec local() :: t
+  def local do
+    Agent.start(fn -> %{modules: %{}, sizes: %{}} end, name: __MODULE__)
+    Agent.get_and_update(__MODULE__, &read/1, :infinity)
+  end
+
+  defp read(known) do
+    {processes, modules} = Processes.list(known.modules)
+    own = for {pid, module} <- processes, Places.own?(module), into: %{}, do: {pid, module}
+    servers = State.of(Map.keys(own))
+
+    sizes =
+      Map.new(servers, fn {pid, _} = server -> {server, known.sizes[server] || size(pid)} end)
+
+    tables = for table <- :ets.all(), is_map_key(own, :ets.info(table, :owner)), do: table
+
+    states =
+      for({pid, fields} <- servers, do: {{pid, own[pid]}, fields}) ++
+        for table <- tables,
+            do: {{{node(), table}, :ets.info(table, :name)}, [%{field: "", digest: rows(table)}]}
+
+    counts =
+      for({{pid, _}, size} <- sizes, do: {pid, size}) ++
+        for table <- tables, do: {{node(), table}, :ets.info(table, :size)}
+
+    names =
+      for {:name, registry, name, pid} when is_pid(pid) <- Libraries.read(processes),
+          registry != :ra,
+          do: {registry, name}
+
+    {%{
+       processes: Enum.filter(Map.keys(own), &Processes.behaviour/1),
+       states: Map.new(states),
+       sizes: for({owner, size} when is_integer(size) <- counts, into: %{}, do: {owner, size}),
+       names: [Enum.sort(names)],
+       crashes: [{node(), Reports.crashes()}]
+     }, %{modules: modules, sizes: sizes}}
+  end
+
+  defp size(pid) do
+    elements(:sys.get_state(pid, @timeout))
+  catch
+    :exit, _busy_or_gone -> nil
+  end
+
+  defp elements([head | tail]), do: 1 + elements(head) + elements(tail)
+  defp elements(map) when is_map(map), do: elements(Map.values(map))
+
+  defp elements(tuple) when is_tuple(tuple),
+    do: elements(Tuple.to_list(tuple)) - tuple_size(tuple)
+
+  defp elements(_leaf), do: 0
+
+  defp rows(table) do
+    with size when size <= @largest_table <- :ets.info(table, :size),
+         do: :erlang.phash2(:ets.tab2list(table))
+  rescue
+    ArgumentError -> :ets.info(table, :size)
+  end
+end

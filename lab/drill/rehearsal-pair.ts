@@ -1,0 +1,66 @@
+/** The two throw-away nodes of a rehearsal. On one alone, a write that needs a replica fails, and an argument that crashes a peer does not. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { NodeGroup } from '../group';
+import type { Label } from '../history/drill';
+import { type LabNode, start } from '../nodes/node';
+import { type NoArgument, request } from '../nodes/protocol';
+import { discovers, joinPeers } from './discovery';
+import type { Member } from './member';
+import { whileLoadingModules } from './startup';
+import type { Traits } from './traits';
+
+const stop = request<NoArgument, null>('Netsplit.Node', 'stop');
+
+const bootMs = 30_000;
+
+export class RehearsalPair {
+  constructor(
+    private readonly group: NodeGroup,
+    private readonly names: ReadonlyMap<Label, string>,
+    private readonly first: LabNode,
+    private second: LabNode | undefined,
+    private readonly traits: Traits,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** As in a drill, the second node joins when the first has booted or waits for it. If only the second fails, the first goes on alone. */
+  async start(): Promise<void> {
+    const { first, second } = this;
+    await this.#introduce([]);
+    const member: Member = { node: first, state: 'booting' };
+    const booted = first.call(start, {}, bootMs);
+    const end = () => void (member.state = 'up');
+    member.booted = booted.then(end, end);
+    if (!second) return void (await booted);
+    await whileLoadingModules(member, this.signal);
+    if (member.state !== 'booting') await booted;
+    await delay(this.traits.bootGapMs, undefined, { signal: this.signal });
+    const joined = this.#join(second).catch(async () => {
+      this.second = undefined;
+      await second.end('SIGKILL');
+    });
+    await Promise.all([booted, joined]);
+    await delay(this.traits.warmUpMs, undefined, { signal: this.signal });
+  }
+
+  async restart(): Promise<void> {
+    for (const node of this.#nodes.reverse()) await node.call(stop, {}, bootMs);
+    await this.start();
+  }
+
+  get #nodes(): LabNode[] {
+    return this.second ? [this.first, this.second] : [this.first];
+  }
+
+  async #join(node: LabNode): Promise<void> {
+    await this.#introduce([...this.names.keys()]);
+    if (!(await node.call(discovers, {}))) await joinPeers(node);
+    await node.call(start, {}, bootMs);
+    await joinPeers(node);
+  }
+
+  async #introduce(reachable: readonly Label[]): Promise<void> {
+    for (const node of this.#nodes) this.group.relay.route(node.label, reachable.length > 0 ? node.port : undefined);
+    await Promise.all(this.#nodes.map((node) => this.group.introduce(node, this.names, reachable)));
+  }
+}

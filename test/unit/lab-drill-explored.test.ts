@@ -1,0 +1,71 @@
+/** What a drill concludes from the calls that `--explore` made. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { judge } from '../../lab/drill/judge';
+import type { DrillHistory } from '../../lab/history/drill';
+import type { CallOutline } from '../../lab/history/traffic';
+import { headlines, plain, withLeaders } from '../support/drill-headlines';
+import { historyOf } from '../support/drill-model';
+
+const explored = (history: DrillHistory, functions = ['Shop.total/1']): DrillHistory => ({
+  ...history,
+  explored: { seed: 1, functions, leftOut: [], dropped: [] },
+});
+const messagesOf = (history: DrillHistory) => judge(history).failures.map(({ message }) => message);
+
+test('a read must not stay true on two nodes, if it was true on only one', () => {
+  assert.deepEqual(messagesOf(withLeaders('a', 'ac')), [
+    'Split brain after a partition heals: Election.leader? stays true on nodes a and c, but on only one node before the fault.',
+  ]);
+  assert.deepEqual(messagesOf(withLeaders('a', 'c')), []);
+  assert.deepEqual(messagesOf(withLeaders('ab', 'abc')), []);
+  assert.deepEqual(messagesOf(withLeaders('', 'abc')), []);
+});
+
+test('a read that changes without a fault follows the writes, and is no election', () => {
+  const history = withLeaders('a', 'ac');
+  const events = [...history.clusters[0]!.events];
+  const cut = events.findIndex(({ type }) => type === 'links');
+  const { at } = events[cut]!;
+  events.splice(cut, 0, { type: 'calls', at, since: at, node: 'a', outcomes: [{ call: 0, key: 1 }] });
+  assert.deepEqual(messagesOf({ ...history, clusters: [{ repetition: 1, events }] }), []);
+});
+
+test('what a start stored on its own node may spread', () => {
+  const calls: CallOutline[] = [
+    { role: 'read', text: 'Rooms.has?(key)' },
+    { role: 'start', text: 'Rooms.open(key)' },
+  ];
+  // The start is made on node a.
+  assert.deepEqual(messagesOf(withLeaders('a', 'abc', calls)), []);
+  assert.equal(messagesOf(withLeaders('b', 'abc', calls)).length, 1);
+});
+
+test('exploring that called nothing or wrote nothing says so first, and does not pass', () => {
+  const base = historyOf(plain);
+  const idle = { ...base, drill: { ...base.drill, expressions: {}, invariants: [] } };
+  const verdictOf = (history: DrillHistory) => {
+    const { status, coverage } = judge(history);
+    return `${status}: ${coverage[0]}`;
+  };
+  const making = (role: CallOutline['role']) => explored({ ...idle, drill: { ...idle.drill, calls: [{ role, text: 'Shop.f()' }] } });
+  assert.match(verdictOf(explored(idle, [])), /^survived: --explore called nothing: it found no/);
+  assert.match(verdictOf(explored(idle)), /^survived: --explore called nothing in the drill: the rehearsal dropped/);
+  assert.match(verdictOf(making('read')), /^survived: --explore wrote nothing/);
+  assert.match(verdictOf(making('change')), /^passed: Watched/);
+  assert.match(verdictOf(explored(base)), /^passed: --explore called nothing/);
+});
+
+test('a crash names the made-up call before it', () => {
+  const history = headlines.crash!.history();
+  const events = history.clusters[0]!.events.flatMap((event) =>
+    event.type === 'report' && event.report.kind === 'crash'
+      ? [{ type: 'calls', at: event.at, since: event.at - 5, node: 'a', outcomes: [{ call: 1, key: 1 }] } as const, event]
+      : [event],
+  );
+  const calls = ['Shop.add(key)', 'Peers.copy(key, i)'].map((text) => ({ role: 'change', text }) as const);
+  const written = { ...history, drill: { ...history.drill, calls }, clusters: [{ repetition: 1, events }] };
+  const detailsOf = (each: DrillHistory) => judge(each).failures[0]!.details.join('\n');
+  assert.match(detailsOf(explored(written)), /It followed Peers\.copy\(key, i\), which --explore made up.*--explore-without Peers\.copy$/);
+  assert.doesNotMatch(detailsOf(written), /made up/);
+});
