@@ -27,6 +27,8 @@ const squiggles = () => workbench.editor.locator('.squiggly-error, .squiggly-war
 /** Opens the light bulb on the squiggle of a file, and takes its first entry. `remaining` is the code that the edit adds, where a finding stays. */
 async function fixFromBulb(file: string, title: RegExp, remaining?: RegExp): Promise<void> {
   await workbench.open(file);
+  // The light bulb appears only when the caret moves.
+  await workbench.page.keyboard.press('Control+Home');
   await squiggles().first().click({ force: true });
   await workbench.bulb().click();
   const entries = workbench.page.locator('.action-widget .action');

@@ -20,10 +20,10 @@ const removeLabel = { title: 'Remove the cookie', caveat: 'Set `RELEASE_COOKIE` 
 
 /**
  * Nodes with different cookies reject each other, so one edit replaces the cookie wherever it is written. There is none if it would miss
- * a place, or if the repository has other projects. `beside` are the cookies of the same Elixir file.
+ * a place, or if another project of the repository may be in the cluster. `beside` are the cookies of the same Elixir file.
  */
 export function withoutCookie(cookie: Cookie, beside: readonly Cookie[], project: ProjectFacts | undefined): readonly Suggestion[] {
-  if (project?.neighbours.length) return [];
+  if (project?.neighbours.some((mix) => /cookie|cluster|releases/.test(mix))) return [];
   const paths = project?.code.filesWith([/cookie/i, cookie.value]).map(({ path }) => path) ?? [];
   const inCode = otherFiles(project, cookie.path, paths).flatMap((file) => (isForTrying(file.path) ? [] : cookiesInCode(file, project)));
   const all = [cookie, ...beside, ...inCode, ...(project ? cookiesInManifests(project) : [])].filter(({ value }) => value === cookie.value);
@@ -34,7 +34,9 @@ export function withoutCookie(cookie: Cookie, beside: readonly Cookie[], project
   );
   const isEdited = ({ path, range }: Place): boolean =>
     whole.some(({ edits }) => edits.some((edit) => (edit.path ?? cookie.path) === path && contains(edit.range, range)));
-  return !project || mentionsOf(cookie.value, project).every(isEdited) ? whole : [];
+  if (project && !mentionsOf(cookie.value, project).every(isEdited)) return [];
+  const others = 'Change it in the other projects of this repository too, if they have it.';
+  return project?.neighbours.length ? whole.map((one) => ({ ...one, caveat: `${one.caveat} ${others}` })) : whole;
 }
 
 function atOnePlace(cookie: Cookie, project: ProjectFacts | undefined): readonly Suggestion[] {
