@@ -40,7 +40,8 @@ test('a leader that trusts its advisory lock overlaps with the next, and a crash
         do: {:noreply, {connection, leads or Postgrex.query!(connection, "SELECT pg_try_advisory_lock(1)", []).rows == [[true]]}}
     end`,
   });
-  const args = ['drill', '--nodes', '2', '--scenario', 'database-cut', '--at-most-one', 'Shop.Leader.leader?()'];
+  // The fence must let the node connect again.
+  const args = ['drill', '--offline', '--nodes', '2', '--scenario', 'database-cut', '--at-most-one', 'Shop.Leader.leader?()'];
   const { status, stdout, stderr } = await netsplit(root, args, { env: postgres.env });
   assert.equal(status, 1, stdout + stderr);
   assert.deepEqual(stdout.match(/(?<=^\w+\[)drill-[\w-]+/gm), ['drill-invariant-broken'], stdout);
