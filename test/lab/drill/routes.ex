@@ -72,6 +72,7 @@ defmodule Depot do
   def post(id), do: GenServer.call(__MODULE__, {:post, id})
   def queue(id), do: GenServer.call(__MODULE__, {:queue, id})
   def mirror(id), do: GenServer.call(__MODULE__, {:mirror, id})
+  def note(id), do: GenServer.call(__MODULE__, {:note, id})
   def export(id), do: GenServer.call(__MODULE__, {:export, id})
 
   # No reading of the code finds a function whose name is computed.
@@ -91,6 +92,7 @@ defmodule Depot do
   def handle_call({:post, _}, _, state), do: {:reply, {:ok, _} = hidden("Elixir.Routes", "connect", []), state}
   def handle_call({:queue, _}, _, state), do: {:reply, is_reference(Process.send_after(self(), :flush, 400)), state}
   def handle_call({:mirror, id}, _, state), do: {:reply, hidden("gen_tcp", "send", [state.store, inspect(id)]), state}
+  def handle_call({:note, _}, _, state), do: {:reply, File.write(Routes.file("note"), ""), state}
   def handle_call({:export, id}, _, state), do: {:reply, File.write(Routes.file("export"), inspect(id)), state}
 
   def handle_info(:flush, state) do

@@ -15,6 +15,7 @@ defmodule Netsplit.Fence do
 
   # Clients connect after their `init/1` has returned.
   @boot_tail 1_000
+  @handshake 300
 
   @spec install(%{writable: [Path.t()], journal: Path.t(), needs: needs | nil, passed: [target]}) ::
           nil
@@ -151,10 +152,23 @@ defmodule Netsplit.Fence do
   """
   @spec rehearse(:idle | :fenced | :passing) :: true
   def rehearse(trial) do
-    # A call must not be taken for a part of the boot.
-    if needs?(), do: Process.sleep(max(get(:boot_ends) - now(), 0))
-    put(:boot_ends, now())
+    if needs?() and not starting?(), do: await_boot()
+    unless starting?(), do: put(:boot_ends, now())
     put(:trial, trial)
+  end
+
+  # A call must not be taken for a part of the boot, nor a client's handshake for a part of a call.
+  defp await_boot do
+    cond do
+      not booting?() ->
+        :ok
+
+      Enum.all?(get(:needs), fn {target, count} -> (get({:used, target}) || 0) >= count end) ->
+        Process.sleep(@handshake)
+
+      true ->
+        with :ok <- Process.sleep(20), do: await_boot()
+    end
   end
 
   @doc "Whether the plain boot reached anything."

@@ -6,22 +6,31 @@ defmodule Netsplit.Explore.Fenced do
 
   # For a timer of up to a second.
   @linger 1_100
-  # Keeps a call's late effects apart from those of a call for which the fence is open, or shut.
+  # The fence stays open for what follows a call that may pass it.
   @gap 300
 
   @doc "Runs a trial, which fails if it meets the fence. It is open for what `--explore-with` names."
   @spec trial(Candidates.t(), (() -> Trial.t())) :: Trial.t()
-  def trial(%{does: does}, run) do
-    enter(if :added in does, do: :passing, else: :fenced)
+  def trial(%{does: does, name: name}, run) do
+    # The late effect of another call must not find the fence open.
+    earlier = if :added in does and names(:recent) -- names(:quiet) != [], do: linger()
+    passes? = :added in does and earlier == nil
+    unless :added in does, do: add(:recent, [name])
+    enter(if passes?, do: :passing, else: :fenced)
     trial = run.()
-    if why = met(), do: %{trial | outcome: {:fenced, why}}, else: trial
+
+    if why = List.first(List.wrap(earlier) ++ List.wrap(met())),
+      do: %{trial | outcome: {:fenced, why}},
+      else: trial
   end
 
   @doc "Waits for the late effects of the calls so far. Returns why they are dropped, if they are."
   @spec linger() :: String.t() | nil
   def linger do
     Process.sleep(@linger)
-    met()
+    why = met()
+    if why == nil, do: add(:quiet, names(:recent))
+    why
   end
 
   @doc "Learns what the application tries without a call, for which no call is then dropped."
@@ -38,14 +47,18 @@ defmodule Netsplit.Explore.Fenced do
   def restart(run) do
     enter(:fenced)
     run.()
+    Process.delete({__MODULE__, :recent})
     met()
   end
 
   defp enter(mode) do
-    former = Process.put(__MODULE__, mode)
-    if former not in [nil, mode] and :passing in [former, mode], do: Process.sleep(@gap)
+    if Process.put(__MODULE__, mode) == :passing and mode != :passing, do: Process.sleep(@gap)
     everywhere(:rehearse, [mode])
   end
+
+  # The functions that were called since the last restart, and those seen to have no late effect.
+  defp names(kind), do: Process.get({__MODULE__, kind}, [])
+  defp add(kind, more), do: Process.put({__MODULE__, kind}, Enum.uniq(names(kind) ++ more))
 
   defp met do
     List.first(
