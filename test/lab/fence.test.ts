@@ -35,18 +35,10 @@ async function world(t: TestContext) {
 }
 
 describe('the fence', () => {
-  test('an explored call that meets it is dropped and named, also after a timer or on a connection of the boot', async (t) => {
+  test('an explored call that meets it is dropped and named, unless --explore-with names it', async (t) => {
     const { env, run } = await world(t);
-    const { status, report, effects } = await run(
-      'drill',
-      '--explore',
-      '--explore-without',
-      'Routes',
-      '--scenario',
-      'kill',
-      '--nodes',
-      '2',
-    );
+    const flags = '--explore --explore-without Routes --explore-with Depot.note --scenario kill --nodes 2';
+    const { status, report, effects } = await run('drill', ...flags.split(' '));
     const [{ explored, calls, scenarios }] = report.drills;
     assert.deepEqual(
       explored.dropped.map(({ name, reason }: { name: string; reason: string }) => `${name}: ${reason}`),
@@ -57,7 +49,7 @@ describe('the fence', () => {
         `Depot.queue/1: it meets the fence: it tries to connect to 127.0.0.1:${env.HOOK}`,
       ],
     );
-    assert.deepEqual([status, effects, calls.length, scenarios[0].notes], [0, [], 1, []]);
+    assert.deepEqual([status, effects.map((effect) => effect.split(' ')[0]), calls.length, scenarios[0].notes], [0, ['note'], 2, []]);
   });
 
   test('with --offline no route gets through, and the drill is inconclusive', async (t) => {

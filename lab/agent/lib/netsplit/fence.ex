@@ -7,7 +7,7 @@ defmodule Netsplit.Fence do
   """
 
   alias Netsplit.Control
-  alias Netsplit.Fence.{Disk, Gates}
+  alias Netsplit.Fence.{Disk, Gates, Network}
 
   @typedoc "What a process tries, as in `connect to 127.0.0.1:6379` or `run /bin/sh`."
   @type target :: String.t()
@@ -74,15 +74,21 @@ defmodule Netsplit.Fence do
 
   defp booting?, do: get(:needs) == nil or now() < get(:boot_ends)
 
-  @doc "Runs a function of the lab. What it reaches stays permitted, as for a query's cancellation."
-  @spec exempt((() -> result)) :: result when result: term
-  def exempt(function) do
-    exempt_process()
-    function.()
-  after
-    Process.delete(__MODULE__)
+  @doc "Lets every process connect to these servers of the lab. A Unix socket has port 0."
+  @spec permit([%{host: String.t(), port: non_neg_integer}]) :: :ok
+  def permit(servers) do
+    if installed?() do
+      for %{host: host} <- servers, do: put({:permitted, "look up #{host}"}, true)
+
+      for server <- servers,
+          target <- Network.targets(server),
+          do: put({:permitted, target}, true)
+    end
+
+    :ok
   end
 
+  @doc "Lets the calling process, which is the lab's, reach anything."
   @spec exempt_process() :: term
   def exempt_process, do: Process.put(__MODULE__, :exempt)
 
@@ -92,11 +98,7 @@ defmodule Netsplit.Fence do
     needs = get(:needs)
 
     cond do
-      Process.get(__MODULE__) == :exempt ->
-        put({:permitted, target}, true)
-        :permitted
-
-      passes?(target) ->
+      Process.get(__MODULE__) == :exempt or passes?(target) ->
         :permitted
 
       needs == nil and local? ->

@@ -30,6 +30,7 @@ defmodule Netsplit.Database.Guard do
   @spec install(%{routes: [route], sandbox: boolean}) :: nil
   def install(%{routes: routes} = settings) do
     :persistent_term.put(__MODULE__, settings)
+    Netsplit.Fence.permit(Enum.flat_map(routes, & &1.scratch.addresses))
     adapters = Enum.map(repos(), & &1.__adapter__())
 
     [
@@ -106,7 +107,7 @@ defmodule Netsplit.Database.Guard do
       original.(options)
     else
       with {:ok, options} <- redirect(Target, options),
-           do: tap(Netsplit.Fence.exempt(fn -> original.(options) end), &Relay.report/1)
+           do: tap(original.(options), &Relay.report/1)
     end
   end
 

@@ -10,6 +10,7 @@ defmodule Netsplit.Database.Relay do
   @spec install(%{detours: [%{server: Target.address(), relay: Target.address()}]}) :: nil
   def install(%{detours: detours}) do
     :persistent_term.put(__MODULE__, Map.new(detours, &{key(&1.server), &1.relay}))
+    Netsplit.Fence.permit(Enum.map(detours, & &1.relay))
     Netsplit.Patch.replace(:gen_tcp, [connect: 4], {__MODULE__, :connect})
     nil
   end

@@ -28,6 +28,28 @@ defmodule Netsplit.Fence.Network do
     if allowed?, do: apply(module, name, arguments), else: {:error, :eacces}
   end
 
+  @doc "What a connection to this server can be called."
+  @spec targets(%{host: String.t(), port: non_neg_integer}) :: [Fence.target()]
+  def targets(server),
+    do: for(address <- addresses(server), do: "connect to " <> elem(describe(address), 0))
+
+  defp addresses(%{host: path, port: 0}), do: [{:local, path}]
+
+  defp addresses(%{host: host, port: port}) do
+    name = String.to_charlist(host)
+
+    case :inet.parse_address(name) do
+      {:ok, ip} ->
+        [{ip, port}]
+
+      {:error, _} ->
+        for family <- [:inet, :inet6],
+            {:ok, ips} <- [:inet.getaddrs(name, family)],
+            ip <- ips,
+            do: {ip, port}
+    end
+  end
+
   defp admit?(socket, name, address) do
     {place, local?} = describe(address)
     datagram? = name in [:sendto, :sendmsg]
