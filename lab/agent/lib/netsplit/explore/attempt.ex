@@ -1,0 +1,150 @@
+defmodule Netsplit.Explore.Attempt do
+  @moduledoc """
+  Finds whether a call works, and whether it starts, changes, reads or removes something. It is made
+  twice for each of two keys, so that what a timer changes once is not taken for its effect.
+  """
+
+  alias Netsplit.Explore.{LateEffects, Removal, Results, Trial, World}
+
+  @harms %{
+    shared: "it removes what all keys share, which would hide a loss",
+    restart: "it restarts a process, which would look like a fault"
+  }
+
+  @doc "Repairs the application if the call has damaged it."
+  @spec run(World.call(), World.t()) :: {World.call(), World.t()}
+  def run(call, world) do
+    turns = for i <- 1..2, key <- world.keys, do: {key, i}
+
+    trials =
+      Enum.reduce_while(turns, [], fn {key, i}, earlier ->
+        trial = World.make(call, world, key, i, node())
+        trials = earlier ++ [trial]
+        removed? = match?([%{ended: one}, %{ended: other}] when one > 0 and other > 0, trials)
+        over? = failed?(trial) or removed? or trial.spawned > World.most_processes()
+        {if(over?, do: :halt, else: :cont), trials}
+      end)
+
+    call = Map.merge(call, %{values: Enum.map(trials, & &1.value), changes: [], offers?: false})
+    crashed? = match?({:crashed, _}, List.last(trials).outcome)
+    traits = [keyed?: call.text =~ ~r/\b(key|started)\b/, named?: :undoes in call.candidate.does]
+    fenced? = match?({:fenced, _}, List.last(trials).outcome)
+
+    case not (crashed? or fenced?) && Removal.of(trials, traits) do
+      none when none in [nil, false] -> judge(call, trials, crashed?, world)
+      kind -> judge_removal(call, hd(trials), kind, world)
+    end
+  end
+
+  defp judge_removal(call, first, kind, world) do
+    {role, outcome} =
+      cond do
+        # In a deploy, whether a removal reaches the other version shows only on a key that is read.
+        world.deploy? and first.ended == 0 -> {:change, first.outcome}
+        kind == :keyed -> {:remove, first.outcome}
+        :added in call.candidate.does -> {:change, first.outcome}
+        true -> {:remove, {:harmful, @harms[kind]}}
+      end
+
+    seen? = first.ended > 0 or first.changed != []
+    call = Map.merge(call, %{role: role, outcome: outcome, spawned: 0, seen?: seen?})
+
+    world =
+      if match?({:harmful, _}, outcome),
+        do: update_in(world.harmful, &[call.name | &1]),
+        else: world
+
+    {call,
+     if(first.ended > 0 and kind != :keyed, do: World.renew(world), else: World.refill(world))}
+  end
+
+  defp judge(call, [first | _] = trials, crashed?, world) do
+    # A start may raise when it is repeated.
+    once? =
+      first.outcome == :ok and not failed?(Enum.at(trials, 1, first)) and
+        match?({:raised, _}, List.last(trials).outcome)
+
+    shown =
+      if once?,
+        do: first,
+        else: Enum.find(trials, &failed?/1) || Enum.find(trials, first, &(&1.outcome == :ok))
+
+    spawned =
+      if :starts in call.candidate.does or Enum.at(trials, 1, first).spawned > 0,
+        do: first.spawned,
+        else: 0
+
+    call = Map.merge(call, %{outcome: shown.outcome, spawned: spawned})
+    changes = if shown.outcome == :ok, do: changes(call, trials), else: []
+    changes? = changes != []
+    role = if once?, do: :start, else: role(call, trials, changes?)
+    offers? = role == :start or (role == :change and Results.fresh?(call.values))
+
+    call =
+      Map.merge(call, %{
+        role: role,
+        changes: changes,
+        seen?: changes? or spawned > 0,
+        offers?: offers?
+      })
+
+    cond do
+      match?({:fenced, _}, shown.outcome) -> blame(call, world)
+      crashed? or (failed?(shown) and spawned > 0) -> {call, World.renew(world)}
+      true -> {call, world}
+    end
+  end
+
+  # What has met the fence may be the late effect of an earlier call.
+  defp blame(call, world) do
+    cleared = world |> LateEffects.clear() |> World.renew()
+    if cleared.plan == world.plan, do: {call, cleared}, else: run(call, cleared)
+  end
+
+  defp failed?(%{outcome: outcome}), do: match?({kind, _} when kind != :refused, outcome)
+
+  defp changes(%{spawned: spawned, key: key}, trials) do
+    counted = if spawned > 0, do: Enum.drop(trials, 2), else: trials
+
+    twice =
+      for {what, count} <- Enum.frequencies(Enum.flat_map(counted, & &1.changed)),
+          count > 1,
+          do: what
+
+    changed =
+      Enum.uniq(if key == nil and spawned == 0, do: hd(trials).changed ++ twice, else: twice)
+
+    if changed == [], do: [], else: changed -- Trial.idle(80)
+  end
+
+  defp role(
+         %{spawned: spawned, candidate: %{does: does}, outcome: outcome} = call,
+         trials,
+         changes?
+       ) do
+    cond do
+      spawned > 0 and List.last(trials).spawned > 0 ->
+        :start
+
+      # A heartbeat may change its server while a predicate is asked.
+      call.name =~ "?/" and Enum.all?(call.values, &is_boolean/1) ->
+        :read
+
+      changes? ->
+        :change
+
+      spawned > 0 and List.last(trials).outcome != :ok ->
+        :start
+
+      (spawned > 0 or :starts in does) and outcome == :ok and
+          (:creates in does or :calls not in does) ->
+        :start
+
+      :writes in does ->
+        :change
+
+      true ->
+        :read
+    end
+  end
+end

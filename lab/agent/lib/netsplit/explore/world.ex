@@ -1,0 +1,104 @@
+defmodule Netsplit.Explore.World do
+  @moduledoc "The state of a rehearsal: the calls that it has kept so far, and two keys to which they were applied."
+
+  alias Netsplit.Explore.{Candidates, Fenced, Trial}
+
+  @typedoc """
+  A candidate with arguments, and what `Netsplit.Explore.Attempt` has found: its `role` and `outcome`,
+  whether an effect was `seen?`, and whether it `offers?` its result to other calls.
+  """
+  @type call :: map
+  @type t :: map
+
+  @seconds 45
+
+  @doc "`preferred` are the calls of the other version."
+  @spec new([map], boolean) :: t
+  def new(preferred, deploy?) do
+    %{
+      plan: [],
+      preferred: Enum.group_by(preferred, & &1.name, &Map.take(&1, [:arguments, :key, :from])),
+      keys: [1, 2],
+      started: %{},
+      dropped: %{},
+      harmful: [],
+      deploy?: deploy?,
+      last?: false,
+      cleared: [],
+      began: System.monotonic_time(:second)
+    }
+  end
+
+  @doc "How many processes the calls may start."
+  @spec most_processes() :: pos_integer
+  def most_processes, do: 240
+
+  @doc "Whether the rehearsal has taken that many times its limit."
+  @spec late?(t, pos_integer) :: boolean
+  def late?(world, times \\ 1),
+    do: System.monotonic_time(:second) > world.began + times * @seconds
+
+  @spec too_late() :: String.t()
+  def too_late, do: "the rehearsal's #{@seconds} s were over"
+
+  @doc "Makes the call for a key, with the result that it takes."
+  @spec make(call, t, integer, integer, node) :: Trial.t()
+  def make(%{text: text, from: from, candidate: candidate}, world, key, i, node) do
+    binding = [key: key, i: i, started: world.started[from][key]]
+    trial = Fenced.trial(candidate, fn -> Trial.run(text, binding, node) end)
+
+    # What an earlier call changed in another part of the application may still be changing, as after a timer.
+    echoes =
+      for call <- world.plan,
+          not Candidates.related?(candidate, call.candidate),
+          what <- call.changes,
+          do: what
+
+    %{trial | changed: Enum.reject(trial.changed, &(&1 in echoes))}
+  end
+
+  @doc "Keeps what a call returned for each key, if others may take it."
+  @spec remember(t, call, [term]) :: t
+  def remember(world, %{offers?: true, name: name}, values),
+    do: put_in(world.started[name], Map.new(Enum.zip(world.keys, values)))
+
+  def remember(world, _call, _values), do: world
+
+  @doc "A crash loses state, and enough of them end the application. The CLI restarts it on both nodes."
+  @spec renew(t) :: t
+  def renew(world) do
+    Fenced.restart(fn -> Netsplit.Control.pause(:rehearsal_damaged, nil) end)
+    refill(world)
+  end
+
+  @doc "Applies the plan to two new keys."
+  @spec refill(t) :: t
+  def refill(world) do
+    world = %{world | keys: Enum.map(world.keys, &(&1 + 2)), started: %{}}
+
+    world.plan
+    |> Enum.filter(&(&1.role in [:start, :change]))
+    |> replay(world, 1, node())
+    |> elem(0)
+  end
+
+  @doc "Also returns the first call that has one of the `failures`."
+  @spec replay([call], t, integer, node, [atom]) :: {t, {call, String.t()} | nil}
+  def replay(calls, world, i, node, failures \\ [:crashed]) do
+    Enum.reduce(calls, {world, nil}, fn call, {world, crash} ->
+      trials = Enum.map(world.keys, &make(call, world, &1, i, node))
+      found = List.first(for %{outcome: {kind, why}} <- trials, kind in failures, do: {call, why})
+      {remember(world, call, Enum.map(trials, & &1.value)), crash || found}
+    end)
+  end
+
+  @doc "Also drops the calls that take its result."
+  @spec drop(t, call, String.t()) :: t
+  def drop(world, %{name: name} = call, why) do
+    world = %{world | plan: world.plan -- [call], dropped: Map.put(world.dropped, name, why)}
+
+    for %{from: ^name} = dependent <- world.plan,
+        reduce: world,
+        do: (world -> drop(world, dependent, "it needs the result of #{name}"))
+  end
+end
