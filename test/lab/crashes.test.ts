@@ -146,6 +146,6 @@ test('the calls of tests are crashed and saved, and a saved race passes once its
 
 test('both calls of the command line are crashed, and a struct of the setup is loaded again', async () => {
   const calls = ['--call', 'Shop.subscribe(other.id, "one")', '--call', 'Shop.refund(account)'];
-  const scenarios = await race(1, '--setup', '[account, other] = [Shop.Repo.account(), Shop.Repo.account()]', ...calls);
+  const scenarios = await race(1, '--offline', '--setup', '[account, other] = [Shop.Repo.account(), Shop.Repo.account()]', ...calls);
   assert.deepEqual(scenarios.map(verdictOf), ['failed, error race-half-done at subscribe, error race-done-twice at refund']);
 });

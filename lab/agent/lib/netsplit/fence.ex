@@ -143,7 +143,7 @@ defmodule Netsplit.Fence do
 
     cond do
       target == nil or get(:trial) == nil or booting?() -> true
-      get(:trial) == :idle -> put({:busy, target}, true)
+      get(:trial) == :idle and get(:called?) == nil -> put({:busy, target}, true)
       true -> get({:busy, target}) == true or passes?(target) or meet(target) != :refused
     end
   end
@@ -156,6 +156,7 @@ defmodule Netsplit.Fence do
   def rehearse(trial) do
     if needs?() and not starting?(), do: await_boot()
     unless starting?(), do: put(:boot_ends, now())
+    if trial != :idle, do: put(:called?, true)
     put(:trial, trial)
   end
 

@@ -43,8 +43,11 @@ defmodule Netsplit.Fence.Disk do
     :persistent_term.put(__MODULE__, {Enum.map(writable, &resolve(&1, true)), journal})
 
     with {:ok, entries} <- :prim_file.read_file(journal) do
-      for <<size::32, entry::binary-size(size) <- entries>>,
-        do: :ets.insert(__MODULE__, :erlang.binary_to_term(entry))
+      for <<size::32, encoded::binary-size(size) <- entries>> do
+        {path, _} = entry = :erlang.binary_to_term(encoded)
+        :ets.insert(__MODULE__, entry)
+        Copy.fetched(path)
+      end
     end
   end
 
@@ -90,8 +93,7 @@ defmodule Netsplit.Fence.Disk do
       # A folder holds no data, and DETS deletes a file before it creates it.
       empty? = function == :make_dir or (function == :delete and Copy.stat(copy(path)) == nil)
       unless expected? or empty?, do: Fence.meet(target)
-      if known != [{path, expected?}], do: note({path, expected?})
-      copy(path)
+      tap(copy(path), fn _ -> if known != [{path, expected?}], do: note({path, expected?}) end)
     else
       # What passes the fence needs its folder, which a boot may have created in the copy.
       if diverted?(Path.dirname(path)), do: make_directories(Path.dirname(path))

@@ -47,6 +47,10 @@ defmodule Netsplit.Files.Copy do
     end
   end
 
+  @doc "Notes that an earlier life of the node has fetched a path, and may have removed it since."
+  @spec fetched(Path.t()) :: Path.t()
+  def fetched(path), do: remember(path, path)
+
   defp remember(path, resolved) do
     :ets.insert(__MODULE__, {path, resolved})
     resolved
