@@ -61,7 +61,7 @@ export async function explore(
   const groups: NodeGroup[] = [];
   const passes = new Set<string>();
   const open = async (version: Version) => {
-    const fence = new Fence(passes);
+    const fence = new Fence(passes, true);
     const group = await lab.openGroup(poolLimit, [...names.values()], 0, version === 'old' ? previous : undefined, fence);
     groups.push(group);
     const boot = async (label: string) => {

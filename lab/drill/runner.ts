@@ -136,7 +136,8 @@ export class Runner {
     const isControl = role === 'control';
     let count = 0;
     const { spec, previous } = this.drill;
-    const fence = spec.explored || this.lab.isOffline ? new Fence(new Set(spec.passes)) : undefined;
+    const isMadeUp = spec.explored !== undefined && !spec.write && !spec.observe && !spec.invariants?.length;
+    const fence = spec.explored || this.lab.isOffline ? new Fence(new Set(spec.passes), isMadeUp) : undefined;
     const members = [...this.#names.values()].slice(0, isControl ? 1 : this.drill.outline.nodes);
     const stage = new Stage(
       await this.lab.openGroup(this.capacity.poolLimit, members, later, roll?.from === 'old' ? previous : undefined, fence),

@@ -16,6 +16,7 @@ interface Settings {
   /** `null` while boots are plain. */
   readonly needs: Needs | null;
   readonly passed: readonly string[];
+  readonly isMadeUp: boolean;
 }
 
 const install = request<Settings, null>('Netsplit.Fence', 'install');
@@ -37,7 +38,11 @@ export class Fence {
   #isClosed = false;
 
   /** `passes` has what the functions of `--explore-with` reach. A rehearsal adds to it, and other nodes let that through. */
-  constructor(private readonly passes = new Set<string>()) {}
+  constructor(
+    private readonly passes = new Set<string>(),
+    /** No call is the user's, so none needs a connection that a boot has only opened. */
+    private readonly isMadeUp = false,
+  ) {}
 
   get isClosed(): boolean {
     return this.#isClosed;
@@ -57,6 +62,7 @@ export class Fence {
       journal: path.join(copy.home, 'diverted'),
       needs: this.#isClosed ? this.#needs : null,
       passed: [...this.passes],
+      isMadeUp: this.isMadeUp,
     });
     const wasClosed = this.#isClosed;
     await installing;

@@ -49,7 +49,10 @@ describe('the fence', () => {
         `Depot.queue/1: it meets the fence: it tries to connect to 127.0.0.1:${env.HOOK}`,
       ],
     );
-    assert.deepEqual([status, effects.map((effect) => effect.split(' ')[0]), calls.length, scenarios[0].notes], [0, ['note'], 2, []]);
+    assert.deepEqual(
+      [status, effects.map((effect) => effect.split(' ')[0]), calls.length, scenarios[0].notes],
+      [0, ['note'], 2, [`The application tried to send to 127.0.0.1:${env.STORE}, and the fence stopped it.`]],
+    );
   });
 
   test('with --offline no route gets through, and the drill is inconclusive', async (t) => {

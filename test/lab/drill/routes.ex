@@ -79,6 +79,7 @@ defmodule Depot do
   defp hidden(module, name, arguments), do: apply(String.to_atom(module), String.to_atom(name), arguments)
 
   def init(_) do
+    :net_kernel.monitor_nodes(true)
     {:ok, store} = Routes.connect("STORE")
     {:ok, :rows} = :dets.open_file(:rows, file: String.to_charlist(Routes.file("rows.dets")))
     {:ok, %{store: store, log: File.open!(Routes.file("boot.log"), [:append]), kept: []}}
@@ -100,5 +101,10 @@ defmodule Depot do
     {:noreply, state}
   end
 
-  def handle_info(_closed, state), do: {:noreply, state}
+  def handle_info({:nodedown, _}, state) do
+    hidden("gen_tcp", "send", [state.store, inspect(state.kept)])
+    {:noreply, state}
+  end
+
+  def handle_info(_other, state), do: {:noreply, state}
 end

@@ -17,12 +17,19 @@ defmodule Netsplit.Fence do
   @boot_tail 1_000
   @handshake 300
 
-  @spec install(%{writable: [Path.t()], journal: Path.t(), needs: needs | nil, passed: [target]}) ::
+  @spec install(%{
+          writable: [Path.t()],
+          journal: Path.t(),
+          needs: needs | nil,
+          passed: [target],
+          isMadeUp: boolean
+        }) ::
           nil
   def install(%{needs: needs, passed: passed} = options) do
     :ok = :proc_lib.start(__MODULE__, :own_tables, [options])
     for target <- passed, do: put({:permitted, target}, true)
     put(:needs, needs)
+    put(:made_up?, options.isMadeUp)
     begin_boot()
     Gates.install()
     nil
@@ -102,7 +109,7 @@ defmodule Netsplit.Fence do
         :permitted
 
       needs == nil and local? ->
-        Control.emit(:fence_needed, %{target: target, count: count({:used, target})})
+        need(target, count({:used, target}))
         :boot
 
       needs != nil and booting?() and count({:used, target}) <= Map.get(needs, target, 0) ->
@@ -136,17 +143,36 @@ defmodule Netsplit.Fence do
   @spec opened(term, target) :: true
   def opened(socket, target), do: put({:socket, socket}, target)
 
-  @doc "A rehearsal sends nothing on a boot's connection, unless the idle application uses it too."
+  @doc """
+  Where all calls are made up, a boot's connection carries data only if it did in the plain boot.
+  During a rehearsed call it does only if the idle application uses it too.
+  """
   @spec may_send?(term) :: boolean
   def may_send?(socket) do
     target = get({:socket, socket})
 
     cond do
-      target == nil or get(:trial) == nil or booting?() -> true
-      get(:trial) == :idle and get(:called?) == nil -> put({:busy, target}, true)
-      true -> get({:busy, target}) == true or passes?(target) or meet(target) != :refused
+      target == nil or not get(:made_up?) ->
+        true
+
+      get(:needs) == nil ->
+        count({:used, target}) > 1 or need(target, 1) == :ok
+
+      get(:trial) == :idle and get(:called?) == nil ->
+        put({:busy, target}, true)
+
+      get({:busy, target}) ->
+        true
+
+      is_map_key(get(:needs), target) and (get(:trial) == nil or booting?()) ->
+        count({:used, target}) > 0
+
+      true ->
+        passes?(target) or meet(target) != :refused
     end
   end
+
+  defp need(target, count), do: Control.emit(:fence_needed, %{target: target, count: count})
 
   @doc """
   Sets what a rehearsal does next on this node. What meets the fence while it is `:idle` is no
