@@ -33,6 +33,7 @@ interface Rehearsal {
     /** The function whose result it takes. */
     readonly from: string | null;
   })[];
+  readonly wrote: boolean;
   readonly keys: number;
   readonly dropped: readonly Omission[];
 }
@@ -89,7 +90,7 @@ export async function explore(
       rehearsals.push(
         functions.length > 0
           ? await rehearseOn(node, await pair(), fence, functions, rehearsals[0]?.calls ?? [], lab.signal)
-          : { calls: [], keys: 1, dropped: [] },
+          : { calls: [], wrote: false, keys: 1, dropped: [] },
       );
     const [{ calls }, old] = rehearsals as [Rehearsal, Rehearsal?];
     const isNeverCalled = (omission: Omission) => !rehearsals.some((each) => each.calls.some((call) => call.name === omission.name));
@@ -98,6 +99,7 @@ export async function explore(
       functions,
       leftOut,
       dropped: byName(rehearsals.flatMap(({ dropped }) => dropped)).filter(isNeverCalled),
+      wrote: rehearsals.some(({ wrote }) => wrote),
     };
     return {
       calls: merged(calls, old?.calls ?? calls),
@@ -141,7 +143,7 @@ async function rehearseOn(
   } catch (error) {
     signal.throwIfAborted();
     reason += `: ${(error as Error).message.split('\n')[0]}`;
-    return { calls: [], keys: 1, dropped: functions.map((name) => ({ name, reason })) };
+    return { calls: [], wrote: false, keys: 1, dropped: functions.map((name) => ({ name, reason })) };
   }
 }
 

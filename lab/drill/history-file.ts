@@ -175,7 +175,7 @@ const history: Check<DrillHistory> = object({
   control: timeline,
   reference: optional(timeline),
   clusters: array(timeline),
-  explored: optional(object({ seed: count, functions: strings, leftOut: omissions, dropped: omissions })),
+  explored: optional(object({ seed: count, functions: strings, leftOut: omissions, dropped: omissions, wrote: optional(boolean) })),
   deploy: optional(
     object({
       commit: string,

@@ -2,9 +2,11 @@
 import { counted, shortened } from '../../core/text/words';
 import type { DrillHistory } from '../history/drill';
 import type { Exploration, Omission } from '../history/traffic';
+import { exclusiveIn } from '../oracles/drill/exclusive-reads';
 import { isRepeated, workingCalls } from '../oracles/drill/no-longer-works';
 import { reachesOwnCode } from '../oracles/drill/own-code';
 import { namesWithState } from '../oracles/drill/reset';
+import { stateOf } from '../oracles/drill/state';
 import { calledIn, listOf } from '../oracles/drill/text';
 
 export interface TrafficCoverage {
@@ -31,8 +33,7 @@ function omitted(title: string, omissions: readonly Omission[] = []): readonly s
 
 function caveatOf({ functions, leftOut }: Exploration, kept: number): string {
   const remedy = 'Add a function with --explore-with, or write the calls with --setup or --write.';
-  if (kept > 0)
-    return `--explore wrote nothing: none of its calls started a process or changed state, so there was none to lose. ${remedy}`;
+  if (kept > 0) return `--explore wrote nothing: no call was seen to start a process or change state, so no loss could show. ${remedy}`;
   if (functions.length > 0) return `--explore called nothing in the drill: the rehearsal dropped every function. ${remedy}`;
   return `--explore called nothing: ${leftOut.length > 0 ? 'it left out every function' : 'it found no public function that uses a process'}. ${remedy}`;
 }
@@ -52,6 +53,9 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
     return error ? [`${text} never worked, so it was not checked: ${shortened(error, 200)}`] : [];
   });
   const states = namesWithState(history).length;
+  const exclusive = calls.flatMap(({ text }, call) =>
+    clusters.some((timeline) => exclusiveIn(history, stateOf(timeline), call).length > 0) ? calledIn(text) : [],
+  );
   const lines = [
     history.deploy &&
       `Deployed from ${drill.from} (${history.deploy.commit.slice(0, 7)}) to the working tree. Only code that the drill ran was compared.`,
@@ -60,6 +64,7 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
     ...omitted('Left out', explored?.leftOut),
     ...omitted('Dropped in the rehearsal', explored?.dropped),
     checked.length > 0 && `Watched for raises and exits: ${listOf([...new Set(checked.map(calledIn))], 6)}.`,
+    exclusive.length > 0 && `Watched for two leaders: ${listOf(exclusive, 4)}.`,
     outcomes.length > 0 &&
       (states > 0
         ? `Watched for a return to the first state: ${counted(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`
@@ -71,7 +76,9 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
     ...(explored ? broken : []),
   ];
   const hasWritten =
-    states > 0 || calls.some(({ role }, index) => (role === 'start' || role === 'change') && (works(index) || outcomes.length === 0));
+    states > 0 ||
+    (explored?.wrote !== false &&
+      calls.some(({ role }, index) => (role === 'start' || role === 'change') && (works(index) || outcomes.length === 0)));
   return {
     caveat: explored && !hasWritten ? caveatOf(explored, calls.length) : undefined,
     checked,

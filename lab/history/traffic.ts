@@ -45,4 +45,6 @@ export interface Exploration extends Survey {
   readonly seed: number;
   /** The functions that failed in the rehearsal. */
   readonly dropped: readonly Omission[];
+  /** Whether a call started a process or changed state in the rehearsal. Earlier releases did not record it. */
+  readonly wrote?: boolean;
 }

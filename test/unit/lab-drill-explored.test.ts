@@ -18,6 +18,7 @@ test('a read must not stay true on two nodes, if it was true on only one', () =>
     'Split brain after a partition heals: Election.leader? stays true on nodes a and c, but on only one node before the fault.',
   ]);
   assert.deepEqual(messagesOf(withLeaders('a', 'c')), []);
+  assert.ok(judge(withLeaders('a', 'c')).coverage.includes('Watched for two leaders: Election.leader?.'));
   assert.deepEqual(messagesOf(withLeaders('ab', 'abc')), []);
   assert.deepEqual(messagesOf(withLeaders('', 'abc')), []);
 });
@@ -53,6 +54,8 @@ test('exploring that called nothing or wrote nothing says so first, and does not
   assert.match(verdictOf(explored(idle)), /^survived: --explore called nothing in the drill: the rehearsal dropped/);
   assert.match(verdictOf(making('read')), /^survived: --explore wrote nothing/);
   assert.match(verdictOf(making('change')), /^passed: Watched/);
+  const change = making('change');
+  assert.match(verdictOf({ ...change, explored: { ...change.explored!, wrote: false } }), /^survived: --explore wrote nothing/);
   assert.match(verdictOf(explored(base)), /^passed: --explore called nothing/);
 });
 

@@ -7,7 +7,7 @@ import type { ClusterState } from './cluster-state';
 import { crashProblem } from './crashes';
 import { deadNodeNotes, deadNodes } from './dead-nodes';
 import { deadlock } from './deadlock';
-import { exclusiveReads } from './exclusive-reads';
+import { exclusiveIn, exclusiveReads } from './exclusive-reads';
 import { brokenInvariants, type Claims, confirmedOverlaps, eventualInvariants, forbiddenOverlap } from './invariants';
 import { isBroken, lifecycleProblem } from './lifecycle';
 import { names, subjectOf } from './names';
@@ -143,7 +143,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
     if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
-    if (event.type === 'disagreement' && !noted.has(`read ${event.call}`)) {
+    if (event.type === 'disagreement' && !noted.has(`read ${event.call}`) && exclusiveIn(history, state, event.call).length === 0) {
       noted.add(`read ${event.call}`);
       note(
         `read ${event.call}`,

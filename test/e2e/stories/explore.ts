@@ -13,7 +13,7 @@ const poll = (name: string, more = '') => ({
   def start(_, _), do: Supervisor.start_link([], strategy: :one_for_one)
   def vote(id), do: GenServer.call(server(id), :vote)
   def votes(id), do: GenServer.call(server(id), :votes)
-  def announce(id), do: System.cmd("echo", [inspect(votes(id))])
+  def announce(id), do: :gen_tcp.send(:no_socket, inspect(votes(id)))
   ${more}
 
   def init(votes), do: {:ok, votes}

@@ -44,10 +44,17 @@ defmodule Netsplit.Explore.Rehearsal do
           Results.arrange(world.plan),
           &Map.take(&1, [:role, :text, :name, :arguments, :key, :from])
         ),
+      wrote: Enum.any?(world.plan, &wrote?(&1, deploy?)),
       keys: min(@keys, div(World.most_processes(), max(processes(world.plan), 1))),
       dropped: for({name, reason} <- Enum.sort(world.dropped), do: %{name: name, reason: reason})
     }
   end
+
+  # A cast that changes nothing is no write. Stores and databases are out of sight, and in a deploy any message counts.
+  defp wrote?(%{role: role, seen?: seen?, candidate: %{does: does}}, deploy?),
+    do:
+      role in [:start, :change] and
+        (seen? or deploy? or Enum.any?([:starts, :stores, :queries], &(&1 in does)))
 
   # A removal that was tried before the writes had nothing to remove, and passed for harmless.
   defp recheck(%{plan: plan} = world) do
