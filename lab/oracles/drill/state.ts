@@ -10,8 +10,8 @@ import {
   type Process,
   type Timeline,
 } from '../../history/drill';
+import { noteCalls } from './call-records';
 import type { ClusterState } from './cluster-state';
-import { noteCalls } from './exclusive-reads';
 import { noteExit, noteNames } from './name-records';
 
 export function emptyState(): ClusterState {

@@ -1,0 +1,21 @@
+/** Keeps, for each call and key, on which nodes it is true. */
+import type { DrillEvent } from '../../history/drill';
+import type { ClusterState } from './cluster-state';
+
+/** Updates `state.calls`, before the event is applied to the rest. */
+export function noteCalls(state: ClusterState, event: DrillEvent): void {
+  const lastVerdict = state.judgedAt.at(-1) ?? 0;
+  if (event.type === 'node' && event.state !== 'up') for (const { trueOn } of state.calls.values()) trueOn.delete(event.node);
+  if (event.type === 'judged' && state.setupAt !== undefined && lastVerdict <= state.setupAt)
+    for (const record of state.calls.values()) record.onlyOn = record.trueOn.size === 1 ? [...record.trueOn][0] : undefined;
+  if (event.type !== 'calls') return;
+  for (const { call, key, isTrue } of event.outcomes) {
+    const record = state.calls.get(`${call} ${key}`) ?? { call, key, firstOn: event.node, trueOn: new Set(), onlyOn: undefined };
+    state.calls.set(`${call} ${key}`, record);
+    const hasFlipped = Boolean(isTrue) !== record.trueOn.has(event.node);
+    if (isTrue) record.trueOn.add(event.node);
+    else record.trueOn.delete(event.node);
+    // It follows the changes, as `empty?/1` does on the last node that none has reached.
+    if (hasFlipped && (state.fault?.at ?? 0) <= lastVerdict) record.onlyOn = undefined;
+  }
+}
