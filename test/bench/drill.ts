@@ -11,6 +11,7 @@ const limits = { ratio: 0.5, megabytes: 300 };
 /** Each with the most that it may take, as a multiple of the first. */
 const runs: readonly (readonly [string, number?])[] = [
   ['--nodes 3'],
+  ['--nodes 3 --offline', 1.1],
   ['--nodes 3 --explore', 2],
   ['--nodes 3 --explore --from HEAD', 1.5],
   ['--nodes 9'],
