@@ -1,6 +1,6 @@
 /** What a scenario still shows after something has met the fence. */
 import type { DrillEvent } from '../history/drill';
-import { metText } from '../nodes/fence';
+import { metText } from '../history/fence';
 
 interface Outcome {
   readonly doubt: string | undefined;

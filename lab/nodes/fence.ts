@@ -1,6 +1,6 @@
 /** Keeps a cluster's nodes from new connections, programs and files outside their copies. `Netsplit.Fence` does that in each node. */
 import path from 'node:path';
-import { enumerated } from '../../core/text/words';
+import { metText } from '../history/fence';
 import type { Project } from './project';
 import { event, request } from './protocol';
 import type { Run } from './run';
@@ -78,13 +78,4 @@ export class Fence {
     const closing = [...this.#vms].map((vm) => vm.call(close, { needs: this.#needs }).catch(() => vm.stop()));
     await Promise.all(closing);
   }
-}
-
-const mostNamed = 3;
-
-/** `the application tried to run git, and the fence stopped it`. */
-export function metText(targets: readonly string[]): string {
-  const all = [...new Set(targets)];
-  const shown = all.length > mostNamed ? [...all.slice(0, mostNamed), `reach ${all.length - mostNamed} more`] : all;
-  return `the application tried to ${enumerated(shown)}, and the fence stopped it`;
 }

@@ -1,7 +1,7 @@
 /** Examines the scenarios of a run within its time budget, and reports the progress. */
 import { mask } from '../../core/text/mask';
 import { LabError } from '../error';
-import { metText } from '../nodes/fence';
+import { metText } from '../history/fence';
 import { OutOfTime, type Stop, stopOf } from '../stop';
 import { Crashes } from './crashes';
 import { timeLeft } from './estimate';
