@@ -31,6 +31,6 @@ export function madeUpCallsOf({ explored, drill: { calls = [] } }: DrillHistory,
   const failing = problem.kind === 'no-longer-works' ? calls.filter(({ text }) => calledIn(text) === problem.subject) : [];
   const texts = [...new Set([...failing, ...before.flatMap((call) => calls[call] ?? [])].map(({ text }) => text))];
   if (texts.length === 0) return [];
-  const remedy = `If your application makes no such call, leave it out: --explore-without ${texts.map(calledIn).join(',')}`;
+  const remedy = `If your application makes no such call, leave it out with --explore-without ${texts.map(calledIn).join(',')}`;
   return [`It followed ${listOf(texts, 3)}, which --explore made up. ${remedy}`];
 }
