@@ -20,15 +20,22 @@ export interface TrafficCoverage {
 
 const mostReasons = 4;
 
-/** A line for each reason. */
+/** A line for each of the first reasons, and one that names the functions of all others. */
 function omitted(title: string, omissions: readonly Omission[] = []): readonly string[] {
-  const lines = [...new Set(omissions.map(({ reason }) => reason))].map((reason) => {
-    const names = omissions.flatMap((each) => (each.reason === reason ? each.name : []));
-    return `${title}: ${listOf(names, 4)} (${shortened(reason, 140)}).`;
-  });
-  return lines.length > mostReasons + 1
-    ? [...lines.slice(0, mostReasons), `${title}: others, for ${lines.length - mostReasons} more reasons.`]
-    : lines;
+  const all = [...new Set(omissions.map(({ reason }) => reason))];
+  const reasons = all.length > mostReasons + 1 ? all.slice(0, mostReasons) : all;
+  const namesOf = (has: (reason: string) => boolean) => omissions.flatMap(({ name, reason }) => (has(reason) ? name : []));
+  const others = namesOf((reason) => !reasons.includes(reason));
+  return [
+    ...reasons.map(
+      (reason) =>
+        `${title}: ${listOf(
+          namesOf((each) => each === reason),
+          4,
+        )} (${shortened(reason, 140)}).`,
+    ),
+    ...(others.length > 0 ? [`${title}: ${listOf(others, 30)} (other reasons, which --format json has).`] : []),
+  ];
 }
 
 function caveatOf({ functions, leftOut }: Exploration, kept: number): string {

@@ -72,3 +72,13 @@ test('a crash names the made-up call before it', () => {
   assert.match(detailsOf(explored(written)), /It followed Peers\.copy\(key, i\), which --explore made up.*--explore-without Peers\.copy$/);
   assert.doesNotMatch(detailsOf(written), /made up/);
 });
+
+test('each dropped function is named, however many reasons there are', () => {
+  const history = explored(historyOf(plain));
+  const dropped = Array.from({ length: 12 }, (_, at) => ({ name: `Shop.send_${at}/1`, reason: `it tries to run mail_${at}` }));
+  const { coverage } = judge({ ...history, explored: { ...history.explored!, dropped } });
+  assert.deepEqual(
+    coverage.join().match(/Shop\.send_\d+\/1/g),
+    dropped.map(({ name }) => name),
+  );
+});
