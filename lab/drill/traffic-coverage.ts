@@ -34,7 +34,7 @@ function omitted(title: string, omissions: readonly Omission[] = []): readonly s
           4,
         )} (${shortened(reason, 140)}).`,
     ),
-    ...(others.length > 0 ? [`${title}: ${listOf(others, 30)} (other reasons, which --format json has).`] : []),
+    ...(others.length > 0 ? [`${title}: ${listOf(others, 30)} (other reasons, which --format json lists).`] : []),
   ];
 }
 
