@@ -82,7 +82,7 @@ export function runsTransaction({ path, line }: Frame, steps: readonly Step[]): 
   return steps.some((step) => endsTransaction(step) && step.stack[0]?.path === path && step.stack[0].line === line);
 }
 
-function overlap(x: Step, y: Step): boolean {
+export function overlap(x: Step, y: Step): boolean {
   if (x.store !== y.store) return false;
   if (x.tables && y.tables) return x.tables.some((table) => y.tables?.includes(table));
   return x.target === null || y.target === null || x.target === y.target;

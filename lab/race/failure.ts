@@ -8,6 +8,7 @@ import { sides } from '../oracles/race/outcome';
 import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
 import { acceptedKinds, twoSuccesses } from './accepted';
+import { conflictsOf } from './conflicts';
 import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
 import { isAction } from './own-code';
 import { raceFileOf } from './race-file';
@@ -109,6 +110,7 @@ function evidenceOf(oracle: Oracle, { run, kind, written }: Failed, scenario: Sc
     nodes: run.nodes,
     calls: { a: maskSource(names.a), b: maskSource(names.b) },
     steps: steps.map(shownStep),
+    conflicts: conflictsOf(run, stale, written),
   };
 }
 

@@ -16,6 +16,14 @@ export interface ShownStep {
   readonly dies?: true;
 }
 
+/** Where the two calls collide. It is in no report. */
+export interface Conflicts {
+  /** The lines on the way to a write that both calls made, each without having seen the other's. */
+  readonly bothWrite: readonly Place[];
+  /** If the call updates the table of its stale read: where, and the columns that the calls change there. */
+  readonly staleRow?: { readonly update: Place; readonly columns: readonly string[]; readonly isArgument: boolean };
+}
+
 export interface RaceFailure {
   readonly rule: string;
   readonly severity: Severity;
@@ -25,6 +33,7 @@ export interface RaceFailure {
   readonly place: Place;
   /** The write that acts on the stale read, if it is at another place. */
   readonly write?: Place;
+  readonly conflicts?: Conflicts;
   readonly nodes: NodeCount;
   /** The two calls are one call and its retry, rather than an interleaving. */
   readonly isRetry?: true;

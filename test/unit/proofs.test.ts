@@ -4,9 +4,9 @@ import test from 'node:test';
 import { possibleCauseRules } from '../../cli/src/drill/explaining-rules';
 import { editsOf, explain } from '../../core/lint/explain';
 import { proofOpening } from '../../core/lint/pages/read';
+import { shapes } from '../../core/lint/race-shapes';
 import { rules } from '../../core/rules/index';
 import { drafters } from '../../server/src/lab-files/drill-draft';
-import { shapes } from '../../server/src/lab-files/race-draft';
 import { provingCommands } from '../proofs/list';
 import { unproven } from '../proofs/unproven';
 

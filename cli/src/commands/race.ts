@@ -1,6 +1,7 @@
 /** `netsplit race`: interleave and crash calls of the application, and report outcomes that whole calls, one after the other, do not have. */
 
 import type { RaceFailure } from '../../../lab/race/result';
+import { shownFrom } from '../files/shown-paths';
 import { type LabRun, labCommand } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
 import { runInLab } from '../lab/run';
@@ -9,10 +10,12 @@ import type { Parsed } from '../options/arguments';
 import { flagsAndStatus } from '../options/shared-flags';
 import type { Report } from '../output/report';
 import { occurrencesOf, problemsOf, type RaceFinding, raceFindingsOf } from '../race/findings';
+import { foldOf } from '../race/fold';
 import { jsonRace } from '../race/json';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceNarration } from '../race/progress';
 import { coverage, describeRun, formatRace } from '../race/text';
+import { openWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
 
 const help = `Run two calls of your application in many interleavings, on real nodes, and report outcomes that no serial order has.
@@ -50,7 +53,8 @@ export const race = labCommand({
 async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
   const { lab, project } = labRun;
   const asked = readRaceOptions(parsed);
-  const planner = plannerOf(parsed, labRun, host.cwd);
+  const warnings = openWarnings(parsed.value('config'), host);
+  const planner = plannerOf(parsed, labRun, host.cwd, () => warnings.functionsIn(project.requireRoot()));
   const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
     lab.race(planner, { ...asked, ...options }),
   );
@@ -59,6 +63,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const { report, status } = await labRun.report({
     root: result.root,
     occurrences: occurrencesOf(result),
+    fold: await foldOf(result, warnings, host.cwd),
     problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
     hasStopped: result.stopped !== undefined,
     ran: describeRun(result),
@@ -79,10 +84,13 @@ function pairsOf({ occurrences }: RaceFinding): readonly RaceFailure[] {
 
 /** Writes a race file for each pair of calls that fails in an interleaving, and for each call that fails after a crash. */
 function save(report: Report, root: string, host: Host): void {
-  const files = raceFindingsOf(report).flatMap(({ path, finding }) => {
+  const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
     return pairsOf(finding).flatMap(({ raceFile, place }) => {
-      if (!raceFile) host.note(`${path}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`);
+      if (!raceFile)
+        host.note(
+          `${shownFrom(host.cwd, root)(place.path)}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`,
+        );
       return raceFile ?? [];
     });
   });

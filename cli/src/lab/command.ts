@@ -6,7 +6,7 @@ import { Failure } from '../failure';
 import { relativePath, type Shown, shownFrom } from '../files/shown-paths';
 import { formatOf, type Parsed } from '../options/arguments';
 import { openConfigured, openReporter } from '../output/publish-findings';
-import type { Note, Report } from '../output/report';
+import type { Findings, Note, Report } from '../output/report';
 import { describeFindings } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
 import type { Colours } from '../terminal/text';
@@ -25,6 +25,8 @@ export interface Problem {
 export interface Outcome extends Occurrences {
   readonly problems: readonly Problem[];
   readonly hasStopped: boolean;
+  /** Joins the findings of one cause, after comments and the baseline have applied to each. */
+  readonly fold?: (findings: Findings) => Findings;
   /** What ran, as a sentence that follows the number of findings. */
   readonly ran: string;
   /** What was and was not covered, for stderr, where the format has no room for it. */
@@ -94,6 +96,7 @@ async function openLabReporter(
         findings: await findingsFrom(outcome, opened, asked, cwd),
         problems,
         hasStopped: outcome.hasStopped,
+        fold: outcome.fold,
         conclusion: (summary) => {
           const found = describeFindings(summary);
           // A run that could not tell must not open like a pass.

@@ -23,6 +23,8 @@ export interface Outcome {
   readonly problems?: readonly Note[];
   /** It ended early, so its findings are no baseline. */
   readonly hasStopped?: boolean;
+  /** Joins the findings of one cause, after the baseline has applied to each. */
+  readonly fold?: ((findings: Findings) => Findings) | undefined;
   /** The summary line. */
   conclusion(summary: Summary): string;
   /** What follows that line on stderr, where the format has no room for it. */
@@ -50,12 +52,12 @@ export function openReporter(
   const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, host.cwd);
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },
-    write({ findings, problems = [], hasStopped, conclusion, remarks = [], pretty, json }, format) {
+    write({ findings, problems = [], hasStopped, fold = (all) => all, conclusion, remarks = [], pretty, json }, format) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
       // A run sees only its own scenarios or logs, so it cannot say that a finding of the baseline is gone.
       const compared = compare(findings, new Map(), [], reporting, baseline, host);
       const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
-      const counted = reportOf(counts, compared, problems, start, reporting, host);
+      const counted = reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host);
       const report = { ...counted, rules, conclusion: conclusion(counted.summary) };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 

@@ -28,8 +28,11 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
     ...stepLines(failure, shown, colours, width),
     '',
     ...failure.differences.map((text) => `  ${oneLine(text)}`),
-    colours.dim(`  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more at this line` : ''}`),
+    colours.dim(
+      `  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more ${finding.samePlaces?.length ? 'with this cause' : 'at this line'}` : ''}`,
+    ),
     ...names.slice(1, 1 + mostFolded).map((name) => colours.dim(`    ${oneLine(name)}`)),
+    ...(finding.samePlaces ?? []).map(({ path: file, line }) => `  same cause: ${oneLine(shown(file))}:${line}`),
   ].join('\n');
 }
 
@@ -69,7 +72,7 @@ function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | unde
   return `${callName(side, isRetry)}${side === 'a' ? ', on one node' : ''}`;
 }
 
-export function jsonFailure({ place, write, steps, rank: _, raceFile, ...rest }: RaceFailure, shown: Shown): object {
+export function jsonFailure({ place, write, conflicts: _conflicts, steps, rank: _, raceFile, ...rest }: RaceFailure, shown: Shown): object {
   return {
     ...rest,
     ...(raceFile && !rest.raceFileWithheld && { raceFile }),

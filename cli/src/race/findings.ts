@@ -1,12 +1,19 @@
 /** What `netsplit race` reports: its failures, and why it could not tell. */
 import { callName } from '../../../core/text/race-calls';
+import type { Place } from '../../../lab/history/place';
 import type { RaceFailure, RaceReport, ScenarioResult } from '../../../lab/race/result';
 import type { Problem } from '../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../lab/findings';
+import type { Report } from '../output/report';
 
-export type RaceFinding = LabFinding<RaceFailure, ScenarioResult>;
+export interface RaceFinding extends LabFinding<RaceFailure, ScenarioResult> {
+  /** The findings of `check` that it shows happening. */
+  readonly confirmed?: readonly { readonly rule: string; readonly place: Place }[];
+  /** Where else its cause makes a race fail. Their failures are among `occurrences`. */
+  readonly samePlaces?: readonly Place[];
+}
 
-export const raceFindingsOf = labFindingsOf<RaceFailure, ScenarioResult>;
+export const raceFindingsOf: (report: Report) => readonly { readonly path: string; readonly finding: RaceFinding }[] = labFindingsOf;
 
 export function occurrencesOf({ results }: RaceReport): readonly Occurrence<RaceFailure, ScenarioResult>[] {
   return results

@@ -13,8 +13,13 @@ import { coverage, statuses } from './text';
 
 export function jsonRace(report: Report, race: RaceReport, shown: Shown): object {
   const { findings, summary, ...rest } = jsonReport(report);
-  const details = raceFindingsOf(report).map(({ finding: { failure, occurrences } }) => ({
-    race: { ...jsonFailure(failure, shown), scenarios: occurrences.map(({ source }) => source.scenario.id) },
+  const details = raceFindingsOf(report).map(({ finding: { failure, occurrences, confirmed = [], samePlaces = [] } }) => ({
+    race: {
+      ...jsonFailure(failure, shown),
+      scenarios: occurrences.map(({ source }) => source.scenario.id),
+      ...(confirmed.length > 0 && { confirms: confirmed.map(({ rule, place }) => ({ rule, ...jsonPlace(place, shown) })) }),
+      ...(samePlaces.length > 0 && { sameCause: samePlaces.map((place) => jsonPlace(place, shown)) }),
+    },
   }));
   return {
     ...rest,

@@ -68,13 +68,18 @@ export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env'
 }
 
 /** Where the scenarios come from. Whatever can be wrong without Elixir is found here, before anything runs. */
-export function plannerOf(parsed: Parsed, { lab, project, noteMisnamed }: LabRun, cwd: string): Planner {
+export function plannerOf(
+  parsed: Parsed,
+  { lab, project, noteMisnamed }: LabRun,
+  cwd: string,
+  warned?: () => Promise<readonly string[]>,
+): Planner {
   const { positionals } = parsed;
   requireWith(parsed, 'changed-since', ['from-tests']);
   if (parsed.has('from-tests')) {
     refuseTogether(parsed, 'from-tests', ['call', 'setup', 'observe']);
     const since = parsed.value('changed-since');
-    return lab.planFromTests(positionals, cwd, since === undefined ? undefined : readChanges(since, project.requireRoot()));
+    return lab.planFromTests(positionals, cwd, since === undefined ? undefined : readChanges(since, project.requireRoot()), warned);
   }
   if (parsed.has('call')) {
     if (positionals.length > 0)

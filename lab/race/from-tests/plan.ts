@@ -14,6 +14,7 @@ import type { Changes } from './changed/code';
 import { ChangeSelection, planWithoutCode } from './changed/selection';
 import { selectCrashes } from './crashes';
 import { derivePairs } from './derived/derive';
+import { inOrder } from './order';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
 import { type Finished, planOf } from './scenarios';
@@ -28,8 +29,16 @@ const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
 /** The rows are read before each writing call, and restored before each schedule. */
 const maxSnapshotBytes = 2_000_000;
 
-/** `testFiles` are as for `mix test`, relative to `cwd`. With `changes`, only what can reach them is recorded and raced. */
-export function planFromTests(testFiles: readonly string[], cwd: string, changes?: Changes): Planner {
+/**
+ * `testFiles` are as for `mix test`, relative to `cwd`. With `changes`, only what can reach them is recorded and raced. `findWarned` runs during
+ * the recording, and returns the functions to race first.
+ */
+export function planFromTests(
+  testFiles: readonly string[],
+  cwd: string,
+  changes?: Changes,
+  findWarned: () => Promise<readonly string[]> = async () => [],
+): Planner {
   const files = testFiles.map((argument) => resolveTestFile(argument, cwd));
   const plan: Planner = async ({ lab, warmUp, progress }) => {
     const { root, mixEnv } = lab.project;
@@ -37,6 +46,7 @@ export function planFromTests(testFiles: readonly string[], cwd: string, changes
     const recording = new Recording(path.join(lab.directory, 'recording'));
     const args = files.map((file) => path.relative(root, file) || '.');
     let narrowed: ChangeSelection | undefined;
+    const warned = findWarned();
     const recorded = await record(lab, recording, progress, async (vm) => {
       narrowed = changes && (await ChangeSelection.of(vm, changes, lab.project, args));
       if (narrowed?.args.length === 0) return undefined;
@@ -63,7 +73,9 @@ export function planFromTests(testFiles: readonly string[], cwd: string, changes
     const crashes = await selectCrashes(recording.events());
     const derived = await derivePairs(recording.events(), recording, columns, selection.pairs);
     const whole = planOf(selection, { ...found, derived, crashes, stateOf, isText, fileOf: (name) => recording.file(name) });
-    return narrowed?.narrow(whole) ?? whole;
+    const pairs = [...selection.pairs, ...crashes.pairs, ...derived.pairs];
+    const scenarios = await inOrder(whole.scenarios, { pairs, events: recording.events(), columns, warned: new Set(await warned) });
+    return narrowed?.narrow({ ...whole, scenarios }) ?? { ...whole, scenarios };
   };
   return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planWithoutCode(changes, root) });
 }

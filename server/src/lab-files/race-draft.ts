@@ -2,32 +2,10 @@
 import { callsIn, callsTo, type FileFacts, type FunctionClause, type FunctionDef, findFunction, textOf } from '../../../core/elixir/facts';
 import { descendants, type Expr } from '../../../core/elixir/ir';
 import type { LintFinding } from '../../../core/lint/linter';
+import { shapes } from '../../../core/lint/race-shapes';
 import { fileStemOf } from '../../../core/text/elixir';
 import type { RaceFile } from '../../../core/workspace/protocol';
 import { headOf, isAlias, todo } from './placeholders';
-
-interface Shape {
-  /** Rows are always compared; other state needs `observe`. State of one node is raced on one, since two nodes would differ even after the fix. */
-  readonly state: 'rows' | 'node' | 'store';
-  /** The other call reads the state. Without it, the function races with itself. */
-  readonly hasReader?: true;
-}
-
-/** The rules whose findings two calls can show. */
-export const shapes: Readonly<Record<string, Shape>> = {
-  'cache-cleared-on-one-node': { state: 'store', hasReader: true },
-  'crdt-read-modify-write': { state: 'store' },
-  'ets-check-then-insert': { state: 'node' },
-  'ets-emptied-then-filled': { state: 'node', hasReader: true },
-  'ets-read-modify-write': { state: 'node' },
-  'kv-get-then-put': { state: 'store' },
-  'mnesia-dirty-read-modify-write': { state: 'store' },
-  'registry-check-then-act': { state: 'store' },
-  'repo-check-then-insert': { state: 'rows' },
-  'repo-check-then-update': { state: 'rows' },
-  'repo-read-modify-write': { state: 'rows' },
-  'told-before-commit': { state: 'store', hasReader: true },
-};
 
 const nodeLocal: ReadonlySet<string | undefined> = new Set([':atomics', ':counters', ':persistent_term']);
 

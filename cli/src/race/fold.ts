@@ -1,0 +1,91 @@
+/** One cause is one finding, also if `check` has reported it. Comments and baselines have been applied to each place before. */
+import { firstUseOf } from '../../../core/analysis/stores/stale-row';
+import { groupBy } from '../../../core/elixir/facts';
+import { counted, enumerated } from '../../../core/text/words';
+import { slashed } from '../../../host/disk';
+import type { Place } from '../../../lab/history/place';
+import type { RaceFailure, RaceReport } from '../../../lab/race/result';
+import { type Shown, shownFrom } from '../files/shown-paths';
+import { openWorkspace } from '../lint/open-workspace';
+import { type Findings, findingsOf, lineRange, severities } from '../output/report';
+import type { RaceFinding } from './findings';
+import { confirms, type Warning, type Warnings } from './warnings';
+
+/** For each failure, the line at which its stale row is first used on the way to the update. */
+type Causes = ReadonlyMap<RaceFailure, Place>;
+
+/** Reads the source, and returns what folds the findings of this run. */
+export async function foldOf({ results, root }: Pick<RaceReport, 'results' | 'root'>, warnings: Warnings, cwd: string) {
+  const failures = results.flatMap((result) => result.failures);
+  const [causes, near] = [await findCauses(failures, root, cwd), await warnings.near(failures, root)];
+  return (findings: Findings): Findings => folded(findings, causes, near, shownFrom(cwd, root));
+}
+
+async function findCauses(failures: readonly RaceFailure[], root: string, cwd: string): Promise<Causes> {
+  const stale = failures.flatMap((failure) => (failure.conflicts?.staleRow ? { failure, ...failure.conflicts.staleRow } : []));
+  const shared = [...groupBy(stale, ({ update }) => keyOf(update)).values()]
+    .filter((group) => new Set(group.map(({ failure }) => keyOf(failure.place))).size > 1)
+    .flat();
+  if (shared.length === 0) return new Map();
+  const project = await (await openWorkspace(cwd, [root])).workspace.projects.factsOf(slashed(root));
+  return new Map(
+    shared.flatMap(({ failure, ...row }) => {
+      const use = project && firstUseOf(project.code, { ...row, read: failure.place });
+      return use ? [[failure, use] as const] : [];
+    }),
+  );
+}
+
+const keyOf = ({ path, line }: Place) => `${path}:${line}`;
+
+function folded(all: Findings, causes: Causes, warnings: readonly Warning[], shown: Shown): Findings {
+  const findings = findingsOf(all).map(({ finding }) => finding as RaceFinding);
+  const isAtCause = ({ failure }: RaceFinding) => keyOf(causes.get(failure) ?? failure.place) === keyOf(failure.place);
+  const headFirst = findings.sort(
+    (a, b) =>
+      severities.indexOf(a.severity) - severities.indexOf(b.severity) ||
+      Number(isAtCause(b)) - Number(isAtCause(a)) ||
+      a.failure.rank - b.failure.rank,
+  );
+  const groups = groupBy(headFirst, (finding) => {
+    // A finding that also fails for another cause needs a cure of its own.
+    const failing = finding.occurrences.filter(({ failure }) => failure.severity !== 'info' || failure === finding.failure);
+    const [cause, ...more] = new Set(failing.map(({ failure }) => causes.get(failure)).map((place) => place && keyOf(place)));
+    return cause === undefined || (more.length > 0 && !isAtCause(finding)) ? finding : `${finding.rule.id} ${cause}`;
+  });
+  const relatedAt = (message: string, { path, line }: Place) => {
+    const document = all.documents.get(shown(path));
+    return document ? { message, path: shown(path), range: lineRange(document, line) } : [];
+  };
+
+  function joined(head: RaceFinding, others: readonly RaceFinding[]): RaceFinding {
+    const occurrences = [head, ...others].flatMap((finding) => finding.occurrences);
+    const confirmed = warnings.filter((warning) => occurrences.some(({ failure }) => confirms(failure, warning)));
+    if (others.length === 0 && confirmed.length === 0) return head;
+    const cause = causes.get(head.failure);
+    const where = cause && !isAtCause(head) ? `, all through ${shown(cause.path)}:${cause.line}` : '';
+    const named = confirmed.map(({ rule, place }) => `\`${rule}\` at ${shown(place.path)}:${place.line}`);
+    return {
+      ...head,
+      message: [
+        head.message,
+        ...(others.length > 0 ? [`Also in ${counted(others.length, 'more place')}${where}.`] : []),
+        ...(named.length > 0 ? [`This confirms ${enumerated(named)}.`] : []),
+      ].join(' '),
+      related: [
+        ...confirmed.flatMap(({ rule, message, place }) => relatedAt(`Confirmed (${rule}): ${message}`, place)),
+        ...others.flatMap(({ failure }) => relatedAt(`The same cause: ${failure.message}`, failure.place)),
+        ...(head.related ?? []),
+      ],
+      occurrences,
+      confirmed,
+      samePlaces: others.map(({ failure }) => failure.place),
+    };
+  }
+
+  const heads = new Map([...groups.values()].flatMap(([head, ...others]) => (head ? [[head, joined(head, others)] as const] : [])));
+  const results = all.results
+    .map((result) => ({ ...result, findings: result.findings.flatMap((finding) => heads.get(finding as RaceFinding) ?? []) }))
+    .filter(({ findings: kept, suppressed }) => kept.length + suppressed.length > 0);
+  return { ...all, results };
+}

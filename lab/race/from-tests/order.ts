@@ -1,0 +1,72 @@
+/** Puts the scenarios first in which a failure is likeliest and costs most, so that a run that is cut short has tried those. */
+import type { Columns } from '../../database/database';
+import type { Scenario } from '../scenario';
+import { tableName } from './derived/rows';
+import { functionOf, type Pair } from './pairs';
+import type { CallEvent, RecordedEvent } from './recording';
+
+export interface Facts {
+  /** Those of the scenarios. A scenario's id is the key of its pair. */
+  readonly pairs: readonly Pair[];
+  readonly events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
+  readonly columns: Readonly<Record<string, Columns>>;
+  /** The public functions that `netsplit check` warns about: `Shop.buy`. */
+  readonly warned: ReadonlySet<string>;
+}
+
+/** Each outweighs all below it. */
+const weights = { warned: 4, changesAmount: 2, insertsAmount: 1 };
+
+const fraction = /^(?:numeric|decimal|money|real|double|float)/;
+const integer = /^(?:smallint|integer|bigint)$/;
+
+/** Scenarios of equal weight keep their order. */
+export async function inOrder(scenarios: readonly Scenario[], { pairs, events, columns, warned }: Facts): Promise<readonly Scenario[]> {
+  const statements = new Map<number, string>();
+  for await (const event of events) if (event.type === 'statement') statements.set(event.id, event.sql);
+  const numbers = numbersIn(columns);
+
+  const amountWeightOf = (call: CallEvent): number => {
+    const ran = call.statements.map(({ id, wrote, tables }) => ({
+      sql: statements.get(id) ?? '',
+      written: wrote ? (tables ?? []).flatMap((table) => numbers.get(tableName(table)) ?? []) : [],
+    }));
+    if (ran.some(({ sql, written }) => written.some(({ name }) => assignedIn(sql).includes(name)))) return weights.changesAmount;
+    const inserted = ran.flatMap(({ sql, written }) => (/^\s*INSERT\b/i.test(sql) ? written : []));
+    // A balance may be the sum of a ledger's rows.
+    if (inserted.length > 0 && ran.some(({ sql }) => /\bsum\(/i.test(sql))) return weights.changesAmount;
+    return inserted.some(({ type }) => fraction.test(type)) ? weights.insertsAmount : 0;
+  };
+  const isWarned = (call: CallEvent) => [functionOf(call), ...call.writers].some((name) => warned.has(name));
+
+  const byKey = new Map(pairs.map((pair) => [pair.key, [pair.a, pair.b]]));
+  const weightOf = ({ id, crashes }: Scenario): number => {
+    const calls = byKey.get(id) ?? [];
+    // The warnings are about two calls that overlap.
+    return (crashes !== 'only' && calls.some(isWarned) ? weights.warned : 0) + Math.max(0, ...calls.map(amountWeightOf));
+  };
+  return scenarios
+    .map((scenario) => ({ scenario, weight: weightOf(scenario) }))
+    .sort((x, y) => y.weight - x.weight)
+    .map(({ scenario }) => scenario);
+}
+
+/** The columns of each table that hold a number other than a key, as Ecto names keys. */
+function numbersIn(columns: Facts['columns']): ReadonlyMap<string, readonly { readonly name: string; readonly type: string }[]> {
+  return new Map(
+    Object.values(columns)
+      .flatMap((tables) => Object.entries(tables))
+      .map(([table, all]) => [
+        tableName(table),
+        all
+          .flatMap((column) => (column ? { name: column.name.replaceAll('"', '').toLowerCase(), type: column.type } : []))
+          .filter(({ name, type }) => (fraction.test(type) || integer.test(type)) && !/(?:^|_)id$/.test(name)),
+      ]),
+  );
+}
+
+/** The columns that an `UPDATE` or an upsert sets. */
+function assignedIn(sql: string): readonly string[] {
+  const [, assignments = ''] = /\bSET\b(.*?)(?:\bWHERE\b|$)/is.exec(sql) ?? [];
+  return [...assignments.matchAll(/(?:^|,)\s*"?(\w+)"?\s*=/g)].map(([, name = '']) => name.toLowerCase());
+}
