@@ -78,6 +78,10 @@ export interface Step {
   readonly stack: readonly Frame[];
   /** If the step loads an argument of the call: where the called function first uses each field of it, in order. */
   readonly uses?: readonly Use[];
+  /** If the step loads an argument: its index. */
+  readonly argument?: number;
+  /** Of an SQL read: its text from `FROM` on. It may have values, so no report shows it. */
+  readonly source?: string;
 }
 
 export interface Use {

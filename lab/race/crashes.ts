@@ -7,6 +7,7 @@ import { type Damaged, survivesRetry } from '../oracles/race/retry';
 import { harmOfRetry } from '../oracles/race/retry-harm';
 import { createHider } from '../oracles/race/secrets';
 import { describeCrash } from './crash-failure';
+import { evidenceOfCrash } from './evidence';
 import type { RaceFailure, ScenarioResult } from './result';
 import { type Runner, ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
@@ -89,7 +90,8 @@ export class Crashes {
       const harm = confirmed && harmOfRetry(confirmed);
       if (!confirmed || !harm || harm.weight <= (worst?.weight ?? 0)) return;
       if (worst) this.#failures.splice(this.#failures.indexOf(worst.failure), 1);
-      worst = { weight: harm.weight, failure: describeCrash(confirmed, harm, scenario, stage.names.a) };
+      const evidence = evidenceOfCrash(confirmed, stage);
+      worst = { weight: harm.weight, failure: { ...describeCrash(confirmed, harm, scenario, stage.names.a), evidence } };
       this.#failures.push(worst.failure);
     };
 

@@ -6,6 +6,7 @@ import { outcomesOf, sides } from '../oracles/race/outcome';
 import { createHider } from '../oracles/race/secrets';
 import type { Failed, FailureKind } from '../oracles/race/verdict';
 import { isAccepted, twoSuccesses } from './accepted';
+import { evidenceOfRace } from './evidence';
 import { describeFailure, describeTie, describeUnclear } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { ScenarioError, type Stage } from './runner';
@@ -201,7 +202,8 @@ export class Examination {
     const confirmed = await this.#trials.confirm(run, this.#worst?.harm ?? 0);
     if (!confirmed || confirmed.isOnlySubject || this.#isAccepted(confirmed) || !isWorse(confirmed)) return;
     if (this.#worst) this.failures.splice(this.failures.indexOf(this.#worst.reported), 1);
-    this.#worst = { ...confirmed, reported: describeFailure('schedule', confirmed, this.scenario, this.stage.names) };
+    const evidence = evidenceOfRace(confirmed.run, this.#trials.history, this.stage);
+    this.#worst = { ...confirmed, reported: { ...describeFailure('schedule', confirmed, this.scenario, this.stage.names), evidence } };
     this.failures.push(this.#worst.reported);
     this.failures.sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
   }

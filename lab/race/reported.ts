@@ -1,5 +1,6 @@
 /** A failure as the reports and the editor get it. Types only. */
 import type { Severity } from '../../core/lint/rule';
+import type { Evidence } from '../../core/text/race-evidence';
 import type { Place } from '../history/place';
 import type { NodeCount, Side } from '../history/race';
 import type { FailureKind } from './scenario';
@@ -46,4 +47,6 @@ export interface RaceFailure {
   readonly raceFile?: { readonly name: string; readonly text: string };
   /** The race file holds secrets, so it may be saved but not put into a report. */
   readonly raceFileWithheld?: true;
+  /** What edits are built from. No report has it. */
+  readonly evidence?: Evidence;
 }

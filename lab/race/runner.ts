@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { shortened } from '../../core/text/words';
-import type { Snapshot } from '../database/database';
+import type { Snapshot, Table } from '../database/database';
 import { LabError } from '../error';
 import type { Answer, Frame, History, NodeCount, Rows, Run, Side, Step } from '../history/race';
 import type { Lab } from '../lab';
@@ -47,6 +47,8 @@ export interface Stage {
   readonly hasDatabase: boolean;
   /** `Shop.buy/2`, or the source of a call that is no plain function call. */
   readonly names: Readonly<Record<Side, string>>;
+  /** As of the last run. */
+  tables(): readonly Table[];
   /** Whether a run before the last one wrote to memory. */
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
@@ -248,6 +250,7 @@ export class Runner {
       history,
       hasDatabase: this.lab.database !== undefined,
       names: { a: nameOf(scenario.a, names?.a), b: nameOf(scenario.b, names?.b) },
+      tables: () => this.lab.database?.tables ?? [],
       wroteMemory: () => wroteMemory,
       run,
       checkCompared,

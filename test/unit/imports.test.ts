@@ -64,6 +64,7 @@ const borders: readonly Border[] = [
       'review',
       'workspace',
       'rules',
+      'cures',
     ]),
     refuses: [
       ['core/analysis/values/origins', 'core/project/project'],

@@ -330,6 +330,7 @@ test('another subject in one schedule does not hide a mail too many in the next'
     history: { ...history, runs: [] },
     hasDatabase: true,
     names: { a: 'invite', b: 'invite' },
+    tables: () => [],
     wroteMemory: () => false,
     checkCompared() {},
     // The first call has three steps. A switch after one changes the subject, and one after two sends both mails.

@@ -72,7 +72,10 @@ function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | unde
   return `${callName(side, isRetry)}${side === 'a' ? ', on one node' : ''}`;
 }
 
-export function jsonFailure({ place, write, conflicts: _conflicts, steps, rank: _, raceFile, ...rest }: RaceFailure, shown: Shown): object {
+export function jsonFailure(
+  { place, write, conflicts: _conflicts, steps, rank: _, evidence: _evidence, raceFile, ...rest }: RaceFailure,
+  shown: Shown,
+): object {
   return {
     ...rest,
     ...(raceFile && !rest.raceFileWithheld && { raceFile }),

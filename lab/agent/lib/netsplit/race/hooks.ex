@@ -201,7 +201,7 @@ defmodule Netsplit.Race.Hooks do
 
   defp describe(sql, parameters) do
     {:statement, :erlang.md5(sql)}
-    |> Pause.once(fn -> Statement.describe(sql) end)
+    |> Pause.once(fn -> sql |> Statement.describe() |> Statement.with_source(sql) end)
     |> Uses.add()
     |> Map.put(:arguments, :erlang.phash2({sql, Enum.drop(parameters, 1)}))
   end

@@ -21,6 +21,7 @@ defmodule Netsplit.Race.Statement do
 
   # In `EXTRACT(day FROM at)`, `at` is no table.
   @functions_with_from ~w(extract substring trim overlay)
+  @longest_source 2_000
 
   @spec describe(String.t()) :: Operations.description()
   def describe(sql) do
@@ -40,6 +41,19 @@ defmodule Netsplit.Race.Statement do
 
     tables = for {_, table} <- writes ++ reads, uniq: true, do: table
     %{store: :sql, effect: effect, label: Enum.join(words, " "), target: nil, tables: tables}
+  end
+
+  @doc "Adds the text of a read from its `FROM` on, which tells the columns that it filters on."
+  @spec with_source(description, String.t()) :: description when description: map
+  def with_source(%{effect: effect} = step, sql) do
+    with true <- effect in [:read, :lock],
+         [_, rest] when byte_size(rest) <= @longest_source <-
+           String.split(sql, " FROM ", parts: 2),
+         true <- String.valid?(rest) do
+      Map.put(step, :source, "FROM " <> rest)
+    else
+      _ -> step
+    end
   end
 
   @doc "The description of a statement that has changed rows of these tables, or of unknown ones."

@@ -65,13 +65,13 @@ defmodule Netsplit.Race.Uses do
 
   defp own?(module), do: is_atom(module) and match?({_, true}, Pause.get({:source, module}))
 
-  @doc "Adds `:uses` to a step that the calling process takes to load an argument."
+  @doc "Adds `:uses` and `:argument` to a step that the calling process takes to load an argument."
   @spec add(map) :: map
   def add(step) do
     with {function, index} <- Process.get(__MODULE__) || loading_for_caller(),
          :read <- step.effect,
          [_ | _] = uses <- remembered({function, index}, fn -> of(function, index) end) do
-      Map.put(step, :uses, uses)
+      Map.merge(step, %{uses: uses, argument: index})
     else
       _ -> step
     end

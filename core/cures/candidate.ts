@@ -1,0 +1,26 @@
+/** The edits that `netsplit race --fix` tries in the lab. Types only. */
+
+export type CureKind = 'row-lock' | 'conditional-update' | 'unique-index' | 'transaction';
+
+export interface CandidateFile {
+  /** Relative to the project's root, with `/`. */
+  readonly path: string;
+  /** Without a byte order mark. Undefined for a new file. */
+  readonly before: string | undefined;
+  readonly after: string;
+}
+
+export interface Candidate {
+  readonly kind: CureKind;
+  readonly title: string;
+  /** What to check before merging, as sentences. */
+  readonly caveats: readonly string[];
+  readonly files: readonly CandidateFile[];
+}
+
+export interface Cures {
+  /** In the order in which to try them. Each has passed the gate. */
+  readonly candidates: readonly Candidate[];
+  /** For when none is proven. */
+  readonly remedy: string;
+}

@@ -1,0 +1,89 @@
+/** What two calls contend for, and the rows whose lock would put them in order. It reads the evidence alone. */
+import type { Condition, Evidence, SeenCall, SeenStep } from '../text/race-evidence';
+
+export const isWrite = ({ does }: SeenStep): boolean => does === 'insert' || does === 'update' || does === 'delete';
+
+export const isRead = ({ does }: SeenStep): boolean => does === 'read' || does === 'lock';
+
+export const writesTo = (step: SeenStep, table: string): boolean => isWrite(step) && step.tables[0] === table;
+
+export const otherThan = (call: SeenCall, { calls }: Evidence): SeenCall => calls.find((each) => each !== call) ?? call;
+
+export const stepsAfter = (step: SeenStep, { steps }: SeenCall): readonly SeenStep[] => steps.slice(steps.indexOf(step) + 1);
+
+/** The reads of tables that the other call writes, if the call goes on to write. */
+export function staleReadsOf(call: SeenCall, evidence: Evidence): readonly SeenStep[] {
+  const { steps } = otherThan(call, evidence);
+  const isOvertaken = ({ tables }: SeenStep) => tables.some((table) => steps.some((step) => writesTo(step, table)));
+  return call.steps.filter((step) => isRead(step) && isOvertaken(step) && stepsAfter(step, call).some(isWrite));
+}
+
+/** Those of both calls, the blamed one first. */
+export function allStaleReads(evidence: Evidence): readonly { readonly call: SeenCall; readonly read: SeenStep }[] {
+  return evidence.calls
+    .flatMap((call) => staleReadsOf(call, evidence).map((read) => ({ call, read })))
+    .sort((x, y) => Number(y.read.isBlamed ?? false) - Number(x.read.isBlamed ?? false));
+}
+
+export type KeyCondition = Extract<Condition, { test: 'parameter' | 'list' }>;
+
+export const keyConditionsOf = ({ conditions = [] }: SeenStep): readonly KeyCondition[] =>
+  conditions.filter((each): each is KeyCondition => each.test === 'parameter' || each.test === 'list');
+
+export const parentOf = ({ table, column }: KeyCondition, { tables }: Evidence): string | undefined => tables[table]?.references[column];
+
+export const isByKey = (read: SeenStep, { tables }: Evidence): boolean =>
+  read.argument !== undefined ||
+  keyConditionsOf(read).some(({ table, column }) => table === read.tables[0] && tables[table]?.key === column);
+
+/** The tables in which one row may stand for what the calls contend for, the likeliest first. */
+export function lockTargetsOf(evidence: Evidence): readonly string[] {
+  const reads = allStaleReads(evidence);
+  const targets = reads.map(({ call, read }) => {
+    const [table = ''] = read.tables;
+    const { steps } = otherThan(call, evidence);
+    const isOnlyInserted =
+      steps.some((step) => writesTo(step, table)) && steps.every((step) => !writesTo(step, table) || step.does === 'insert');
+    const own = isOnlyInserted ? [] : [table];
+    // A call that has its row and asks about the table again asks about the row's siblings.
+    const isAboutSiblings =
+      !isByKey(read, evidence) && call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
+    const parents = parentsOf(read, evidence);
+    return isAboutSiblings ? [...parents, ...own] : [...own, ...parents];
+  });
+  return [...new Set(targets.flat())];
+}
+
+/** One row before a list of them, and a customer before its organisation. A parent in which the two new rows differ orders nothing. */
+function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
+  const { tables } = evidence;
+  const shared = keyConditionsOf(read).filter(({ table, column }) => tables[table]?.twins?.columns.includes(column) ?? true);
+  const parents = shared.flatMap((condition) => {
+    const table = parentOf(condition, evidence);
+    return table === undefined ? [] : [{ table, isList: condition.test === 'list' }];
+  });
+  const children = (table: string) => parents.filter((each) => Object.values(tables[each.table]?.references ?? {}).includes(table)).length;
+  return parents.sort((x, y) => Number(x.isList) - Number(y.isList) || children(x.table) - children(y.table)).map(({ table }) => table);
+}
+
+export interface Duplicate {
+  readonly call: SeenCall;
+  readonly read: SeenStep;
+  readonly insert: SeenStep;
+  readonly table: string;
+}
+
+/** The reads that looked for a row, found none, and were followed by its insert in both calls. */
+export function duplicatesOf(evidence: Evidence): readonly Duplicate[] {
+  return allStaleReads(evidence).flatMap(({ call, read }) => {
+    const [table = ''] = read.tables;
+    const { conditions = [] } = read;
+    const twins = evidence.tables[table]?.twins;
+    const insert = stepsAfter(read, call).find((step) => step.does === 'insert' && writesTo(step, table));
+    const columns = conditions.flatMap((each) => (each.test !== 'other' && each.table === table ? each.column : []));
+    if (!insert || !twins || columns.length < conditions.length || !conditions.some(({ test }) => test === 'parameter')) return [];
+    const isShared = columns.every((column) => twins.columns.includes(column));
+    const isFirst = !twins.earlier.some((agreeing) => columns.every((column) => agreeing.includes(column)));
+    return isShared && isFirst ? [{ call, read, insert, table }] : [];
+  });
+}

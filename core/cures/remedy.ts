@@ -1,0 +1,33 @@
+/** The remedy of a race in words. */
+import type { Evidence } from '../text/race-evidence';
+import { enumerated } from '../text/words';
+import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf } from './conflicts';
+
+const quoted = (names: readonly string[]): string => enumerated([...new Set(names)].map((name) => `\`${name}\``));
+
+/** One sentence. A failure without evidence gets the general one. */
+export function remedyOf(evidence: Evidence | undefined): string {
+  if (evidence?.isCrash) return remedyOfCrash(evidence);
+  const [stale] = evidence ? allStaleReads(evidence) : [];
+  if (!evidence || !stale) return 'Make the read and the write one atomic operation, or run both under one lock that all nodes share.';
+  const duplicate = duplicatesOf(evidence).find(({ read }) => read === stale.read);
+  if (duplicate) {
+    const columns = keyConditionsOf(duplicate.read).map(({ column }) => column);
+    const partial = duplicate.read.conditions?.some(({ test }) => test === 'constant') ? 'partial ' : '';
+    return `Add a ${partial}unique index on ${quoted(columns)} of \`${duplicate.table}\`, and handle its conflict.`;
+  }
+  const [target] = lockTargetsOf(evidence);
+  const [table] = stale.read.tables;
+  const where = new Set(evidence.calls.map(({ name }) => name)).size > 1 ? ', in both functions' : '';
+  if (target === undefined) return `Run the check of \`${table}\` and the write in one transaction, under an advisory lock${where}.`;
+  if (target !== table)
+    return `Lock the \`${target}\` row with \`FOR UPDATE\` before reading \`${table}\`, in one transaction with the write${where}.`;
+  return `Read the \`${table}\` row with \`FOR UPDATE\` in one transaction with the write, and decide on what that returns${where}.`;
+}
+
+function remedyOfCrash({ calls }: Evidence): string {
+  const together = calls.flatMap(({ steps }) => steps.filter(({ isBlamed }) => isBlamed));
+  if (together.length < 2 || !together.every(isWrite))
+    return 'Record the work in the transaction that does it, and run what no rollback undoes from a job with an idempotency key.';
+  return `Make the writes to ${quoted(together.flatMap(({ tables }) => tables.slice(0, 1)))} one transaction.`;
+}

@@ -1,0 +1,68 @@
+/** Reads the `WHERE` of a query as Ecto writes it. */
+import type { Condition } from '../../core/text/race-evidence';
+
+const token = /'(?:[^']|'')*'|(?:"[^"]*"|\w+)(?:\.(?:"[^"]*"|\w+))*|\$\d+|::|[<>!=]+|\S/g;
+const afterWhere = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;
+
+/** A token, or what stands in parentheses. */
+type Part = string | readonly Part[];
+
+/** `source` is the query from its first `FROM` on. */
+export function conditionsOf(source: string): readonly Condition[] {
+  const parts = nested(source.match(token) ?? []);
+  const where = parts.findIndex((part) => isWord(part, /^WHERE$/i));
+  if (where < 0) return [];
+  const tables = new Map<string, string>();
+  parts.slice(0, where).forEach((part, at) => {
+    const [table, as, alias] = parts.slice(at + 1);
+    if (!isWord(part, /^(?:FROM|JOIN)$/i) || typeof table !== 'string') return;
+    const name = table.replaceAll('"', '').replace(/^public\./, '');
+    if (tables.size === 0) tables.set('', name);
+    tables.set(isWord(as, /^AS$/i) ? String(alias) : name, name);
+  });
+  const rest = parts.slice(where + 1);
+  const end = rest.findIndex((part) => isWord(part, afterWhere));
+  return conjuncts(end < 0 ? rest : rest.slice(0, end)).map((each) => conditionOf(each, tables));
+}
+
+const isWord = (part: Part | undefined, word: RegExp): boolean => typeof part === 'string' && word.test(part);
+
+function nested(tokens: readonly string[]): readonly Part[] {
+  const open: Part[][] = [[]];
+  for (const each of tokens) {
+    const closed = each === ')' && open.length > 1 ? open.pop() : undefined;
+    if (each === '(') open.push([]);
+    else open.at(-1)?.push(closed ?? each);
+  }
+  return open[0] ?? [];
+}
+
+function conjuncts(parts: readonly Part[]): readonly (readonly Part[])[] {
+  const [only] = parts;
+  if (parts.length === 1 && typeof only === 'object') return conjuncts(only);
+  const and = parts.findIndex((part) => isWord(part, /^AND$/i));
+  if (and < 0 || parts.some((part) => isWord(part, /^(?:OR|BETWEEN)$/i))) return [parts];
+  return [...conjuncts(parts.slice(0, and)), ...conjuncts(parts.slice(and + 1))];
+}
+
+const written = (part: Part): string => (typeof part === 'string' ? part : `(${part.map(written).join(' ').replaceAll(' ,', ',')})`);
+
+const literal = String.raw`(?:'(?:[^']|'')*'|\d+|TRUE|FALSE)`;
+const constant = new RegExp(String.raw`^(?:|IS NULL|(?:=|!=|<>) ${literal}|IN \(${literal}(?:, ${literal})*\))$`, 'i');
+
+function conditionOf(parts: readonly Part[], tables: ReadonlyMap<string, string>): Condition {
+  const isNegated = isWord(parts[0], /^NOT$/i);
+  const [subject, ...rest] = isNegated ? parts.slice(1).flat(1) : parts;
+  const [column, alias = ''] = typeof subject === 'string' ? subject.replaceAll('"', '').split('.').reverse() : [];
+  const table = tables.get(alias);
+  if (column === undefined || table === undefined || !/^[a-z_]\w*$/i.test(column)) return { test: 'other' };
+  const test = rest
+    .map(written)
+    .join(' ')
+    .replace(/ :: \w+(?: \[ \])?/g, '');
+  if (!isNegated && /^= (?:\$\d+|\? ?\d*)$/.test(test)) return { test: 'parameter', table, column };
+  if (!isNegated && /^(?:= ANY \(\$\d+\)|IN \([?, \d]*\?[?, \d]*\))$/.test(test)) return { test: 'list', table, column };
+  if (!constant.test(test)) return { test: 'other', table, column };
+  const sql = `${column} ${test}`.trim().replace(/ = TRUE$/i, '');
+  return { test: 'constant', table, column, sql: isNegated ? `NOT (${sql})` : sql };
+}

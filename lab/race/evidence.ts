@@ -1,0 +1,118 @@
+/** What a failing run saw, for the edits of `--fix`. The values of rows stay here. */
+import type { Evidence, SeenCall, SeenStep, SeenTable } from '../../core/text/race-evidence';
+import type { Row, Table } from '../database/database';
+import type { Answer, History, Run, Side, Step } from '../history/race';
+import { durableSteps } from '../oracles/race/durable';
+import { sides } from '../oracles/race/outcome';
+import { conditionsOf } from './conditions';
+import { staleReadOf } from './culprit';
+
+interface Subject {
+  readonly names: Readonly<Record<Side, string>>;
+  tables(): readonly Table[];
+}
+
+export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: Subject): Evidence {
+  const stale = staleReadOf(run.steps)?.read;
+  const calls = sides.map((side) => callOf(side, run, runs, subject, (step) => step === stale));
+  return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false };
+}
+
+/** The last write that outlived the killed call belongs together with those that a whole run makes after it. */
+export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly whole: Run }, subject: Subject): Evidence {
+  const done = durableSteps(run.steps.slice(0, run.diedAfter).filter(({ side }) => side === 'a')).length;
+  const together = durableSteps(whole.steps)
+    .slice(Math.max(0, done - 1))
+    .flatMap(({ writes }) => writes);
+  const calls = [callOf('a', whole, [whole], subject, (step) => run.diedAfter !== undefined && together.includes(step))];
+  return { calls, tables: tablesOf(calls, [whole], subject), isCrash: true };
+}
+
+function callOf(side: Side, run: Run, serial: readonly Run[], { names }: Subject, isBlamed: (step: Step) => boolean): SeenCall {
+  const stepsIn = ({ steps }: Run) => steps.filter((step) => step.side === side);
+  const refused = serial.filter(({ answers }) => isError(answers[side]));
+  return {
+    name: names[side],
+    steps: stepsIn(run).flatMap((step) => seenStep(step, isBlamed(step))),
+    isRefusedSecond: refused.some(({ order }) => order?.[1] === side),
+    writesAndFails: refused.some((each) => durableSteps(stepsIn(each)).some(({ step }) => step.store === 'sql')),
+  };
+}
+
+const isError = (answer: Answer | undefined): boolean =>
+  answer !== undefined && 'value' in answer && /^(?:\{"tuple":\[)?\{"atom":":error"\}/.test(JSON.stringify(answer.value));
+
+function doingOf({ store, effect, label }: Step): SeenStep['does'] | undefined {
+  if (store === 'mail' || store === 'provider' || store === 'pubsub') return effect === 'read' ? undefined : 'effect';
+  if (store !== 'sql' || effect === 'message') return undefined;
+  if (effect !== 'write') return effect;
+  return label.startsWith('INSERT') ? 'insert' : label.startsWith('DELETE') ? 'delete' : 'update';
+}
+
+function seenStep(step: Step, isBlamed: boolean): readonly SeenStep[] {
+  const { tables = [], stack, transaction, argument, uses = [], source } = step;
+  const does = doingOf(step);
+  if (!does) return [];
+  return [
+    {
+      does,
+      tables,
+      stack: stack.filter(({ own }) => own).map(({ path, line }) => ({ path, line })),
+      isInTransaction: transaction !== undefined,
+      ...(argument !== undefined && { argument: { index: argument, fields: uses.flatMap(({ field }) => field ?? []) } }),
+      ...(source && { conditions: conditionsOf(source) }),
+      ...(isBlamed && { isBlamed }),
+    },
+  ];
+}
+
+/** With several databases, the name of a table starts with its Repo. A statement does not have that. */
+const inStatements = (name: string): string => name.slice(name.indexOf(':') + 1);
+
+/** The first of `runs` is the one that failed. */
+function tablesOf(calls: readonly SeenCall[], runs: readonly Run[], subject: Subject): Evidence['tables'] {
+  const all = subject.tables();
+  const named = all.filter(({ name }) => calls.some(({ steps }) => steps.some(({ tables }) => tables.includes(inStatements(name)))));
+  const parents = all.filter(({ name }) => named.some(({ foreignKeys }) => foreignKeys.some(({ table }) => table === name)));
+  return Object.fromEntries([...new Set([...named, ...parents])].map((table) => [inStatements(table.name), seenTable(table, runs)]));
+}
+
+function seenTable({ name, primaryKey, foreignKeys }: Table, runs: readonly Run[]): SeenTable {
+  const keyOf = (row: Row) => JSON.stringify(primaryKey.length > 0 ? primaryKey.map((column) => row[column]) : row);
+  const changed: Record<string, SeenTable['changed'][string]> = {};
+  const inserted = runs.map(({ before, rows }) => {
+    const earlier = new Map(before[name]?.map((row) => [keyOf(row), row]));
+    for (const row of rows[name] ?? []) {
+      const old = earlier.get(keyOf(row)) ?? row;
+      for (const [column, value] of Object.entries(row)) if (value !== old[column]) changed[column] = kindOf(value ?? old[column] ?? '');
+    }
+    return rows[name]?.filter((row) => !earlier.has(keyOf(row))) ?? [];
+  });
+  const twins = twinsOf(inserted[0] ?? [], runs[0]?.before[name] ?? []);
+  const [key, ...more] = primaryKey;
+  return {
+    ...(key !== undefined && more.length === 0 && { key }),
+    references: Object.fromEntries(
+      foreignKeys.flatMap(({ columns, table }) => (columns.length === 1 ? [[columns[0], inStatements(table)]] : [])),
+    ),
+    changed,
+    ...(twins && { twins }),
+  };
+}
+
+const kindOf = (value: string) => (/^-?\d+(?:\.\d+)?$/.test(value) ? 'number' : /^\d{4}-\d\d-\d\d/.test(value) ? 'time' : 'other');
+
+/** A call that inserts more rows than these is an import, and has no one twin. */
+const mostInserted = 40;
+
+/** Of the inserted rows, the two that are most alike. */
+function twinsOf(inserted: readonly Row[], earlier: readonly Row[]): SeenTable['twins'] {
+  const agreeing = (x: Row, y: Row) => Object.keys(x).filter((column) => x[column] === y[column]);
+  const [best] = inserted
+    .slice(0, mostInserted)
+    .flatMap((row, at, all) => all.slice(at + 1).map((other) => ({ row, columns: agreeing(row, other) })))
+    .sort((x, y) => y.columns.length - x.columns.length);
+  if (!best) return undefined;
+  const others = new Map(earlier.map((row) => agreeing(best.row, row)).map((columns) => [columns.join(), columns]));
+  return { columns: best.columns, earlier: [...others.values()] };
+}
