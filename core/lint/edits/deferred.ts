@@ -20,13 +20,14 @@ export interface Deferral {
   after(result: string, name: string): string;
 }
 
-/** `operations` must stay inside. Undefined where an effect comes before one of them. */
+/** `operations` must stay inside. Undefined where an effect comes before one of them. `isOkKnownFree`: no other branch returns `:ok`. */
 export function deferEffects(
   file: FileFacts,
   statements: readonly Expr[],
   operations: readonly Expr[],
   write: Expr,
   isEffect: (e: Expr) => boolean,
+  isOkKnownFree = false,
 ): Deferral | undefined {
   const holds = (e: Expr, part: Expr): boolean => contains(e.range, part.range);
   const effectsIn = (all: readonly Expr[]): readonly Expr[] => all.flatMap((e) => [...descendants(e)].filter(isEffect));
@@ -40,7 +41,7 @@ export function deferEffects(
   const last = statements.at(-1) as Expr;
   const passed = resultsOf(last).filter((result) => !found.flat().some((e) => holds(e, result)));
   const fallsThrough = [...descendants(last)].some((e) => (e.kind === 'with' && !e.otherwise[0]) || (e.kind === 'if' && !branchesOf(e)[1]));
-  const isOkFree = !fallsThrough && passed.every((e) => !/^(?:ok)?$/.test(atomOrTagOf(e) ?? ''));
+  const isOkFree = isOkKnownFree || (!fallsThrough && passed.every((e) => !/^(?:ok)?$/.test(atomOrTagOf(e) ?? '')));
   let refusals = 0;
   const tails = found.map((each): Tail => {
     const range = { start: each[0]?.range.start ?? 0, end: each.at(-1)?.range.end ?? 0 };

@@ -20,7 +20,7 @@ export interface Section {
 const maxLines = 40;
 
 /** From the first to the last of the calls. Undefined where they run in different processes, or are far apart. */
-export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | undefined {
+export function sectionOf(file: FileFacts, calls: readonly Expr[], mostLines = maxLines): Section | undefined {
   const [first] = calls;
   if (!first || new Set(calls.flatMap((e) => (e.kind === 'call' ? isInTask(file, e) : []))).size > 1) return undefined;
   const holds = (e: Expr) => (call: Expr) => contains(e.range, call.range);
@@ -29,10 +29,10 @@ export function sectionOf(file: FileFacts, calls: readonly Expr[]): Section | un
   const all = common.kind === 'block' ? common.body : [statementOf(file, common)];
   const indexes = all.flatMap((statement, at) => (calls.some(holds(statement)) ? at : []));
   const statements = all.slice(indexes[0], (indexes.at(-1) ?? 0) + 1);
-  return textOf(file, spanOf(statements)).split('\n').length > maxLines ? undefined : sectionWith(file, statements);
+  return textOf(file, spanOf(statements)).split('\n').length > mostLines ? undefined : sectionWith(file, statements);
 }
 
-function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
+export function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
   const range = spanOf(statements);
   return { statements, range, exports: bindingsUsedOutside(file, statements, range).map(({ name }) => name) };
 }

@@ -38,7 +38,7 @@ export const schemasDefinedIn = (file: FileFacts) =>
     };
   });
 
-interface PrimaryKey {
+export interface PrimaryKey {
   readonly name: string;
   /** The application makes it, as a UUID, before the row is inserted; else the database does. */
   readonly generated: boolean;

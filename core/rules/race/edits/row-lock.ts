@@ -8,6 +8,7 @@ import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, hasPart } from '../../../elixir/ir';
+import type { LibraryFunction } from '../../../libraries/library';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, indented, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
@@ -33,12 +34,13 @@ export interface RowUse {
   readonly lock?: string;
 }
 
+export const actsOutside = (library: LibraryFunction | undefined): boolean =>
+  /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(library?.does ?? '');
+
 /** A function of a module that is chosen at run time, `handler.run(…)`, may do any of these. */
 const outside = searchFor(/./, (code, step) => {
   const library = libraryOf(code, step);
-  return library
-    ? /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(library.does)
-    : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
+  return library ? actsOutside(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
 });
 
 const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
@@ -116,10 +118,15 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
 }
 
 /** PostgreSQL locks no rows of such a query. */
-const refusesLock = (e: Expr): boolean =>
+export const refusesLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
-function lockedRead(file: FileFacts, read: Call, macro: string, lock: string): { readonly edit: TextEdit; readonly needsMacro: boolean } {
+export function lockedRead(
+  file: FileFacts,
+  read: Call,
+  macro: string,
+  lock: string,
+): { readonly edit: TextEdit; readonly needsMacro: boolean } {
   const query = read.args[0] as Expr;
   const clauses = query.kind === 'call' && query.name === 'from' ? query.args[1] : undefined;
   const nextLine = (at: number) =>

@@ -1,0 +1,62 @@
+/** Joins what the lab saw with the code of the project: the edits that `--fix` tries for a finding. */
+import { diffLines } from 'diff';
+import type { Cures } from '../../../core/cures/candidate';
+import { candidatesOf } from '../../../core/cures/cures';
+import { remedyOf } from '../../../core/cures/remedy';
+import type { Refusal } from '../../../core/lint/gate/change';
+import { isElixir } from '../../../core/project/manifests';
+import { rules } from '../../../core/rules/index';
+import { createLinter } from '../../../core/workspace/linting';
+import { placeIn } from '../../../core/workspace/places';
+import { offeringAt } from '../../../core/workspace/suggestions';
+import { slashed } from '../../../host/disk';
+import type { RaceFailure } from '../../../lab/race/result';
+import { openWorkspace } from '../lint/open-workspace';
+
+/** `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path. Nothing is written. */
+export async function candidatesFor(
+  failures: readonly RaceFailure[],
+  root: string,
+  edited: ReadonlyMap<string, string> = new Map(),
+  onRefusal?: (refusal: Refusal) => void,
+): Promise<Cures> {
+  const evidence = failures.flatMap((failure) => failure.evidence ?? []);
+  const none = { candidates: [], remedy: remedyOf(evidence[0]) };
+  const [first] = failures;
+  if (!first || evidence.length === 0) return none;
+  const folder = slashed(root);
+  const { workspace } = await openWorkspace(root, []);
+  const saved = await workspace.projects.factsOf(folder);
+  if (!saved) return none;
+  const project = edited.size > 0 ? saved.supposing(edited) : saved;
+  const textOf = (path: string) => edited.get(path) ?? saved.textOf(path);
+  const settings = await workspace.settingsOf(placeIn(folder, first.place.path));
+  const { options, sources } = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project, []).gate;
+  const context = { ...(await offeringAt(settings, workspace)), options, sources, path: settings.path, textOf, isElixir };
+  const moves = new Map([...edited].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
+  const scene = {
+    project,
+    paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],
+    lineNow: (path: string, line: number) => moves.get(path)?.[line - 1] ?? line,
+    now: new Date(),
+  };
+  return { ...none, candidates: candidatesOf(scene, evidence, context, onRefusal) };
+}
+
+/** For each old line, its number in the new text. A line that was changed or moved is the first new one that begins like it. */
+function linesAfter(before: string, after: string): readonly number[] {
+  const now = after.split('\n').map((line) => line.trim());
+  const numbers: number[] = [];
+  let next = 1;
+  for (const { added, removed, value, count } of diffLines(before, after, { ignoreWhitespace: true })) {
+    if (!added) {
+      for (const [at, line] of value.split('\n').slice(0, count).entries()) {
+        const opening = line.trim().replace(/\(.*/, '(');
+        const moved = removed ? now.findIndex((other, index) => index >= next - 1 && other.startsWith(opening)) : -1;
+        numbers.push(!removed ? next + at : moved < 0 ? next : moved + 1);
+      }
+    }
+    if (!removed) next += count;
+  }
+  return numbers;
+}

@@ -1,0 +1,57 @@
+/** From the evidence of a finding's failures to the edits that may fix it. Start here. */
+import { groupBy } from '../elixir/facts';
+import type { Refusal } from '../lint/gate/change';
+import { type OfferContext, offerOf } from '../lint/suggestion';
+import { applyEdits, overlaps } from '../text/positions';
+import type { Evidence } from '../text/race-evidence';
+import type { Candidate } from './candidate';
+import { conditionalUpdates } from './conditional-update';
+import type { Draft } from './draft';
+import { oneTransaction } from './one-transaction';
+import { rowLocks } from './row-lock';
+import type { Scene } from './scene';
+import { uniqueIndexes } from './unique-index';
+
+/** Each costs the lab a compilation and a race. */
+const mostCandidates = 5;
+
+/** `failures` has the worst first. */
+export function candidatesOf(
+  scene: Scene,
+  failures: readonly Evidence[],
+  context: OfferContext,
+  onRefusal?: (refusal: Refusal) => void,
+): readonly Candidate[] {
+  const [worst] = failures;
+  const races = failures.filter(({ isCrash }) => !isCrash);
+  const drafts = worst?.isCrash
+    ? oneTransaction(scene, worst)
+    : [uniqueIndexes, rowLocks, conditionalUpdates].flatMap((build) => build(scene, races));
+  const candidates = new Map<string, Candidate>();
+  for (const draft of [...drafts].sort((x, y) => x.cost - y.cost)) {
+    const key = JSON.stringify(distinct(draft.edits));
+    if (candidates.has(key) || candidates.size === mostCandidates) continue;
+    const checked = candidateOf(draft, context);
+    if ('reason' in checked) onRefusal?.(checked);
+    else candidates.set(key, checked);
+  }
+  return [...candidates.values()];
+}
+
+/** Two functions of a module may need the same directive or private function. */
+const distinct = (edits: Draft['edits']): Draft['edits'] => [
+  ...new Map(edits.map((edit) => [JSON.stringify([edit.path, edit.range.start, edit.range.end, edit.newText]), edit])).values(),
+];
+
+function candidateOf({ kind, title, caveats, created, ...draft }: Draft, context: OfferContext): Candidate | Refusal {
+  const edits = distinct(draft.edits);
+  if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
+    return { title, reason: 'changes one place twice' };
+  const offer = offerOf({ title, edits }, context);
+  if ('reason' in offer) return offer;
+  const files = [...groupBy(offer.edits, ({ path = context.path }) => path)].map(([path, own]) => {
+    const before = context.textOf(path) ?? '';
+    return { path, before, after: applyEdits(before, own) };
+  });
+  return { kind, title, caveats, files: [...files, ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])] };
+}

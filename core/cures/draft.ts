@@ -1,0 +1,55 @@
+/** A candidate before it is laid out and checked, and the private functions that it adds. */
+import { type FileFacts, moduleOf, textOf } from '../elixir/facts';
+import type { Expr } from '../elixir/ir';
+import { addFunction } from '../lint/edits/definitions';
+import { freshName } from '../lint/edits/names';
+import type { TextEdit } from '../text/positions';
+import type { Candidate } from './candidate';
+
+export interface FileEdit extends TextEdit {
+  readonly path: string;
+}
+
+export interface Draft extends Omit<Candidate, 'files'> {
+  readonly edits: readonly FileEdit[];
+  readonly created?: { readonly path: string; readonly text: string };
+  /** The sum of its `costs`. The cheapest draft is tried first. */
+  readonly cost: number;
+}
+
+/** How much less a reviewer wants an edit, or how much less likely it is to hold. */
+export const costs = {
+  /** The unique index is the one cure that also binds code which the race did not run. */
+  index: 0,
+  lock: 1,
+  /** The loser gets an error that its callers have not seen before. */
+  conditional: 2,
+  /** For each guess before it. */
+  laterGuess: 1.5,
+  /** One of the two calls is left as it is. */
+  partial: 2,
+  /** One transaction holds all rounds of a loop. */
+  loop: 3,
+  /** Of two changes of an amount, one is refused although both could succeed. */
+  refusesAmount: 3,
+  /** A mail or a broadcast comes to run before the commit. */
+  movesEffect: 4,
+} as const;
+
+export const editsIn = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] => edits.map((edit) => ({ ...edit, path }));
+
+/** Code that needs other edits: a directive, or a private function. */
+export interface Snippet {
+  readonly code: string;
+  readonly edits: readonly TextEdit[];
+}
+
+/** The name of a private function, and the edit that adds it unless an earlier edit has. */
+export function helper(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Snippet {
+  const compact = (code: string) => code.replace(/^\s*#.*/gm, '').replace(/\s/g, '');
+  const module = moduleOf(file, near);
+  if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { code: wanted, edits: [] };
+  const name = freshName(file, near, wanted);
+  const added = addFunction(file, near, define(name));
+  return { code: name, edits: added ? [added] : [] };
+}

@@ -1,0 +1,305 @@
+/** Where a call has to lock a row, and how it gets at that row. */
+import { type Binding, bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
+import { ingredientsOf, precedes } from '../analysis/values/data-flow';
+import { variablesNaming } from '../analysis/values/pattern-matching';
+import { ancestorsOf, exprsIn, parentOf, textOf } from '../elixir/facts';
+import { type Call, descendants, type Expr, isEnumeration } from '../elixir/ir';
+import { isRepo } from '../rules/race/analysis/commits';
+import { refusesLock } from '../rules/race/edits/row-lock';
+import { contains } from '../text/positions';
+import type { SeenStep } from '../text/race-evidence';
+import {
+  isByKey,
+  isRead,
+  isWrite,
+  keyConditionsOf,
+  otherThan,
+  parentOf as parentTableOf,
+  staleReadsOf,
+  stepsAfter,
+  writesTo,
+} from './conflicts';
+import { transactionAround } from './effects';
+import { type Link, type Path, partingOf } from './paths';
+import {
+  callsLeadingTo,
+  isLiteral,
+  type Key,
+  keyOf,
+  mentionsOf,
+  readsIn,
+  type Trace,
+  tableOfBinding,
+  tableOfParameter,
+  tableOfValue,
+} from './rows';
+import { definitionCalled } from './scene';
+
+export type Lock =
+  /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
+  | { readonly by: 'heads'; readonly indexes: readonly number[] }
+  | { readonly by: 'reload'; readonly rows: readonly Binding[] }
+  /** The function reads the row itself. */
+  | { readonly by: 'read'; readonly read: Call }
+  /** The row is locked before what is read under it. */
+  | { readonly by: 'key'; readonly column: string; readonly keys: readonly Key[]; readonly isList: boolean };
+
+export interface Guard {
+  readonly trace: Trace;
+  readonly table: string;
+  /** The way to the write. The lock is taken in the function at `at`. */
+  readonly path: Path;
+  readonly at: number;
+  readonly lock: Lock;
+  /** What has to run under the lock, in that function. */
+  readonly operations: readonly Expr[];
+  /** Every caller of that function has a transaction open. */
+  readonly isInTransaction: boolean;
+  readonly spansLoop: boolean;
+}
+
+export const reloadFunction = 'lock_row!';
+
+/**
+ * One guard for each place at which the call acts on what it has read; undefined for a place where none can be built. `isWide`: the lock also
+ * covers the stale reads that do not lead to the table.
+ */
+export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly (Guard | undefined)[] {
+  const { call, evidence, pathTo } = trace;
+  const stale = staleReadsOf(call, evidence);
+  const other = otherThan(call, evidence);
+  const isContended = (step: SeenStep) =>
+    isWrite(step) && other.steps.some((each) => isRead(each) && each.tables.includes(step.tables[0] ?? ''));
+  const isTied = (read: SeenStep) =>
+    read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
+  const first = stale.find(isTied) ?? stale[0];
+  const later = first ? stepsAfter(first, call) : [];
+  const own = call.steps.filter((step) => writesTo(step, table) && step.does !== 'insert');
+  // A call that writes the row before it reads anything waits for the lock there.
+  if (!first || (own[0] && !stale.some((read) => stepsAfter(read, call).includes(own[0] as SeenStep)))) return [];
+  const isHeld = (step: SeenStep) => step.does === 'lock' && step.isInTransaction && step.tables[0] === table;
+  if (call.steps.slice(0, call.steps.indexOf(first) + 1).some(isHeld)) return [];
+
+  const writes = own.length > 0 ? own : [later.find(isContended) ?? later.find(isWrite) ?? []].flat();
+  const sites = new Map(
+    writes.map((write) => [
+      pathTo(write)
+        .map((link) => link.call.range.end)
+        .join(),
+      write,
+    ]),
+  );
+  return [...sites.values()].flatMap((write) => {
+    const path = pathTo(write);
+    if (path.some((_, at) => locksAlready(trace, path, at, table))) return [];
+    const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
+    const others = before.filter((read) => !isOwnRow(trace, read, table));
+    const covered = isWide ? others : others.filter(isTied).slice(-1);
+    const ends = [write, ...stepsAfter(write, call).filter(isContended)];
+    return [guardOf({ trace, table, path, write, ends, covered, ownReads: before.filter((read) => isOwnRow(trace, read, table)) })];
+  });
+}
+
+/** A read of nothing that is stale but the row, which a reload therefore replaces. */
+function isOwnRow({ call, evidence }: Trace, { tables: [first, ...joined] }: SeenStep, table: string): boolean {
+  const { steps } = otherThan(call, evidence);
+  return first === table && !joined.some((name) => steps.some((step) => writesTo(step, name)));
+}
+
+/** An earlier edit has put the lock there. */
+function locksAlready(trace: Trace, path: Path, at: number, table: string): boolean {
+  const link = path[at] as Link;
+  return exprsIn(link.file, link.clause).some(
+    (e) => e.kind === 'call' && e.local && e.name === reloadFunction && tableOfValue(trace, path, at, e.args[0]) === table,
+  );
+}
+
+interface Site {
+  readonly trace: Trace;
+  readonly table: string;
+  readonly path: Path;
+  readonly write: SeenStep;
+  /** The write, and the later ones that the other call reads. */
+  readonly ends: readonly SeenStep[];
+  /** The reads that have to run under the lock. */
+  readonly covered: readonly SeenStep[];
+  /** The reads of the row itself. */
+  readonly ownReads: readonly SeenStep[];
+}
+
+/** In the outermost function that decides on something stale, or else as near to it as the row is known. */
+function guardOf(site: Site): Guard | undefined {
+  const { trace, path, covered } = site;
+  const partings = covered.map((read) => partingOf(trace.pathTo(read), path));
+  const deciding = path.findIndex((_, at) => decides(site, at));
+  const deepest = Math.min(...partings, deciding < 0 ? path.length - 1 : deciding);
+  // A private function relies on the transaction of its callers, and all its siblings there need the lock.
+  const opener = (at: number): number | undefined => {
+    const caller = path[at - 1];
+    if (!caller || path[at]?.clause.def.kind !== 'defp') return undefined;
+    return transactionAround(caller.file, caller.call) ? at - 1 : opener(at - 1);
+  };
+  for (let at = deepest; at >= 0; at--) {
+    const found = guardAt(site, at, opener(at) !== undefined);
+    const above = found?.lock.by === 'key' ? opener(at) : undefined;
+    if (found) return (above === undefined ? undefined : guardAt(site, above, false)) ?? found;
+  }
+  return undefined;
+}
+
+const isChanged =
+  ({ trace, table }: Site) =>
+  (column: string) =>
+    Object.hasOwn(trace.evidence.tables[table]?.changed ?? {}, column);
+
+const filtersOnChanged = (site: Site, { conditions = [] }: SeenStep): boolean =>
+  conditions.some(({ column }) => isChanged(site)(column ?? ''));
+
+/** Whether a function looks at a column that changes, or has another function look at the row, before it goes on to the write. */
+function decides(site: Site, at: number): boolean {
+  const { trace, table, path, ownReads } = site;
+  const link = path[at] as Link;
+  const isBefore = (e: Expr) => e !== link.call && (contains(link.call.range, e.range) || precedes(link.file, e, link.call));
+  const isAsked = (e: Expr) =>
+    e.kind === 'call' &&
+    definitionCalled(trace.scene, e) &&
+    e.args.some((arg) => arg.kind === 'variable' && tableOfValue(trace, path, at, arg) === table);
+  const isFiltered = ownReads.some((read) => filtersOnChanged(site, read) && partingOf(trace.pathTo(read), path) === at);
+  return (
+    isFiltered || mentionsOf(link, isChanged(site)).some(isBefore) || exprsIn(link.file, link.clause).some((e) => isAsked(e) && isBefore(e))
+  );
+}
+
+function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | undefined {
+  const { trace, table, path, ends, covered, ownReads } = site;
+  const link = path[at] as Link;
+  const here = (steps: readonly SeenStep[]) => steps.filter((step) => partingOf(trace.pathTo(step), path) >= at);
+  const work = callsLeadingTo(trace, link, here([...covered, ...ends]));
+  const reads = here(ownReads);
+  const found = byParameter(site, at) ?? byRead(site, at, reads) ?? byVariable(site, at) ?? byKey(site, at, [...reads, ...here(covered)]);
+  if (!found) return undefined;
+  const operations = [...found.operations, ...work];
+  const start = Math.min(...operations.map(({ range }) => range.start));
+  const loopsOf = ({ file, call }: Link) => [...ancestorsOf(file, call)].filter(isEnumeration);
+  const isLockOutside = (loop: Expr) => found.lock.by === 'heads' || start <= loop.range.start;
+  const spansLoop = loopsOf(link).some(isLockOutside) || path.slice(at + 1).some((each) => loopsOf(each).length > 0);
+  const isTransacted = site.write.isInTransaction && path.slice(0, at + 1).some(({ file, call }) => transactionAround(file, call));
+  return { trace, table, path, at, lock: found.lock, operations, isInTransaction, spansLoop: spansLoop && !isTransacted };
+}
+
+type Found = Pick<Guard, 'lock' | 'operations'>;
+
+const isKeyColumn = ({ trace, table }: Site, column: string): boolean => {
+  const { key, references = {} } = trace.evidence.tables[table] ?? {};
+  return column === key || (Object.hasOwn(references, column) && !Object.hasOwn(trace.evidence.tables[table]?.changed ?? {}, column));
+};
+
+function rowParameters({ trace, table, path }: Site, at: number): readonly number[] {
+  return [...(path[at] as Link).clause.clause.patterns.keys()].filter((index) => tableOfParameter(trace, path, at, index) === table);
+}
+
+const bindingsNaming = ({ file, clause }: Link, index: number): readonly Binding[] =>
+  variablesNaming(clause.clause.patterns[index]).flatMap((variable) =>
+    variable.name.startsWith('_') ? [] : (bindingAt(file, variable) ?? []),
+  );
+
+function byParameter(site: Site, at: number): Found | undefined {
+  const link = site.path[at] as Link;
+  const indexes = rowParameters(site, at);
+  const isTakenApart = (pattern: Expr | undefined) =>
+    pattern &&
+    [...descendants(pattern)].some(
+      (e) => e.kind === 'pair' && e.key.kind === 'atom' && !isKeyColumn(site, e.key.value) && e.value.kind !== 'map',
+    );
+  const isInGuard = (index: number) =>
+    bindingsNaming(link, index).some((row) =>
+      usesOf(link.file, row).some(({ range }) => contains(link.clause.clause.guard?.range ?? { start: 0, end: 0 }, range)),
+    );
+  if (indexes.some((index) => isInGuard(index) || link.clause.def.clauses.some(({ clause }) => isTakenApart(clause.patterns[index]))))
+    return { lock: { by: 'heads', indexes }, operations: [] };
+  const rows = indexes.flatMap((index) => bindingsNaming(link, index).slice(0, 1));
+  return rows.length > 0 && hasChanges(site) ? reloading(site, link, rows) : undefined;
+}
+
+const hasChanges = ({ trace, table }: Site): boolean => Object.keys(trace.evidence.tables[table]?.changed ?? {}).length > 0;
+
+function reloading(site: Site, { file, call }: Link, rows: readonly Binding[]): Found {
+  const uses = rows.flatMap((row) => usesOf(file, row));
+  const operations = uses.filter((use) => {
+    const around = parentOf(file, use);
+    const field = around?.kind === 'field' ? around.name : undefined;
+    if (field !== undefined && isKeyColumn(site, field)) return false;
+    return contains(call.range, use.range) || precedes(file, use, call) || isChanged(site)(field ?? '');
+  });
+  return { lock: { by: 'reload', rows }, operations };
+}
+
+function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): Found | undefined {
+  const link = path[at] as Link;
+  const [read, ...more] = new Set(callsLeadingTo(trace, link, reads));
+  if (read?.kind !== 'call' || more.length > 0 || !isRepo(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
+  const isAggregate = (e: Expr) => e.kind === 'call' && /^(?:count|sum|max|min|avg)$/.test(e.name);
+  const query = ingredientsOf(link.file, read.args[0] as Expr);
+  return query.some((e) => refusesLock(e) || isAggregate(e)) ? undefined : { lock: { by: 'read', read }, operations: [read] };
+}
+
+/** The row that another function has read for this one. */
+function byVariable(site: Site, at: number): Found | undefined {
+  const { trace, table, path, ownReads } = site;
+  const link = path[at] as Link;
+  const rows = exprsIn(link.file, link.clause).flatMap((e) => {
+    const row = bindingAt(link.file, e);
+    if (row?.source.from !== 'value' || !precedes(link.file, e, link.call) || tableOfBinding(trace, path, at, row) !== table) return [];
+    const reads = readsIn(trace, link, row.source.expr).filter((read) => staleReadsOf(trace.call, trace.evidence).includes(read));
+    const isReplaced = reads.length > 0 && reads.every((read) => ownReads.includes(read) && !filtersOnChanged(site, read));
+    const isMatched = mentionsOf(link, isChanged(site)).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
+    return isReplaced && !isMatched && !row.clause?.guard && reads.some((read) => isByKey(read, trace.evidence) || !isUsedAsList(link, row))
+      ? [row]
+      : [];
+  });
+  return rows.length === 1 && hasChanges(site) ? reloading(site, link, rows) : undefined;
+}
+
+const isUsedAsList = ({ file }: Link, row: Binding): boolean =>
+  usesOf(file, row).some((use) => {
+    const around = parentOf(file, use);
+    return around !== undefined && (isEnumeration(around) || around.kind === 'arrow' || around.kind === 'binary');
+  });
+
+function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | undefined {
+  const { trace, table, path } = site;
+  const { evidence } = trace;
+  const link = path[at] as Link;
+  const key = evidence.tables[table]?.key;
+  const traced = reads.flatMap((read) =>
+    keyConditionsOf(read).flatMap((condition) => {
+      const column = condition.table === table ? condition.column : parentTableOf(condition, evidence) === table ? key : undefined;
+      const found = column === undefined ? undefined : keyOf(trace, trace.pathTo(read), condition, at);
+      const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChanged(site)(column);
+      return isUsable ? [{ column, key: found, isList: condition.test === 'list' }] : [];
+    }),
+  );
+  // A parameter may be the row, or a row that refers to it.
+  const given = [...link.clause.clause.patterns.keys()].flatMap((index) => {
+    const own = tableOfParameter(trace, path, at, index) ?? '';
+    const field = own === table ? key : Object.entries(evidence.tables[own]?.references ?? {}).find(([, parent]) => parent === table)?.[0];
+    const [row] = bindingsNaming(link, index);
+    return key !== undefined && field !== undefined && row ? [{ column: key, key: { root: row.at, fields: [field] }, isList: false }] : [];
+  });
+  const best = traced.find(({ column, isList }) => column === key && !isList) ?? traced[0] ?? given[0];
+  if (!best) return undefined;
+  // Two rows of the table, as in a transfer.
+  const both =
+    best.column === key && !best.isList ? traced.filter((each) => each.column === key && !each.isList && site.ownReads.length > 1) : [];
+  const keys = [...new Map([best, ...both].map((each) => [keyCode(link, each.key), each.key])).values()];
+  const operations = callsLeadingTo(trace, link, reads);
+  const around = transactionAround(link.file, link.call)?.body;
+  const isKnownThroughout = around && keys.every(({ root }) => !contains(around.range, (bindingOf(link.file, root)?.at ?? root).range));
+  const top =
+    isKnownThroughout && operations.every(({ range }) => contains(around.range, range))
+      ? [around.kind === 'block' ? (around.body[0] ?? around) : around]
+      : [];
+  return { lock: { by: 'key', column: best.column, keys, isList: best.isList }, operations: [...top, ...operations] };
+}
+
+export const keyCode = ({ file }: Link, { root, fields }: Key): string => [textOf(file, root.range), ...fields].join('.');

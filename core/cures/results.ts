@@ -1,0 +1,81 @@
+/** What code returns, as far as a transaction around it has to know. */
+
+import { findIn } from '../analysis/calls/call-graph';
+import { bindingOf } from '../analysis/values/bindings';
+import { branchesOf, exprsRunBy } from '../analysis/values/data-flow';
+import type { FileFacts } from '../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, tupleItems } from '../elixir/ir';
+import { isRepo, writes } from '../rules/race/analysis/commits';
+import { definitionCalled, type Scene } from './scene';
+
+/** `ok` and `error` are pairs. `failure` is any other error, such as that of an `Ecto.Multi`; `:ok` is the atom. */
+export type Result = 'ok' | 'error' | 'failure' | ':ok' | 'other' | 'unknown';
+
+const mostCalls = 6;
+
+export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined, hops = mostCalls): readonly Result[] {
+  const of = (parts: readonly (Expr | undefined)[]) => [...new Set(parts.flatMap((part) => resultKindsOf(scene, file, part, hops)))];
+  if (!e) return ['other'];
+  switch (e.kind) {
+    case 'block':
+      return of([e.body.at(-1)]);
+    case 'match':
+      return of([e.value]);
+    case 'if':
+      return of([e.consequent, e.alternative]);
+    case 'binary':
+      return /^(?:\|\||&&)$/.test(e.operator) ? of([e.left, e.right]) : ['other'];
+    case 'case':
+    case 'cond':
+      return of(branchesOf(e));
+    case 'with':
+      return [...of(branchesOf(e)), ...(e.otherwise.length > 0 ? [] : e.steps.flatMap((step) => unmatchedBy(scene, file, step, hops)))];
+    case 'variable': {
+      const source = bindingOf(file, e)?.source;
+      if (source?.from !== 'value') return ['unknown'];
+      return source.path.length === 0 ? of([source.expr]) : ['other'];
+    }
+    case 'call':
+      return e.module === 'Kernel' && e.name === 'tap' ? of([e.args[0]]) : resultKindsOfCall(scene, e, hops);
+    default:
+      return [kindOfLiteral(e)];
+  }
+}
+
+function kindOfLiteral(e: Expr): Result {
+  const [tag, isPair] = [atomOrTagOf(e), tupleItems(e, 2).length > 0];
+  if (tag === 'error') return isPair ? 'error' : 'failure';
+  if (tag === 'ok') return isPair ? 'ok' : e.kind === 'atom' ? ':ok' : 'other';
+  return /^(?:atom|tuple|list|map|string|integer|float)$/.test(e.kind) ? 'other' : 'unknown';
+}
+
+/** What a step of a `with` without `else` lets through. */
+function unmatchedBy(scene: Scene, file: FileFacts, step: Expr, hops: number): readonly Result[] {
+  if (step.kind !== 'arrow') return [];
+  const matched = step.guard ? undefined : kindOfLiteral(step.pattern);
+  return resultKindsOf(scene, file, step.value, hops).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
+}
+
+function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Result[] {
+  const { module, name, args } = call;
+  if (module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(name)) return [];
+  if (module === 'Oban' && name === 'insert') return ['ok', 'error'];
+  if (module === 'Enum' && name === 'each') return [':ok'];
+  if (isRepo(call)) {
+    if (name === 'rollback') return [];
+    if (/^transact(?:ion)?$/.test(name)) return args[0]?.kind === 'fn' ? ['ok', 'error'] : ['ok', 'failure'];
+    return /^(?:insert|update|delete|insert_or_update)$/.test(name) ? ['ok', 'error'] : ['other'];
+  }
+  const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
+  if (!callee) return ['unknown'];
+  return [...new Set(callee.def.clauses.flatMap(({ clause }) => resultKindsOf(scene, callee.file, clause.body, hops - 1)))];
+}
+
+/** Whether a branch writes and then returns an error, as one that counts failed attempts does. A rollback would undo that. */
+export const writesAndFails = ({ project }: Scene, file: FileFacts, code: readonly Expr[]): boolean =>
+  exprsRunBy(file, code).some(
+    (e) =>
+      e.kind === 'block' &&
+      atomOrTagOf(e.body.at(-1)) === 'error' &&
+      e.body.slice(0, -1).some((statement) => findIn(writes, project.code, file, statement)),
+  );

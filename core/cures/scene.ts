@@ -1,0 +1,77 @@
+/** The project in which a race was seen: its files, its schemas, and how code in it names them. */
+import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor } from '../elixir/facts';
+import type { Call, Capture, Expr } from '../elixir/ir';
+import type { ProjectFacts } from '../project/project';
+import { isRepo } from '../rules/race/analysis/commits';
+import { schemasDefinedIn } from '../rules/race/analysis/schemas';
+
+export interface Scene {
+  readonly project: ProjectFacts;
+  /** Of all its files. */
+  readonly paths: readonly string[];
+  /** Where a line that the run saw is now, after earlier edits. Both count from 1. */
+  lineNow(path: string, line: number): number;
+  /** For the version of a migration. */
+  readonly now: Date;
+}
+
+const opened = onceFor((_: Scene) => new Map<string, FileFacts | undefined>());
+
+/** The same object each time, so that its expressions can be compared. */
+export function fileAt(scene: Scene, path: string): FileFacts | undefined {
+  const files = opened(scene);
+  if (!files.has(path)) files.set(path, scene.project.sources.at(path)?.facts());
+  return files.get(path);
+}
+
+export interface Definition {
+  readonly file: FileFacts;
+  readonly def: FunctionDef;
+}
+
+export function definitionNamed(scene: Scene, module: string | undefined, name: string, arity: number): Definition | undefined {
+  for (const { path } of module === undefined ? [] : scene.project.sources.homesOf(module)) {
+    const file = fileAt(scene, path);
+    const found = file && findModule(file, module);
+    const def = found && findFunction(found, name, arity);
+    if (file && def) return { file, def };
+  }
+  return undefined;
+}
+
+export const definitionCalled = (scene: Scene, e: Call | Capture): Definition | undefined =>
+  definitionNamed(scene, e.module, e.name, e.kind === 'call' ? e.args.length : e.arity);
+
+const schemasIn = onceFor(({ project }: Scene) => project.code.gather(['schema'], schemasDefinedIn));
+
+export const schemaNamed = (scene: Scene, module: string | undefined) => schemasIn(scene).find((each) => each.module === module)?.data;
+
+/** Of several schemas of a table, the one that the file names. */
+export function schemaOfTable(scene: Scene, table: string, { text }: FileFacts): string | undefined {
+  const all = schemasIn(scene).flatMap(({ module, data }) => (data.table === table ? (module ?? []) : []));
+  return all.find((module) => text.includes(lastPartOf(module))) ?? all[0];
+}
+
+export const lastPartOf = (module: string): string => module.slice(module.lastIndexOf('.') + 1);
+
+/** A module with the aliases that hold at `near`. */
+export function writtenName(file: FileFacts, near: Expr, module: string): string {
+  const [alias] = (moduleOf(file, near)?.aliases ?? [])
+    .filter(([, full]) => module === full || module.startsWith(`${full}.`))
+    .sort(([, x], [, y]) => y.length - x.length);
+  return alias ? alias[0] + module.slice(alias[1].length) : module;
+}
+
+/** The Repo that one of the calls names; else the only one that the file, or the project, has. */
+export function repoOf({ project }: Scene, file: FileFacts, calls: readonly Expr[]): string | undefined {
+  const named = (all: readonly Expr[]) => [...new Set(all.flatMap((e) => (e.kind === 'call' && isRepo(e) ? (e.module ?? []) : [])))];
+  const sole = (names: readonly string[]) => (names.length === 1 ? names[0] : undefined);
+  return named(calls)[0] ?? sole(named(file.exprs)) ?? sole(project.code.gather(['Ecto.Repo'], reposIn));
+}
+
+const reposIn = ({ modules }: FileFacts): readonly string[] =>
+  modules.flatMap(({ name, uses }) => (uses.some(({ module }) => module === 'Ecto.Repo') ? name : []));
+
+/** SQLite has no row locks. A transaction that begins as the writer excludes all others. */
+export const isSqlite = ({ project: { dependencies } }: Scene): boolean =>
+  dependencies.has('ecto_sqlite3') && !dependencies.has('postgrex');

@@ -1,0 +1,230 @@
+/** Runs statements in one transaction, with the result that they had. Mail and broadcasts that follow them stay behind the commit. */
+import { usesVariableBoundIn } from '../analysis/values/bindings';
+import { isResultUsed, statementsAfter } from '../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf } from '../elixir/facts';
+import { type Call, descendants, type Expr, statementsOf } from '../elixir/ir';
+import { appendArgument, insertAt, replace } from '../lint/edits/basic';
+import { assigned, codeOf, elixir, indented, replaceCode, spanOf } from '../lint/edits/code';
+import { deferEffects } from '../lint/edits/deferred';
+import { freshName } from '../lint/edits/names';
+import { type Section, sectionOf, sectionWith } from '../lint/edits/sections';
+import { isBefore } from '../project/project';
+import { isRepo } from '../rules/race/analysis/commits';
+import { contains, indentationAt, type Range, type TextEdit } from '../text/positions';
+import { helper, type Snippet } from './draft';
+import { hasEffect, ownTransaction, transactionAround } from './effects';
+import { type Result, resultKindsOf, writesAndFails } from './results';
+import { isSqlite, type Scene, writtenName } from './scene';
+
+export interface Enclosure {
+  readonly file: FileFacts;
+  /** The full name of the Repo. */
+  readonly repo: string;
+  /** What has to run in the transaction. All stand in one function clause. */
+  readonly operations: readonly Expr[];
+  /** Statements to begin with. */
+  readonly prelude: readonly string[];
+  /** Edits among the operations. */
+  readonly edits: readonly TextEdit[];
+  /** The calls that had an effect outside of the database in the run. */
+  readonly effects: readonly Expr[];
+  /** Whoever calls the function has a transaction open. */
+  readonly isInTransaction: boolean;
+  /** The run saw it keep a write and return an error. */
+  readonly keepsFailedWrites: boolean;
+}
+
+export interface Enclosed {
+  readonly edits: readonly TextEdit[];
+  readonly movesEffect: boolean;
+}
+
+export const sectionAround = (file: FileFacts, operations: readonly Expr[]): Section | undefined =>
+  sectionOf(file, operations, Number.POSITIVE_INFINITY);
+
+export function enclose(scene: Scene, enclosure: Enclosure): Enclosed | undefined {
+  const { file, operations, prelude, edits } = enclosure;
+  const section = sectionAround(file, operations);
+  if (!section) return undefined;
+  const around = transactionAround(file, section.statements[0] as Expr);
+  if (!around && !enclosure.isInTransaction) return joinTransaction(scene, enclosure, section) ?? newTransaction(scene, enclosure, section);
+  const begun = replaceStatements(
+    file,
+    section.statements,
+    [...prelude, codeOf(file, commented(file, section.statements), edits)].join('\n'),
+  );
+  return { edits: [begun, ...(around ? asWriter(scene, file, around.call) : [])], movesEffect: false };
+}
+
+function asWriter(scene: Scene, file: FileFacts, call: Call): readonly TextEdit[] {
+  if (!isSqlite(scene) || !isRepo(call) || call.args.length > 1) return [];
+  return (
+    appendArgument(file, call, 'mode: :immediate', '')?.edits ?? (call.parens ? [insertAt(call.parens.end, ', mode: :immediate')] : [])
+  );
+}
+
+/** The range of statements, with the comment lines right above them. */
+function commented({ text, comments }: FileFacts, statements: readonly Expr[]): Range {
+  let { start, end } = spanOf(statements);
+  for (const { range } of comments.filter((comment) => comment.range.end <= start).reverse()) {
+    if (!/^\r?\n[ \t]*$/.test(text.slice(range.end, start)) || text.slice(text.lastIndexOf('\n', range.start), range.start).trim() !== '')
+      break;
+    start = range.start;
+  }
+  return { start, end };
+}
+
+/** The body of `def f(x), do: …` becomes a block. */
+function replaceStatements(file: FileFacts, statements: readonly Expr[], code: string): TextEdit {
+  const range = commented(file, statements);
+  const own = functionClauseOf(file, statements[0] as Expr);
+  const head = own?.oneLine && own.clause.range.end === range.end ? file.text.slice(own.clause.range.start, range.start) : '';
+  const keyword = /,\s*do:\s*$/.exec(head)?.[0];
+  if (!own || !keyword) return replaceCode(file, range, code);
+  const block = indented(` do\n  ${indented(code, '  ')}\nend`, indentationAt(file.text, own.clause.range.start));
+  return replace({ start: range.start - keyword.length, end: range.end }, block);
+}
+
+const lastOf = (operations: readonly Expr[]): Expr => operations.reduce((x, y) => (y.range.end > x.range.end ? y : x));
+
+/** Where the section ends with a transaction, the statements before it move in. */
+function joinTransaction(scene: Scene, enclosure: Enclosure, { statements }: Section): Enclosed | undefined {
+  const { file, operations, prelude, edits, effects } = enclosure;
+  const [earlier, last] = [statements.slice(0, -1), statements.at(-1) as Expr];
+  const found = transactionAround(file, lastOf(operations));
+  if (!found || !isRepo(found.call) || found.call.range.start !== (last.kind === 'match' ? last.value : last).range.start) return undefined;
+  const moved = { start: commented(file, statements).start, end: commented(file, [last]).start };
+  const body = commented(file, statementsOf(found.body));
+  const isLeftBehind = (e: Expr) => e.kind === 'variable' && !contains(body, e.range) && usesVariableBoundIn(file, e, moved);
+  if ([last, ...statementsAfter(file, last)].some((e) => [...descendants(e)].some(isLeftBehind))) return undefined;
+  if (!operations.every((e) => contains(moved, e.range) || contains(body, e.range))) return undefined;
+  const within = (part: Range) => edits.filter((edit) => contains(part, edit.range));
+  const code = [...prelude, codeOf(file, moved, within(moved)) + codeOf(file, body, within(body))].join('\n');
+  return {
+    edits: [replace(moved, ''), replaceCode(file, body, code), ...asWriter(scene, file, found.call)],
+    movesEffect: earlier.some((e) => hasEffect(scene, file, e, effects)),
+  };
+}
+
+function newTransaction(scene: Scene, enclosure: Enclosure, given: Section): Enclosed {
+  const { file, operations, prelude, edits, effects } = enclosure;
+  const { statements } = withExports(file, given);
+  const range = commented(file, statements);
+  const [last, write] = [statements.at(-1) as Expr, lastOf(operations)];
+  const acts = (e: Expr) => hasEffect(scene, file, e, effects);
+  const whole = last.kind === 'match' ? last.value : last;
+  const value = beforeEffects(file, whole, write, range, acts);
+  const inside = [...statements.slice(0, -1), value];
+
+  const isOwn = (e: Expr) => operations.some((each) => contains(e.range, each.range) || contains(each.range, e.range));
+  const tagged = resultKindsOf(scene, file, value);
+  const deferral =
+    value === last
+      ? deferEffects(
+          file,
+          statements,
+          operations,
+          write,
+          (e) => e.kind === 'call' && !isOwn(e) && acts(e),
+          isOkOnlyAfter(scene, file, last),
+        )
+      : undefined;
+  const tails = deferral?.tails ?? [];
+  const marks = tails.map(({ range: tail, marker }) => replace(tail, marker));
+  const isInValue = (edit: TextEdit) => contains(value.range, edit.range);
+  const unbound = () => replaceCode(file, { ...value.range, start: last.range.start }, codeOf(file, value.range, edits.filter(isInValue)));
+  const own = last.kind === 'match' ? [...edits.filter((edit) => !isInValue(edit)), unbound()] : [...edits, ...marks];
+  const body = [...prelude, codeOf(file, { start: range.start, end: value.range.end }, own)].join('\n');
+
+  const isUsed = last.kind === 'match' || value !== whole || tails.length > 0 || isResultUsed(file, last);
+  const isPair = tails.every(({ marker }) => /^\{:ok, \w+\}$/.test(marker));
+  const results: readonly Result[] = !isUsed ? [] : isPair ? tagged : ['unknown'];
+  const transaction = transactionCode(scene, enclosure, inside, body, results);
+  const name = freshName(file, last, 'result');
+  const rest = codeOf(file, { start: value.range.end, end: whole.range.end }).replace(/^\s*\|>/, '\n|>');
+  const finish = (code: string) =>
+    last.kind === 'match' ? assigned(codeOf(file, last.pattern.range), code + rest) : (deferral?.after(code, name) ?? code + rest);
+  const unwrapped = () =>
+    last.kind === 'match' && rest === ''
+      ? assigned(`{:ok, ${codeOf(file, last.pattern.range)}}`, transaction.code)
+      : `${assigned(`{:ok, ${name}}`, transaction.code)}\n\n${finish(name)}`;
+  return {
+    edits: [
+      replaceStatements(file, statements, isUsed && transaction.wrapsResult ? unwrapped() : finish(transaction.code)),
+      ...transaction.edits,
+    ],
+    movesEffect: deferral ? operations.some(acts) : inside.some(acts),
+  };
+}
+
+/** Only the last statement can hand variables to what follows a transaction. If another does, the rest of the block runs in it too. */
+function withExports(file: FileFacts, section: Section): Section {
+  const last = section.statements.at(-1) as Expr;
+  const rest = statementsAfter(file, last);
+  const bound = { start: section.range.start, end: last.kind === 'match' ? last.range.start : last.range.end };
+  return rest.some((e) => usesVariableBoundIn(file, e, bound)) ? sectionWith(file, [...section.statements, ...rest]) : section;
+}
+
+/** Of `… |> Repo.update() |> broadcast()`, the part up to the write. */
+function beforeEffects(file: FileFacts, e: Expr, write: Expr, section: Range, acts: (e: Expr) => boolean): Expr {
+  const [piped, ...others] = e.kind === 'call' && e.piped ? e.args : [];
+  const bound = { start: section.start, end: piped?.range.end ?? 0 };
+  if (!piped || !contains(piped.range, write.range) || !acts(e) || others.some((arg) => usesVariableBoundIn(file, arg, bound))) return e;
+  return beforeEffects(file, piped, write, section, acts);
+}
+
+/** Whether a `with` returns `:ok` only from its body. */
+function isOkOnlyAfter(scene: Scene, file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'with' || statementsOf(e.body).some(({ kind }) => /^(?:case|cond|if|with)$/.test(kind))) return false;
+  const body: Expr = { kind: 'atom', value: 'error', id: e.body.id, range: e.body.range };
+  return resultKindsOf(scene, file, { ...e, body }).every((kind) => kind === 'error' || kind === 'failure');
+}
+
+interface TransactionCode extends Snippet {
+  /** It returns `{:ok, result}`. */
+  readonly wrapsResult: boolean;
+}
+
+/**
+ * An error has to leave by a rollback: after a nested transaction or a constraint has failed, a commit would turn it into `{:error, :rollback}`.
+ * `run` is the code that `body` runs.
+ */
+export function transactionCode(
+  scene: Scene,
+  { file, repo, keepsFailedWrites }: Pick<Enclosure, 'file' | 'repo' | 'keepsFailedWrites'>,
+  run: readonly Expr[],
+  body: string,
+  results: readonly Result[],
+): TransactionCode {
+  const near = run[0] as Expr;
+  const name = writtenName(file, near, repo);
+  const call = (callee: string, code: string) =>
+    isSqlite(scene) && callee.includes('.')
+      ? `${callee}(\n  fn ->\n    ${indented(code, '    ')}\n  end,\n  mode: :immediate\n)`
+      : `${callee}(fn ->\n  ${indented(code, '  ')}\nend)`;
+  const commits = keepsFailedWrites || writesAndFails(scene, file, run);
+  const isTagged = results.length > 0 && results.every((kind) => kind === 'ok' || kind === 'error');
+  if (!commits && isTagged && isBefore(scene.project, 'ecto', '3.13') === false)
+    return { code: call(`${name}.transact`, body), edits: [], wrapsResult: false };
+  if (commits || results.every((kind) => kind === 'ok' || kind === ':ok' || kind === 'other'))
+    return { code: call(`${name}.transaction`, body), edits: [], wrapsResult: true };
+  const rollback = elixir`
+    case fun.() do
+      error when elem(error, 0) == :error -> ${name}.rollback(error)
+      result -> result
+    end`;
+  const own = helper(
+    file,
+    near,
+    ownTransaction,
+    (wanted) => elixir`
+      # Returns what \`fun\` returns. An error tuple rolls the transaction back.
+      defp ${wanted}(fun) do
+        {_status, result} =
+          ${call(`${name}.transaction`, rollback)}
+
+        result
+      end`,
+  );
+  return { code: call(own.code, body), edits: own.edits, wrapsResult: false };
+}

@@ -1,0 +1,142 @@
+/** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
+import { definitionOf } from '../analysis/values/data-flow';
+import { moduleOf } from '../elixir/facts';
+import { type Expr, statementsOf, stringValue } from '../elixir/ir';
+import { elixir } from '../lint/edits/code';
+import { passedThrough, wrappedIn } from '../lint/edits/pipes';
+import { elixirString } from '../text/elixir';
+import type { Evidence } from '../text/race-evidence';
+import { enumerated } from '../text/words';
+import { type Duplicate, duplicatesOf, keyConditionsOf } from './conflicts';
+import { costs, type Draft, editsIn, type FileEdit } from './draft';
+import { nameOf } from './row-lock';
+import { isLiteral, keyOf, type Trace, traceOf } from './rows';
+import { definitionCalled, type Scene, schemaNamed } from './scene';
+import { type Write, withOptions, writeOf } from './writes';
+
+interface Index {
+  readonly table: string;
+  readonly columns: readonly string[];
+  /** Of a partial index, in SQL. */
+  readonly where: string | undefined;
+  readonly name: string;
+}
+
+/** PostgreSQL cuts longer names, and Ecto would then not recognise the constraint. */
+const longestName = 63;
+
+export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
+  const all = failures.flatMap((evidence) =>
+    duplicatesOf(evidence).flatMap((duplicate) => {
+      const trace = traceOf(scene, evidence, duplicate.call);
+      const index = indexFor(trace, duplicate);
+      return index ? [{ ...duplicate, index, write: writeOf(trace, duplicate.insert) }] : [];
+    }),
+  );
+  const [first] = all;
+  const created = first && migrationOf(scene, first.index);
+  if (!first || !created) return [];
+  const { table, columns, where, name } = first.index;
+  const inserts = [...new Map(all.filter(({ index }) => index.name === name).map((each) => [each.write?.call, each])).values()];
+  const edits = inserts.map(
+    ({ write, call }) => write && (call.isRefusedSecond ? refusing(scene, write, first.index) : returningExisting(write, first.index)),
+  );
+  if (edits.includes(undefined)) return [];
+  const handled = inserts.flatMap(({ write, call }) =>
+    write
+      ? `For a duplicate, ${nameOf(write.link)} now returns ${call.isRefusedSecond ? '`{:error, changeset}`' : 'the existing row'}.`
+      : [],
+  );
+  return [
+    {
+      kind: 'unique-index',
+      title: `Add a ${where ? 'partial ' : ''}unique index on ${enumerated(columns.map((column) => `\`${column}\``))} of \`${table}\`, and handle its conflict`,
+      caveats: [
+        `Existing duplicates in \`${table}\` will stop the migration: remove them first. It blocks writes to the table while it runs.`,
+        ...handled,
+      ],
+      edits: edits.flatMap((each) => each ?? []),
+      created,
+      cost: costs.index + (first.read.isBlamed ? 0 : 2 * costs.laterGuess),
+    },
+  ];
+}
+
+/** A column that the code compares with a literal makes the index partial. */
+function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
+  const path = trace.pathTo(read);
+  const compared = keyConditionsOf(read).map((condition) => {
+    const value = path.map((_, at) => keyOf(trace, path, condition, at)?.root).find((root) => root && isLiteral(root));
+    return { ...condition, sql: value && `${condition.column} ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
+  });
+  const keys = compared.filter(({ sql }) => sql === undefined);
+  if (keys.length === 0 || keys.some(({ test }) => test === 'list') || !/^\w+$/.test(table)) return undefined;
+  const columns = [...new Set(keys.map(({ column }) => column))];
+  const filters = [...(read.conditions ?? []), ...compared].flatMap((each) => ('sql' in each ? (each.sql ?? []) : []));
+  const suffix = '_unique_index';
+  return {
+    table,
+    columns,
+    where: filters.join(' AND ') || undefined,
+    name: `${table}_${columns.join('_')}`.slice(0, longestName - suffix.length) + suffix,
+  };
+}
+
+function sqlOf(e: Expr): string {
+  if (e.kind === 'list') return `(${e.items.map(sqlOf).join(', ')})`;
+  if (e.kind === 'integer' || (e.kind === 'atom' && /^(?:true|false)$/.test(e.value))) return String(e.value);
+  return `'${(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')).replaceAll("'", "''")}'`;
+}
+
+const atoms = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
+
+/** An update of the key to its own value returns the row that is there, which `on_conflict: :nothing` does not. */
+function returningExisting(write: Write, { columns, where }: Index): readonly FileEdit[] | undefined {
+  const target = where ? `{:unsafe_fragment, ${elixirString(`(${columns.join(', ')}) WHERE ${where}`)}}` : atoms(columns);
+  const options = [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
+  const edits = withOptions(write.link.file, write, options);
+  return edits && editsIn(write.link.file, edits);
+}
+
+/** In the schema's function that makes the changeset, where there is one. */
+function refusing(scene: Scene, { link: { file }, call, index }: Write, { columns, name }: Index): readonly FileEdit[] | undefined {
+  const changeset = call.args[index] && definitionOf(file, call.args[index]);
+  if (changeset?.kind !== 'call' || call.name.endsWith('!')) return undefined;
+  const rest = `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${name}`;
+  const maker = schemaNamed(scene, changeset.module) && definitionCalled(scene, changeset);
+  const [clause, ...more] = maker?.def.clauses ?? [];
+  const result = clause && statementsOf(clause.clause.body).at(-1);
+  if (maker && result?.kind === 'call' && result.piped && more.length === 0) {
+    const isImported = moduleOf(maker.file, result)?.imports.some(({ module, only }) => module === 'Ecto.Changeset' && !only);
+    return editsIn(maker.file, [wrappedIn(maker.file, result, `${isImported ? '' : 'Ecto.Changeset.'}unique_constraint`, rest)]);
+  }
+  const edit = passedThrough(file, call, index, 'Ecto.Changeset.unique_constraint', rest);
+  return edit && editsIn(file, [edit]);
+}
+
+/** Beside the migration that names the table, and after the last one there. */
+function migrationOf({ project, paths, now }: Scene, { table, columns, where, name }: Index): Draft['created'] {
+  const migrations = paths.flatMap((path) => {
+    const [, folder, version] = /^(.*migrations\/)(\d+)_[^/]+\.exs$/.exec(path) ?? [];
+    return folder && version ? [{ folder, version: BigInt(version), text: project.textOf(path) ?? '' }] : [];
+  });
+  const home = migrations.find(({ text }) => text.includes(`table(:${table}`) || text.includes(`table("${table}"`)) ?? migrations[0];
+  if (!home) return undefined;
+  const stamp = BigInt(now.toISOString().replace(/\D/g, '').slice(0, 14));
+  const version = migrations.reduce((least, each) => (each.version >= least ? each.version + 1n : least), stamp);
+  const namespace = /^defmodule ((?:\w+\.)*)\w+ do/m.exec(home.text)?.[1] ?? '';
+  const module = `add_${name}`.replace(/(?:^|_+)(\w)/g, (_, letter: string) => letter.toUpperCase());
+  const options = [`name: :${name}`, ...(where ? [`where: ${elixirString(where)}`] : [])];
+  const [opening, oneLine] = [`create unique_index(:${table}, ${atoms(columns)},`, options.join(', ')];
+  const create =
+    `    ${opening} ${oneLine})`.length <= 98 ? `${opening} ${oneLine})` : `${opening}\n         ${options.join(',\n         ')}\n       )`;
+  const text = elixir`
+    defmodule ${namespace + module} do
+      use Ecto.Migration
+
+      def change do
+        ${create}
+      end
+    end`;
+  return { path: `${home.folder}${version}_add_${name}.exs`, text: `${text}\n` };
+}

@@ -1,0 +1,49 @@
+/** The call that hands a changeset to the Repo, and its options. */
+import { definitionOf } from '../analysis/values/data-flow';
+import { exprsIn, type FileFacts } from '../elixir/facts';
+import type { Call, Expr } from '../elixir/ir';
+import { appendArgument, appendItem } from '../lint/edits/basic';
+import { codeOf, spliceArguments } from '../lint/edits/code';
+import { isRepo } from '../rules/race/analysis/commits';
+import { schemaOf } from '../rules/race/analysis/schemas';
+import type { TextEdit } from '../text/positions';
+import type { SeenStep } from '../text/race-evidence';
+import type { Link } from './paths';
+import { type Trace, tableOfValue } from './rows';
+import { schemaNamed } from './scene';
+
+export interface Write {
+  readonly link: Link;
+  /** `Repo.update`, or the `Ecto.Multi.update` that a transaction ran. */
+  readonly call: Call;
+  /** The index of the changeset among its arguments. */
+  readonly index: number;
+}
+
+export function writeOf(trace: Trace, step: SeenStep): Write | undefined {
+  const path = trace.pathTo(step);
+  const link = path.at(-1);
+  if (link?.call.kind !== 'call' || !isRepo(link.call)) return undefined;
+  if (link.call.name.replace('!', '') === step.does) return { link, call: link.call, index: 0 };
+  const isOfTable = (changeset: Expr | undefined): boolean => {
+    const made = changeset && definitionOf(link.file, changeset);
+    if (made?.kind !== 'call') return false;
+    const table = schemaNamed(trace.scene, schemaOf(link.file, made))?.table ?? tableOfValue(trace, path, path.length - 1, made.args[0]);
+    return table === step.tables[0];
+  };
+  const [call, ...more] = exprsIn(link.file, link.clause).filter(
+    (e): e is Call => e.kind === 'call' && e.module === 'Ecto.Multi' && e.name === step.does && isOfTable(e.args[2]),
+  );
+  return call && more.length === 0 ? { link, call, index: 2 } : undefined;
+}
+
+/** Undefined where the options are not written out, or have one of these already. */
+export function withOptions(file: FileFacts, { call, index }: Write, options: readonly string[]): readonly TextEdit[] | undefined {
+  const given = call.args[index + 1];
+  const text = options.join(', ');
+  if (!given) return appendArgument(file, call, text, '')?.edits ?? listed(spliceArguments(file, call, index + 1, 0, [text]));
+  const isTaken = options.some((option) => codeOf(file, given.range).includes(option.slice(0, option.indexOf(':') + 1)));
+  return given.kind === 'list' && !isTaken ? listed(appendItem(file, given, text)) : undefined;
+}
+
+const listed = (edit: TextEdit | undefined) => edit && [edit];
