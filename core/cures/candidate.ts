@@ -1,6 +1,7 @@
 /** The edits that `netsplit race --fix` tries in the lab. Types only. */
 
-export type CureKind = 'row-lock' | 'conditional-update' | 'unique-index' | 'transaction';
+/** A `suggestion` is one of `check`. */
+export type CureKind = 'row-lock' | 'conditional-update' | 'unique-index' | 'transaction' | 'suggestion';
 
 export interface CandidateFile {
   /** Relative to the project's root, with `/`. */

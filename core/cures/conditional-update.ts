@@ -47,19 +47,21 @@ function conditionalsFor(scene: Scene, evidence: Evidence): readonly Conditional
       traces.flatMap((trace) => {
         const reads = staleReadsOf(trace.call, evidence).filter(({ tables }) => tables[0] === table);
         const update = reads[0] && stepsAfter(reads[0], trace.call).find(({ does, tables }) => does === 'update' && tables[0] === table);
-        return update ? [conditionalOf(trace, table, reads, update)] : [];
+        return update ? [conditionalOf(trace, table, update)] : [];
       }),
   );
   const whole = options.filter((all): all is Conditional[] => all.length > 0 && !all.includes(undefined));
   return whole.find((all) => !all.some(({ isAmount }) => isAmount)) ?? whole[0] ?? [];
 }
 
-function conditionalOf(trace: Trace, table: string, reads: readonly SeenStep[], update: SeenStep): Conditional | undefined {
+function conditionalOf(trace: Trace, table: string, update: SeenStep): Conditional | undefined {
   const write = writeOf(trace, update);
   const path = trace.pathTo(update);
   const isAsserted = path.some(({ file, call }) => parentOf(file, call)?.kind === 'match' && tagOf(patternsAt(file, call)[0]) === 'ok');
   if (!write || write.call.name.endsWith('!') || isAsserted) return undefined;
-  const asked = reads.flatMap(({ argument, conditions = [] }) => [...(argument?.fields ?? []), ...conditions.map(({ column }) => column)]);
+  const asked = allStaleReads(trace.evidence)
+    .flatMap(({ read }) => (read.tables[0] === table ? read : []))
+    .flatMap(({ argument, conditions = [] }) => [...(argument?.fields ?? []), ...conditions.map(({ column }) => column)]);
   const isUsed = (column: string) => asked.includes(column) || path.some((link) => mentionsOf(link, (name) => name === column).length > 0);
   const used = Object.entries(trace.evidence.tables[table]?.changed ?? {}).filter(([column]) => isUsed(column));
   const [column, kind] = ['other', 'time', 'number'].flatMap((wanted) => used.filter(([, each]) => each === wanted))[0] ?? [];

@@ -1,8 +1,7 @@
 /** From the evidence of a finding's failures to the edits that may fix it. Start here. */
-import { groupBy } from '../elixir/facts';
 import type { Refusal } from '../lint/gate/change';
 import { type OfferContext, offerOf } from '../lint/suggestion';
-import { applyEdits, overlaps } from '../text/positions';
+import { overlaps } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import type { Candidate } from './candidate';
 import { conditionalUpdates } from './conditional-update';
@@ -10,10 +9,11 @@ import type { Draft } from './draft';
 import { oneTransaction } from './one-transaction';
 import { rowLocks } from './row-lock';
 import type { Scene } from './scene';
+import { filesOf } from './suggested';
 import { uniqueIndexes } from './unique-index';
 
 /** Each costs the lab a compilation and a race. */
-const mostCandidates = 5;
+const mostCandidates = 4;
 
 /** `failures` has the worst first. */
 export function candidatesOf(
@@ -49,9 +49,6 @@ function candidateOf({ kind, title, caveats, created, ...draft }: Draft, context
     return { title, reason: 'changes one place twice' };
   const offer = offerOf({ title, edits }, context);
   if ('reason' in offer) return offer;
-  const files = [...groupBy(offer.edits, ({ path = context.path }) => path)].map(([path, own]) => {
-    const before = context.textOf(path) ?? '';
-    return { path, before, after: applyEdits(before, own) };
-  });
+  const files = filesOf(offer, context);
   return { kind, title, caveats, files: [...files, ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])] };
 }

@@ -1,13 +1,15 @@
 /** What no rollback undoes, and what others notice before a commit: mail, requests, broadcasts and cleared caches. */
-import { findIn, libraryOf, searchFor } from '../analysis/calls/call-graph';
-import { ancestorsOf, type FileFacts } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
+import { libraryOf } from '../analysis/calls/call-graph';
+import { bodiesOf } from '../analysis/values/data-flow';
+import { ancestorsOf, type FileFacts, type FunctionDef, onceFor } from '../elixir/facts';
+import { type Call, calledName, descendants, type Expr } from '../elixir/ir';
 import { transactionOf } from '../rules/race/analysis/commits';
 import { actsOutside } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
-import type { Scene } from './scene';
-
-const effects = searchFor(/./, (code, step) => actsOutside(libraryOf(code, step)) && !step.under.some((name) => /\.transact/.test(name)));
+import type { SeenStep } from '../text/race-evidence';
+import type { Link } from './paths';
+import { callsLeadingTo, type Trace } from './rows';
+import { type Definition, definitionCalled, type Scene } from './scene';
 
 /** The innermost call that runs `e` in a transaction. */
 export function transactionAround(file: FileFacts, e: Expr): { readonly call: Call; readonly body: Expr } | undefined {
@@ -24,9 +26,32 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
 /** The private function that an edit adds where `Repo.transact/1` does not fit. */
 export const ownTransaction = 'atomically';
 
+const mostCalls = 4;
+
 /** Whether an expression has an effect that is outside of any transaction so far. `seen` are the calls that had one in the run. */
-export function hasEffect({ project }: Scene, file: FileFacts, e: Expr, seen: readonly Expr[]): boolean {
-  if (transactionAround(file, e)) return false;
-  const isSeen = seen.some((call) => contains(e.range, call.range) && !transactionAround(file, call));
-  return isSeen || findIn(effects, project.code, file, e) !== undefined;
+export function hasEffect(scene: Scene, file: FileFacts, e: Expr, seen: readonly Expr[], hops = mostCalls): boolean {
+  return [...descendants(e)].some((call) => {
+    if ((call.kind !== 'call' && call.kind !== 'capture') || transactionAround(file, call)) return false;
+    if (seen.includes(call) || actsOutside(libraryOf(scene.project.code, { calls: calledName(call) }))) return true;
+    const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
+    return callee !== undefined && functionHasEffect(scene, callee, hops - 1);
+  });
+}
+
+const answers = onceFor((_: FunctionDef) => new Map<number, boolean>());
+
+function functionHasEffect(scene: Scene, { file, def }: Definition, hops: number): boolean {
+  const answer = answers(def).get(hops) ?? bodiesOf(def).some((body) => hasEffect(scene, file, body, [], hops));
+  answers(def).set(hops, answer);
+  return answer;
+}
+
+/** The calls of a function that led to an effect outside of any transaction in the run. A mock or a fake shows only there. */
+export function effectsSeenIn(trace: Trace, link: Link): readonly Expr[] {
+  const isOutside = (step: SeenStep) => !trace.pathTo(step).some(({ file, call }) => transactionAround(file, call));
+  return callsLeadingTo(
+    trace,
+    link,
+    trace.call.steps.filter((step) => step.does === 'effect' && isOutside(step)),
+  );
 }

@@ -33,7 +33,7 @@ import {
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled } from './scene';
+import { definitionCalled, isSqlite, type Scene } from './scene';
 
 export type Lock =
   /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
@@ -42,7 +42,9 @@ export type Lock =
   /** The function reads the row itself. */
   | { readonly by: 'read'; readonly read: Call }
   /** The row is locked before what is read under it. */
-  | { readonly by: 'key'; readonly column: string; readonly keys: readonly Key[]; readonly isList: boolean };
+  | { readonly by: 'key'; readonly column: string; readonly keys: readonly Key[]; readonly isList: boolean }
+  /** No row stands for what is read. */
+  | { readonly by: 'name'; readonly table: string; readonly key: Key | undefined };
 
 export interface Guard {
   readonly trace: Trace;
@@ -56,9 +58,14 @@ export interface Guard {
   /** Every caller of that function has a transaction open. */
   readonly isInTransaction: boolean;
   readonly spansLoop: boolean;
+  /** The tables that are read under the lock. */
+  readonly reads: readonly string[];
 }
 
-export const reloadFunction = 'lock_row!';
+/** In place of a table: an advisory lock. */
+export const noTable = '';
+
+export const reloadFunctionOf = (scene: Scene): string => (isSqlite(scene) ? 'reload_row!' : 'lock_row!');
 
 /**
  * One guard for each place at which the call acts on what it has read; undefined for a place where none can be built. `isWide`: the lock also
@@ -71,7 +78,7 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
   const isContended = (step: SeenStep) =>
     isWrite(step) && other.steps.some((each) => isRead(each) && each.tables.includes(step.tables[0] ?? ''));
   const isTied = (read: SeenStep) =>
-    read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
+    table === noTable || read.tables[0] === table || keyConditionsOf(read).some((each) => parentTableOf(each, evidence) === table);
   const first = stale.find(isTied) ?? stale[0];
   const later = first ? stepsAfter(first, call) : [];
   const own = call.steps.filter((step) => writesTo(step, table) && step.does !== 'insert');
@@ -93,6 +100,8 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
     const path = pathTo(write);
     if (path.some((_, at) => locksAlready(trace, path, at, table))) return [];
     const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
+    // A call that only deletes the row that it was given has decided nothing.
+    if (before.length === 0 && write.does === 'delete') return [];
     const others = before.filter((read) => !isOwnRow(trace, read, table));
     const covered = isWide ? others : others.filter(isTied).slice(-1);
     const ends = [write, ...stepsAfter(write, call).filter(isContended)];
@@ -110,7 +119,7 @@ function isOwnRow({ call, evidence }: Trace, { tables: [first, ...joined] }: See
 function locksAlready(trace: Trace, path: Path, at: number, table: string): boolean {
   const link = path[at] as Link;
   return exprsIn(link.file, link.clause).some(
-    (e) => e.kind === 'call' && e.local && e.name === reloadFunction && tableOfValue(trace, path, at, e.args[0]) === table,
+    (e) => e.kind === 'call' && e.local && e.name === reloadFunctionOf(trace.scene) && tableOfValue(trace, path, at, e.args[0]) === table,
   );
 }
 
@@ -155,19 +164,28 @@ const isChanged =
 const filtersOnChanged = (site: Site, { conditions = [] }: SeenStep): boolean =>
   conditions.some(({ column }) => isChanged(site)(column ?? ''));
 
+/** Where a function takes a column that changes out of the row. Where no variable is known to hold the row, any unknown one may. */
+function changedIn(site: Site, at: number): readonly Expr[] {
+  const { trace, table, path } = site;
+  const link = path[at] as Link;
+  const isRow = (e: Expr) => tableOfValue(trace, path, at, e) === table;
+  const isKnown = exprsIn(link.file, link.clause).some((e) => e.kind === 'variable' && isRow(e));
+  return mentionsOf(link, isChanged(site)).filter(
+    (e) => e.kind !== 'field' || (tableOfValue(trace, path, at, e.subject) ?? (isKnown ? undefined : table)) === table,
+  );
+}
+
 /** Whether a function looks at a column that changes, or has another function look at the row, before it goes on to the write. */
 function decides(site: Site, at: number): boolean {
   const { trace, table, path, ownReads } = site;
   const link = path[at] as Link;
-  const isBefore = (e: Expr) => e !== link.call && (contains(link.call.range, e.range) || precedes(link.file, e, link.call));
+  const isBefore = (e: Expr) => e !== link.call && e.range.end <= link.call.range.end;
   const isAsked = (e: Expr) =>
     e.kind === 'call' &&
     definitionCalled(trace.scene, e) &&
     e.args.some((arg) => arg.kind === 'variable' && tableOfValue(trace, path, at, arg) === table);
   const isFiltered = ownReads.some((read) => filtersOnChanged(site, read) && partingOf(trace.pathTo(read), path) === at);
-  return (
-    isFiltered || mentionsOf(link, isChanged(site)).some(isBefore) || exprsIn(link.file, link.clause).some((e) => isAsked(e) && isBefore(e))
-  );
+  return isFiltered || changedIn(site, at).some(isBefore) || exprsIn(link.file, link.clause).some((e) => isAsked(e) && isBefore(e));
 }
 
 function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | undefined {
@@ -176,7 +194,13 @@ function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | unde
   const here = (steps: readonly SeenStep[]) => steps.filter((step) => partingOf(trace.pathTo(step), path) >= at);
   const work = callsLeadingTo(trace, link, here([...covered, ...ends]));
   const reads = here(ownReads);
-  const found = byParameter(site, at) ?? byRead(site, at, reads) ?? byVariable(site, at) ?? byKey(site, at, [...reads, ...here(covered)]);
+  const found =
+    table === noTable
+      ? byName(site, at)
+      : (byParameter(site, at) ??
+        byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]) ??
+        byVariable(site, at) ??
+        byKey(site, at, [...reads, ...here(covered)]));
   if (!found) return undefined;
   const operations = [...found.operations, ...work];
   const start = Math.min(...operations.map(({ range }) => range.start));
@@ -184,7 +208,17 @@ function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | unde
   const isLockOutside = (loop: Expr) => found.lock.by === 'heads' || start <= loop.range.start;
   const spansLoop = loopsOf(link).some(isLockOutside) || path.slice(at + 1).some((each) => loopsOf(each).length > 0);
   const isTransacted = site.write.isInTransaction && path.slice(0, at + 1).some(({ file, call }) => transactionAround(file, call));
-  return { trace, table, path, at, lock: found.lock, operations, isInTransaction, spansLoop: spansLoop && !isTransacted };
+  return {
+    trace,
+    table,
+    path,
+    at,
+    lock: found.lock,
+    operations,
+    isInTransaction,
+    spansLoop: spansLoop && !isTransacted,
+    reads: here(covered).flatMap(({ tables }) => tables),
+  };
 }
 
 type Found = Pick<Guard, 'lock' | 'operations'>;
@@ -229,33 +263,33 @@ function reloading(site: Site, { file, call }: Link, rows: readonly Binding[]): 
     const around = parentOf(file, use);
     const field = around?.kind === 'field' ? around.name : undefined;
     if (field !== undefined && isKeyColumn(site, field)) return false;
-    return contains(call.range, use.range) || precedes(file, use, call) || isChanged(site)(field ?? '');
+    return use.range.end <= call.range.end || isChanged(site)(field ?? '');
   });
   return { lock: { by: 'reload', rows }, operations };
 }
 
 function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): Found | undefined {
   const link = path[at] as Link;
-  const [read, ...more] = new Set(callsLeadingTo(trace, link, reads));
+  const [read, ...more] = new Set(callsLeadingTo(trace, link, reads).filter((call) => call !== link.call));
   if (read?.kind !== 'call' || more.length > 0 || !isRepo(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
   const isAggregate = (e: Expr) => e.kind === 'call' && /^(?:count|sum|max|min|avg)$/.test(e.name);
   const query = ingredientsOf(link.file, read.args[0] as Expr);
   return query.some((e) => refusesLock(e) || isAggregate(e)) ? undefined : { lock: { by: 'read', read }, operations: [read] };
 }
 
-/** The row that another function has read for this one. */
+/** The row that another function has read for this one, or that was part of an argument. */
 function byVariable(site: Site, at: number): Found | undefined {
   const { trace, table, path, ownReads } = site;
   const link = path[at] as Link;
   const rows = exprsIn(link.file, link.clause).flatMap((e) => {
     const row = bindingAt(link.file, e);
-    if (row?.source.from !== 'value' || !precedes(link.file, e, link.call) || tableOfBinding(trace, path, at, row) !== table) return [];
+    if (!row || !precedes(link.file, e, link.call) || tableOfBinding(trace, path, at, row) !== table) return [];
+    const isMatched = changedIn(site, at).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
+    if (isMatched || row.clause?.guard) return [];
+    if (row.source.from !== 'value' || /^(?:field|variable)$/.test(row.source.expr.kind)) return ownReads.length === 0 ? [row] : [];
     const reads = readsIn(trace, link, row.source.expr).filter((read) => staleReadsOf(trace.call, trace.evidence).includes(read));
     const isReplaced = reads.length > 0 && reads.every((read) => ownReads.includes(read) && !filtersOnChanged(site, read));
-    const isMatched = mentionsOf(link, isChanged(site)).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
-    return isReplaced && !isMatched && !row.clause?.guard && reads.some((read) => isByKey(read, trace.evidence) || !isUsedAsList(link, row))
-      ? [row]
-      : [];
+    return isReplaced && reads.some((read) => isByKey(read, trace.evidence) || !isUsedAsList(link, row)) ? [row] : [];
   });
   return rows.length === 1 && hasChanges(site) ? reloading(site, link, rows) : undefined;
 }
@@ -286,6 +320,7 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
     const [row] = bindingsNaming(link, index);
     return key !== undefined && field !== undefined && row ? [{ column: key, key: { root: row.at, fields: [field] }, isList: false }] : [];
   });
+  if (reads.length === 0) return undefined;
   const best = traced.find(({ column, isList }) => column === key && !isList) ?? traced[0] ?? given[0];
   if (!best) return undefined;
   // Two rows of the table, as in a transfer.
@@ -300,6 +335,20 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
       ? [around.kind === 'block' ? (around.body[0] ?? around) : around]
       : [];
   return { lock: { by: 'key', column: best.column, keys, isList: best.isList }, operations: [...top, ...operations] };
+}
+
+/** Only calls of one function are known to spell a key alike. */
+function byName({ trace, covered }: Site, at: number): Found | undefined {
+  const read = covered.find(({ isBlamed }) => isBlamed) ?? covered.at(-1);
+  const { call, evidence } = trace;
+  const table = read?.tables[0];
+  if (!read || table === undefined || staleReadsOf(call, evidence).some(({ argument }) => argument)) return undefined;
+  const shared = keyConditionsOf(read).filter(
+    ({ test, column }) => test === 'parameter' && evidence.tables[table]?.twins?.columns.includes(column),
+  );
+  const keys =
+    otherThan(call, evidence).name === call.name ? shared.flatMap((each) => keyOf(trace, trace.pathTo(read), each, at) ?? []) : [];
+  return { lock: { by: 'name', table, key: keys.find(({ root }) => !isLiteral(root)) }, operations: [] };
 }
 
 export const keyCode = ({ file }: Link, { root, fields }: Key): string => [textOf(file, root.range), ...fields].join('.');

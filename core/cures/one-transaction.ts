@@ -2,6 +2,7 @@
 import type { Evidence } from '../text/race-evidence';
 import { isWrite } from './conflicts';
 import { costs, type Draft, editsIn } from './draft';
+import { effectsSeenIn } from './effects';
 import { partingOf } from './paths';
 import { movedEffect, nameOf } from './row-lock';
 import { callsLeadingTo, traceOf } from './rows';
@@ -30,11 +31,7 @@ export function oneTransaction(scene: Scene, evidence: Evidence): readonly Draft
     operations,
     prelude: [],
     edits: [],
-    effects: callsLeadingTo(
-      trace,
-      link,
-      call.steps.filter(({ does }) => does === 'effect'),
-    ),
+    effects: effectsSeenIn(trace, link),
     isInTransaction: false,
     keepsFailedWrites: call.writesAndFails,
   });

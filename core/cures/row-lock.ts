@@ -4,27 +4,33 @@ import { statementOf } from '../analysis/values/result-branches';
 import { type FileFacts, groupBy, parentOf, stepsUpFrom } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
-import { codeOf, elixir } from '../lint/edits/code';
+import { codeOf, elixir, indented } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { queryMacro } from '../rules/race/edits/ecto-query';
 import { lockedRead } from '../rules/race/edits/row-lock';
 import { contains, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { lockTargetsOf } from './conflicts';
+import { allStaleReads, lockTargetsOf, otherThan, writesTo } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit, helper, type Snippet } from './draft';
-import { type Guard, guardsOf, keyCode, type Lock, reloadFunction } from './guards';
+import { effectsSeenIn } from './effects';
+import { type Guard, guardsOf, keyCode, type Lock, noTable, reloadFunctionOf } from './guards';
 import type { Link } from './paths';
-import { callsLeadingTo, type Key, traceOf } from './rows';
+import { type Key, traceOf } from './rows';
 import { isSqlite, lastPartOf, repoOf, type Scene, schemaOfTable, writtenName } from './scene';
 import { enclose, sectionAround } from './transaction';
 import { wrapClauses } from './wrapper';
 
 const mostTargets = 4;
 
+interface Locking extends Guard {
+  /** The tables whose rows under the locked one are locked too. */
+  readonly children: readonly string[];
+}
+
 interface Option {
   readonly table: string;
-  readonly guards: readonly Guard[];
+  readonly guards: readonly Locking[];
   readonly cost: number;
 }
 
@@ -32,49 +38,63 @@ interface Option {
 export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
   const [first = [], ...others] = failures.map((evidence) => optionsFor(scene, evidence));
   return first.flatMap((option) => {
-    const more = others.flatMap(
-      (options) => options.find(({ table, cost }) => table === option.table && cost <= (options[0]?.cost ?? 0)) ?? options[0] ?? [],
-    );
-    return (
-      draftOf(
-        scene,
-        [option, ...more].flatMap(({ guards }) => guards),
-        option.cost,
-      ) ?? []
-    );
+    const isBest = option.table === first[0]?.table;
+    const more = others.map((options) => {
+      const same = options.find(({ table }) => table === option.table);
+      return isBest && (!same || same.cost > (options[0]?.cost ?? 0)) ? (options[0] ?? option) : same;
+    });
+    const guards = [option, ...more].flatMap((each) => each?.guards ?? []);
+    return more.includes(undefined) ? [] : (draftOf(scene, guards, option.cost) ?? []);
   });
 }
 
 function optionsFor(scene: Scene, evidence: Evidence): readonly Option[] {
   const traces = evidence.calls.map((call) => traceOf(scene, evidence, call));
-  const byTable = lockTargetsOf(evidence).map((table) =>
+  const optionsOf = (table: string) =>
     [true, false].flatMap((isWide) => {
       const wanted = traces.flatMap((trace) => guardsOf(trace, table, isWide));
-      const guards = wanted.filter((guard) => guard !== undefined);
+      const built = wanted.filter((guard) => guard !== undefined);
+      const guards = built.map((guard) => ({ ...guard, children: childrenToLock(guard, built) }));
       const cost = (guards.length < wanted.length ? costs.partial : 0) + (guards.some(({ spansLoop }) => spansLoop) ? costs.loop : 0);
       return guards.length > 0 ? [{ table, guards, cost }] : [];
-    }),
-  );
-  return byTable
-    .filter(({ length }) => length > 0)
-    .slice(0, mostTargets)
+    });
+  const isAboutNewRows = !lockTargetsOf(evidence).includes(allStaleReads(evidence)[0]?.read.tables[0] ?? '');
+  const ofRows = lockTargetsOf(evidence)
+    .map(optionsOf)
+    .filter(({ length }) => length > 0);
+  return (ofRows.length > 0 || !isAboutNewRows ? ofRows.slice(0, mostTargets) : [optionsOf(noTable)])
     .flatMap((options, guess) => options.map((option) => ({ ...option, cost: costs.lock + option.cost + guess * costs.laterGuess })))
     .sort((x, y) => x.cost - y.cost);
 }
 
+/** A new child waits for the lock on its parent, through its foreign key. A call that changes or deletes one without that lock does not. */
+function childrenToLock({ trace: { call, evidence }, table, reads }: Guard, guards: readonly Guard[]): readonly string[] {
+  const other = otherThan(call, evidence);
+  if (guards.some(({ trace }) => trace.call === other) || other.steps.some((step) => writesTo(step, table))) return [];
+  return [...new Set(reads)].filter((child) => {
+    const { references = {}, changed = {} } = evidence.tables[child] ?? {};
+    const isChanged = other.steps.some((step) => writesTo(step, child) && (step.does !== 'insert' || Object.keys(changed).length > 0));
+    return isChanged && Object.values(references).includes(table);
+  });
+}
+
 const linkOf = ({ path, at }: Guard): Link => path[at] as Link;
 
-function draftOf(scene: Scene, guards: readonly Guard[], cost: number): Draft | undefined {
+function draftOf(scene: Scene, guards: readonly Locking[], cost: number): Draft | undefined {
   const built = [...groupBy(guards, (guard) => linkOf(guard).clause.def).values()].map((some) => lockedFunction(scene, some));
   if (built.includes(undefined)) return undefined;
   const moved = built.flatMap((each) => (each?.movesEffect ? each.name : []));
-  const tables = [...new Set(guards.map(({ table }) => `\`${table}\``))];
+  const tables = [...new Set(guards.flatMap(({ table }) => (table === noTable ? [] : `\`${table}\``)))];
   const rows = `the ${enumerated(tables)} row${tables.length > 1 ? 's' : ''}`;
   const where = `in ${enumerated(built.flatMap((each) => each?.name ?? []))}`;
   const verb = guards.some(({ lock }) => lock.by === 'heads' || lock.by === 'reload') ? 'Reload' : 'Lock';
   return {
     kind: 'row-lock',
-    title: isSqlite(scene) ? `Check and write in one immediate transaction, ${where}` : `${verb} ${rows} with FOR UPDATE ${where}`,
+    title: isSqlite(scene)
+      ? `Check and write in one immediate transaction, ${where}`
+      : tables.length > 0
+        ? `${verb} ${rows} with FOR UPDATE ${where}`
+        : `Check and write under an advisory lock ${where}`,
     caveats: moved.map(movedEffect),
     edits: built.flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
@@ -89,9 +109,9 @@ export const nameOf = ({ clause: { def } }: Link): string => `\`${lastPartOf(def
 /** The guards are those of one function. */
 function lockedFunction(
   scene: Scene,
-  guards: readonly Guard[],
+  guards: readonly Locking[],
 ): { name: string; edits: readonly FileEdit[]; movesEffect: boolean } | undefined {
-  const first = guards[0] as Guard;
+  const first = guards[0] as Locking;
   const link = linkOf(first);
   const { file } = link;
   const repo = repoOf(scene, file, [first.path.at(-1)?.call ?? link.call]);
@@ -99,17 +119,11 @@ function lockedFunction(
   const common = {
     file,
     repo,
-    effects: guards.flatMap((guard) =>
-      callsLeadingTo(
-        guard.trace,
-        linkOf(guard),
-        guard.trace.call.steps.filter(({ does }) => does === 'effect'),
-      ),
-    ),
+    effects: guards.flatMap((guard) => effectsSeenIn(guard.trace, linkOf(guard))),
     keepsFailedWrites: guards.some(({ trace }) => trace.call.writesAndFails),
   };
   const needed: TextEdit[] = [];
-  const writer = (guard: Guard) => lockWriter(scene, guard, writtenName(file, link.call, repo), needed);
+  const writer = (guard: Locking) => lockWriter(scene, guard, writtenName(file, link.call, repo), needed);
 
   const heads = guards.find(({ lock }) => lock.by === 'heads');
   const wrapped =
@@ -121,9 +135,10 @@ function lockedFunction(
   const enclosed = [...inBodies.values()].map((all) => {
     const operations = all.flatMap((guard) => guard.operations);
     const section = sectionAround(file, operations);
-    const ordered = [...groupBy(all, ({ table }) => table).values()].map(
-      (same) => same.find(({ lock }) => lock.by === 'key') ?? (same[0] as Guard),
-    );
+    const ordered = [...groupBy(all, ({ table }) => table).values()].map((same) => ({
+      ...(same.find(({ lock }) => lock.by === 'key') ?? (same[0] as Locking)),
+      children: [...new Set(same.flatMap(({ children }) => children))],
+    }));
     const locks = section ? ordered.map((guard) => writer(guard).within(section.statements)) : [undefined];
     if (locks.includes(undefined)) return undefined;
     return enclose(scene, {
@@ -146,7 +161,7 @@ interface Placed {
 }
 
 /** Writes the statements that take a guard's lock. What they need of the module is added to `needed`. */
-function lockWriter(scene: Scene, guard: Guard, repo: string, needed: TextEdit[]) {
+function lockWriter(scene: Scene, guard: Locking, repo: string, needed: TextEdit[]) {
   const link = linkOf(guard);
   const { file, call: near } = link;
   const use = ({ code, edits }: Snippet): string => {
@@ -169,18 +184,35 @@ function lockWriter(scene: Scene, guard: Guard, repo: string, needed: TextEdit[]
       current = ${repo}.get!(${locking('schema')}, row.${key}${hasPrefix ? ', prefix: row.__meta__.prefix' : ''})
       Map.merge(row, Map.take(current, schema.__schema__(:fields)))
     end`;
+  const all = (source: string, table: string, clauses: (row: string) => string) => {
+    const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));
+    return `${repo}.all(${macro('from')}(${row} in ${source}, ${clauses(row)}, lock: "FOR UPDATE"))`;
+  };
+  /** `filter` is what the foreign key is compared with. */
+  const children = (filter: string): readonly string[] =>
+    (isSqlite(scene) ? [] : guard.children).flatMap((table) => {
+      const child = schemaOfTable(scene, table, file);
+      const references = Object.entries(guard.trace.evidence.tables[table]?.references ?? {});
+      const [column] = references.find(([, parent]) => parent === guard.table) ?? [];
+      return child ? all(writtenName(file, near, child), table, (row) => `where: ${row}.${column} ${filter}`) : [];
+    });
   const byKeys = (column: string, value: string, isList: boolean): readonly string[] => {
-    if (isSqlite(scene)) return [];
-    if (column === key && !isList) return [`${repo}.get(${locking(`${schema}`)}, ${value})`];
-    const row = freshName(file, near, guard.table.charAt(0));
-    const filter = isList ? `in ^${value}, order_by: ${row}.${key}` : `== ^${value}`;
-    return [`${repo}.all(${macro('from')}(${row} in ${schema}, where: ${row}.${column} ${filter}, lock: "FOR UPDATE"))`];
+    if (isSqlite(scene) || !schema) return [];
+    const filter = `${isList ? 'in' : '=='} ^${value}`;
+    if (column === key && !isList) return [`${repo}.get(${locking(schema)}, ${value})`, ...children(filter)];
+    const where = (row: string) => `where: ${row}.${column} ${filter}${isList ? `, order_by: ${row}.${key}` : ''}`;
+    if (guard.children.length === 0) return [all(schema, guard.table, where)];
+    const ids = freshName(file, near, 'locked_ids');
+    return [`${ids} = ${all(schema, guard.table, (row) => `${where(row)}, select: ${row}.${key}`)}`, ...children(`in ^${ids}`)];
   };
   const reloads = (names: readonly string[], mayBeNil = false): readonly string[] => [
     ...(names.length > 1 && schema && !isSqlite(scene)
       ? [inOrder, ...byKeys(key, `[${names.map((name) => `${name}.${key}`).join(', ')}]`, true)]
       : []),
-    ...names.map((name) => `${name} = ${mayBeNil ? `${name} && ` : ''}${use(helper(file, near, reloadFunction, reload))}(${name})`),
+    ...names.map(
+      (name) => `${name} = ${mayBeNil ? `${name} && ` : ''}${use(helper(file, near, reloadFunctionOf(scene), reload))}(${name})`,
+    ),
+    ...(mayBeNil ? [] : names.flatMap((name) => children(`== ^${name}.${key}`))),
   ];
 
   function within(statements: readonly Expr[]): Placed | undefined {
@@ -200,18 +232,29 @@ function lockWriter(scene: Scene, guard: Guard, repo: string, needed: TextEdit[]
       );
       return placed(file, statements, lock.rows, code, code);
     }
+    if (lock.by === 'name') {
+      const name = lock.key ? `${lock.table}:#{${keyCode(link, lock.key)}}` : lock.table;
+      const statement = `${repo}.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
+      const roots = [bindingOf(file, lock.key?.root) ?? []].flat();
+      return isSqlite(scene)
+        ? { prelude: [], edits: [] }
+        : placed(file, statements, roots, [waits, `${statement}\n`], [`_locked = ${statement}`]);
+    }
     if (!schema) return undefined;
     const values = lock.keys.map((each) => keyCode(link, each));
-    const [statement] = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1);
-    if (statement === undefined) return { prelude: [], edits: [] };
+    const locks = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1);
+    if (locks.length === 0) return { prelude: [], edits: [] };
     const roots = lock.keys.flatMap(({ root }) => bindingOf(file, root) ?? []);
-    const guarded = lock.keys.length === 1 && isOptional(file, lock.keys[0] as Key) ? `if ${values.join()}, do: ${statement}` : statement;
-    const why = values.length > 1 ? inOrder : '# Concurrent calls wait for this lock, and then see what this one has written.';
-    return placed(file, statements, roots, [why, `${guarded}\n`], [`_locked = ${statement}`]);
+    const code = locks.join('\n');
+    const ifGiven = locks.length > 1 ? `if ${values.join()} do\n  ${indented(code, '  ')}\nend` : `if ${values.join()}, do: ${code}`;
+    const isGuarded = lock.keys.length === 1 && isOptional(file, lock.keys[0] as Key);
+    const steps = locks.map((each) => (/^\w+ = /.test(each) ? each : `_locked = ${each}`));
+    return placed(file, statements, roots, [values.length > 1 ? inOrder : waits, `${isGuarded ? ifGiven : code}\n`], steps);
   }
   return { reloads, within };
 }
 
+const waits = '# Concurrent calls wait for this lock, and then see what this one has written.';
 const inOrder = '# All calls lock these rows in the same order, or they would deadlock.';
 
 /** At the start of the statements; as `steps` of their `with` if that binds a variable which the lock needs. */

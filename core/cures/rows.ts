@@ -3,7 +3,7 @@ import { type Binding, bindingAt, bindingOf, usesOf } from '../analysis/values/b
 import { definitionOf } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, parentOf, stepsUpFrom } from '../elixir/facts';
-import { type Alias, bothOrders, type Expr, isAtom, type Variable } from '../elixir/ir';
+import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
 import { contains } from '../text/positions';
 import type { Evidence, SeenCall, SeenStep } from '../text/race-evidence';
@@ -51,12 +51,22 @@ export function tableOfParameter(trace: Trace, path: Path, at: number, index: nu
   const table = clause.def === entryOf(scene, call)?.def && loads.length === 1 ? loads[0]?.tables[0] : undefined;
   // A scope or a list has the row in it.
   const uses = variablesNaming(pattern).flatMap((variable) => usesOf(file, bindingAt(file, variable) as Binding));
-  return table !== undefined && !uses.some((use) => holdsRows(file, use, table)) ? table : undefined;
+  if (table === undefined || !pattern || uses.some((use) => holdsRows(file, use, table))) return undefined;
+  const isTakenOut = (e: Expr) => e.kind === 'list' || (e.kind === 'atom' && isNamedAfter(e.value, table));
+  return [...descendants(pattern)].some(isTakenOut) ? undefined : table;
 }
+
+/** `user` and `current_user` of `users`, `company` of `companies`. */
+const isNamedAfter = (field: string, table: string): boolean =>
+  field.length > 3 && !field.endsWith('_id') && table.startsWith(field.replace(/^current_/, '').slice(0, -1));
+
+/** The table of a row that came in a field of an argument, as the user of a scope does. */
+const tableInField = ({ call }: Trace, field: string): string | undefined =>
+  call.steps.find(({ argument, tables: [table = ''] }) => argument && isNamedAfter(field, table))?.tables[0];
 
 function holdsRows(file: FileFacts, use: Variable, table: string): boolean {
   const around = parentOf(file, use);
-  if (around?.kind === 'field') return table.startsWith(around.name.slice(0, -1)) && around.name.length > 3;
+  if (around?.kind === 'field') return isNamedAfter(around.name, table);
   return around?.kind === 'call' && around.module === 'Enum';
 }
 
@@ -64,6 +74,7 @@ function holdsRows(file: FileFacts, use: Variable, table: string): boolean {
 export function tableOfValue(trace: Trace, path: Path, at: number, e: Expr | undefined): string | undefined {
   const link = path[at] as Link;
   if (e?.kind === 'call' && isRepo(e) && e.name === 'preload') return tableOfValue(trace, path, at, e.args[0]);
+  if (e?.kind === 'field') return tableInField(trace, e.name);
   const binding = bindingOf(link.file, e);
   if (binding) return tableOfBinding(trace, path, at, binding);
   return e && readsIn(trace, link, e)[0]?.tables[0];
@@ -72,7 +83,9 @@ export function tableOfValue(trace: Trace, path: Path, at: number, e: Expr | und
 export function tableOfBinding(trace: Trace, path: Path, at: number, { source, at: variable }: Binding): string | undefined {
   const struct = structOf(parentOf((path[at] as Link).file, variable));
   if (struct && parentOf((path[at] as Link).file, variable)?.kind === 'match') return schemaNamed(trace.scene, struct.name)?.table;
-  if (source.from === 'parameter') return source.path.length === 0 ? tableOfParameter(trace, path, at, source.index) : undefined;
+  const part = 'path' in source ? source.path.at(-1) : undefined;
+  if (part?.step === 'key') return tableInField(trace, part.key);
+  if (source.from === 'parameter') return part ? undefined : tableOfParameter(trace, path, at, source.index);
   if (source.from !== 'value' && source.from !== 'element') return undefined;
   return source.path.every(({ step }) => step === 'tuple') ? tableOfValue(trace, path, at, source.expr) : undefined;
 }

@@ -46,7 +46,12 @@ export function enclose(scene: Scene, enclosure: Enclosure): Enclosed | undefine
   const { file, operations, prelude, edits } = enclosure;
   const section = sectionAround(file, operations);
   if (!section) return undefined;
-  const around = transactionAround(file, section.statements[0] as Expr);
+  const [first, ...more] = section.statements as [Expr, ...Expr[]];
+  // The steps of an `Ecto.Multi` are one transaction already.
+  const isStep = (e: Expr) =>
+    transactionAround(file, e)?.call.module === 'Ecto.Multi' || (e.kind === 'call' && isRepo(e) && /^transact/.test(e.name));
+  if (prelude.length === 0 && edits.length > 0 && more.length === 0 && operations.every(isStep)) return { edits, movesEffect: false };
+  const around = transactionAround(file, first);
   if (!around && !enclosure.isInTransaction) return joinTransaction(scene, enclosure, section) ?? newTransaction(scene, enclosure, section);
   const begun = replaceStatements(
     file,

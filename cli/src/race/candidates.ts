@@ -3,6 +3,7 @@ import { diffLines } from 'diff';
 import type { Cures } from '../../../core/cures/candidate';
 import { candidatesOf } from '../../../core/cures/cures';
 import { remedyOf } from '../../../core/cures/remedy';
+import { suggestedAt } from '../../../core/cures/suggested';
 import type { Refusal } from '../../../core/lint/gate/change';
 import { isElixir } from '../../../core/project/manifests';
 import { rules } from '../../../core/rules/index';
@@ -12,6 +13,8 @@ import { offeringAt } from '../../../core/workspace/suggestions';
 import { slashed } from '../../../host/disk';
 import type { RaceFailure } from '../../../lab/race/result';
 import { openWorkspace } from '../lint/open-workspace';
+
+const mostSuggested = 2;
 
 /** `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path. Nothing is written. */
 export async function candidatesFor(
@@ -23,7 +26,7 @@ export async function candidatesFor(
   const evidence = failures.flatMap((failure) => failure.evidence ?? []);
   const none = { candidates: [], remedy: remedyOf(evidence[0]) };
   const [first] = failures;
-  if (!first || evidence.length === 0) return none;
+  if (!first) return none;
   const folder = slashed(root);
   const { workspace } = await openWorkspace(root, []);
   const saved = await workspace.projects.factsOf(folder);
@@ -31,8 +34,8 @@ export async function candidatesFor(
   const project = edited.size > 0 ? saved.supposing(edited) : saved;
   const textOf = (path: string) => edited.get(path) ?? saved.textOf(path);
   const settings = await workspace.settingsOf(placeIn(folder, first.place.path));
-  const { options, sources } = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project, []).gate;
-  const context = { ...(await offeringAt(settings, workspace)), options, sources, path: settings.path, textOf, isElixir };
+  const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
+  const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
   const moves = new Map([...edited].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
   const scene = {
     project,
@@ -40,7 +43,11 @@ export async function candidatesFor(
     lineNow: (path: string, line: number) => moves.get(path)?.[line - 1] ?? line,
     now: new Date(),
   };
-  return { ...none, candidates: candidatesOf(scene, evidence, context, onRefusal) };
+  const lines = [first.place, first.write, ...first.steps.map(({ place }) => place)].flatMap((place) =>
+    place?.path === settings.path ? scene.lineNow(place.path, place.line) : [],
+  );
+  const suggested = suggestedAt(linted, lines, context).slice(0, mostSuggested);
+  return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
 }
 
 /** For each old line, its number in the new text. A line that was changed or moved is the first new one that begins like it. */

@@ -1,0 +1,32 @@
+/** What `check` suggests for a line that a race went through: an atomic increment, `:ets.update_counter`, one request to a server. */
+import { groupBy } from '../elixir/facts';
+import { shapes } from '../lint/race-shapes';
+import type { Offer, OfferContext } from '../lint/suggestion';
+import { applyEdits, lineAt, lineStarts } from '../text/positions';
+import type { Linted } from '../workspace/linting';
+import { offersWith } from '../workspace/suggestions';
+import type { Candidate, CandidateFile } from './candidate';
+
+/** `lines` count from 1. An edit with a tab stop needs a person. */
+export function suggestedAt(linted: Linted, lines: readonly number[], context: OfferContext): readonly Candidate[] {
+  const starts = lineStarts(linted.text);
+  const findings = linted.result.findings.filter(
+    ({ rule, range }) =>
+      rule.id in shapes && lines.some((line) => lineAt(starts, range.start) < line && line <= lineAt(starts, range.end) + 1),
+  );
+  return findings
+    .flatMap((finding) => offersWith(context, finding, linted, () => {}))
+    .filter(({ edits }) => !edits.some(({ tabStops, path = context.path }) => tabStops || !path.endsWith('.ex')))
+    .map((offer) => ({
+      kind: 'suggestion',
+      title: offer.title,
+      caveats: offer.caveat ? [offer.caveat] : [],
+      files: filesOf(offer, context),
+    }));
+}
+
+export const filesOf = ({ edits }: Offer, context: OfferContext): readonly CandidateFile[] =>
+  [...groupBy(edits, ({ path = context.path }) => path)].map(([path, own]) => {
+    const before = context.textOf(path) ?? '';
+    return { path, before, after: applyEdits(before, own) };
+  });
