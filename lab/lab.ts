@@ -191,6 +191,12 @@ export class Lab {
     return this.isolation.connections?.();
   }
 
+  /** Runs a migration that the project does not have, while the application is stopped. Returns a function that reverts it. */
+  async addMigration(file: string, text: string): Promise<() => Promise<void>> {
+    if (!this.isolation.addMigration) throw new LabError('the project has no Ecto Repo.');
+    return this.isolation.addMigration(file, text);
+  }
+
   /** A lab of the same build with its own cookie, nodes and scratch databases. It closes with this one. */
   twin(): Lab {
     // A migration may draw ids, which the application reads at its start.

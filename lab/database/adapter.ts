@@ -26,6 +26,8 @@ export interface Part {
   snapshot(): Promise<string>;
   /** Returns whether a type was dropped. */
   restore(snapshot: string): Promise<boolean>;
+  /** `snapshot` with the additions and the migration versions of `extended` too. */
+  withSchemaOf(snapshot: string, extended: string): string;
   rows(): Promise<ReadonlyMap<string, readonly Row[]>>;
   columns(): Promise<Columns>;
   uncompared(): Promise<readonly Uncompared[]>;

@@ -6,6 +6,8 @@ export class ScratchDatabases implements Database {
   initial: Snapshot = {};
   /** How many id ranges the tables of the migrations take. */
   #ranges = 0;
+  /** The state after the last `extend`. */
+  #extended: Snapshot = {};
 
   private constructor(
     private readonly parts: readonly Part[],
@@ -47,9 +49,24 @@ export class ScratchDatabases implements Database {
     let droppedTypes = false;
     for (const part of this.parts) {
       const { id } = part.scratch;
-      if (await part.restore(snapshot[id] ?? this.initial[id] ?? '{}')) droppedTypes = true;
+      const [wanted, extended] = [snapshot[id] ?? this.initial[id] ?? '{}', this.#extended[id]];
+      if (await part.restore(extended === undefined ? wanted : part.withSchemaOf(wanted, extended))) droppedTypes = true;
     }
     return { droppedTypes };
+  }
+
+  async extend(up: () => Promise<unknown>, down: () => Promise<unknown>): Promise<() => Promise<void>> {
+    const former = this.#extended;
+    const migrate = async (run: () => Promise<unknown>) => {
+      await this.restore(this.initial);
+      await run();
+      this.#extended = await this.snapshot();
+    };
+    await migrate(up);
+    return () =>
+      migrate(down).catch(() => {
+        this.#extended = former;
+      });
   }
 
   async adopt(): Promise<void> {

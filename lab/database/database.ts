@@ -64,6 +64,11 @@ export interface Database {
    * lacks gets its initial state. After `droppedTypes`, the statements that the application has prepared may fail.
    */
   restore(snapshot: Snapshot): Promise<{ readonly droppedTypes: boolean }>;
+  /**
+   * Runs `up` on the initial rows. What it adds to the schema, such as an index, stays through every `restore`.
+   * Returns a function that takes it away again, with `down` if that succeeds.
+   */
+  extend(up: () => Promise<unknown>, down: () => Promise<unknown>): Promise<() => Promise<void>>;
   /** Gives id ranges to the tables that were created after the migrations. */
   adopt(): Promise<void>;
   /** By `Scratch.id`, and by the names that tables have in a snapshot. */

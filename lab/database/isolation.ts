@@ -21,6 +21,10 @@ type Refusal = { readonly repo?: string; readonly target: Target } | { readonly 
 
 const describeRepos = request<{ applications: readonly string[] }, readonly Repo[]>('Netsplit.Database', 'repos');
 const migrate = request<MigrationPlan, Migrated>('Netsplit.Database.Migrations', 'run');
+const migrateOne = request<{ repo: string; prefix: string | null; file: string; text: string; up: boolean }, null>(
+  'Netsplit.Database.Migrations',
+  'step',
+);
 const install = request<{ routes: readonly Route[]; sandbox: boolean }, null>('Netsplit.Database.Guard', 'install');
 const verify = request<NoArgument, null>('Netsplit.Database.Guard', 'verify');
 const refused = event<Refusal>('database_refused');
@@ -57,6 +61,8 @@ export interface Connections {
 export interface Isolation {
   connections?(): Promise<Connections>;
   readonly template?: Template;
+  /** Runs a migration that the project does not have, at `file` from its root. Returns a function that reverts it. */
+  addMigration?(file: string, text: string): Promise<() => Promise<void>>;
   /** `undefined` if the project configures no Ecto Repo. */
   readonly database: Database | undefined;
   /** Call it before the VM starts the application. A refused connection ends the run; in `mix test` it only fails there. */
@@ -96,14 +102,18 @@ export async function isolateDatabases(
     await migrateAll(run, project, keeper, groups);
     return created;
   };
-  if (isEmbedded && !asTemplate) return { database: await ScratchDatabases.open(await prepare(createFile), true, initial), guard };
+  const open = async (parts: readonly Empty[]): Promise<Isolation> => {
+    const database = await ScratchDatabases.open(parts, isEmbedded, initial);
+    return { database, guard, addMigration: (file, text) => addMigration(database, project, keeper, groups, file, text) };
+  };
+  if (isEmbedded && !asTemplate) return open(await prepare(createFile));
   if (isEmbedded)
     throw new LabError(
       `${groups[0]?.[0].name} uses SQLite, whose file belongs to one node, and a drill runs a cluster. ` +
         'Use `netsplit race`, or neither configure nor start that Repo in this Mix environment.',
     );
   const parts = await prepare(createDatabase);
-  if (!asTemplate) return { database: await ScratchDatabases.open(parts, false, initial), guard, connections: () => connectionsOf(parts) };
+  if (!asTemplate) return { ...(await open(parts)), connections: () => connectionsOf(parts) };
   const template = await templateOf(run, keeper, parts);
   const copy = async (poolLimit: number, former?: Copy): Promise<Copy> => {
     const copied = await template.copy(poolLimit, former?.routes ?? []);
@@ -129,6 +139,29 @@ async function migrateCopy(run: Run, project: Project, groups: readonly Group[],
     await vm.stop();
     await rm(copy.home, { recursive: true, force: true });
   }
+}
+
+async function addMigration(database: Database, project: Project, keeper: Vm, groups: readonly Group[], file: string, text: string) {
+  const directory = path.resolve(project.root, path.dirname(file));
+  const steps = groups.flatMap((group) =>
+    group
+      .filter(({ readOnly }) => !readOnly)
+      .flatMap((repo) =>
+        planMigrations(repo, project.aliases, project.mixEnv, false)
+          .steps.filter(({ paths }) => paths.some((each) => path.resolve(project.root, each) === directory))
+          .map(({ prefix }) => ({ repo: repo.name, prefix })),
+      )
+      // Repos of one database share its table of versions.
+      .filter(({ prefix }, index, all) => all.findIndex((other) => other.prefix === prefix) === index),
+  );
+  if (steps.length === 0) throw new LabError(`no Repo runs the migrations in ${path.dirname(file)}.`);
+  const run = async (up: boolean) => {
+    for (const step of steps) await keeper.call(migrateOne, { ...step, file, text, up }, migrationTimeoutMs);
+  };
+  return database.extend(
+    () => run(true),
+    () => run(false),
+  );
 }
 
 async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readonly Group[]): Promise<void> {

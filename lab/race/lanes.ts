@@ -27,6 +27,10 @@ export class Lanes<Lane> {
     return this.#open.length;
   }
 
+  get all(): readonly Lane[] {
+    return [...this.#open];
+  }
+
   /** It takes part in the work that is under way. */
   add(lane: Lane): void {
     this.#open.push(lane);

@@ -3,13 +3,15 @@ import path from 'node:path';
 import { LabError } from '../error';
 import { type Lab, type LabOptions, openLab } from '../lab';
 import type { LabNode } from '../nodes/node';
-import { findProjectRoot } from '../nodes/project';
+import { findProjectRoot, mixEnvOf } from '../nodes/project';
 import { isInShard, type Shard } from '../shard';
 import { watchChanges } from './changes';
 import { coverageOf, unexercisedOf } from './coverage';
 import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
 import { functionCalled, functionsIn, readCode } from './own-code';
+import { fixRaces, type RaceTarget } from './proof/fix';
+import { Sightings } from './proof/sightings';
 import type { RaceReport, ScenarioResult } from './result';
 import { type RunOptions, runScenarios } from './run-scenarios';
 import { Runner, type Stage } from './runner';
@@ -33,6 +35,8 @@ export interface RaceOptions extends LabOptions, RunOptions {
   readonly shard?: Shard | undefined;
   /** One scenario at a time. */
   readonly serial?: boolean;
+  /** Chooses the findings of a finished run for which edits are tried. */
+  readonly toFix?: ((report: RaceReport) => Promise<readonly RaceTarget[]>) | undefined;
 }
 
 const unknownOban =
@@ -46,6 +50,8 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     options.onEvent?.({ type: 'planned', root, scenarios: [] });
     return { root, results: [], notes: [], checked: coverageOf(empty, [], { results: [], functionsOf: () => [] }) };
   }
+  if (options.toFix && mixEnvOf(options.env, 'test') !== 'test')
+    throw new LabError(`a fix is proven with mix test, so it cannot use MIX_ENV=${options.env.MIX_ENV}. Unset MIX_ENV.`);
   const lab = await openLab(options, { mixEnv: 'test', inGroups: false, runsTests: planner.runsTests ?? false });
   try {
     let booting: Promise<Runner> | undefined;
@@ -97,7 +103,9 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       options.onEvent?.({ type: 'planned', root, scenarios });
     }
     const modules = new Set(code.modules);
-    const watch = (stage: Stage, scenario: Scenario) => notingFunctions(stage, scenario, modules, ran.get(scenario.id) ?? new Set());
+    const sightings = new Sightings();
+    const watch = (stage: Stage, scenario: Scenario) =>
+      notingFunctions(sightings.watch(stage, scenario), scenario, modules, ran.get(scenario.id) ?? new Set());
     const examined = await runScenarios(lanes, scenarios, watch, options);
     notes.push(...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
@@ -105,7 +113,9 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const results = examined.results.map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );
-    return { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked };
+    const report = { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked };
+    const targets = await options.toFix?.(report);
+    return targets ? { ...report, ...(await fixRaces(targets, { lanes, results, sightings }, options)) } : report;
   } finally {
     await lab.close();
   }

@@ -1,5 +1,6 @@
 /** What `netsplit race` found: plain data for the reports and the editor. Types only. */
 import type { NodeCount } from '../history/race';
+import type { Fix } from './proof/edit';
 import type { RaceFailure } from './reported';
 import type { Change, FailureKind, Plan, Scenario, WriteGroup } from './scenario';
 
@@ -68,6 +69,10 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly checked: Coverage;
   /** The user turned crashes off for the whole run. */
   readonly areCrashesOff?: boolean;
+  /** One for each finding that was chosen to be fixed, in that order. */
+  readonly fixes?: readonly Fix[];
+  /** How long trying their edits took. */
+  readonly proofMs?: number;
   /** Why the run ended before all scenarios had run. */
   readonly stopped?: 'interrupted' | 'time-budget' | 'error';
 }

@@ -103,7 +103,7 @@ export class Runner {
   readonly #paths = new Map<string, string>();
 
   private constructor(
-    private readonly lab: Lab,
+    readonly lab: Lab,
     readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {}
 
@@ -146,6 +146,13 @@ export class Runner {
   /** Starts the application on all nodes. The first run does so otherwise. */
   async start(): Promise<void> {
     await this.#reset(this.nodes, false, undefined);
+  }
+
+  /** Stops the application. The next run starts it again. */
+  async stop(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.call(clean, {})));
+    this.#running = 0;
+    await this.lab.stop();
   }
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {

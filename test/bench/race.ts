@@ -1,4 +1,5 @@
 // npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]: `netsplit race --from-tests`, after a change to one context and whole, as ratios to `mix test`.
+//   After the whole run it proves the fix of one finding, the first of three errors that has one, and gives that time as a ratio to the whole run.
 //   --change FILE[:LINE]   the context, or its function around that line (default: the writing module of median size)
 //   --only changed|whole   one of the two runs
 //   --rounds N             report the median of N rounds (default: 3)
@@ -13,7 +14,7 @@ import { startPostgres } from '../support/postgres';
 import { change, committed, copyProject, generatedProject, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { changed: 1.5, whole: 8, megabytes: 400, timePerScenario: 1.5 };
+const limits = { changed: 1.5, whole: 8, megabytes: 400, timePerScenario: 1.5, proof: 1 };
 const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
 
 const { values, positionals } = parseArgs({
@@ -25,9 +26,27 @@ const rounds = Number(values.rounds ?? 3);
 assert.ok(parts.length > 0, '--only takes `changed` or `whole`.');
 assert.ok(Number.isInteger(rounds) && rounds > 0, '--rounds takes a whole number.');
 
+interface Report {
+  readonly scenarios: readonly { readonly durationMs: number }[];
+  readonly changed?: { readonly tests?: Record<'recorded' | 'leftOut', string[]> };
+  readonly findings: readonly { readonly path: string; readonly severity: string; readonly race: { readonly line: number } }[];
+  readonly edits?: readonly unknown[];
+  readonly proofMs?: number;
+}
+
 type Print = (line: string) => void;
 
-const columns = ['Project', 'Run', 'Test files', 'Scenarios', '`mix test`: wall, CPU', 'Wall', 'CPU', 'Per scenario', 'Peak memory'];
+const columns = [
+  'Project',
+  'Run',
+  'Test files',
+  'Scenarios',
+  '`mix test`: wall, CPU',
+  'Wall',
+  'CPU',
+  'Per scenario',
+  'Peak memory: CLI, nodes',
+];
 const row = (cells: readonly (string | number)[]) => `| ${cells.join(' | ')} |`;
 const median = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0;
 
@@ -37,9 +56,7 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
   const race = async (...more: readonly string[]) => {
     const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
     assert.notEqual(run.stdout, '', run.stderr);
-    const report: { scenarios: { durationMs: number }[]; changed?: { tests?: Record<'recorded' | 'leftOut', string[]> } } = JSON.parse(
-      run.stdout,
-    );
+    const report: Report = JSON.parse(run.stdout);
     return { ...run, ...report };
   };
   const mixTest = async () => {
@@ -75,10 +92,20 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
         `${wall.toFixed(1)}×`,
         `${cpu.toFixed(1)}×`,
         `${Math.round(msEach)} ms`,
-        `${Math.round(megabytes)} MB`,
+        `${Math.round(megabytes)} MB, ${Math.round(Math.max(...own.map(({ run }) => run.vmMegabytes)))} MB`,
       ]),
     );
     isWithinLimits &&= wall <= limits[part] && megabytes < limits.megabytes;
+  }
+  const whole = measured.filter(({ part }) => part === 'whole').map(({ run }) => run);
+  for (const { path: file, race: failure } of whole[0]?.findings.filter(({ severity }) => severity === 'error').slice(0, 3) ?? []) {
+    const { edits = [], proofMs = 0, megabytes, vmMegabytes } = await race('--diff', '--finding', `${file}:${failure.line}`);
+    if (edits.length === 0) continue;
+    const ratio = proofMs / 1000 / median(whole.map(({ seconds }) => seconds));
+    const memory = `${Math.round(megabytes)} MB, ${Math.round(vmMegabytes)} MB`;
+    print(row([name, `proving the fix of ${file}:${failure.line}`, '', '', '', `${ratio.toFixed(2)}× the whole run`, '', '', memory]));
+    isWithinLimits &&= ratio <= limits.proof;
+    break;
   }
   return { isWithinLimits, msEach: parts.includes('whole') ? msEach : 0 };
 }

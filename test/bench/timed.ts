@@ -1,5 +1,5 @@
 /** Runs a program for a benchmark of the lab. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -10,14 +10,28 @@ const reportsMemory = `process.on('exit', () => process.stderr.write('maxRSS ' +
 /** `times` prints the shell's own times, then those of all processes that it has waited for. */
 const reportsCpu = '"$@"; status=$?; times >&2; exit $status';
 
-/** `cpuSeconds` leaves out the database server. */
+/** The resident memory of all Erlang VMs below a process, in megabytes, from the output of `ps`. */
+function memoryOfVms(table: string, ancestor: number | undefined): number {
+  const rows = table.split('\n').map((line) => line.trim().split(/\s+/));
+  const below = new Set([String(ancestor)]);
+  for (const parent of below) for (const [pid = '', ppid] of rows) if (ppid === parent) below.add(pid);
+  return rows.reduce((sum, [pid = '', , rss, name = '']) => sum + (below.has(pid) && name.includes('beam') ? Number(rss) / 1000 : 0), 0);
+}
+
+/** `cpuSeconds` leaves out the database server. `vmMegabytes` is the peak of all Erlang VMs together, sampled each second. */
 export async function timed(program: string, args: readonly string[], cwd: string, env: Environment) {
   const start = performance.now();
   const child = spawn('/bin/sh', ['-c', reportsCpu, 'sh', program, ...args], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  let vmMegabytes = 0;
+  const note = (_: unknown, table: string) => {
+    vmMegabytes = Math.max(vmMegabytes, memoryOfVms(table, child.pid));
+  };
+  const sampler = setInterval(() => execFile('ps', ['-A', '-o', 'pid=,ppid=,rss=,comm='], note), 1000);
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  clearInterval(sampler);
   const times = [...stderr.slice(-100).matchAll(/(\d{1,6})m([\d.]{1,12})s/g)].slice(-2);
   const cpuSeconds = times.reduce((sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds), 0);
-  return { seconds: (performance.now() - start) / 1000, cpuSeconds, status: child.exitCode, stdout, stderr };
+  return { seconds: (performance.now() - start) / 1000, cpuSeconds, vmMegabytes, status: child.exitCode, stdout, stderr };
 }
 
 /** The built command line, with its peak memory. */

@@ -23,6 +23,7 @@ test('the editor has a wording for each flag that a message of the lab names', (
   const left = messages.flatMap(({ file, text }) => {
     // These answer flags and files that the user wrote in the setting `arguments`.
     if (/\/(?:options|flags)\.ts$/.test(file) && /^`--|`--render`/.test(text)) return [];
+    if (file.endsWith('/next-command.ts')) return [];
     const own = tools.filter((tool) => file.includes(tool));
     return (own.length === 1 ? own : tools).flatMap((tool) => {
       const shown = inEditor(text, tool);

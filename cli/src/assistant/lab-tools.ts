@@ -46,6 +46,10 @@ export function registerLabTools(server: McpServer, cwd: string): void {
         fromTests: z.boolean().optional().describe('Run `mix test`, and race its calls that write through Ecto'),
         since: expression.optional().describe('With `fromTests`: only what changed since this git ref, such as `HEAD`'),
         noCrashes: z.boolean().optional().describe('Only interleave; do not kill each call halfway and run it again'),
+        findFixes: z
+          .boolean()
+          .optional()
+          .describe('Also try edits for each finding, and return the proven ones as a patch; writes no file'),
         timeBudget: seconds.default(120).describe('Seconds for the scenarios, after compiling and `mix test`'),
         path: directory,
       }),

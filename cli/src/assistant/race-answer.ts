@@ -2,7 +2,9 @@
 
 import { callName, idleRetry } from '../../../core/text/race-calls';
 import type { Place } from '../../../lab/history/place';
+import type { Rejected } from '../../../lab/race/proof/edit';
 import type { RaceFailure, ShownStep } from '../../../lab/race/result';
+import { unifiedDiff } from '../check/patch';
 import { keptSteps } from '../race/kept-steps';
 import { oneLine, printableLines } from '../terminal/text';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
@@ -19,7 +21,18 @@ interface JsonWrites extends Partial<Place> {
   readonly tables: readonly string[];
 }
 
-interface JsonRace extends JsonLab<{ readonly race: JsonFailure }> {
+interface JsonFix {
+  readonly title?: string;
+  readonly proof?: string;
+  readonly caveats?: readonly string[];
+  readonly curedBy?: Place;
+  readonly tried: readonly Rejected[];
+  readonly stopped?: string;
+  readonly remedy?: string;
+}
+
+interface JsonRace extends JsonLab<{ readonly race: JsonFailure & { readonly fix?: JsonFix } }> {
+  readonly edits?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
   readonly checked: { readonly nothing?: string };
@@ -35,11 +48,29 @@ export function raceAnswer(report: JsonRace, notes: string): string {
     [
       ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: detailsOf(race) })),
+      ...report.findings.flatMap(({ race }) => (race.fix ? oneLine(fixLine(race, race.fix)) : [])),
+      ...patchLines(report),
       ...capped(coverage, most.lines + 4),
       ...leftOut.map(leftOutLine),
       ...(names.length > 0 ? [`Never exercised: ${names.join(', ')}`] : []),
     ].join('\n'),
   );
+}
+
+function fixLine({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
+  if (curedBy) return `${path}:${line}: the fix for ${curedBy.path}:${curedBy.line} cures this too.`;
+  if (title) return [`${path}:${line}: proven fix: ${title}.`, proof, ...caveats].join(' ');
+  const rejected = tried.map((each) => `Tried "${each.title}": ${each.reason}`);
+  return [`${path}:${line}: no proven fix${stopped ? `: ${stopped}` : '.'}`, ...rejected, ...(remedy ? [`By hand: ${remedy}`] : [])].join(
+    ' ',
+  );
+}
+
+function patchLines({ edits = [] }: JsonRace): readonly string[] {
+  const patches = edits.map(({ path, before, after }) =>
+    unifiedDiff({ target: { file: path, shown: path }, before: before ?? undefined, after, encoding: undefined }),
+  );
+  return patches.length > 0 ? ['No file was changed. The proven edits:', patches.join('').replaceAll('\r\n', '\n').replace(/\n$/, '')] : [];
 }
 
 function leftOutLine({ statements, because, detail, name, path, line, tables }: JsonWrites): string {

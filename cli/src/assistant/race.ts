@@ -10,10 +10,11 @@ export interface RaceRequest extends LabRequest {
   readonly fromTests?: boolean | undefined;
   readonly since?: string | undefined;
   readonly noCrashes?: boolean | undefined;
+  readonly findFixes?: boolean | undefined;
 }
 
 export async function race(request: RaceRequest, call: Call): Promise<string> {
-  const { setup, calls, observe, files, fromTests, since, noCrashes } = request;
+  const { setup, calls, observe, files, fromTests, since, noCrashes, findFixes } = request;
   if (calls && (files || fromTests)) throw new Failure('`calls` cannot be combined with `files` or `fromTests`.');
   if (!calls && (setup || observe)) throw new Failure('`setup` and `observe` require `calls`.');
   if (since !== undefined && !fromTests) throw new Failure('`since` requires `fromTests`.');
@@ -22,6 +23,7 @@ export async function race(request: RaceRequest, call: Call): Promise<string> {
     ...(fromTests ? ['--from-tests'] : []),
     ...(since === undefined ? [] : [`--changed-since=${since}`]),
     ...(noCrashes ? ['--no-crashes'] : []),
+    ...(findFixes ? ['--diff'] : []),
     ...(setup ? [`--setup=${setup}`] : []),
     ...(calls ?? []).map((expression) => `--call=${expression}`),
     ...(observe ? [`--observe=${observe}`] : []),

@@ -21,6 +21,8 @@ export function readChoice(parsed: Parsed): number {
   return wholeNumber(parsed, 'choice', { most: 9999 }) ?? 1;
 }
 
+type Edited = Change & { readonly before: string };
+
 interface Wanted {
   readonly line: number;
   readonly choice: number;
@@ -50,7 +52,7 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
   const kind = offers.length === suggestions.length ? 'suggestion' : 'edit';
   if (!offer) throw new Failure(`\`--choice ${choice}\`: ${place} has only ${counted(offers.length, kind)}.`);
 
-  const changes = [...new Set(offer.edits.map((edit) => edit.path ?? shown))].map((file): Change => {
+  const changes = [...new Set(offer.edits.map((edit) => edit.path ?? shown))].map((file): Edited => {
     const target = { file: slashed(path.resolve(host.cwd, file)), shown: file };
     const source = request.disk.read(target.file);
     if (source.kind !== 'text') throw new Failure(`${file}: cannot be read: ${source.reason}.`);
@@ -72,7 +74,7 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
 
 const marked = (offer: Offer): Offer => ({ ...offer, title: forReview(offer.title) });
 
-function write(changes: readonly Change[], host: Host): void {
+function write(changes: readonly Edited[], host: Host): void {
   const written: string[] = [];
   for (const { target, before, after, encoding } of changes) {
     try {

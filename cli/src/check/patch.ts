@@ -6,7 +6,8 @@ import { oneLine, printableLines } from '../terminal/text';
 
 export interface Change {
   readonly target: { readonly file: string; readonly shown: string };
-  readonly before: string;
+  /** Undefined for a new file. */
+  readonly before: string | undefined;
   readonly after: string;
   readonly encoding: Encoding | undefined;
 }
@@ -26,7 +27,8 @@ export function patchOf(fix: Change, host: Host, instead = 'Use `--fix`.'): stri
   return '';
 }
 
-function unifiedDiff({ target, before, after, encoding }: Change): string {
+export function unifiedDiff({ target, before, after, encoding }: Change): string {
   const sign = hasBom(encoding) ? '\uFEFF' : '';
-  return formatPatch(structuredPatch(`a/${target.shown}`, `b/${target.shown}`, sign + before, sign + after), FILE_HEADERS_ONLY);
+  const old = before === undefined ? '/dev/null' : `a/${target.shown}`;
+  return formatPatch(structuredPatch(old, `b/${target.shown}`, sign + (before ?? ''), sign + after), FILE_HEADERS_ONLY);
 }

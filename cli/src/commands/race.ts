@@ -1,8 +1,8 @@
 /** `netsplit race`: interleave and crash calls of the application, and report outcomes that whole calls, one after the other, do not have. */
 
-import type { RaceFailure } from '../../../lab/race/result';
+import type { RaceFailure, RaceReport } from '../../../lab/race/result';
 import { shownFrom } from '../files/shown-paths';
-import { type LabRun, labCommand } from '../lab/command';
+import { type LabRun, labCommand, type Outcome } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
@@ -10,6 +10,9 @@ import type { Parsed } from '../options/arguments';
 import { flagsAndStatus } from '../options/shared-flags';
 import type { Report } from '../output/report';
 import { occurrencesOf, problemsOf, type RaceFinding, raceFindingsOf } from '../race/findings';
+import { chooseFindings } from '../race/fix/choice';
+import { readFixing } from '../race/fix/flags';
+import { reportFixes, type Tried } from '../race/fix/report';
 import { foldOf } from '../race/fold';
 import { jsonRace } from '../race/json';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
@@ -34,6 +37,7 @@ ${flagsAndStatus(ownFlags, sharedLabFlags)}
 
 Examples:
   netsplit race --from-tests --save
+  netsplit race --from-tests --fix
   netsplit race
   netsplit race test/netsplit/shop.race.exs:12
   netsplit race --setup 'item = Shop.Fixtures.item(stock: 1)' --call 'Shop.buy(item.id)' --save
@@ -53,25 +57,42 @@ export const race = labCommand({
 async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
   const { lab, project } = labRun;
   const asked = readRaceOptions(parsed);
+  const fixing = readFixing(parsed, host.cwd);
   const warnings = openWarnings(parsed.value('config'), host);
   const planner = plannerOf(parsed, labRun, host.cwd, () => warnings.functionsIn(project.requireRoot()));
+  const outcomeOf = async (ran: RaceReport): Promise<Outcome> => {
+    const result = { ...ran, areCrashesOff: asked.crashes === false };
+    const { unchecked } = result.checked;
+    return {
+      root: result.root,
+      occurrences: occurrencesOf(result),
+      fold: await foldOf(result, warnings, host.cwd),
+      problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
+      hasStopped: result.stopped !== undefined,
+      ran: describeRun(result),
+      coverage: (shown) => coverage(result, shown),
+      pretty: (found, shown, colours) => formatRace(found, result, shown, colours, host.stdout.columns || 140),
+      json: (found, shown) => jsonRace(found, result, shown),
+    };
+  };
+  let tried: Tried | undefined;
+  const toFix =
+    fixing &&
+    (async (ran: RaceReport) => {
+      const outcome = await outcomeOf(ran);
+      const found = await labRun.preview(outcome);
+      tried = { fixing, outcome, found, chosen: chooseFindings(found, fixing, ran.root) };
+      return tried.chosen;
+    });
   const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
-    lab.race(planner, { ...asked, ...options }),
+    lab.race(planner, { ...asked, ...options, toFix }),
   );
-  const result = { ...ran, areCrashesOff: asked.crashes === false };
-  const { unchecked } = result.checked;
-  const { report, status } = await labRun.report({
-    root: result.root,
-    occurrences: occurrencesOf(result),
-    fold: await foldOf(result, warnings, host.cwd),
-    problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
-    hasStopped: result.stopped !== undefined,
-    ran: describeRun(result),
-    coverage: (shown) => coverage(result, shown),
-    pretty: (found, shown, colours) => formatRace(found, result, shown, colours, host.stdout.columns || 140),
-    json: (found, shown) => jsonRace(found, result, shown),
-  });
-  if (parsed.has('save')) save(report, result.root, host);
+  // A run without scenarios ends before it asks.
+  if (!tried) await toFix?.(ran);
+  const { report, status } = tried
+    ? await reportFixes({ ...ran, areCrashesOff: asked.crashes === false }, tried, labRun, host)
+    : await labRun.report(await outcomeOf(ran));
+  if (parsed.has('save')) save(tried?.found ?? report, ran.root, host);
   return status;
 }
 

@@ -27,6 +27,10 @@ export interface Outcome extends Occurrences {
   readonly hasStopped: boolean;
   /** Joins the findings of one cause, after comments and the baseline have applied to each. */
   readonly fold?: (findings: Findings) => Findings;
+  /** What was changed, as a sentence before the number of findings that remain. */
+  readonly done?: string;
+  /** The command prints something else in the place of the report. Output files are still written. */
+  readonly isReplaced?: boolean;
   /** What ran, as a sentence that follows the number of findings. */
   readonly ran: string;
   /** What was and was not covered, for stderr, where the format has no room for it. */
@@ -41,6 +45,8 @@ export interface LabRun {
   readonly project: LabProject;
   /** Says that a file among the race and drill files does not run. */
   noteMisnamed(file: string): void;
+  /** The findings that `report` would show. It writes nothing. */
+  preview(outcome: Outcome): Promise<Report>;
   /** Writes the report to stdout and to the files that the flags name. */
   report(outcome: Outcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;
 }
@@ -58,10 +64,10 @@ export function labCommand({ name, run, ...definition }: LabCommand): Command {
       try {
         return await withLab(host, async (lab) => {
           const { project, files } = projectAndFiles(parsed, host.cwd, lab);
-          const report = await openLabReporter(name, parsed, format, project, host);
+          const reporter = await openLabReporter(name, parsed, format, project, host);
           const noteMisnamed = (file: string) =>
             host.note(`${relativePath(host.cwd, file)} is not run: its name ends in neither .race.exs nor .drill.exs.`);
-          return run({ ...parsed, positionals: files }, host, { lab, project, noteMisnamed, report });
+          return run({ ...parsed, positionals: files }, host, { lab, project, noteMisnamed, ...reporter });
         });
       } catch (error) {
         if (format === 'events' && error instanceof Failure) writeEvent(host, { type: 'error', message: error.message });
@@ -77,11 +83,11 @@ async function openLabReporter(
   format: LabFormat,
   project: LabProject,
   host: Host,
-): Promise<LabRun['report']> {
+): Promise<Pick<LabRun, 'preview' | 'report'>> {
   const { cwd } = host;
-  const { asked, write } = openReporter(parsed, host, name, labRules);
+  const { asked, preview, write } = openReporter(parsed, host, name, labRules);
   const opened = await openConfigured(parsed, project.directory, cwd);
-  return async (outcome) => {
+  const report: LabRun['report'] = async (outcome) => {
     const shown = shownFrom(cwd, outcome.root);
     const problems = outcome.problems.map(
       ({ message, place }): Note => ({
@@ -99,6 +105,7 @@ async function openLabReporter(
         fold: outcome.fold,
         conclusion: (summary) => {
           const found = describeFindings(summary);
+          if (outcome.done) return `${outcome.done} ${found.replace(/^No findings/, 'None').replace(/\.$/, ' left.')} ${outcome.ran}`;
           // A run that could not tell must not open like a pass.
           return problems.length > 0 && found === 'No findings.' ? outcome.ran : `${found} ${outcome.ran}`;
         },
@@ -106,10 +113,11 @@ async function openLabReporter(
         pretty: (report, colours) => outcome.pretty(report, shown, colours),
         json: (report) => `${JSON.stringify(outcome.json(report, shown), null, 2)}\n`,
       },
-      format === 'events' ? undefined : format,
+      format === 'events' || outcome.isReplaced ? undefined : format,
     );
     const said = problems.length > 0 && { problems: problems.map(({ message }) => message) };
     if (format === 'events') writeEvent(host, { type: 'report', ...outcome.json(written.report, shown), ...said });
     return written;
   };
+  return { report, preview: async (outcome) => preview(await findingsFrom(outcome, opened, asked, cwd), outcome.fold) };
 }

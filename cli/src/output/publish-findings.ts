@@ -35,6 +35,8 @@ export interface Outcome {
 
 export interface Reporter {
   readonly asked: Asked;
+  /** The report of these findings, without a conclusion. It writes nothing, unless there is `--write-baseline`. */
+  preview(findings: Findings, fold: Outcome['fold']): Report;
   /** Writes the report to the files that the flags name, and in `format`, if there is one, to stdout. */
   write(outcome: Outcome, format: FormatName | undefined): { readonly report: Report; readonly status: ExitStatus };
 }
@@ -50,15 +52,19 @@ export function openReporter(
   const start = performance.now();
   const reporting = readReporting(parsed, host, command, failOn);
   const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, host.cwd);
+  const preview = (findings: Findings, fold: Outcome['fold'] = (all) => all, problems: readonly Note[] = []): Report => {
+    // A run sees only its own scenarios or logs, so it cannot say that a finding of the baseline is gone.
+    const compared = compare(findings, new Map(), [], reporting, baseline, host);
+    const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
+    return { ...reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host), rules };
+  };
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },
-    write({ findings, problems = [], hasStopped, fold = (all) => all, conclusion, remarks = [], pretty, json }, format) {
+    preview,
+    write({ findings, problems = [], hasStopped, fold, conclusion, remarks = [], pretty, json }, format) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
-      // A run sees only its own scenarios or logs, so it cannot say that a finding of the baseline is gone.
-      const compared = compare(findings, new Map(), [], reporting, baseline, host);
-      const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
-      const counted = reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host);
-      const report = { ...counted, rules, conclusion: conclusion(counted.summary) };
+      const counted = preview(findings, fold, problems);
+      const report = { ...counted, conclusion: conclusion(counted.summary) };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 
       for (const { path: file, position, message } of problems) host.note(position ? `${file}:${position.line}: ${message}` : message);

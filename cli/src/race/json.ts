@@ -11,7 +11,7 @@ import { jsonFailure } from './failure';
 import { raceFindingsOf } from './findings';
 import { coverage, statuses } from './text';
 
-export function jsonRace(report: Report, race: RaceReport, shown: Shown): object {
+export function jsonRace(report: Report, race: RaceReport, shown: Shown) {
   const { findings, summary, ...rest } = jsonReport(report);
   const details = raceFindingsOf(report).map(({ finding: { failure, occurrences, confirmed = [], samePlaces = [] } }) => ({
     race: {

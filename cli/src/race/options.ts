@@ -7,6 +7,7 @@ import { readChanges } from '../git/changed-files';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles, readRunOptions } from '../lab/flags';
 import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+import { fixFlags } from './fix/flags';
 
 export const ownFlags: Flags = {
   'from-tests': { help: 'record the calls that the tests make, and race those; FILE is then a test file' },
@@ -22,6 +23,7 @@ export const ownFlags: Flags = {
   setup: { value: 'EXPR', help: 'runs on the first node before each schedule; the calls see its variables' },
   observe: { value: 'EXPR', help: 'reads the state on each node after each schedule; rows are always compared' },
   save: { help: 'write each failure to test/netsplit as a race file that fails until it is fixed' },
+  ...fixFlags,
   'no-crashes': { help: 'only interleave the calls; do not kill them halfway and run them again' },
   'reveal-race-files': { help: 'put a race file into JSON and events even if it holds secrets' },
   ignore: { value: 'TABLE[.COLUMN]', repeatable: true, help: 'do not compare this table or column; may be repeated' },

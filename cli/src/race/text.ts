@@ -11,6 +11,7 @@ import { checkedLines, describeLeftOut } from './checked';
 import { coveredLines, crashPointsIn, isInterleaved } from './covered';
 import { findingText } from './failure';
 import { raceFindingsOf } from './findings';
+import { toFindFixes } from './fix/next-command';
 
 const mostListed = 10;
 
@@ -22,6 +23,7 @@ export function formatRace(report: Report, race: RaceReport, shown: Shown, colou
   const passed = race.results.flatMap(({ status, scenario: { name, place } }) =>
     status === 'passed' && place?.path.endsWith('.race.exs') ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)] : [],
   );
+  if (!race.fixes) texts.push(...toFindFixes(report).map((line) => `${line}\n\n`));
   if (texts.length > 0 && passed.length > 0) texts.push(`${capped(passed).join('\n')}\n\n`);
   return `${texts.join('')}${[colours.bold(report.conclusion ?? ''), ...coverage(race, shown).map(oneLine)].join('\n')}\n`;
 }

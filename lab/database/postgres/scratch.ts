@@ -121,6 +121,16 @@ export class ScratchDatabase implements Part {
     return surplus.some(({ kind }) => kind === 'type' || kind === 'extension');
   }
 
+  withSchemaOf(snapshot: string, extended: string): string {
+    const [own, other]: [Contents, Contents] = [JSON.parse(snapshot), JSON.parse(extended)];
+    const versions = Object.keys(this.migrated.versions).map((table) => [
+      table,
+      [own, other].flatMap((each) => each.versions?.[table] ?? []),
+    ]);
+    const additions = [...(own.additions ?? []), ...without(other, own)];
+    return JSON.stringify({ ...own, additions, versions: Object.fromEntries(versions) });
+  }
+
   get #cannotRestore(): string {
     return (
       `cannot restore the scratch database of ${this.connected.id} between schedules. ` +

@@ -92,6 +92,17 @@ export class ScratchFile implements Part {
     return false;
   }
 
+  withSchemaOf(snapshot: string, extended: string): string {
+    const [own, other]: [FileContents, FileContents] = [JSON.parse(snapshot), JSON.parse(extended)];
+    const versions = Object.entries(other.tables).filter(([table]) => other.versionsTables.includes(table));
+    return JSON.stringify({
+      ...own,
+      tables: { ...own.tables, ...Object.fromEntries(versions) },
+      columns: { ...other.columns, ...own.columns },
+      added: [...other.added.filter(({ name }) => !own.added.some((object) => object.name === name)), ...own.added],
+    });
+  }
+
   async rows(): Promise<ReadonlyMap<string, readonly Row[]>> {
     await this.#refresh();
     const contents: FileContents = JSON.parse(await this.snapshot());

@@ -140,7 +140,7 @@ function jsonParts(got: unknown, wanted: unknown, path: string, hide: Comparison
 }
 
 /** Two texts; long ones without the beginning and the end that they share. */
-function differingParts(got: string, wanted: string): readonly [string, string] {
+export function differingParts(got: string, wanted: string): readonly [string, string] {
   const shortest = Math.min(got.length, wanted.length);
   let [head, tail] = [0, 0];
   if (Math.max(got.length, wanted.length) > longestValue) {

@@ -7,10 +7,10 @@ import type { Vm } from '../../../nodes/vm';
 import type { Change, Code, Plan, Scenario, WriteGroup } from '../../scenario';
 import type { RecordedEvent } from '../recording';
 import type { Changes, ProjectCode } from './code';
-import { isElixir, isInert, names, pathIn } from './files';
+import { isElixir, isInert, names, type Places, pathIn } from './files';
 import { type ChangedFile, Impact } from './impact';
 
-const describe = request<{ former: readonly { path: string; text: string }[] }, ProjectCode>('Netsplit.Reach', 'describe');
+export const describe = request<{ former: readonly { path: string; text: string }[] }, ProjectCode>('Netsplit.Reach', 'describe');
 
 function changedFiles({ files, sources }: Changes, root: string): readonly ChangedFile[] {
   const changed = files.map(({ file }) => ({ path: path.relative(root, file), namedBy: [] as string[] }));
@@ -20,6 +20,15 @@ function changedFiles({ files, sources }: Changes, root: string): readonly Chang
     for (const file of data) if (names(source, text, file.path)) file.namedBy.push(path.relative(root, source));
   }
   return changed;
+}
+
+export function placesOf({ root, applications, dependencySources, config }: Project): Places {
+  const relative = (file: string) => path.relative(root, file) || '.';
+  return {
+    applications: applications.map(({ directory }) => relative(directory)),
+    dependencies: dependencySources.map(relative),
+    config: relative(path.dirname(config)),
+  };
 }
 
 function textOf(file: string): string {
@@ -79,11 +88,7 @@ export class ChangeSelection {
     );
     const code = await vm.call(describe, { former });
     const files = changedFiles(changes, project.root);
-    const impact = new Impact(code, files, {
-      applications: project.applications.map(({ directory }) => relative(directory)),
-      dependencies: project.dependencySources.map(relative),
-      config: relative(path.dirname(project.config)),
-    });
+    const impact = new Impact(code, files, placesOf(project));
     const { since, commit } = changes;
     return new ChangeSelection(impact, { since, commit, files: files.map((file) => file.path) }, code.tests, asked);
   }

@@ -34,6 +34,27 @@ defmodule Netsplit.Database.Migrations do
     }
   end
 
+  @doc "Runs or reverts one migration whose `file` does not exist yet."
+  @spec step(%{
+          repo: String.t(),
+          prefix: String.t() | nil,
+          file: Path.t(),
+          text: String.t(),
+          up: boolean
+        }) :: nil
+  def step(%{repo: name, prefix: prefix, file: file, text: text, up: up?}) do
+    {version, _} = Integer.parse(Path.basename(file))
+    Code.put_compiler_option(:ignore_module_conflict, true)
+    [{module, _} | _] = Enum.reverse(Code.compile_string(text, file))
+    arguments = [version, module, [log: false, prefix: prefix]]
+    run = &apply(Ecto.Migrator, if(up?, do: :up, else: :down), [&1 | arguments])
+
+    case Netsplit.Database.with_repo(Module.concat([name]), run) do
+      :ok -> nil
+      _already -> raise "another migration has the version #{version}"
+    end
+  end
+
   defp load(repo, priv, %{directory: directory, file: file}) do
     config = repo.config()
     configured = config[:dump_path] && relative(directory, config[:dump_path])

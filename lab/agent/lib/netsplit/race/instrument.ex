@@ -52,6 +52,21 @@ defmodule Netsplit.Race.Instrument do
     end
   end
 
+  @doc "The project's modules whose source is `file`."
+  @spec compiled_from(Path.t()) :: [module]
+  def compiled_from(file),
+    do: Enum.filter(Netsplit.Node.modules(), &match?({^file, _}, Pause.get({:source, &1}, nil)))
+
+  @doc "The code of an edited module with its pauses. It is not cached. Raises if it cannot get them."
+  @spec with_pauses(module, binary) :: binary
+  def with_pauses(module, beam) do
+    case Rewrite.module(beam, Pause.get(:repos, [])) do
+      {:ok, code} -> code
+      :unchanged -> beam
+      {:error, reason} -> raise "#{inspect(module)} has no pauses: #{reason}"
+    end
+  end
+
   defp exports?({_, beam, _}, function) do
     {:ok, {_, [exports: exports]}} = :beam_lib.chunks(beam, [:exports])
     function in exports

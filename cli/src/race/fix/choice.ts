@@ -1,0 +1,47 @@
+/** Which findings get edits. */
+import type { RaceTarget } from '../../../../lab/race/proof/judge';
+import { type Report, regionOf, severities } from '../../output/report';
+import { candidatesFor } from '../candidates';
+import { type RaceFinding, raceFindingsOf } from '../findings';
+import type { Fixing } from './flags';
+
+export interface Chosen extends RaceTarget {
+  readonly path: string;
+  readonly line: number;
+  readonly finding: RaceFinding;
+  /** In words. It is known once edits have been asked for. */
+  remedy?: string;
+}
+
+/** The errors and warnings of a report, the worst first. `root` is that of the Mix project. */
+export function chooseFindings(report: Report, { only }: Fixing, root: string): readonly Chosen[] {
+  const lineOf = (file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
+  const all = raceFindingsOf(report)
+    .filter(({ finding: { severity, failure } }) => (severity === 'error' || severity === 'warning') && failure.severity !== 'info')
+    .sort(
+      ({ finding: a }, { finding: b }) =>
+        severities.indexOf(a.severity) - severities.indexOf(b.severity) || a.failure.rank - b.failure.rank,
+    )
+    .map(({ path: file, finding }): Chosen => {
+      const line = lineOf(file, finding);
+      const chosen: Chosen = {
+        path: file,
+        line,
+        finding,
+        name: `${file}:${line}`,
+        occurrences: finding.occurrences.filter(({ failure }) => failure.severity !== 'info'),
+        async editsFor(failures, texts) {
+          const { candidates, remedy } = await candidatesFor(failures, root, texts);
+          chosen.remedy = remedy;
+          return candidates;
+        },
+      };
+      return chosen;
+    });
+  if (!only) return all;
+  const isAsked = (file: string, line: number) => file === only.path && line === only.line;
+  const exact = all.filter(({ path: file, line }) => isAsked(file, line));
+  const isNear = ({ path: own, finding }: Chosen) =>
+    finding.related?.some(({ path: file = own, range }) => isAsked(file, lineOf(file, { range })));
+  return exact.length > 0 ? exact : all.filter(isNear).slice(0, 1);
+}

@@ -1,0 +1,39 @@
+/** `--diff`, `--fix` and `--finding`. */
+import path from 'node:path';
+import { readLine } from '../../check/explain-line';
+import { Failure } from '../../failure';
+import { relativePath } from '../../files/shown-paths';
+import { type Flags, type Parsed, refuseTogether, requireWith } from '../../options/arguments';
+
+export const fixFlags: Flags = {
+  fix: { help: 'try edits for each finding in the lab, apply those that are proven, and report what remains' },
+  diff: { help: 'print the edits that --fix would apply, and change nothing' },
+  finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the finding at this line, or with a step there' },
+};
+
+export interface Fixing {
+  readonly writes: boolean;
+  /** A patch takes the place of the report. */
+  readonly printsPatch: boolean;
+  /** Its path is as reports show it. */
+  readonly only: { readonly path: string; readonly line: number } | undefined;
+}
+
+/** Undefined without `--fix` and `--diff`. */
+export function readFixing(parsed: Parsed, cwd: string): Fixing | undefined {
+  requireWith(parsed, 'finding', ['fix', 'diff']);
+  if (!parsed.has('fix') && !parsed.has('diff')) return undefined;
+  // A shard lacks the other scenarios that an edit may break.
+  for (const name of ['fix', 'diff']) refuseTogether(parsed, name, ['shard', 'write-baseline']);
+  const format = parsed.value('format');
+  if (parsed.has('diff') && format !== undefined && format !== 'json' && format !== 'events')
+    throw new Failure('`--diff` prints edits instead of a report. Remove `--format`, use `json` or `events`, or use `--output-file`.');
+  const flag = 'finding';
+  const given = parsed.value(flag);
+  const only = given === undefined ? undefined : readLine(given, `--${flag}`);
+  return {
+    writes: !parsed.has('diff'),
+    printsPatch: parsed.has('diff') && format === undefined,
+    only: only && { path: relativePath(cwd, path.resolve(cwd, only.file)), line: only.line },
+  };
+}

@@ -1,0 +1,17 @@
+/** What a terminal advises next. No event has these lines, so an editor never shows them. */
+import type { Report } from '../../output/report';
+import { type RaceFinding, raceFindingsOf } from '../findings';
+
+/** The edits are for writes through a Repo. */
+const mayHaveEdit = ({ severity, failure: { rule, steps } }: RaceFinding): boolean =>
+  (severity === 'error' || severity === 'warning') &&
+  rule !== 'race-nodes-differ' &&
+  steps.some(({ label }) => /^(?:INSERT|UPDATE|DELETE) /.test(label));
+
+export const toFindFixes = (report: Report): readonly string[] =>
+  raceFindingsOf(report).some(({ finding }) => mayHaveEdit(finding))
+    ? ['Run it again with --diff to look for a proven fix, or with --fix to apply one.']
+    : [];
+
+/** `size` is `2 findings in 1 file`. */
+export const toApply = (size: string): string => `--fix applies these edits, for ${size}.`;

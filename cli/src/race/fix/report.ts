@@ -1,0 +1,102 @@
+/** Applies or prints the proven edits, and reports the run with them. */
+import path from 'node:path';
+import { counted } from '../../../../core/text/words';
+import type { RaceReport } from '../../../../lab/race/result';
+import { patchOf } from '../../check/patch';
+import { shownFrom } from '../../files/shown-paths';
+import type { LabRun, Outcome } from '../../lab/command';
+import type { Findings, Report } from '../../output/report';
+import type { Host } from '../../terminal/host';
+import { oneLine, plain } from '../../terminal/text';
+import { type RaceFinding, raceFindingsOf } from '../findings';
+import { jsonRace } from '../json';
+import type { Chosen } from './choice';
+import type { Fixing } from './flags';
+import { toApply } from './next-command';
+import { type Attempt, jsonFiles, jsonFix, provenTexts, unprovenTexts } from './text';
+import { filesOf, writeEdits } from './write';
+
+export interface Tried {
+  readonly fixing: Fixing;
+  readonly outcome: Outcome;
+  /** With all findings. */
+  readonly found: Report;
+  readonly chosen: readonly Chosen[];
+}
+
+/** As in `check`, the report and the exit status are about what remains after `--fix`. */
+export async function reportFixes(
+  race: RaceReport,
+  { fixing, outcome, found, chosen }: Tried,
+  labRun: LabRun,
+  host: Host,
+): ReturnType<LabRun['report']> {
+  const { root, fixes = [] } = race;
+  const shown = shownFrom(host.cwd, root);
+  const attempts = chosen.flatMap((each, index): Attempt[] => (fixes[index] ? [{ chosen: each, fix: fixes[index] }] : []));
+  const files = filesOf(fixes);
+  const isInterrupted = race.stopped === 'interrupted';
+  const obstacle = fixing.writes && !isInterrupted ? writeEdits(files, root) : undefined;
+  const isApplied = fixing.writes && !isInterrupted && !obstacle && files.length > 0;
+  const attemptAt = ({ failure }: RaceFinding) => attempts.find((each) => each.chosen.finding.failure === failure);
+  const isFixed = (finding: RaceFinding) => isApplied && (attemptAt(finding)?.fix.status ?? 'unproven') !== 'unproven';
+  const amount = attempts.filter(({ fix }) => fix.status !== 'unproven').length;
+  const size = `${counted(amount, 'finding')} in ${counted(files.length, 'file')}`;
+
+  const withFixes = (report: Report) => {
+    const json = jsonRace(report, race, shown);
+    const findings = raceFindingsOf(report).map(({ finding }, index) => {
+      const [own, attempt] = [json.findings[index], attemptAt(finding)];
+      return { finding, json: attempt ? { ...own, race: { ...own?.race, fix: jsonFix(attempt, attempts, shown) } } : own };
+    });
+    return { json, findings };
+  };
+  const { report, status } = await labRun.report({
+    ...outcome,
+    ...(isApplied && { done: `Fixed ${size}.`, ran: `Before the edits: ${outcome.ran}` }),
+    isReplaced: fixing.printsPatch,
+    fold: (all) => without(outcome.fold?.(all) ?? all, isFixed),
+    pretty(remaining, _, colours) {
+      const paragraphs = [...provenTexts(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown), ...unprovenTexts(attempts, colours)];
+      const isMoved =
+        isApplied &&
+        remaining.results.some((result) => result.findings.length > 0 && files.some((file) => shown(file.path) === result.path));
+      const moved = isMoved ? [colours.dim('Line numbers are those from before the edits.')] : [];
+      return [...paragraphs, ...moved, outcome.pretty(remaining, shown, colours)].join('\n\n');
+    },
+    json(remaining) {
+      const { json, findings } = withFixes(remaining);
+      const fixed = withFixes(found).findings.filter(({ finding }) => isFixed(finding));
+      return {
+        ...json,
+        findings: findings.map((each) => each.json),
+        ...(fixing.writes && { fixed: fixed.map((each) => each.json) }),
+        edits: jsonFiles(files, shown),
+        proofMs: race.proofMs,
+      };
+    },
+  });
+
+  if (fixing.printsPatch) {
+    for (const { path: file, before, after } of files)
+      host.stdout.write(
+        patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after, encoding: undefined }, host),
+      );
+    for (const text of [...provenTexts(attempts, 'Would fix', plain), ...unprovenTexts(attempts, plain)]) host.note(text);
+    host.note(`${report.conclusion}${files.length > 0 ? ` ${toApply(size)}` : ''}`);
+  }
+  if (fixing.only && chosen.length === 0)
+    host.note(oneLine(`no error or warning at ${fixing.only.path}:${fixing.only.line}, so no edit was tried.`));
+  if (obstacle) host.note(oneLine(`${shown(obstacle.path)}: ${obstacle.reason}, so no file was changed. Run again.`));
+  else if (fixing.writes && !isApplied)
+    host.note(`${files.length > 0 ? 'the run was interrupted' : 'no proven fix to apply'}, so no file was changed.`);
+  return { report, status: obstacle ? 2 : status };
+}
+
+function without(all: Findings, isFixed: (finding: RaceFinding) => boolean): Findings {
+  const results = all.results.map((result) => ({
+    ...result,
+    findings: result.findings.filter((finding) => !isFixed(finding as RaceFinding)),
+  }));
+  return { ...all, results: results.filter(({ findings, suppressed }) => findings.length + suppressed.length > 0) };
+}

@@ -1,0 +1,66 @@
+/** The edits of a run and their proofs, for people and for programs. */
+import { structuredPatch } from 'diff';
+import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
+import type { Shown } from '../../files/shown-paths';
+import { type Colours, oneLine, printable } from '../../terminal/text';
+import type { Chosen } from './choice';
+
+/** A finding, and what trying its edits showed. */
+export interface Attempt {
+  readonly chosen: Chosen;
+  readonly fix: Fix;
+}
+
+/** Each hunk begins with `@@ path:line`. */
+function hunkLines({ path, before = '', after }: EditedFile, shown: Shown, colours: Colours): readonly string[] {
+  return structuredPatch(path, path, before, after, undefined, undefined, { context: 1 }).hunks.flatMap(({ newStart, lines }) => [
+    colours.dim(`@@ ${oneLine(shown(path))}:${newStart}`),
+    ...lines
+      .filter((line) => !line.startsWith('\\'))
+      .map((line) => (line.startsWith('+') ? colours.green : line.startsWith('-') ? colours.red : String)(printable(line.trimEnd()))),
+  ]);
+}
+
+/** A paragraph for each proven edit. `verb` leads it: `Fixed`. */
+export function provenTexts(attempts: readonly Attempt[], verb: string, colours: Colours, hunksIn?: Shown): readonly string[] {
+  return attempts.flatMap(({ chosen, fix }, index) => {
+    if (fix.status !== 'proven') return [];
+    const cured = attempts.flatMap((other) => (other.fix.status === 'cured' && other.fix.by === index ? [other.chosen.name] : []));
+    const hunks = hunksIn ? fix.edit.files.flatMap((file) => hunkLines(file, hunksIn, colours)) : [];
+    const lines = [
+      oneLine(chosen.finding.message),
+      ...(hunks.length > 0 ? ['', ...hunks, ''] : []),
+      oneLine(`Proven: ${fix.proof.replace(/^./, (letter) => letter.toLowerCase())}`),
+      ...(cured.length > 0 ? [oneLine(`It also fixes ${cured.join(', ')}.`)] : []),
+      ...fix.edit.caveats.map((caveat) => colours.yellow(oneLine(caveat))),
+    ];
+    return [[colours.bold(oneLine(`${verb} ${chosen.name}: ${fix.edit.title}`)), ...lines.map((line) => line && `  ${line}`)].join('\n')];
+  });
+}
+
+/** A paragraph for each finding without a proven edit. */
+export function unprovenTexts(attempts: readonly Attempt[], colours: Colours): readonly string[] {
+  return attempts.flatMap(({ chosen, fix }) => {
+    if (fix.status !== 'unproven') return [];
+    const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : 'no edit passed.');
+    const lines = [
+      ...fix.tried.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
+      ...(chosen.remedy ? [`By hand: ${chosen.remedy}`] : []),
+    ];
+    return [[colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)), ...lines.map((line) => `  ${oneLine(line)}`)].join('\n')];
+  });
+}
+
+export const jsonFiles = (files: readonly EditedFile[], shown: Shown) =>
+  files.map(({ path, before, after }) => ({ path: shown(path), before: before ?? null, after }));
+
+export function jsonFix({ chosen, fix }: Attempt, attempts: readonly Attempt[], shown: Shown): object {
+  const { status, tried } = fix;
+  if (fix.status === 'unproven') return { status, tried, stopped: fix.stopped, remedy: chosen.remedy };
+  if (fix.status === 'cured') {
+    const by = attempts[fix.by]?.chosen;
+    return { status, proof: fix.proof, curedBy: { path: by?.path, line: by?.line }, tried };
+  }
+  const { title, caveats, files } = fix.edit;
+  return { status, title, caveats, proof: fix.proof, files: jsonFiles(files, shown), tried };
+}

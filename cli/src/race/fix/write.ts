@@ -1,0 +1,49 @@
+/** Writes the proven edits. They were proven together, so it writes all files or none. */
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import { reasonOf } from '../../../../host/disk';
+import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
+import { checkWritable, writeFile } from '../../files/atomic-write';
+
+/** Each file once, from its text before the first edit to that after the last. */
+export function filesOf(fixes: readonly Fix[]): readonly EditedFile[] {
+  const files = new Map<string, EditedFile>();
+  for (const file of fixes.flatMap((fix) => (fix.status === 'proven' ? fix.edit.files : [])))
+    files.set(file.path, { ...(files.get(file.path) ?? file), after: file.after });
+  return [...files.values()];
+}
+
+const changed = 'has changed since the run began';
+
+/** Returns the file that kept the edits from being written, and why. */
+export function writeEdits(files: readonly EditedFile[], root: string): { readonly path: string; readonly reason: string } | undefined {
+  const written: EditedFile[] = [];
+  const placeOf = (file: EditedFile) => path.resolve(root, file.path);
+  const check = (file: EditedFile) => {
+    const place = placeOf(file);
+    if ((existsSync(place) ? readFileSync(place, 'utf8') : undefined) !== file.before) return false;
+    checkWritable(place, root);
+    return true;
+  };
+  const write = (file: EditedFile) =>
+    writeFile(placeOf(file), file.after, file.before === undefined ? 'nothing' : Buffer.from(file.before), root) && written.push(file) > 0;
+
+  for (const step of [check, write])
+    for (const file of files) {
+      const reason = failureOf(() => step(file));
+      if (reason === undefined) continue;
+      for (const done of written)
+        if (done.before === undefined) rmSync(placeOf(done));
+        else writeFile(placeOf(done), done.before, Buffer.from(done.after), root);
+      return { path: file.path, reason };
+    }
+  return undefined;
+}
+
+function failureOf(step: () => boolean): string | undefined {
+  try {
+    return step() ? undefined : changed;
+  } catch (error) {
+    return `cannot be written: ${reasonOf(error)}`;
+  }
+}

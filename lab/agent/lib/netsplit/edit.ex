@@ -1,0 +1,90 @@
+defmodule Netsplit.Edit do
+  @moduledoc """
+  Compiles an edited source file in memory, and loads the result in the place of the project's
+  modules. The build and its cache stay as they are.
+  """
+
+  alias Netsplit.Patch
+  alias Netsplit.Race.Instrument
+
+  @doc """
+  Compiles `text` as the content of `file`, on a node of a race whose application is stopped.
+  Afterwards `load/1` must load the `replaced` modules again, also after an error.
+  """
+  @spec compile(%{file: Path.t(), text: String.t()}) :: map
+  def compile(%{file: file, text: text}) do
+    replaced = Instrument.compiled_from(file)
+
+    case Enum.find(replaced, &Patch.wrapped?/1) do
+      nil -> Map.put(build(file, text), :replaced, Enum.map(replaced, &Atom.to_string/1))
+      module -> %{replaced: [], error: "the lab has put a stand-in into #{inspect(module)}"}
+    end
+  end
+
+  defp build(file, text) do
+    Netsplit.Compiler.load()
+    options = [ignore_module_conflict: true, ignore_already_consolidated: true, debug_info: true]
+    former = Code.compiler_options(options)
+    {result, diagnostics} = with_diagnostics(fn -> compile_string(text, file) end)
+    Code.compiler_options(former)
+    said = &for(%{severity: severity, message: text} <- diagnostics, severity == &1, do: text)
+
+    case result do
+      {:ok, modules} -> %{modules: Enum.map(modules, &describe/1), warnings: said.(:warning)}
+      {:error, message} -> %{error: List.first(said.(:error), message)}
+    end
+  end
+
+  defp compile_string(text, file) do
+    {:ok, Code.compile_string(text, file)}
+  catch
+    kind, reason -> {:error, Exception.format_banner(kind, reason, __STACKTRACE__)}
+  end
+
+  # Before Elixir 1.15 warnings are only printed.
+  defp with_diagnostics(compile) do
+    if function_exported?(Code, :with_diagnostics, 1),
+      do: apply(Code, :with_diagnostics, [compile]),
+      else: {compile.(), []}
+  end
+
+  defp describe({module, beam}) do
+    paused = Instrument.with_pauses(module, beam)
+    %{name: Atom.to_string(module), beam: Base.encode64(beam), paused: Base.encode64(paused)}
+  end
+
+  @doc """
+  Loads each of `modules` from `directory`, or from the build if it is not there. With `pauses`,
+  `MODULE.paused` is loaded over `MODULE.beam`.
+  """
+  @spec load(%{directory: Path.t(), modules: [String.t()], pauses: boolean}) :: nil
+  def load(%{directory: directory, modules: names, pauses: pauses?}) do
+    true = Code.prepend_path(directory)
+
+    for name <- names, module = String.to_atom(name) do
+      case :code.get_object_code(module) do
+        {_, beam, path} ->
+          replace(module, path, beam)
+          if pauses?, do: add_pauses(module, path, Path.join(directory, "#{name}.paused"))
+
+        :error ->
+          :code.purge(module)
+          :code.delete(module)
+      end
+    end
+
+    nil
+  end
+
+  defp add_pauses(module, path, file) do
+    case File.read(file) do
+      {:ok, paused} -> replace(module, path, paused)
+      {:error, _} -> Instrument.keep_original(module)
+    end
+  end
+
+  defp replace(module, path, beam) do
+    :code.purge(module)
+    {:module, ^module} = :code.load_binary(module, path, beam)
+  end
+end

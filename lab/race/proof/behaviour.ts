@@ -1,0 +1,60 @@
+/** Compares what the calls of a scenario do without an overlap, before and after an edit. */
+import type { History, Run } from '../../history/race';
+import { changesOf } from '../../oracles/race/changes';
+import { differences, differingParts } from '../../oracles/race/differences';
+import { outcomesOf, sides, withoutIgnored } from '../../oracles/race/outcome';
+import { createHider } from '../../oracles/race/secrets';
+import { defaultLimits } from '../examine';
+import type { Runner } from '../runner';
+import type { Scenario } from '../scenario';
+import { Trials } from '../trials';
+
+/** Runs each call alone, and both one after the other. Before an edit it takes two `rounds` to tell which values differ anyway. */
+export async function runInTurn(runner: Runner, scenario: Scenario, rounds: number, beforeRun: () => void): Promise<History> {
+  const { a, b, crashes, nodes, optional } = scenario;
+  const isOneCall = JSON.stringify(a) === JSON.stringify(b);
+  // The cure of a crash may be that a second run does less.
+  const orders = crashes === 'only' ? (['a'] as const) : isOneCall ? (['a', 'ab'] as const) : (['a', 'b', 'ab', 'ba'] as const);
+  const limits = { ...defaultLimits, ...scenario.limits };
+  const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, beforeRun);
+  trials.localPauses = !optional;
+  for (let round = 0; round < rounds; round++) trials.add(await trials.inOrders(nodes?.includes(2) === false ? 1 : 2, orders));
+  return trials.history;
+}
+
+/** The first difference, as a sentence. `hasFixedRows`: each run starts from the same rows, with the same times. */
+export function changeOfBehaviour(before: History, after: readonly Run[], hasFixedRows: boolean): string | undefined {
+  const outcomes = outcomesOf(before);
+  const hide = createHider([...before.runs, ...after]);
+  for (const run of after) {
+    const earlier = before.runs.filter(({ order }) => order === run.order);
+    const actual = outcomes.of(run);
+    const subject = run.order?.length === 1 ? `call ${run.order} alone behaves` : 'the calls, one after the other, behave';
+    const isSame = earlier
+      .map(outcomes.of)
+      .some(({ state, answers }) => state === actual.state && answers.a === actual.answers.a && answers.b === actual.answers.b);
+    if (!isSame) {
+      const expected = earlier.map(outcomes.of)[0] ?? actual;
+      const [line] = differences({ actual, expected, changes: changesOf(actual.tables, expected.tables, before.keys), hide }, 'before');
+      const side = sides.find((each) => actual.answers[each] !== expected.answers[each]) ?? 'a';
+      const [got, wanted] = differingParts(hide(actual.answers[side]), hide(expected.answers[side]));
+      return `${subject} differently: ${line ?? `call ${side}: ${got}; before: ${wanted}`}.`;
+    }
+    if (!hasFixedRows || run.order?.length !== 1) continue;
+    // Times are masked, so an `updated_at` that stays as it was has passed for the same.
+    const [now, ...former] = [run, ...earlier].map((each) => writtenColumns(each, before));
+    const lost = former[0]?.find((column) => former.every((columns) => columns.includes(column)) && !now?.includes(column));
+    if (lost) return `${subject} differently: it no longer writes ${lost}.`;
+  }
+  return undefined;
+}
+
+function writtenColumns(run: Run, history: History): readonly string[] {
+  const [before, after] = [withoutIgnored(run.before, history), withoutIgnored(run.rows, history)];
+  const valuesOf = (rows: typeof before, table: string, column: string) => JSON.stringify(rows[table]?.map((row) => row[column]).sort());
+  return Object.entries(after).flatMap(([table, [row = {}]]) =>
+    Object.keys(row)
+      .filter((column) => valuesOf(before, table, column) !== valuesOf(after, table, column))
+      .map((column) => `${table}.${column}`),
+  );
+}

@@ -1,0 +1,27 @@
+/** `netsplit race --fix`: proves edits on the nodes and databases of the run that has just ended. */
+import { Lanes } from '../lanes';
+import type { RaceReport } from '../result';
+import type { RunOptions } from '../run-scenarios';
+import { type Finished, RaceJudge, type RaceTarget } from './judge';
+import { type ProofOptions, prove } from './prove';
+import { Workbench } from './workbench';
+
+export type { RaceTarget };
+
+/** The proofs have a time budget of their own, as long as that of the scenarios. */
+export async function fixRaces(
+  targets: readonly RaceTarget[],
+  finished: Finished,
+  { signal, crashes = true, budgetMs = Number.POSITIVE_INFINITY, progress }: RunOptions & Pick<ProofOptions, 'progress'>,
+): Promise<Pick<RaceReport, 'fixes' | 'proofMs' | 'stopped'>> {
+  // A lane that opens later would run the code without the edits.
+  const [first, ...others] = finished.lanes.all;
+  if (!first || targets.length === 0) return { fixes: [], proofMs: 0 };
+  const lanes = new Lanes(first);
+  for (const runner of others) lanes.add(runner);
+  const start = performance.now();
+  const deadline = start + budgetMs;
+  const judge = new RaceJudge({ ...finished, lanes }, { signal, crashes, deadline });
+  const { fixes, stop } = await prove(targets, new Workbench([first, ...others]), judge, { signal, deadline, progress });
+  return { fixes, proofMs: Math.round(performance.now() - start), ...(stop && { stopped: stop.why }) };
+}

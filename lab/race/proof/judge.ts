@@ -1,0 +1,210 @@
+/** The experiments that prove the fix of a race or a crash. */
+import { counted } from '../../../core/text/words';
+import type { History } from '../../history/race';
+import { OutOfTime } from '../../stop';
+import { defaultLimits } from '../examine';
+import { Lanes } from '../lanes';
+import type { RaceFailure, ScenarioResult } from '../result';
+import { type RunOptions, runScenarios } from '../run-scenarios';
+import { type Runner, ScenarioError } from '../runner';
+import type { Call, Scenario } from '../scenario';
+import { changeOfBehaviour, runInTurn } from './behaviour';
+import type { Edit } from './edit';
+import type { Judge } from './prove';
+import { Rejection } from './rejection';
+import { isStuck, type Sighting, Sightings } from './sightings';
+import type { Reach } from './tests';
+
+interface Occurrence {
+  readonly failure: RaceFailure;
+  readonly source: ScenarioResult;
+}
+
+/** A finding of a race. */
+export interface RaceTarget {
+  /** Its place, for messages. */
+  readonly name: string;
+  readonly occurrences: readonly Occurrence[];
+  /** The best first. `texts` are those that earlier edits have left, by path. */
+  editsFor(failures: readonly RaceFailure[], texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
+}
+
+/** The run without any edit. */
+export interface Finished {
+  readonly lanes: Lanes<Runner>;
+  readonly results: readonly ScenarioResult[];
+  readonly sightings: Sightings;
+}
+
+interface Examined extends Pick<Sighting, 'mishaps'> {
+  readonly result: ScenarioResult;
+}
+
+const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
+const sourcesOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
+
+export class RaceJudge implements Judge<RaceTarget> {
+  /** By scenario: its calls without an overlap and without any edit, or why they could not run so. */
+  readonly #behaviour = new Map<Scenario, History | string>();
+  /** With the accepted edits. */
+  readonly #accepted: Map<Scenario, Examined>;
+  /** With the edit that is being tried. */
+  #pending = new Map<Scenario, Examined>();
+
+  /** `deadline` is a time of `performance.now()`. */
+  constructor(
+    private readonly finished: Finished,
+    private readonly options: Pick<RunOptions, 'signal' | 'crashes'> & { readonly deadline: number },
+  ) {
+    const { results, sightings } = finished;
+    this.#accepted = new Map(results.map((result) => [result.scenario, { result, mishaps: sightings.of(result.scenario).mishaps }]));
+  }
+
+  async prepare(targets: readonly RaceTarget[]): Promise<void> {
+    await this.finished.lanes.map([...new Set(targets.flatMap(sourcesOf))], async ({ scenario }, runner) => {
+      this.#behaviour.set(scenario, await this.#inTurn(runner, scenario, 2));
+    });
+  }
+
+  editsFor(target: RaceTarget, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]> {
+    const open = target.occurrences.filter(({ source }) => this.#objection(target, source, this.#accepted) !== undefined);
+    return target.editsFor(
+      (open.length > 0 ? open : target.occurrences).map(({ failure }) => failure),
+      texts,
+    );
+  }
+
+  async cures(target: RaceTarget): Promise<readonly string[]> {
+    this.#pending = new Map();
+    const changed = await this.#changeOfBehaviour(target);
+    if (changed) throw new Rejection(changed);
+    await this.finished.lanes.map(sourcesOf(target), async (source, runner) => {
+      this.#pending.set(source.scenario, await this.#examine(source, runner));
+      const objection = this.#objection(target, source, this.#pending);
+      if (objection) throw new Rejection(objection);
+    });
+    return this.#describe(target, this.#pending);
+  }
+
+  testsThrough(reach: Reach): readonly string[] {
+    return this.#through(reach).flatMap(({ scenario }) => scenario.place?.path ?? []);
+  }
+
+  async sparesOthers(reach: Reach): Promise<readonly string[]> {
+    const others = this.#through(reach).filter(
+      (result) => (isJudged(result) || result.status === 'not-run') && !this.#pending.has(result.scenario),
+    );
+    await this.finished.lanes.map(others, async (source, runner) => {
+      const { scenario } = source;
+      let now = await this.#examine(source, runner);
+      // A scenario may be skipped for a reason that passes, such as its time limit.
+      if (!isJudged(now.result) && isJudged(source)) now = await this.#examine(source, runner);
+      const objection = worsening(this.#accepted.get(scenario), now);
+      if (objection) throw new Rejection(`in another scenario, ${scenario.name}, ${objection}`);
+      this.#pending.set(scenario, now);
+    });
+    if (others.length === 0) return ['no other scenario of this run reaches it'];
+    return [
+      `${others.length === 1 ? 'the 1 other scenario through it is' : `the ${others.length} other scenarios through it are`} no worse`,
+    ];
+  }
+
+  accept(): void {
+    for (const [scenario, examined] of this.#pending) this.#accepted.set(scenario, examined);
+  }
+
+  async isCured(target: RaceTarget): Promise<readonly string[] | undefined> {
+    if (sourcesOf(target).some((source) => this.#objection(target, source, this.#accepted))) return undefined;
+    return (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
+  }
+
+  #through(reach: Reach): readonly ScenarioResult[] {
+    const { results, sightings } = this.finished;
+    // Source text may call anything.
+    const runsEdit = (call: Call) =>
+      call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
+    return results.filter(
+      ({ scenario }) =>
+        [scenario.a, scenario.b].some(runsEdit) ||
+        scenario.functions?.some(reach.runs) ||
+        [...sightings.of(scenario).tables].some(reach.migrates),
+    );
+  }
+
+  /** Why a scenario of the finding does not count as fixed. Only a failure that it had besides may remain, not even new information. */
+  #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, Examined>): string | undefined {
+    const { result, mishaps } = known.get(source.scenario) ?? { result: source, mishaps: [] };
+    const former = this.finished.sightings.of(source.scenario).mishaps;
+    const mishap = [...mishaps].find((each) => !former.has(each));
+    if (mishap) return `${mishap}, which did not happen before.`;
+    const besides = source.failures.filter((failure) => !occurrences.some((occurrence) => occurrence.failure === failure));
+    const left = result.failures.find(
+      (failure) =>
+        !besides.some((old) => old.rule === failure.rule && old.severity === failure.severity && old.isRetry === failure.isRetry),
+    );
+    if (left) return `it still fails: ${left.message}`;
+    return isJudged(result) ? undefined : `the scenario can no longer be judged: ${result.reason}`;
+  }
+
+  #describe(target: RaceTarget, known: ReadonlyMap<Scenario, Examined>): readonly string[] {
+    const results = sourcesOf(target).flatMap(({ scenario }) => known.get(scenario)?.result ?? []);
+    const sum = (amountOf: (result: ScenarioResult) => number) => results.reduce((total, result) => total + amountOf(result), 0);
+    const subject = results.length === 1 ? 'the race passes' : `its ${results.length} scenarios pass`;
+    const points = sum(({ crashes = 0 }) => crashes);
+    const crashing = points > 0 ? `the call survives ${counted(points, 'crash point')}` : 'the call can no longer die halfway';
+    return [
+      target.occurrences[0]?.failure.isRetry ? crashing : `${subject} in all ${sum(({ schedules }) => schedules)} schedules`,
+      'each call alone answers and writes as before',
+    ];
+  }
+
+  async #changeOfBehaviour(target: RaceTarget): Promise<string | undefined> {
+    const changes = await this.finished.lanes.map(sourcesOf(target), async ({ scenario }, runner) => {
+      const before = this.#behaviour.get(scenario);
+      if (typeof before !== 'object') return `the calls do not run alone even without the edit: ${before}`;
+      const after = await this.#inTurn(runner, scenario, 1);
+      return typeof after === 'string' ? after : changeOfBehaviour(before, after.runs, scenario.setup?.kind === 'recorded');
+    });
+    return changes.find((change) => change !== undefined);
+  }
+
+  #inTurn(runner: Runner, scenario: Scenario, rounds: number): Promise<History | string> {
+    const beforeRun = () => {
+      if (performance.now() > this.options.deadline) throw new OutOfTime();
+    };
+    return runInTurn(runner, scenario, rounds, beforeRun).catch((error) => {
+      if (error instanceof ScenarioError) return error.message;
+      throw error;
+    });
+  }
+
+  /** At least as thoroughly as before, and with room for the steps that a transaction adds. */
+  async #examine({ scenario, switches }: ScenarioResult, runner: Runner): Promise<Examined> {
+    const { steps, schedules } = { ...defaultLimits, ...scenario.limits };
+    const limits = { ...scenario.limits, steps: 2 * steps, schedules: 2 * schedules };
+    const run = async (wanted: Scenario): Promise<Examined> => {
+      const sightings = new Sightings();
+      const options = { ...this.options, budgetMs: this.options.deadline - performance.now() };
+      const { results, stopped } = await runScenarios(new Lanes(runner), [wanted], sightings.watch.bind(sightings), options);
+      runner.lab.signal.throwIfAborted();
+      if (stopped || !results[0]) throw new OutOfTime();
+      return { result: results[0], mishaps: sightings.of(wanted).mishaps };
+    };
+    const wanted = { ...scenario, limits, ...(switches > 1 && { switches: Math.max(switches, scenario.switches ?? 0) }) };
+    const examined = await run(wanted);
+    // A recorded call with one durable step is skipped. A written one passes, since that is what a transaction makes of two.
+    return scenario.crashes === 'only' && examined.result.status === 'skipped' ? run({ ...wanted, optional: false }) : examined;
+  }
+}
+
+/** What is worse in a scenario that the edit was not made for. An exception may change its name, as when a deleted row is loaded again. */
+function worsening(before: Examined | undefined, { result, mishaps }: Examined): string | undefined {
+  const hasRun = before !== undefined && isJudged(before.result);
+  const harmful = (failures: readonly RaceFailure[]) => failures.filter(({ severity }) => severity !== 'info');
+  const former = harmful(before?.result.failures ?? []);
+  const failure = harmful(result.failures).find(({ isRetry }) => !former.some((old) => old.isRetry === isRetry));
+  if (failure) return `${hasRun ? 'a failure begins' : 'which the run did not reach, there is a failure'}: ${failure.message}`;
+  const mishap = [...mishaps].find((each) => !before?.mishaps.has(each) && (isStuck(each) || (hasRun && before.mishaps.size === 0)));
+  if (mishap) return `${mishap}, which did not happen before.`;
+  return hasRun && !isJudged(result) ? `the calls can no longer be judged: ${result.reason}` : undefined;
+}

@@ -1,0 +1,46 @@
+/** What the runs of each scenario showed besides its failures: the exceptions, also accepted ones, and the tables that were written. */
+import type { Answer } from '../../history/race';
+import type { Stage } from '../runner';
+import type { Scenario } from '../scenario';
+
+export interface Sighting {
+  /** As clauses: `a call raises Ecto.ConstraintError`. */
+  readonly mishaps: Set<string>;
+  readonly tables: Set<string>;
+}
+
+const [deadlock, hang] = ['the calls deadlock', 'a call never returns'];
+
+export const isStuck = (mishap: string): boolean => mishap === deadlock || mishap === hang;
+
+function mishapOf(answer: Answer): string | undefined {
+  if ('value' in answer) return undefined;
+  if ('timeout' in answer) return hang;
+  const code = /\bERROR \w{5} \((\w+)\)/.exec(answer.message)?.[1];
+  if (code === 'deadlock_detected') return deadlock;
+  return /^(?:exit|throw)$/.test(answer.raised) ? `a call ${answer.raised}s` : `a call raises ${answer.raised}${code ? ` (${code})` : ''}`;
+}
+
+export class Sightings {
+  readonly #all = new Map<string, Sighting>();
+
+  of({ id }: Scenario): Sighting {
+    const sighting = this.#all.get(id) ?? { mishaps: new Set(), tables: new Set() };
+    this.#all.set(id, sighting);
+    return sighting;
+  }
+
+  watch(stage: Stage, scenario: Scenario): Stage {
+    const { mishaps, tables } = this.of(scenario);
+    const run: Stage['run'] = async (request) => {
+      const done = await stage.run(request);
+      const answers = done.diedAfter === undefined ? [done.answers.a, done.answers.b] : [done.answers.b];
+      for (const mishap of answers.flatMap((answer) => (answer && mishapOf(answer)) ?? [])) mishaps.add(mishap);
+      for (const step of done.steps)
+        if (step.effect === 'write') for (const table of [...(step.tables ?? []), ...(step.changed ?? [])]) tables.add(table);
+      return done;
+    };
+    // The stage may have getters.
+    return Object.assign(Object.create(stage), { run });
+  }
+}

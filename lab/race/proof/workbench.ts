@@ -1,0 +1,132 @@
+/** Runs the application with edits: modules are compiled in memory and loaded over those of the build, and migrations run on the scratch databases. */
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { LabError } from '../../error';
+import type { Lab } from '../../lab';
+import { entriesOf, remove } from '../../nodes/directories';
+import type { LabNode } from '../../nodes/node';
+import { request } from '../../nodes/protocol';
+import type { Vm } from '../../nodes/vm';
+import type { Edit, EditedFile } from './edit';
+import { Rejection } from './rejection';
+
+/** Nodes with their own scratch databases. */
+export interface Site {
+  readonly lab: Lab;
+  readonly nodes: readonly [LabNode, ...LabNode[]];
+  /** Stops the application until the next experiment starts it. */
+  stop(): Promise<void>;
+}
+
+interface Compiled {
+  /** The code is base64. */
+  readonly modules: readonly { readonly name: string; readonly beam: string; readonly paused: string }[];
+  readonly warnings: readonly string[];
+}
+
+const compile = request<{ file: string; text: string }, { replaced: readonly string[] } & (Compiled | { error: string })>(
+  'Netsplit.Edit',
+  'compile',
+);
+const load = request<{ directory: string; modules: readonly string[]; pauses: boolean }, null>('Netsplit.Edit', 'load');
+
+/** By path. */
+type Version = ReadonlyMap<string, Compiled>;
+
+export const isMigration = ({ path: file, before }: EditedFile): boolean => before === undefined && /(?:^|\/)\d+_[^/]*\.exs$/.test(file);
+
+export class Workbench {
+  /** By path: what the accepted edits have made of the files. */
+  readonly texts = new Map<string, string>();
+  readonly lab: Lab;
+  readonly #directory: string;
+  #accepted: Version = new Map();
+  #present: Version = new Map();
+  #reverts: (() => Promise<void>)[] = [];
+  /** The modules that may differ from those of the build. */
+  readonly #touched = new Set<string>();
+
+  constructor(private readonly sites: readonly [Site, ...Site[]]) {
+    this.lab = sites[0].lab;
+    this.#directory = path.join(this.lab.directory, 'edited');
+    mkdirSync(this.#directory, { recursive: true });
+  }
+
+  /** Applies an edit on top of the accepted ones, and returns the compiler's new warnings. `accept` or `revert` must follow, also after an error. */
+  async apply({ files }: Edit): Promise<readonly string[]> {
+    for (const file of files) this.#check(file);
+    await this.stop();
+    const version = new Map(this.#accepted);
+    const warnings: string[] = [];
+    for (const { path: file, before, after } of files) {
+      if (before === undefined) continue;
+      const compiled = await this.#compile(file, after);
+      version.set(file, compiled);
+      // A function that the edit adds to another file may not be compiled yet.
+      const found = compiled.warnings.filter((text) => !text.includes('is undefined'));
+      const known = found.length === 0 ? [] : (this.#accepted.get(file) ?? (await this.#compile(file, before))).warnings;
+      const headOf = (text: string) => text.split('\n')[0] ?? '';
+      warnings.push(...found.map(headOf).filter((head) => !known.map(headOf).includes(head)));
+    }
+    await this.#install(version);
+    for (const { path: file, after } of files.filter(isMigration))
+      for (const { lab } of this.sites)
+        this.#reverts.push(await lab.addMigration(file, after).catch((error) => Promise.reject(migrationError(error))));
+    return warnings;
+  }
+
+  accept({ files }: Edit): void {
+    for (const { path: file, after } of files) this.texts.set(file, after);
+    this.#accepted = this.#present;
+    this.#reverts = [];
+  }
+
+  /** Goes back to the accepted edits. */
+  async revert(): Promise<void> {
+    await this.stop();
+    for (const revert of this.#reverts.splice(0).reverse()) await revert();
+    await this.#install(this.#accepted);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all(this.sites.map((site) => site.stop()));
+  }
+
+  /** Gives another VM the present code, without pauses. */
+  async loadInto(vm: Vm): Promise<void> {
+    const modules = [...this.#present.values()].flatMap((compiled) => compiled.modules.map(({ name }) => name));
+    await vm.call(load, { directory: this.#directory, modules, pauses: false });
+  }
+
+  #check(file: EditedFile): void {
+    const { project } = this.lab;
+    if (!project.isUntouched()) throw new Rejection('another run of this project has updated the copy that the lab runs. Run again.');
+    const copy = path.resolve(project.compiledIn, file.path);
+    const running = this.texts.get(file.path) ?? (existsSync(copy) ? readFileSync(copy, 'utf8') : undefined);
+    if (running !== file.before) throw new Rejection(`${file.path} has changed since the run began. Run again.`);
+    if (!isMigration(file) && (running === undefined || !file.path.endsWith('.ex')))
+      throw new Rejection(`the lab cannot try an edit of ${file.path}, which is neither a compiled module nor a new migration.`);
+  }
+
+  async #compile(file: string, text: string): Promise<Compiled> {
+    const reply = await this.sites[0].nodes[0].call(compile, { file: path.resolve(this.lab.project.compiledIn, file), text });
+    for (const name of reply.replaced) this.#touched.add(name);
+    if ('error' in reply) throw new Rejection(`${file} does not compile: ${reply.error}`);
+    for (const { name } of reply.modules) this.#touched.add(name);
+    return reply;
+  }
+
+  async #install(version: Version): Promise<void> {
+    const directory = this.#directory;
+    for (const name of entriesOf(directory)) remove(path.join(directory, name));
+    for (const { name, beam, paused } of [...version.values()].flatMap(({ modules }) => modules)) {
+      writeFileSync(path.join(directory, `${name}.beam`), beam, 'base64');
+      writeFileSync(path.join(directory, `${name}.paused`), paused, 'base64');
+    }
+    this.#present = version;
+    const nodes = this.sites.flatMap((site) => site.nodes);
+    await Promise.all(nodes.map((node) => node.call(load, { directory, modules: [...this.#touched], pauses: true })));
+  }
+}
+
+const migrationError = (error: unknown) => (error instanceof LabError ? new Rejection(`its migration fails: ${error.message}`) : error);

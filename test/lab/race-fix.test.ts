@@ -1,0 +1,157 @@
+/** Proving edits in the lab, on an umbrella with a real PostgreSQL: each condition of a proof rejects an edit that only it can. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import test, { after } from 'node:test';
+import { planFromTests, race } from '../../lab/index';
+import type { Edit } from '../../lab/race/proof/edit';
+import type { RaceReport } from '../../lab/race/result';
+import { cacheHome, labEnv, mixExs, stateOf, writeProject } from '../support/lab';
+import { ectoDependency, ectoFiles, migration, scratchDatabases } from '../support/lab-database';
+import { startPostgres } from '../support/postgres';
+
+const postgres = await startPostgres();
+after(() => postgres.stop());
+
+const parts = {
+  take: 'one("UPDATE items SET stock = $2 WHERE id = $1 RETURNING stock", [id, stock - 1])',
+  restock: 'one("UPDATE items SET stock = stock + 1 WHERE id = $1 RETURNING stock", [id])',
+  label: '"item #{id}"',
+  create: 'rows("INSERT INTO carts (owner) VALUES ($1)", [owner])',
+};
+const shop = (changed: Partial<typeof parts> = {}, { take, restock, label, create } = { ...parts, ...changed }) => `defmodule Shop do
+  def start(_, _), do: Supervisor.start_link([Shop.Repo], strategy: :one_for_one)
+  def sell(id), do: {:ok, take(id, one("SELECT stock FROM items WHERE id = $1", [id]))}
+  def give(id), do: {:ok, take(id, one("SELECT stock + 0 FROM items WHERE id = $1", [id]))}
+  def cart(owner), do: {if(rows("SELECT id FROM carts WHERE owner = $1", [owner]) == [], do: create(owner)), :ok} |> elem(1)
+  def note(id), do: one("UPDATE notes SET n = $2 WHERE id = $1 RETURNING n", [id, one("SELECT n FROM notes WHERE id = $1", [id]) + 1])
+  def restock(id), do: ${restock}
+  def label(id), do: ${label}
+  defp take(id, stock), do: ${take}
+  defp create(owner), do: ${create}
+  defp one(sql, values), do: hd(hd(rows(sql, values)))
+  defp rows(sql, values), do: Shop.Repo.query!(sql, values).rows
+end
+`;
+
+const file = 'apps/shop/lib/shop.ex';
+const child = 'build_path: "../../_build", config_path: "../../config/config.exs", deps_path: "../../deps"';
+const root = writeProject({
+  ...ectoFiles,
+  'mix.exs': 'defmodule Umbrella.MixProject do\nuse Mix.Project\ndef project, do: [apps_path: "apps"]\nend',
+  'config/config.exs': 'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
+  'apps/shop/mix.exs': mixExs('shop', {
+    project: `${child}, ${ectoDependency.replace('deps/', '../../deps/')}`,
+    application: 'mod: {Shop, []}',
+  }),
+  [file]: shop(),
+  'apps/shop/lib/repo.ex': 'defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)',
+  'apps/shop/priv/repo/migrations/1_tables.exs': migration(
+    'Tables',
+    'CREATE TABLE items (id serial PRIMARY KEY, stock int)',
+    'CREATE TABLE notes (id serial PRIMARY KEY, n int)',
+    'CREATE TABLE carts (id serial PRIMARY KEY, owner text)',
+  ),
+  'apps/shop/test/test_helper.exs': 'ExUnit.start()',
+  'apps/shop/test/shop_test.exs': `defmodule ShopTest do
+      use ExUnit.Case
+      test "label", do: assert(Shop.label(1) == "item 1")
+      test "fails", do: flunk()
+      defp insert(rows), do: hd(hd(Shop.Repo.query!("INSERT INTO #{rows} VALUES (5) RETURNING id", []).rows))
+      for name <- [:sell, :give, :restock], do: test("#{name}", do: Shop.unquote(name)(insert("items (stock)")))
+      test "cart", do: Shop.cart("ann")
+    end`,
+  'apps/shop/test/note_test.exs': `defmodule NoteTest do
+      use ExUnit.Case
+      test "note", do: Shop.note(hd(hd(Shop.Repo.query!("INSERT INTO notes (n) VALUES (5) RETURNING id", []).rows)))
+    end`,
+});
+
+const atomic = { take: 'one("UPDATE items SET stock = stock - 1 WHERE id = $1 RETURNING stock", [id]) + 0 * stock' };
+const edit = (title: string, changed: Partial<typeof parts>, before = shop(), ...more: Edit['files']): Edit => ({
+  title,
+  caveats: [],
+  files: [{ path: file, before, after: shop(changed) }, ...more],
+});
+const index = (column: string) => ({
+  path: 'apps/shop/priv/repo/migrations/2_index.exs',
+  before: undefined,
+  after: `defmodule Index do\nuse Ecto.Migration\ndef change, do: create(unique_index(:carts, [:${column}]))\nend`,
+});
+const handled = { ...atomic, create: 'rows("INSERT INTO carts (owner) VALUES ($1) ON CONFLICT DO NOTHING", [owner])' };
+const controller = new AbortController();
+
+const edits: Record<string, (text: string) => readonly Edit[]> = {
+  sell: () => [
+    edit('stale', atomic, `# Saved since.\n${shop()}`),
+    edit('broken', { take: 'missing(id, stock)' }),
+    edit('idle', { take: 'stock - 1 + 0 * id' }),
+    edit('other answer', { take: `${atomic.take} + 1` }),
+    edit('no lock', { take: `elem(Shop.Repo.transaction(fn -> ${parts.take} end), 1)` }),
+    edit('label', { ...atomic, label: '"thing #{id}"' }),
+    edit('restock', {
+      ...atomic,
+      restock:
+        'one("UPDATE items SET stock = $2 WHERE id = $1 RETURNING stock", [id, one("SELECT stock FROM items WHERE id = $1", [id]) + 1])',
+    }),
+    edit('atomic', atomic),
+    edit('too late', atomic),
+  ],
+  give: () => assert.fail('It is cured.'),
+  cart: (text) => [
+    edit('no column', handled, text, index('missing')),
+    edit('unhandled', atomic, text, index('owner')),
+    edit('no index', handled, text),
+    edit('index', handled, text, index('owner')),
+  ],
+  note(text) {
+    controller.abort(new Error('Ctrl-C'));
+    return [edit('interrupted', handled, text)];
+  },
+};
+
+async function targetsOf({ results }: RaceReport) {
+  return Object.entries(edits).map(([name, editsOn]) => ({
+    name,
+    occurrences: results
+      .filter(({ scenario }) => scenario.name === `Shop.${name}/1 with itself`)
+      .flatMap((source) => source.failures.map((failure) => ({ failure, source }))),
+    editsFor: async (_: unknown, texts: ReadonlyMap<string, string>) => editsOn(texts.get(file) ?? shop()),
+  }));
+}
+
+test('only an edit that passes every check is proven, on top of the earlier ones, and nothing of the project changes', async () => {
+  const before = stateOf(root);
+  const options = { cwd: root, env: { ...labEnv, ...postgres.env }, cache: path.join(cacheHome, 'netsplit'), signal: controller.signal };
+  const { fixes = [], stopped } = await race(planFromTests([], root), { ...options, toFix: targetsOf });
+  const expected = [
+    /^stale: apps\/shop\/lib\/shop\.ex has changed since the run began/,
+    /^broken: .* does not compile: .*missing\/2/,
+    /^idle: call a alone behaves differently: items\.stock.*: 5; before: 4\.$/,
+    /^other answer: call a alone behaves differently: .*\{:ok, 5\}; before: \{:ok, 4\}/,
+    /^no lock: it still fails: Shop\.sell\/1 races with itself/,
+    /^label: the test at apps\/shop\/test\/shop_test\.exs:3 starts to fail\.$/,
+    /^restock: in another scenario, Shop\.restock\/1 with itself, a failure begins/,
+    /^proven atomic: The race passes in all \d+ schedules; .*; 5 tests pass, and 1 fails as before; the 3 other scenarios through it are no worse\.$/,
+    /^cured by 0$/,
+    /^no column: its migration fails: .*missing/,
+    /^unhandled: a call raises .*, which did not happen before\.$/,
+    /^no index: it still fails: Shop\.cart\/1 races with itself/,
+    /^proven index: .*; 6 tests pass, and 1 fails as before; no other scenario of this run reaches it\.$/,
+    /^unproven: the run was interrupted\.$/,
+  ];
+  const actual = fixes.flatMap((fix) => [
+    ...fix.tried.map(({ title, reason }) => `${title}: ${reason}`),
+    fix.status === 'proven'
+      ? `proven ${fix.edit.title}: ${fix.proof}`
+      : fix.status === 'cured'
+        ? `cured by ${fix.by}`
+        : `unproven: ${fix.stopped}`,
+  ]);
+  assert.deepEqual(
+    actual.map((line, at) => (expected[at]?.test(line) ? expected[at] : line)),
+    expected,
+  );
+  assert.equal(stopped, 'interrupted');
+  assert.deepEqual(stateOf(root), before);
+  assert.deepEqual(scratchDatabases(postgres), []);
+});
