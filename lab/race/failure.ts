@@ -53,7 +53,9 @@ export const ifLikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFail
   unlikely === undefined ? failure : asInformation(failure, unlikely);
 
 export function savedAs(scenario: Scenario, names: Names, run: Run): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
-  const raceFile = raceFileOf(scenario, names);
+  const { setup } = scenario;
+  const source = setup?.kind === 'recorded' && setup.source?.bind(setup, Object.keys(run.rows));
+  const raceFile = raceFileOf(source ? { ...scenario, setup: { ...setup, source } } : scenario, names);
   if (!raceFile) return {};
   return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
 }

@@ -40,6 +40,12 @@ export interface RunRequest {
   readonly lingerMs: number;
 }
 
+export interface Repeated {
+  readonly successes: number;
+  /** A call is refused if it raises, returns an error or changes no row. */
+  readonly ending: 'refused' | 'bound' | 'timeout';
+}
+
 /** A scenario that is loaded into the nodes. */
 export interface Stage {
   /** Without runs. */
@@ -52,6 +58,8 @@ export interface Stage {
   /** Whether a run before the last one wrote to memory. */
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
+  /** Runs call `a` up to `most` times in a row, from the scenario's state. */
+  repeat?(nodes: NodeCount, most: number): Promise<Repeated>;
   /** Throws if the calls wrote to a table that is not compared. Call it before the scenario passes. */
   checkCompared(): void;
 }
@@ -87,6 +95,7 @@ const compile = request<{ prelude: Text; setup: Text; parts: object; file: strin
 const load = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
 const setup = request<{ compiled: boolean; recorded: object; timeout: number }, Answer | null>('Netsplit.Race.Program', 'setup');
 const observe = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Program', 'observe');
+const repeatCall = request<{ most: number; timeout: number }, Repeated>('Netsplit.Race.Program', 'repeat');
 const conduct = request<Conduct, Conducted>('Netsplit.Race.Conductor', 'run');
 const lockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
 const asksLockWaits = event<null>('race_lock_waits');
@@ -176,10 +185,8 @@ export class Runner {
     let isRestored = false;
     let wroteMemory = false;
 
-    const run = async (asked: RunRequest): Promise<Run> => {
-      const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, restart, keepsMemory, localPauses, lingerMs } = asked;
+    const prepare = async ({ nodes: count, restart, keepsMemory, localPauses }: Omit<RunRequest, 'lingerMs'>): Promise<void> => {
       const live = this.nodes.slice(0, count);
-      const nodes = live.map(({ name }) => name);
       const left = await Promise.all(this.nodes.map((node) => node.call(clean, {})));
       const dirty = left.some((node) => node.dirty);
       wroteMemory ||= dirty && isRestored;
@@ -200,6 +207,19 @@ export class Runner {
             ? `the setup raises. Fix it.\n\n    ${failed.message}`
             : `the setup did not return within ${setupMs / 1000} s.`,
         );
+    };
+
+    const repeat = async (nodes: NodeCount, most: number): Promise<Repeated> => {
+      await prepare({ nodes, restart: false, keepsMemory: true, localPauses: false });
+      const repeated = await first.call(repeatCall, { most, timeout: limits.callMs });
+      if (repeated.ending === 'timeout') this.#running = 0;
+      return repeated;
+    };
+
+    const run = async (asked: RunRequest): Promise<Run> => {
+      const { nodes: count, order, prefix = [], isRetry = false, crashAfter = null, lingerMs } = asked;
+      const nodes = this.nodes.slice(0, count).map(({ name }) => name);
+      await prepare(asked);
       checkSize(await tables.afterSetup(), limits);
 
       const calls = [...(order ?? 'ab')];
@@ -260,6 +280,7 @@ export class Runner {
       tables: () => this.lab.database?.tables ?? [],
       wroteMemory: () => wroteMemory,
       run,
+      repeat,
       checkCompared,
     };
   }

@@ -1,5 +1,6 @@
 /** What is raced: two calls, the state that they start from, and what is read afterwards. Types only. */
 
+import type { Snapshot } from '../database/database';
 import type { Place } from '../history/place';
 import type { FailureKind } from '../oracles/race/verdict';
 
@@ -44,8 +45,10 @@ export interface RecordedState {
   readonly environmentFile?: string;
   /** Absolute path of a directory with the .beam files of test modules, which closures and stubs among the arguments need. */
   readonly codeDirectory?: string;
-  /** Elixir source that creates the same state. A saved race file needs it. */
-  source?(): string | undefined;
+  /** Elixir source that creates the same state. A saved race file needs it. `effects` are the tables of those that the failure had. */
+  source?(effects?: readonly string[]): string | undefined;
+  /** The same state with other rows. */
+  withRows?(snapshot: Snapshot): RecordedState;
 }
 
 export type { FailureKind };
@@ -66,7 +69,7 @@ export interface Limits {
 /**
  * - `sibling`: a call, and the same call on a similar row.
  * - `rival`: two requests of different tests, on one row.
- * - `limit`: two calls that start one row below a limit.
+ * - `limit`: two calls that start one row or one call below a limit.
  */
 export type Derivation = 'sibling' | 'rival' | 'limit';
 
@@ -105,6 +108,8 @@ export interface Scenario {
   readonly optional?: boolean;
   /** No test makes this pair. It is dropped without a result, unless its answers depend on the serial order. */
   readonly derived?: Derivation;
+  /** Of a `limit` that is still to be found: how often `a` may be repeated to reach it. */
+  readonly repeats?: number;
   /** Why production does not make these calls, as a sentence. Its failures are information. */
   readonly unlikely?: string;
   /** One of all pairs of a list of calls: it is skipped if its two calls share no state. */

@@ -1,4 +1,7 @@
-/** Keeps a derived pair only if one of its calls can make the other refuse. That takes one or two serial runs, before any scenario is announced. */
+/**
+ * Keeps a derived pair only if one of its calls can make the other refuse, and finds the limits of repeated calls. That takes one or two serial runs
+ * each, before any scenario is announced.
+ */
 import { counted } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
 import { isValueChange, writtenIn } from '../oracles/race/changes';
@@ -26,10 +29,22 @@ export async function screen(
   const derived = all.filter((scenario) => scenario.derived);
   const verdicts = await lanes.map(derived, async (scenario, runner) => {
     signal?.throwIfAborted();
-    return performance.now() - start > budgetMs * shareOfBudget ? undefined : isContested(scenario, runner);
+    if (performance.now() - start > budgetMs * shareOfBudget) return undefined;
+    try {
+      return scenario.repeats ? await belowLimit(scenario, scenario.repeats, runner) : (await isContested(scenario, runner)) && scenario;
+    } catch (error) {
+      if (error instanceof ScenarioError) return false;
+      throw error;
+    }
   });
-  const contested = new Set(derived.filter((_, index) => verdicts[index]));
-  const scenarios = all.filter((scenario) => !scenario.derived || contested.has(scenario));
+  // One way to a function's limit is enough.
+  const isAnotherWay = ({ repeats, name }: Scenario, index: number) =>
+    repeats !== undefined &&
+    verdicts.some((other, at) => other && other.name === name && at !== index && (at < index || !derived[at]?.repeats));
+  const contested = new Map(
+    derived.flatMap((scenario, index) => (verdicts[index] && !isAnotherWay(scenario, index) ? [[scenario, verdicts[index]] as const] : [])),
+  );
+  const scenarios = all.flatMap((scenario) => (scenario.derived ? (contested.get(scenario) ?? []) : scenario));
   const untried = verdicts.filter((verdict) => verdict === undefined).length;
   const [tried, kept] = [derived.length - untried, contested.size];
   const notes = [
@@ -39,23 +54,34 @@ export async function screen(
   return { scenarios, notes };
 }
 
+const nodesOf = (scenario: Scenario) => (scenario.nodes?.includes(2) === false ? 1 : 2);
+
 async function isContested(scenario: Scenario, runner: Runner): Promise<boolean> {
   const limits = { ...defaultLimits, ...scenario.limits };
-  const nodes = scenario.nodes?.includes(2) === false ? 1 : 2;
-  try {
-    const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
-    [trials.localPauses, trials.keepsMemory] = [false, true];
-    // Call b is the one that has not run on these rows.
-    for (const order of ['ba', 'ab'] as const) {
-      const run = await trials.run({ nodes, order });
-      trials.add([run]);
-      if (!firstSucceeds(trials.history, run)) return false;
-    }
-    return dependsOnOrder(trials.history);
-  } catch (error) {
-    if (error instanceof ScenarioError) return false;
-    throw error;
+  const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
+  [trials.localPauses, trials.keepsMemory] = [false, true];
+  // Call b is the one that has not run on these rows.
+  for (const order of ['ba', 'ab'] as const) {
+    const run = await trials.run({ nodes: nodesOf(scenario), order });
+    trials.add([run]);
+    if (!firstSucceeds(trials.history, run)) return false;
   }
+  return dependsOnOrder(trials.history);
+}
+
+/** Repeats the call until it is refused. Returns the scenario with the rows that leave room for one more call. */
+async function belowLimit({ repeats: _, ...scenario }: Scenario, most: number, runner: Runner): Promise<Scenario | false> {
+  const { setup } = scenario;
+  const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
+  if (!repeat || setup?.kind !== 'recorded' || !setup.withRows) return false;
+  const { successes, ending } = await repeat(nodesOf(scenario), most);
+  // After one success, the call's race with itself is at the limit already.
+  if (ending !== 'refused' || successes < 2) return false;
+  const again = await repeat(nodesOf(scenario), successes - 1);
+  const rows = again.ending === 'bound' && (await runner.lab.database?.snapshot());
+  // The limit is in memory, as a rate limiter's is, and would refuse the calls of other scenarios.
+  if (!rows) await runner.stop();
+  return rows ? { ...scenario, setup: setup.withRows(rows) } : false;
 }
 
 const firstOf = ({ order }: Run): Side => (order === 'ab' ? 'a' : 'b');

@@ -28,7 +28,7 @@ const source = `defmodule Shop do
   def nothing, do: Repo.query!("UPDATE items SET stock = 0 WHERE false")
   def untested(n \\\\ 1), do: Repo.query!("SELECT set_stock($1)", [n])
   def crash, do: Repo.transaction(fn -> {Repo.query!("INSERT INTO log VALUES ('crash')"), Repo.query!("SELECT 1 / 0")} end)
-  def attempt, do: {:error, Repo.query!("INSERT INTO log VALUES ('attempt')").num_rows}
+  def attempt, do: Repo.transaction(fn -> Repo.rollback(Repo.query!("INSERT INTO log VALUES ('attempt')").num_rows) end)
   def mocked, do: {:persistent_term.get(:mock).(), Repo.query!("INSERT INTO log VALUES ('mocked')")}
   def job, do: Repo.query!("INSERT INTO log VALUES ('job')")
 

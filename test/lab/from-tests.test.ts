@@ -311,6 +311,43 @@ for (const [name, PATH, skip] of [
     assert.deepEqual((await run(...saved)).verdicts, ['Carts.create/1 with itself: passed', 'Carts.open/1 with itself: passed']);
   });
 
+test('a limit that no test reaches is raced with the answers of a fake, and saved with them', async () => {
+  const project = writeProject({
+    ...ectoFiles,
+    'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
+    'config/config.exs':
+      'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
+    'priv/repo/migrations/1_tables.exs': migration('Tables', 'CREATE TABLE items (stock int)', 'INSERT INTO items VALUES (5)'),
+    'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
+      defmodule Shop do
+        def start(_type, _arguments), do: Shop.Repo.start_link()
+
+        def sell do
+          {bank, options} = Application.fetch_env!(:shop, :bank)
+          with [[stock]] when stock > 0 <- Shop.Repo.query!("SELECT stock FROM items").rows,
+               :ok <- bank.charge(options),
+               do: Shop.Repo.query!("UPDATE items SET stock = stock - 1").num_rows
+        end
+      end`,
+    'test/test_helper.exs': 'ExUnit.start()',
+    'test/shop_test.exs': `defmodule ShopTest do
+        use ExUnit.Case
+        defmodule Bank, do: def(charge(test: test), do: send(test, :ok))
+        test "sells" do
+          Application.put_env(:shop, :bank, {Bank, test: self()})
+          Shop.sell()
+          assert_received :ok
+        end
+      end`,
+  });
+  for (const args of [['--from-tests', '--no-crashes', '--save'], []]) {
+    const { stderr, report } = await race(project, ...args);
+    const differences = report?.findings.flatMap(({ race: failure }: { race: { differences: string[] } }) => failure.differences) ?? [];
+    for (const expected of ['items.stock: -1; in a serial order: 0', 'calls of ShopTest.Bank.charge/1: 2; in a serial order: 1'])
+      assert.ok(differences.includes(expected), `${differences.join('\n')}${stderr}`);
+  }
+});
+
 test('crashes of a child do not add up over the schedules, so the application does not restart between them', async () => {
   const starts = path.join(writeProject({}), 'starts');
   const project = writeProject({

@@ -82,7 +82,10 @@ function call(name: string, source: string, ran: readonly Statement[], rows: Sna
 }
 
 const prelude = Object.values(statements).map((sql, id): RecordedEvent => ({ type: 'statement', id, sql }));
-const derive = (calls: readonly CallEvent[]) => derivePairs([...prelude, ...calls], files, columns, []);
+async function derive(calls: readonly CallEvent[], from = files) {
+  const { pairs, untried } = await derivePairs([...prelude, ...calls], from, columns, []);
+  return { pairs: pairs.filter(({ repeats }) => !repeats), repeated: pairs.filter(({ repeats }) => repeats), untried };
+}
 const shown = ({ function: name, argumentsText }: CallEvent) => short(`${name}(${argumentsText})`);
 const pairsOf = async (...calls: readonly CallEvent[]) =>
   (await derive(calls)).pairs.map(({ kind, a, b }) => `${kind} ${shown(a)} ${shown(b)}`);
@@ -169,6 +172,19 @@ test('a limit starts one row below its refusal, with two names', async () => {
   ]);
 });
 
+test('a call that reads what it writes is repeated with its largest amounts, and longer if a test sees it refused', async () => {
+  const spend = (amount: number, more = {}) => ({
+    ...call('spend', `@1, ${amount}`, ['getOffer', 'updateStatus'], { offers: ['@1,,A,open'] }, more),
+    place: { path: 'test/spend_test.exs', line: amount },
+  });
+  const calls = [spend(5), spend(30), spend(1), spend(2), call('add', '@2', ['insertRoom'], { teams: ['@2'] })];
+  const repeatsOf = async (...more: CallEvent[]) =>
+    (await derive([...calls, ...more])).repeated.map(({ a, repeats }) => `${shown(a)} ${repeats}`);
+  assert.deepEqual(await repeatsOf(), ['spend(@1, 30) 75', 'spend(@1, 5) 75']);
+  const refusal = call('spend', '@1, 999', ['getOffer'], { offers: ['@1,,A,open'] }, { refusal: ':insufficient' });
+  assert.deepEqual(await repeatsOf(refusal), ['spend(@1, 30) 128', 'spend(@1, 5) 128', 'spend(@1, 2) 128']);
+});
+
 test('a large suite gives the same few pairs in any order, and only some of its rows are read', async () => {
   const calls = Array.from({ length: 6000 }, (_, index) => ({
     ...decide(`step${index % 60}`, `@${index}`, { offers: [`@${index},,A,open`] }),
@@ -176,7 +192,7 @@ test('a large suite gives the same few pairs in any order, and only some of its 
   }));
   const read = new Set<string>();
   const noting = { ...files, bytes: (name: string) => read.add(name) && files.bytes(name) };
-  const forwards = await derivePairs([...prelude, ...calls], noting, columns, []);
+  const forwards = await derive(calls, noting);
   assert.deepEqual([forwards.pairs.length, forwards.untried], [80, (40 * 39) / 2 - 80]);
   assert.ok(read.size < 600, `${read.size}`);
   assert.deepEqual(await derive([...calls].reverse()), forwards);

@@ -77,6 +77,27 @@ test('a call that decides on its struct, returns false or raises is paired if it
   assert.equal(pairs[0]?.b.function, 'retire');
 });
 
+const rolledBack: Partial<CallEvent> = {
+  refusal: ':wrong',
+  timeline: [
+    { after: 0, kind: 'begin' },
+    { after: 1, kind: 'rollback' },
+  ],
+};
+
+test('a call that returns an error races with itself if its write lasts', async () => {
+  assert.deepEqual(await pairsOf(call('guess', ['readItem', 'updateItem'], { refusal: ':wrong' })), ['guess']);
+  assert.deepEqual(await pairsOf(call('guess', ['updateItem'], rolledBack)), []);
+});
+
+test('of calls with the same statements, one that reaches a provider is raced', async () => {
+  const refunding = buy({ test: 'b', rows: 'many rows', timeline: [{ after: 2, kind: 'provider', table: 'provider:Bank.refund/1' }] });
+  assert.deepEqual(
+    (await select(buy(), refunding, buy({ test: 'c' }))).pairs.map(({ a }) => a.test),
+    ['b'],
+  );
+});
+
 test('calls that did the same are one scenario, with the fewest rows', async () => {
   const looped = call('buy', ['readItem', 'updateItem', 'readItem', 'updateItem'], { test: 'b', rows: 'few' });
   const { pairs, writingCalls } = await select(buy({ test: 'a', rows: 'many rows' }), looped, buy({ test: 'c', rows: 'more rows' }));
@@ -191,9 +212,9 @@ test('the writes add up, whatever becomes of the scenarios', async () => {
   const selection = await select(
     call('add', ['insertItem', 'insertUser']),
     buy(),
-    call('attempt', ['updateItem'], { refusal: ':wrong' }),
+    call('attempt', ['updateItem'], rolledBack),
     buy({ test: 'b' }),
-    call('login', ['insertUser'], { test: 'c', refusal: ':wrong' }),
+    call('login', ['insertUser'], { test: 'c', ...rolledBack }),
   );
   const outside = (['fixture', 'web', 'web'] as const).map((reason) => ({ reason, statements: 10, tables: [] }));
   const plan = planOf(selection, { ...context, writes: outside });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { withoutCodes } from '../../lab/oracles/race/outside';
-import { type Answered, stubsSource } from '../../lab/race/from-tests/stubs';
+import { type Answered, type FakeFunction, stubsSource } from '../../lab/race/from-tests/stubs';
 import { withEffects } from '../../lab/race/outside';
 
 const jobs = [
@@ -51,6 +51,33 @@ test('a stub matches only the argument that tells its answers apart', () => {
 test('answers to equal arguments come in turn, as the first call had them', () => {
   assert.match(stubsSource([rate(':error', null), rate(':ok', null)], []) ?? '', /case turn do\s+0 ->\s+:error\s+_ ->\s+:ok\s+end/);
   assert.equal(stubsSource([rate('1', null)], [rate('2', null)]), 'Mox.stub(Bank, :rate, fn _ -> 1 end)');
+});
+
+test('the stubs of a fake include what only the failure reached, and leave out other fakes', () => {
+  const fake = (name: string, more: Partial<FakeFunction> = {}): FakeFunction => ({
+    owner: 'Bank',
+    function: `:${name}`,
+    arity: 1,
+    options: '[]',
+    usual: null,
+    capture: `&Bank.${name}/1`,
+    isReplayed: true,
+    ...more,
+  });
+  const fakes = [
+    fake('rate', { options: '[counts: :never]' }),
+    fake('charge', { usual: ':ok' }),
+    fake('refund'),
+    fake('reset'),
+    fake('text', { owner: 'Sms', usual: ':ok' }),
+  ];
+  const answers = [{ ...rate('1', '"EUR"'), isFake: true }];
+  assert.deepEqual(stubsSource(answers, [], fakes, ['orders', 'provider:Bank.refund/1'])?.split('\n'), [
+    'Netsplit.Fake.stub(Bank, :rate, fn _ -> 1 end, counts: :never)',
+    'Netsplit.Fake.stub(Bank, :charge, fn _ -> :ok end)',
+    'Netsplit.Fake.stub(Bank, :refund, &Bank.refund/1)',
+  ]);
+  assert.equal(stubsSource([], [], [fake('refund', { capture: null })], ['provider:Bank.refund/1']), undefined);
 });
 
 test('a race with an answer that has no source cannot be saved', () => {

@@ -58,7 +58,9 @@ function notCoveredLine(passed: readonly ScenarioResult[], hasCrashed: boolean):
     hasCrashed ? 'a second crash' : 'crashes',
     'partitions',
     'the inside of dependencies without --pause-in',
-    passed.every(({ scenario }) => scenario.hasEffects) ? 'effects other than mail, jobs and calls of mocks' : 'effects such as mail',
+    passed.every(({ scenario }) => scenario.hasEffects)
+      ? 'effects other than mail, jobs and calls of mocks and fakes'
+      : 'effects such as mail',
   ];
   return `Not covered: ${gaps.slice(0, -1).join(', ')}, and ${gaps.at(-1)}.`;
 }

@@ -35,7 +35,9 @@ export function harmOfRetry(damaged: Damaged): Harm {
   });
   // An order that stays pending says more than its missing notification, and a row too many more than a wrong value.
   const isTelling = ({ fault, changes }: Damage) => changes.some((change) => isValueChange(change) === (fault === 'half-done'));
-  const scoreOf = ({ weight, damage }: Harm) => 2 * weight + Number(isTelling(damage));
+  // A lost refund says more than the mail about it.
+  const isMail = ({ table = '' }: Damage) => effectKindOf(table) === 'mail';
+  const scoreOf = ({ weight, damage }: Harm) => 4 * weight + 2 * Number(!isMail(damage)) + Number(isTelling(damage));
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 

@@ -2,6 +2,7 @@
 import { checksum } from '../../../core/text/checksum';
 import { counted } from '../../../core/text/words';
 import type { Scenario } from '../scenario';
+import { durableStepsIn, effectsOf } from './durable';
 import { accessOf, nameOf, type Pair, skipReason, titleOf } from './pairs';
 import type { CallEvent, RecordedEvent } from './recording';
 
@@ -12,30 +13,6 @@ export interface CrashSelection {
   /** Each is a call with itself. */
   readonly pairs: readonly Pair[];
   readonly notes: readonly string[];
-}
-
-/** How many commits, writes outside a transaction and effects the call had in its test. */
-export function durableStepsIn({ statements, timeline = [] }: CallEvent): number {
-  let [count, depth, isPending, seen] = [0, 0, false, 0];
-  const write = () => {
-    if (depth > 0) isPending = true;
-    else count++;
-  };
-  const passStatements = (end: number) => {
-    for (; seen < end; seen++) if (statements[seen]?.wrote) write();
-  };
-  for (const { after, kind } of timeline) {
-    passStatements(after);
-    if (kind === 'begin') depth++;
-    else if (kind === 'mail' || kind === 'provider') count++;
-    else if (depth > 0) {
-      // An inner transaction is another Repo's.
-      if (kind === 'commit' && (isPending || depth > 1)) count++;
-      if (--depth === 0) isPending = false;
-    }
-  }
-  passStatements(statements.length);
-  return count;
 }
 
 function isWorthCrashing(call: CallEvent): boolean {
@@ -53,10 +30,7 @@ export async function selectCrashes(events: AsyncIterable<RecordedEvent> | Itera
   for await (const event of events) {
     if (event.type === 'statement') statements.set(event.id, checksum(shapeOf(event.sql)));
     if (event.type !== 'call' || !isWorthCrashing(event)) continue;
-    const steps = [
-      ...event.statements.map(({ id, wrote }) => `${statements.get(id)} ${wrote}`),
-      ...(event.timeline ?? []).flatMap((moment) => ('table' in moment ? [moment.table] : [])),
-    ];
+    const steps = [...event.statements.map(({ id, wrote }) => `${statements.get(id)} ${wrote}`), ...effectsOf(event)];
     const key = `crash ${titleOf(event)} ${checksum([...new Set(steps)].sort().join())}`;
     if (isBetter(event, best.get(key))) best.set(key, event);
   }

@@ -1,10 +1,11 @@
 /** Chooses the pairs of recorded calls that are worth racing. Memory grows with the distinct pairs, not with the calls. */
 import { withArity } from '../own-code';
 import type { Derivation, WriteGroup } from '../scenario';
+import { effectsOf, keepsWrites } from './durable';
 import type { CallEvent, RecordedEvent } from './recording';
 
 /**
- * - `self`: a writing call, twice.
+ * - `self`: a writing call, twice. It may return an error, as one that counts a failed login does.
  * - `refused`: a writing call, and the test's next call, which was refused.
  * - `next`: a writing call, and the test's next writing call.
  * - The others are in no single test, and come from `derived`.
@@ -17,6 +18,8 @@ export interface Pair {
   readonly kind: PairKind;
   readonly a: CallEvent;
   readonly b: CallEvent;
+  /** As in `Scenario`. */
+  readonly repeats?: number;
 }
 
 export interface Selection {
@@ -97,7 +100,11 @@ export async function selectPairs(
     return b.identifiers.some((id) => has(after, id) && !has(before, id));
   };
 
-  const isSmallest = (key: string, a: CallEvent) => a.size < (best.get(key)?.a.size ?? Number.POSITIVE_INFINITY);
+  /** A call with more effects shows more. Beyond that, fewer rows are quicker. */
+  const isBest = (key: string, a: CallEvent) => {
+    const other = best.get(key)?.a;
+    return other === undefined || (effectsOf(a).length - effectsOf(other).length || other.size - a.size) > 0;
+  };
 
   const keyOf = (call: CallEvent) => `${isRefused(call) ? `refused ${call.refusal}` : 'self'} ${titleOf(call)} ${shapeOf(call)}`;
 
@@ -117,7 +124,7 @@ export async function selectPairs(
 
   const addSelf = (call: CallEvent) => {
     const key = keyOf(call);
-    if (!skipReason(call) && isSmallest(key, call)) best.set(key, { key, kind: 'self', a: call, b: call });
+    if (!skipReason(call) && isBest(key, call)) best.set(key, { key, kind: 'self', a: call, b: call });
   };
 
   const addSuccessive = (a: CallEvent, b: CallEvent) => {
@@ -125,7 +132,7 @@ export async function selectPairs(
     const kind = isRefused(b) ? 'refused' : 'next';
     // Invalid input is refused without a statement too, and must not displace a refusal by the rows.
     const key = `${kind} ${nameOf(a)} ${nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
-    if (isSmallest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
+    if (isBest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };
 
   for await (const event of events) {
@@ -139,10 +146,10 @@ export async function selectPairs(
       if (event.writes > 0) addWrites(event);
       const previous = lastWrites.get(event.test);
       if (previous) addSuccessive(previous, event);
-      if (isRefused(event)) continue;
+      if (isRefused(event) && !keepsWrites(event)) continue;
       counts.writingCalls++;
       addSelf(event);
-      rememberLast(lastWrites, event);
+      if (!isRefused(event)) rememberLast(lastWrites, event);
     }
   }
 

@@ -1,5 +1,5 @@
 /** `netsplit race --from-tests`: records the project's tests under `mix test`, and makes scenarios of their calls. Start here. */
-import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import type { Columns, Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
@@ -68,7 +68,8 @@ export function planFromTests(
       throw new LabError(
         `no test calls a function of the application that changes rows, and ${selection.failedTests} failed. Fix them, or choose other tests.${excerpt(output)}`,
       );
-    const stateOf = (call: CallEvent) => recordedState(call, recording, database.initial, columns);
+    const stateOf = (call: CallEvent, rows = snapshotOf(call, recording)) =>
+      recordedState(call, rows, recording, database.initial, columns);
     const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
     const crashes = await selectCrashes(recording.events());
     const derived = await derivePairs(recording.events(), recording, columns, selection.pairs);
@@ -147,12 +148,12 @@ const snapshotOf = (call: CallEvent, recording: Recording): Snapshot =>
 /** The rows stay in files until a scenario runs or is saved. */
 function recordedState(
   call: CallEvent,
+  rows: Snapshot,
   recording: Recording,
   initial: Snapshot,
   columns: Readonly<Record<string, Columns>>,
 ): RecordedState {
-  const snapshotFile = recording.file(`${Object.values(call.snapshot).join('-')}.json`);
-  writeFileSync(snapshotFile, JSON.stringify(snapshotOf(call, recording)));
+  const snapshotFile = recording.file(recording.store(Buffer.from(JSON.stringify(rows))));
   const { environmentText } = call;
   return {
     kind: 'recorded',

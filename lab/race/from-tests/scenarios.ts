@@ -1,5 +1,6 @@
 /** Turns the chosen pairs of calls into scenarios, and says what they leave out. */
 import { counted } from '../../../core/text/words';
+import type { Snapshot } from '../../database/database';
 import type { Place } from '../../history/place';
 import { listed, type PublicFunction, withArity } from '../own-code';
 import type { Plan, RecordedCall, RecordedState, Scenario, WriteGroup } from '../scenario';
@@ -7,7 +8,7 @@ import { type CrashSelection, crashScenario } from './crashes';
 import type { Derived } from './derived/derive';
 import { functionOf, nameOf, type Pair, type Selection, titleOf } from './pairs';
 import type { CallEvent } from './recording';
-import { readAnswered, stubsSource } from './stubs';
+import { type FakeFunction, readAnswered, stubsSource } from './stubs';
 import { clock, hasTimes, relativeTimes } from './times';
 
 /** What the agent knows after the last test. */
@@ -19,6 +20,7 @@ export interface Finished {
   readonly tables: readonly string[];
   /** The functions that only tests call, and the workers whose jobs do not overlap. */
   readonly callers?: Readonly<Record<'uncalled' | 'alone', readonly string[]>>;
+  readonly fakes?: readonly FakeFunction[];
 }
 
 export interface Context extends Finished {
@@ -27,7 +29,7 @@ export interface Context extends Finished {
   readonly crashes?: CrashSelection;
   readonly derived?: Derived;
   /** The times in its source are still marked. */
-  stateOf(call: CallEvent): RecordedState;
+  stateOf(call: CallEvent, rows?: Snapshot): RecordedState;
   /** Whether the rows before the call have this string in a column that holds no times. */
   isText(call: CallEvent, text: string): boolean;
   fileOf(name: string): string;
@@ -46,12 +48,13 @@ export function planOf(selection: Selection, context: Context): Plan {
   /** Both calls start from the rows of the first, so its time counts for both. */
   const relative = (source: string, first: CallEvent) => relativeTimes(source, first.time, (text) => isText(first, text));
 
-  const setupOf = (a: CallEvent, b: CallEvent): RecordedState => {
-    const { source: marked, ...state } = stateOf(a);
+  const setupOf = (a: CallEvent, b: CallEvent, snapshot?: Snapshot): RecordedState => {
+    const { source: marked, ...recorded } = stateOf(a, snapshot);
+    const state = { ...recorded, withRows: (rows: Snapshot) => setupOf(a, b, rows) };
     if (!marked) return state;
-    const source = () => {
+    const source = (effects: readonly string[] = []) => {
       const [first = [], second = []] = [...new Set([a.answers, b.answers])].map((id) => readAnswered(fileOf(`${id}.stubs`)));
-      const stubs = stubsSource(first, second);
+      const stubs = stubsSource(first, second, context.fakes, effects);
       if (stubs === undefined) return undefined;
       const rows = `${marked()}\n\n${stubs}`.trimEnd();
       return [rows, sourceOf(a), sourceOf(b)].some(hasTimes) ? `${clock}\n\n${relative(rows, a)}` : rows;
@@ -76,7 +79,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     };
   };
 
-  const scenarioOf = ({ key, kind, a, b }: Pair, isRace = true): Scenario => ({
+  const scenarioOf = ({ key, kind, a, b, repeats }: Pair, isRace = true): Scenario => ({
     id: key,
     name: `${titleOf(a)} with ${partnerOf(kind, a, b)}`,
     ...(b.place && { place: b.place }),
@@ -86,6 +89,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     limits,
     optional: true,
     hasEffects: true,
+    ...(repeats !== undefined && { repeats }),
     ...whyUnlikely(a, b, isRace, context),
     ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' }),
     // A call that its test refused writes here, or the scenario is skipped.

@@ -1,5 +1,6 @@
-/** Writes what mocks answered in a test as the stubs of a race file. They match no more of a call than it takes to tell its answers apart. */
+/** Writes what mocks and fakes answered in a test as the stubs of a race file. They match no more of a call than it takes to tell its answers apart. */
 import { existsSync, readFileSync } from 'node:fs';
+import { effectTable } from '../../history/effects';
 
 /** One answer, as `Netsplit.Record.Answers` writes it. All strings are Elixir source. */
 export interface Answered {
@@ -8,6 +9,7 @@ export interface Answered {
   readonly function?: string;
   /** Defines a mock that is not compiled with the project. */
   readonly definition?: string | null;
+  readonly isFake?: boolean;
   /** The fields of a connection that name the route. */
   readonly request?: string;
   /** A pattern for each argument that has a short one. Of a request: its path and its query. */
@@ -15,27 +17,75 @@ export interface Answered {
   readonly answer: string | null;
 }
 
+/** A function of a hand-written fake, as `Netsplit.Record.Fakes` describes it. All strings are Elixir source. */
+export interface FakeFunction {
+  readonly owner: string;
+  readonly function: string;
+  readonly arity: number;
+  /** The keyword list for `Netsplit.Fake.stub/4`. */
+  readonly options: string | null;
+  /** A success that it answered in some test. */
+  readonly usual: string | null;
+  /** The function itself, unless a test file defines it. */
+  readonly capture: string | null;
+  /** False if it only computes its answer. */
+  readonly isReplayed: boolean;
+}
+
 export function readAnswered(file: string): readonly Answered[] {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
   return lines.filter((line) => line !== '').map((line) => JSON.parse(line));
 }
 
-/** Undefined if an answer cannot be written down. */
-export function stubsSource(a: readonly Answered[], b: readonly Answered[]): string | undefined {
-  const all = [...a, ...b];
-  if (all.some(({ owner, answer }) => owner === null || answer === null)) return undefined;
+/** Undefined if an answer cannot be written down. `effects` are the tables of those that the failure had. */
+export function stubsSource(
+  a: readonly Answered[],
+  b: readonly Answered[],
+  fakes: readonly FakeFunction[] = [],
+  effects: readonly string[] = [],
+): string | undefined {
+  const all = [...a, ...b].filter(({ isFake }) => !isFake);
+  const faked = fakeStubs(a, b, fakes, effects);
+  if (faked.includes(undefined) || all.some(({ owner, answer }) => owner === null || answer === null)) return undefined;
   const definitions = new Set(all.flatMap(({ definition }) => definition ?? []));
   const stubs = grouped(all, (one) => (one.request ? `${one.owner}` : `${one.owner} ${one.function} ${one.arguments.length}`)).map(
     (own) => {
       const [first] = own;
       const clauses = grouped(own, ({ request }) => request ?? '').flatMap((route) => clausesOf(route, a));
       const head = first.request ? `Req.Test.stub(${first.owner}` : `Mox.stub(${first.owner}, ${first.function}`;
-      const [only = ''] = clauses;
-      const isShort = clauses.length === 1 && !only.includes('\n');
-      return isShort ? `${head}, fn ${only} end)` : `${head}, fn\n${indented(clauses.join('\n'))}\nend)`;
+      return `${head}, ${functionOf(clauses)})`;
     },
   );
-  return [...definitions, ...stubs].join('\n');
+  return [...definitions, ...stubs, ...faked].join('\n');
+}
+
+function functionOf(clauses: readonly string[]): string {
+  const [only = ''] = clauses;
+  return clauses.length === 1 && !only.includes('\n') ? `fn ${only} end` : `fn\n${indented(clauses.join('\n'))}\nend`;
+}
+
+/** An interleaving may reach a function that the calls did not reach in their test, such as a refund. */
+function fakeStubs(
+  a: readonly Answered[],
+  b: readonly Answered[],
+  fakes: readonly FakeFunction[],
+  effects: readonly string[],
+): readonly (string | undefined)[] {
+  const answersOf = (fake: FakeFunction) =>
+    [...a, ...b].filter((one) => one.owner === fake.owner && one.function === fake.function && one.arguments.length === fake.arity);
+  const isEffect = ({ owner, function: name, arity }: FakeFunction) =>
+    effects.includes(effectTable('provider', `${owner}.${name.slice(1)}/${arity}`));
+  const used = new Set(fakes.filter((fake) => isEffect(fake) || answersOf(fake).length > 0).map(({ owner }) => owner));
+  return fakes.flatMap((fake) => {
+    const { owner, function: name, arity, options, usual, capture, isReplayed } = fake;
+    const own = answersOf(fake);
+    if (own.length === 0 && !isEffect(fake) && !(usual !== null && used.has(owner))) return [];
+    const [first = { owner, function: name, arguments: Array(arity).fill(null), answer: usual }, ...more] = own;
+    const isWritten = [first, ...more].every(({ answer }) => answer !== null) && (isReplayed || capture === null);
+    const answer = isWritten ? functionOf(clausesOf([first, ...more], a)) : capture;
+    if (answer === null || options === null) return [undefined];
+    return [`Netsplit.Fake.stub(${[owner, name, answer, ...(options === '[]' ? [] : [options.slice(1, -1)])].join(', ')})`];
+  });
 }
 
 type Group = readonly [Answered, ...Answered[]];

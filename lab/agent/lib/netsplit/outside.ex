@@ -1,6 +1,6 @@
 defmodule Netsplit.Outside do
   @moduledoc """
-  Where a call reaches the world outside: a mailer, a mock of Mox, or a stub of `Req.Test`.
+  Where a call reaches the world outside: a mailer, a mock of Mox, a fake, or a stub of `Req.Test`.
 
   The recording and the nodes wrap the same functions, and see each such call as a `t:crossing/0`.
   """
@@ -59,10 +59,10 @@ defmodule Netsplit.Outside do
   defp address(address),
     do: if(is_binary(address) and String.valid?(address), do: address, else: inspect(address))
 
-  @doc "From the arguments of `Mox.__dispatch__/4`."
-  @spec call([term]) :: crossing
-  def call([mock, name, arity, arguments]) do
-    meaning = Provider.of_call(mock, name, arguments)
+  @doc "From the arguments of `Mox.__dispatch__/4`. `counts` is as in `Provider.of_call/4`."
+  @spec call([term], :never | :once | nil) :: crossing
+  def call([mock, name, arity, arguments], counts \\ nil) do
+    meaning = Provider.of_call(mock, name, arguments, counts)
     %{key: {mock, name, arity}, arguments: arguments, meaning: meaning}
   end
 

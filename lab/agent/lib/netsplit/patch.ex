@@ -12,20 +12,26 @@ defmodule Netsplit.Patch do
   Makes each of `functions` that the module has call `hook.(name, arguments, original)`. Raises if
   it has none of them. The compiled result is cached between runs.
   """
-  @spec wrap(module, [{atom, arity}], {module, atom}) :: :ok
-  def wrap(module, functions, hook) do
-    path = :code.which(module)
+  @spec wrap(module, [{atom, arity}], {module, atom}, charlist | nil) :: :ok
+  def wrap(module, functions, hook, path \\ nil) do
+    load(module, functions, hook, path || :code.which(module))
+    :persistent_term.put(__MODULE__, Map.put(wrapped(), module, module.module_info(:md5)))
+  end
+
+  @doc "Like `wrap/4`, for a module that may be replaced later."
+  @spec load(module, [{atom, arity}], {module, atom}, charlist) :: :ok
+  def load(module, functions, hook, path) do
     beam = File.read!(path)
     key = key(beam, functions, hook)
     code = Cache.fetch("#{module}-#{key}", key, fn -> compile(module, beam, functions, hook) end)
 
     :code.purge(module)
     {:module, ^module} = :code.load_binary(module, path, code)
-    :persistent_term.put(__MODULE__, Map.put(wrapped(), module, module.module_info(:md5)))
+    :ok
   end
 
   @doc """
-  Like `wrap/3`, for a module of OTP or Elixir. The result is a file that all projects share, and
+  Like `wrap/4`, for a module of OTP or Elixir. The result is a file that all projects share, and
   that the module can be rewritten from once more.
   """
   @spec replace(module, [{atom, arity}], {module, atom}) :: :ok

@@ -39,7 +39,10 @@ defmodule Netsplit.Race do
   @doc "Restores the code and the application environment that a recorded test had."
   @spec restore(%{code: Path.t() | nil, environment: Path.t() | nil}) :: nil
   def restore(%{code: code, environment: environment}) do
-    if code, do: Code.append_path(code)
+    if code do
+      Code.append_path(code)
+      Netsplit.Fake.restore(Path.join(code, "fakes"))
+    end
 
     if environment,
       do: Netsplit.Replay.put_environment(:erlang.binary_to_term(File.read!(environment)))

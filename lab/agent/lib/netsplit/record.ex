@@ -2,7 +2,7 @@ defmodule Netsplit.Record do
   @moduledoc "Records the calls that a project's tests make, in the VM of `mix test`."
 
   alias Netsplit.Patch
-  alias Netsplit.Record.{Actions, Callers, Calls, Check, Log, Modules, State, Writes}
+  alias Netsplit.Record.{Actions, Callers, Calls, Check, Fakes, Log, Modules, State, Writes}
 
   @clients [Ecto.Adapters.SQL, Oban, Oban.Worker, Ash, Ash.CodeInterface, AshPhoenix.Form]
 
@@ -13,7 +13,6 @@ defmodule Netsplit.Record do
   def start(%{directory: directory, scratches: scratches, maxSnapshotBytes: max_bytes}) do
     Log.start(directory)
     State.init(scratches, max_bytes)
-    Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
     # A test runs once, so optimising it takes longer than it saves.
     System.put_env("ERL_COMPILER_OPTIONS", System.get_env("ERL_COMPILER_OPTIONS", "no_ssa_opt"))
     Application.load(:ex_unit)
@@ -40,11 +39,15 @@ defmodule Netsplit.Record do
 
     unfollowed = Netsplit.Record.Outside.start(others)
 
-    reaching
-    |> Enum.reject(&Modules.web?/1)
-    |> Task.async_stream(&wrap/1, timeout: :infinity)
-    |> Enum.flat_map(fn {:ok, failed} -> failed end)
-    |> Enum.concat(unfollowed)
+    unwrapped =
+      reaching
+      |> Enum.reject(&Modules.web?/1)
+      |> Task.async_stream(&wrap/1, timeout: :infinity)
+      |> Enum.flat_map(fn {:ok, failed} -> failed end)
+
+    Fakes.start(others ++ vendored)
+    Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
+    unwrapped ++ unfollowed
   end
 
   defp modules(repos),
@@ -63,9 +66,16 @@ defmodule Netsplit.Record do
 
   @doc """
   Runs after the last test. Returns the public functions of the modules that matter, the writes
-  that are in no logged call, the tables of the application's schemas, and what `Callers` finds.
+  that are in no logged call, the tables of the application's schemas, and what `Callers` and
+  `Fakes` find.
   """
-  @spec finish(map) :: %{functions: [map], writes: [map], tables: [String.t()], callers: map}
+  @spec finish(map) :: %{
+          functions: [map],
+          writes: [map],
+          tables: [String.t()],
+          callers: map,
+          fakes: [map]
+        }
   def finish(_) do
     {repos, own} = :persistent_term.get(__MODULE__)
     matter = Enum.filter(own, &(Modules.writes?(&1, repos) or Log.called?(&1.module)))
@@ -78,7 +88,14 @@ defmodule Netsplit.Record do
           do: table
 
     functions = functions(matter, repos) ++ actions(own)
-    %{functions: functions, writes: writes, tables: tables, callers: Callers.find(own)}
+
+    %{
+      functions: functions,
+      writes: writes,
+      tables: tables,
+      callers: Callers.find(own),
+      fakes: Fakes.finish()
+    }
   end
 
   defp source(schema) do
@@ -108,6 +125,14 @@ defmodule Netsplit.Record do
 
   @doc "A compiler tracer. Closures and stubs of test files exist only in memory, and a replay needs them."
   @spec trace(term, Macro.Env.t()) :: :ok
-  def trace({:on_module, code, _}, env), do: Log.write(["code", "#{env.module}.beam"], code)
+  def trace({:on_module, code, _}, env) do
+    file = ["code", "#{env.module}.beam"]
+    Log.write(file, code)
+    Fakes.offer(env.module, Log.path(file))
+    :ok
+  end
+
+  # `mix test` turns it off, and a fake in a test file is wrapped from it.
+  def trace(:start, _env), do: Code.put_compiler_option(:debug_info, true)
   def trace(_event, _env), do: :ok
 end

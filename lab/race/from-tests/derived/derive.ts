@@ -5,6 +5,7 @@ import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
 import type { Candidate, Changed, Draft, RowsOf } from './candidate';
 import { limitsOf } from './limits';
+import { repeatsOf } from './repeats';
 import { rivalsOf } from './rivals';
 import { Rows } from './rows';
 import { compareText, samplesOf } from './samples';
@@ -50,7 +51,7 @@ export async function derivePairs(
   const known = new Set(made.map(contentOf));
   const isNew = (pair: Pair) => !known.has(contentOf(pair)) && known.add(contentOf(pair));
   const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));
-  return { pairs: pairs.filter(isNew), untried: candidates.length - tried.length };
+  return { pairs: [...pairs.filter(isNew), ...repeatsOf(samples, refusing)], untried: candidates.length - tried.length };
 }
 
 /** Files are named by their content. */

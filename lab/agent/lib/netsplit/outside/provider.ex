@@ -51,8 +51,24 @@ defmodule Netsplit.Outside.Provider do
   def sought?(%{kind: kind, nouns: nouns}, sought),
     do: kind == :creates and Enum.any?(nouns, &(&1 in sought))
 
-  @spec of_call(module, atom, [term]) :: meaning
-  def of_call(mock, function, arguments) do
+  @doc "Whether the name of a function says nothing, so that it is only assumed to create."
+  @spec unknown?(atom, [term]) :: boolean
+  def unknown?(function, arguments) do
+    name = Atom.to_string(function)
+    request(String.trim_trailing(name, "!"), arguments) == nil and kind(words(name), nil) == nil
+  end
+
+  @doc "`counts` is what a fake has shown: a call leaves nothing, or a repeat of it does."
+  @spec of_call(module, atom, [term], :never | :once | nil) :: meaning
+  def of_call(mock, function, arguments, counts \\ nil) do
+    case {by_name(mock, function, arguments), counts} do
+      {meaning, :never} -> %{meaning | kind: :reads, arguments: "", undoes: nil}
+      {%{kind: :creates} = meaning, :once} -> %{meaning | kind: :sets}
+      {meaning, _} -> meaning
+    end
+  end
+
+  defp by_name(mock, function, arguments) do
     name = Atom.to_string(function)
 
     case request(String.trim_trailing(name, "!"), arguments) do
@@ -133,11 +149,12 @@ defmodule Netsplit.Outside.Provider do
       |> String.downcase()
       |> String.split(~r/[^a-z0-9]+/, trim: true)
 
-  defp kind([]), do: :creates
-  defp kind(["complete"]), do: :reads
-  defp kind([_, "or", "create" | _]), do: :sets
+  defp kind(words, default \\ :creates)
+  defp kind([], default), do: default
+  defp kind(["complete"], _default), do: :reads
+  defp kind([_, "or", "create" | _], _default), do: :sets
 
-  defp kind([verb | _] = words) do
+  defp kind([verb | _] = words, default) do
     noun = words |> Enum.take_while(&(&1 not in @prepositions)) |> List.last()
 
     cond do
@@ -147,7 +164,7 @@ defmodule Netsplit.Outside.Provider do
       verb in @creates -> :creates
       noun in @values or noun in @reads -> :reads
       noun in @sets -> :sets
-      true -> :creates
+      true -> default
     end
   end
 

@@ -51,7 +51,28 @@ defmodule Netsplit.Race.Effects do
   defp note(kind, what),
     do: Pause.put_in_run({__MODULE__, Pause.count(__MODULE__, 1)}, {kind, what})
 
-  defp side do
+  @doc "Notes that a call has made a request, and returns whether the other call has not."
+  @spec first?(Pause.side(), term) :: boolean
+  def first?(side, request) do
+    hash = :erlang.phash2(request)
+
+    first? =
+      not Enum.any?(
+        noted([node() | Node.list()]),
+        &match?({:asked, {^hash, by}} when by != side, &1)
+      )
+
+    if first?, do: note(:asked, {hash, side})
+    first?
+  end
+
+  @doc "Ends the scenario after this schedule, since the stand-in with this name has no answer."
+  @spec unanswered(String.t()) :: true
+  def unanswered(name), do: note(:unanswered, name)
+
+  @doc "The call that this process works for, if its effects are compared."
+  @spec side() :: :a | :b | nil
+  def side do
     side = Pause.side()
     if side in [:a, :b] and Pause.get_in_run(:has_effects), do: side
   end
@@ -132,18 +153,23 @@ defmodule Netsplit.Race.Effects do
 
   # `plain` makes data of an answer, and `restore` an answer of that.
   defp cross(side, %{meaning: meaning} = crossing, ask, {plain, restore}) do
+    through(side, crossing, plain, fn ->
+      case Stubs.recorded(side, crossing) do
+        nil -> stubbed(meaning.name, ask)
+        outcome -> restore.(replay(outcome, side, meaning))
+      end
+    end)
+  end
+
+  @doc "Makes a step and a row of a call whose answer `ask` returns."
+  @spec through(:a | :b, Outside.crossing(), (answer -> term), (() -> answer)) :: answer
+        when answer: term
+  def through(side, %{meaning: meaning} = crossing, plain, ask) do
     Outside.once(fn outermost? ->
       counts? = outermost? and meaning.kind != :reads
       table = Outside.table(crossing)
       if counts?, do: step(:provider, meaning.name, table)
-
-      answer =
-        case Stubs.recorded(side, crossing) do
-          nil -> stubbed(meaning.name, ask)
-          {:returned, value} -> restore.(own(value, side, meaning))
-          {kind, reason} -> :erlang.raise(kind, reason, stack())
-        end
-
+      answer = ask.()
       row = %{table: table, row: %{arguments: meaning.arguments}}
       if outermost?, do: took_effect(side, meaning, row, plain.(answer))
       answer
@@ -183,18 +209,24 @@ defmodule Netsplit.Race.Effects do
   defp remembered(key), do: Pause.get_in_run({__MODULE__, key}, [])
   defp remember(key, item), do: Pause.put_in_run({__MODULE__, key}, [item | remembered(key)])
 
+  @spec replay(Outside.outcome(), :a | :b, Provider.meaning()) :: term
+  def replay({:returned, value}, side, meaning), do: own(value, side, meaning)
+  def replay({kind, reason}, _side, _meaning), do: :erlang.raise(kind, reason, stack())
+
   defp stack, do: elem(Process.info(self(), :current_stacktrace), 1)
 
   # By side and not by turn, so that a call gets the same id in every schedule.
   defp own(value, :b, %{kind: :creates, arguments: given}), do: Answer.renamed(value, given)
   defp own(value, _side, _meaning), do: value
 
-  defp stubbed(name, ask) do
+  @doc "Runs a stub of the setup, which may have no answer."
+  @spec stubbed(String.t(), (() -> answer)) :: answer when answer: term
+  def stubbed(name, ask) do
     ask.()
   catch
     :error, reason ->
       if Outside.unstubbed?(reason) or no_clause?(reason, __STACKTRACE__),
-        do: note(:unanswered, name)
+        do: unanswered(name)
 
       :erlang.raise(:error, reason, __STACKTRACE__)
   end

@@ -161,7 +161,7 @@ defmodule Netsplit.Race.Hooks do
   @spec random(module, atom, [term]) :: term
   def random(module, function, arguments) do
     if side = Pause.side() do
-      key = {:random, side, Pause.stack()}
+      key = {:random, Pause.get_in_run(:seed, side), Pause.stack()}
       seed = :erlang.phash2({key, Pause.count(key, 1)}, 4_294_967_296)
       seeded(module, function, arguments, seed)
     else
@@ -192,6 +192,7 @@ defmodule Netsplit.Race.Hooks do
       text ->
         {tables, reply} = Changes.take(reply, text)
         if held? && tables && callback == :handle_execute, do: Pause.changed(tables)
+        if sql && tables, do: Pause.count(:writes, 1)
         reply
     end
   end

@@ -3,7 +3,7 @@ defmodule Netsplit.Race.Program do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Pause, Rewrite, Stubs, Term, Uses}
+  alias Netsplit.Race.{Pause, Probe, Rewrite, Stubs, Supervisors, Term, Uses}
   alias Netsplit.Source
 
   @module Netsplit.Race.Scenario
@@ -134,6 +134,38 @@ defmodule Netsplit.Race.Program do
   def observe(%{nodes: nodes, timeout: timeout}) do
     observe = Pause.get_in_run(:parts).observe
     for node <- nodes, do: await(String.to_atom(node), :observe, observe, timeout)
+  end
+
+  @doc """
+  Runs call `a` up to `most` times without pauses, and returns how many calls succeeded. One is
+  refused if it raises, returns an error or changes no row.
+  """
+  @spec repeat(%{most: pos_integer, timeout: timeout}) :: %{successes: integer, ending: atom}
+  def repeat(%{most: most, timeout: timeout}) do
+    call = Pause.get_in_run(:parts).a
+    # The calls of the race must not draw the same random values.
+    Pause.put_in_run(:seed, :earlier)
+
+    Enum.find_value(0..(most - 1), %{successes: most, ending: :bound}, fn turn ->
+      writes = Pause.count(:writes, 0)
+
+      succeeds? = fn ->
+        :rand.seed(:exsss, turn)
+        not Netsplit.Outside.Answer.refusal?(call.()) and Pause.count(:writes, 0) > writes
+      end
+
+      answer = await(node(), :a, succeeds?, timeout)
+      if Pause.get(:dirty, false), do: rest()
+
+      if answer != %{value: Term.encode(true)},
+        do: %{successes: turn, ending: if(answer[:timeout], do: :timeout, else: :refused)}
+    end)
+  end
+
+  # Real calls are far enough apart for a server to finish, or to be restarted.
+  defp rest do
+    Enum.find(1..50, fn _ -> Probe.look([node()]).still? end)
+    Supervisors.expire_restarts()
   end
 
   defp await(node, side, fun, timeout) do

@@ -1,6 +1,6 @@
 defmodule Netsplit.Record.Answers do
   @moduledoc """
-  Records what mocks and stubs answer to a call, in the call's own process or in one that works for it.
+  Records what mocks, stubs and fakes answer to a call, in the call's own process or in one that works for it.
 
   A task may ask after the call has returned, so the answers are not in the log. They are appended
   to two files in `data/`: `ID.answers` has the terms, and `ID.stubs` their source, as lines of JSON.
@@ -43,6 +43,10 @@ defmodule Netsplit.Record.Answers do
 
     :ok
   end
+
+  @doc "Whether this process runs a call, or works for one."
+  @spec asked?() :: boolean
+  def asked?, do: calls() != []
 
   defp calls do
     case :ets.lookup(__MODULE__, self()) do
@@ -94,7 +98,11 @@ defmodule Netsplit.Record.Answers do
 
   defp stub({mock, name, _arity}, outcome) do
     answer = answer(outcome, &source/1)
-    %{owner: inspect(mock), function: inspect(name), answer: answer, definition: definition(mock)}
+    stub = %{owner: inspect(mock), function: inspect(name), answer: answer}
+
+    if function_exported?(mock, :__mock_for__, 0),
+      do: Map.put(stub, :definition, definition(mock)),
+      else: Map.put(stub, :isFake, true)
   end
 
   # A mock of the test helper exists only in memory.

@@ -78,6 +78,10 @@ defmodule Netsplit.Record.Arguments do
     for fun <- leaves(term, []), is_function(fun), Function.info(fun)[:type] == :local, do: fun
   end
 
+  @doc "Any of them may name a module."
+  @spec atoms(term) :: [atom]
+  def atoms(term), do: for(leaf <- leaves(term, []), is_atom(leaf), uniq: true, do: leaf)
+
   @doc "The integers and UUIDs among the arguments, any of which may identify a row."
   @spec identifiers(term) :: [String.t()]
   def identifiers(args), do: args |> leaves([]) |> Enum.flat_map(&identifier/1) |> Enum.uniq()

@@ -15,6 +15,7 @@ defmodule Netsplit.Record.Calls do
     Arguments,
     Check,
     Dictionary,
+    Fakes,
     Log,
     Modules,
     Outside,
@@ -99,6 +100,7 @@ defmodule Netsplit.Record.Calls do
       timeline: []
     }
 
+    Fakes.select({args, call.dictionary})
     outer = Answers.open(call.id)
 
     Process.put(
@@ -245,6 +247,10 @@ defmodule Netsplit.Record.Calls do
   @spec writes() :: non_neg_integer
   def writes, do: with(%{writes: all} <- Process.get(@key), do: length(all), else: (_ -> 0))
 
+  @doc "How many statements the running call has sent."
+  @spec statements() :: non_neg_integer
+  def statements, do: with(%{count: count} <- Process.get(@key), do: count, else: (_ -> 0))
+
   @doc "In production the call only inserts the job. What the job does is a call of its own."
   @spec inline_job(module, (() -> result)) :: result when result: term
   def inline_job(repo, run) do
@@ -365,8 +371,9 @@ defmodule Netsplit.Record.Calls do
   end
 
   defp arguments(args, %{check: check} = call) do
+    args = Fakes.without_pids(args)
     all = [args, check[:args]]
-    dictionary = Dictionary.portable(call.dictionary)
+    dictionary = call.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.portable()
 
     cond do
       not Arguments.portable?(all) ->

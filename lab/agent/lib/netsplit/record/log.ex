@@ -75,8 +75,9 @@ defmodule Netsplit.Record.Log do
   end
 
   @spec write([String.t()], iodata, [:append]) :: :ok
-  def write(segments, content, modes \\ []) do
-    directory = :ets.lookup_element(__MODULE__, :directory, 2)
-    File.write!(Path.join([directory | segments]), content, [:raw | modes])
-  end
+  def write(segments, content, modes \\ []),
+    do: File.write!(path(segments), content, [:raw | modes])
+
+  @spec path([String.t()]) :: Path.t()
+  def path(segments), do: Path.join([:ets.lookup_element(__MODULE__, :directory, 2) | segments])
 end

@@ -212,6 +212,15 @@ defmodule Netsplit.Record.Modules do
   defp parts(forms) when is_list(forms), do: Enum.flat_map(forms, &parts/1)
   defp parts(_leaf), do: []
 
+  @doc "What a function calls in other modules, also through the functions of its own."
+  @spec remote_calls([tuple], {atom, arity}) :: [{module, atom}]
+  def remote_calls(forms, {name, arity}),
+    do:
+      for(
+        {:remote, m, f} <- reached([{:local, name, arity}], calls_by_function(forms)),
+        do: {m, f}
+      )
+
   defp calls_by_function(forms),
     do: for({:function, _, f, n, body} <- forms, into: %{}, do: {{f, n}, calls(body, [])})
 
@@ -236,6 +245,10 @@ defmodule Netsplit.Record.Modules do
 
   defp calls({:remote, _, {:atom, _, m}, {:atom, _, f}}, acc), do: [{:remote, m, f} | acc]
   defp calls({:function, {:atom, _, m}, {:atom, _, f}, _}, acc), do: [{:remote, m, f} | acc]
+
+  defp calls({:op, _, :!, to, message}, acc),
+    do: calls([to, message], [{:remote, :erlang, :send} | acc])
+
   defp calls({:function, f, n}, acc), do: [{:local, f, n} | acc]
   defp calls({:call, _, {:atom, _, f}, xs}, acc), do: calls(xs, [{:local, f, length(xs)} | acc])
   defp calls(form, acc) when is_tuple(form), do: calls(Tuple.to_list(form), acc)

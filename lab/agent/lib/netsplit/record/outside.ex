@@ -65,12 +65,11 @@ defmodule Netsplit.Record.Outside do
     do:
       cross(Outside.request(arguments), fn -> apply(original, arguments) end, &Outside.response/1)
 
-  defp cross(%{meaning: meaning} = crossing, ask, plain) do
+  @doc "Records what `ask` answers. `plain` makes data of that."
+  @spec cross(Outside.crossing(), (() -> answer), (answer -> term)) :: answer when answer: term
+  def cross(%{meaning: meaning} = crossing, ask, plain) do
     Outside.once(fn outermost? ->
       sought? = Provider.sought?(meaning, Process.get(__MODULE__, []))
-
-      if outermost? and meaning.kind != :reads,
-        do: Calls.note(%{kind: :provider, table: Outside.table(crossing), sought: sought?})
 
       writes = Calls.writes()
 
@@ -82,6 +81,9 @@ defmodule Netsplit.Record.Outside do
           :erlang.raise(kind, reason, __STACKTRACE__)
       else
         answer ->
+          if outermost? and meaning.kind != :reads and not Answer.refusal?(plain.(answer)),
+            do: Calls.note(%{kind: :provider, table: Outside.table(crossing), sought: sought?})
+
           if meaning.kind == :reads and Answer.empty?(plain.(answer)),
             do: Process.put(__MODULE__, meaning.nouns)
 

@@ -1,7 +1,7 @@
 defmodule Netsplit.Record.State do
   @moduledoc "Saves what a call starts from: the rows that its test sees, and the application environment."
 
-  alias Netsplit.Record.{Arguments, Log}
+  alias Netsplit.Record.{Arguments, Fakes, Log}
 
   @quiet [log: false, telemetry_event: nil]
 
@@ -63,7 +63,7 @@ defmodule Netsplit.Record.State do
         {{application, key} = name, value} <- Enum.sort(settings()),
         Map.fetch(baseline, name) != {:ok, value},
         application in own or (application != :ex_unit and stand_in?(value)),
-        do: {application, {key, value}}
+        do: {application, {key, Fakes.without_pids(value)}}
       )
       |> Enum.split_with(&Arguments.portable?/1)
 
@@ -80,11 +80,11 @@ defmodule Netsplit.Record.State do
   defp settings,
     do: :ets.select(:ac_tab, [{{{:env, :"$1", :"$2"}, :"$3"}, [], [{{{{:"$1", :"$2"}}, :"$3"}}]}])
 
-  # A mock or a stub, which a test may also give to a library, as with `Req.default_options/1`.
+  # A mock, a stub or a fake, which a test may also give to a library, as with `Req.default_options/1`.
   defp stand_in?({key, _value}) when key in [:plug, :adapter], do: true
 
   defp stand_in?(name) when is_atom(name),
-    do: name == Req.Test or function_exported?(name, :__mock_for__, 0)
+    do: name == Req.Test or function_exported?(name, :__mock_for__, 0) or Fakes.fake?(name)
 
   defp stand_in?([head | tail]), do: stand_in?(head) or stand_in?(tail)
   defp stand_in?(tuple) when is_tuple(tuple), do: stand_in?(Tuple.to_list(tuple))

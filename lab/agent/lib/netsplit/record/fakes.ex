@@ -1,0 +1,203 @@
+defmodule Netsplit.Record.Fakes do
+  @moduledoc """
+  Records hand-written fakes as `Netsplit.Record.Outside` records mocks. A fake is a module that
+  only the tests have or name, and that the application is given: in its environment, an argument
+  or the process dictionary. It is wrapped when a call first gets it.
+  """
+
+  alias Netsplit.{Outside, Patch, Replay}
+  alias Netsplit.Outside.{Answer, Provider}
+  alias Netsplit.Record.{Answers, Arguments, Calls, Log, Modules}
+  alias Netsplit.Record.Fakes.{Functions, Repeats, TestOnly}
+
+  @inside :netsplit_in_fake
+
+  @doc "`own` are the modules of the application, without those of its tests."
+  @spec start([Modules.t()]) :: :ok
+  def start(own) do
+    {:ok, _} =
+      Agent.start(fn -> :ets.new(__MODULE__, [:named_table, :public]) end, name: __MODULE__)
+
+    support = Netsplit.Node.modules() -- Enum.map(own, & &1.module)
+    for module <- support, do: put({:candidate, module}, {:support, nil})
+    for %{module: module} <- own, do: put({:candidate, module}, {:own, nil})
+    :persistent_term.put(__MODULE__, own)
+    # The configuration of these was read at compile time.
+    choose(for(%{imports: all} <- own, {module, _, _} <- all, do: module), [:support])
+  end
+
+  @doc "Notes a module of a test file, and where its code is stored."
+  @spec offer(module, Path.t()) :: true
+  def offer(module, file), do: put({:candidate, module}, {:script, String.to_charlist(file)})
+
+  @doc "Wraps the fakes in the application environment, and in what a call is given."
+  @spec select(term) :: :ok
+  def select(given) do
+    settings = :ets.select(:ac_tab, [{{{:env, :_, :_}, :"$1"}, [], [:"$1"]}])
+    configured = fn -> choose(Arguments.atoms(settings), [:support, :script, :own]) end
+    Log.once({__MODULE__, :erlang.phash2(settings, 4_294_967_296)}, configured)
+    choose(Arguments.atoms(given), [:support, :script])
+  end
+
+  defp choose(names, origins) do
+    for name <- names,
+        {origin, _} <- [get({:candidate, name})],
+        origin in origins,
+        do: Agent.get(__MODULE__, fn _ -> wrap(name, get({:candidate, name})) end, :infinity)
+
+    :ok
+  end
+
+  defp wrap(_module, nil), do: :ok
+
+  defp wrap(module, {origin, file}) do
+    path = file || :code.which(module)
+
+    with false <- Patch.wrapped?(module),
+         true <- origin != :own or TestOnly.only?(module, :persistent_term.get(__MODULE__)),
+         [_ | _] = functions <- Functions.of(File.read!(path)) do
+      for {{name, arity}, facts} <- functions,
+          do: put({:function, {module, name, arity}}, Map.put(facts, :compiled?, file == nil))
+
+      Patch.wrap(module, Enum.map(functions, &elem(&1, 0)), {__MODULE__, :call}, path)
+      put({:fake, module}, true)
+    end
+  rescue
+    # It has no debug info, and runs on the nodes as it is.
+    _ -> :ok
+  after
+    :ets.delete(__MODULE__, {:candidate, module})
+  end
+
+  @spec fake?(atom) :: boolean
+  def fake?(name), do: get({:fake, name}) == true
+
+  @doc "A pid beside a fake, such as its Agent or the test, is for the fake alone, which a replay does not run."
+  @spec without_pids(term) :: term
+  def without_pids(term) do
+    if Arguments.portable?(term) or not Enum.any?(Arguments.atoms(term), &fake?/1),
+      do: term,
+      else: replace_pids(term)
+  end
+
+  defp replace_pids(pid) when is_pid(pid) or is_reference(pid), do: :of_the_test
+  defp replace_pids(%Replay.Row{} = row), do: row
+  defp replace_pids(%{} = map), do: :maps.map(fn _, value -> replace_pids(value) end, map)
+  defp replace_pids([head | tail]), do: [replace_pids(head) | replace_pids(tail)]
+
+  defp replace_pids(tuple) when is_tuple(tuple),
+    do: tuple |> Tuple.to_list() |> replace_pids() |> List.to_tuple()
+
+  defp replace_pids(other), do: other
+
+  @doc false
+  @spec call(atom, list, function) :: term
+  def call(name, arguments, original) do
+    {:module, module} = Function.info(original, :module)
+    ask = fn -> apply(original, arguments) end
+
+    if Process.get(@inside) || own_process?(module) || not Answers.asked?() do
+      ask.()
+    else
+      Process.put(@inside, true)
+
+      try do
+        cross({module, name, length(arguments)}, arguments, ask)
+      after
+        Process.delete(@inside)
+      end
+    end
+  end
+
+  defp own_process?(module), do: match?({^module, _, _}, Process.get(:"$initial_call"))
+
+  defp cross({module, name, _} = key, arguments, ask) do
+    facts = get({:function, key})
+    sample = if facts.acts? and get({:sample, key}) == nil, do: Repeats.sample(module, arguments)
+    :ets.insert_new(__MODULE__, {{:counts, key}, counts(facts, name, arguments)})
+    statements = Calls.statements()
+    crossing = Outside.call(Tuple.to_list(key) ++ [arguments], get({:counts, key}))
+
+    try do
+      Netsplit.Record.Outside.cross(crossing, ask, & &1)
+    else
+      answer ->
+        if Enum.any?(Arguments.closures(answer), &fake?(Function.info(&1)[:module])),
+          do: put({:runs, key}, true)
+
+        unless Answer.refusal?(answer) do
+          if sample, do: put({:sample, key}, sample)
+
+          if Arguments.portable?(answer),
+            do: :ets.insert_new(__MODULE__, {{:usual, key}, {answer}})
+        end
+
+        answer
+    after
+      # It does more than answer, as `transaction(fn -> … end)` does.
+      if Calls.statements() != statements or Enum.any?(arguments, &is_function/1),
+        do: put({:runs, key}, true)
+    end
+  end
+
+  # Where the name says nothing, a function that leaves no trace and returns data is a lookup.
+  defp counts(%{acts?: false, only_ok?: false}, name, arguments),
+    do: if(Provider.unknown?(name, arguments), do: :never)
+
+  defp counts(_facts, _name, _arguments), do: nil
+
+  @doc "Writes `t:Netsplit.Fake.t/0` of each function for the nodes, and returns their source for race files."
+  @spec finish() :: [map]
+  def finish do
+    repeats = Repeats.try_all(all(:sample))
+
+    fakes =
+      for {key, facts} <- all(:function),
+          get({:runs, key}) == nil and repeats[key] != :lock,
+          do: {key, facts, describe(key, facts, Map.get(repeats, key, []))}
+
+    table = Map.new(fakes, fn {key, _, fake} -> {key, fake} end)
+    Log.write(["code", "fakes"], :erlang.term_to_binary(table))
+    Enum.map(fakes, &source/1)
+  end
+
+  defp describe({module, name, arity} = key, facts, repeats) do
+    arguments = List.duplicate(nil, arity)
+
+    counts =
+      case :ets.lookup(__MODULE__, {:counts, key}) do
+        [{_, counts}] -> counts
+        [] -> counts(facts, name, arguments)
+      end
+
+    options = Keyword.merge(if(counts, do: [counts: counts], else: []), repeats)
+    reads? = Provider.of_call(module, name, arguments, counts).kind == :reads
+    # What a lookup found in another test says nothing about these rows.
+    usual = unless reads?, do: get({:usual, key})
+    %{options: options, usual: usual, pure?: facts.pure?, replayed?: not (facts.pure? and reads?)}
+  end
+
+  defp source({{module, name, arity}, facts, fake}) do
+    %{
+      owner: inspect(module),
+      function: inspect(name),
+      arity: arity,
+      options: Arguments.source([fake.options]),
+      usual: fake.usual && Arguments.source(Tuple.to_list(fake.usual)),
+      capture: if(facts.compiled?, do: "&" <> Exception.format_mfa(module, name, arity)),
+      isReplayed: fake.replayed?
+    }
+  end
+
+  defp all(kind),
+    do: Enum.sort(:ets.select(__MODULE__, [{{{kind, :"$1"}, :"$2"}, [], [{{:"$1", :"$2"}}]}]))
+
+  defp put(key, value), do: :ets.insert(__MODULE__, {key, value})
+
+  defp get(key) do
+    case :ets.lookup(__MODULE__, key) do
+      [{_, value}] -> value
+      [] -> nil
+    end
+  end
+end

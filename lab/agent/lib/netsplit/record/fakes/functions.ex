@@ -1,0 +1,67 @@
+defmodule Netsplit.Record.Fakes.Functions do
+  @moduledoc "What the code of a fake says about its functions."
+
+  alias Netsplit.Race.Operations
+  alias Netsplit.Record.Modules
+
+  @typedoc """
+  A function `acts?` if it may leave a trace, such as a message or a new state. It is `pure?` if it
+  does not read any state either, and `only_ok?` if each clause ends in `:ok`.
+  """
+  @type facts :: %{acts?: boolean, pure?: boolean, only_ok?: boolean}
+
+  # Their callbacks are a part of the application, and stand for nothing outside it.
+  @frameworks ~w(Ecto Plug Phoenix Oban Ash Spark Absinthe)
+  @parts [__schema__: 1, __adapter__: 0, __mock_for__: 0, __protocol__: 1, spark_is: 0]
+  @lifecycle ~w(start start_link stop init terminate code_change handle_call handle_cast handle_info
+                handle_continue behaviour_info)a
+  @standard [:elixir, :stdlib, :crypto, :logger, :decimal]
+  @stateful [Process, Application, System, File, :application]
+
+  @doc "The functions that may stand for a provider. A schema, a plug and the like have none."
+  @spec of(binary) :: [{{atom, arity}, facts}]
+  def of(beam) do
+    {:ok, {module, chunks}} = :beam_lib.chunks(beam, [:exports, :attributes])
+    exports = chunks[:exports]
+    behaviours = chunks[:attributes] |> Keyword.get_values(:behaviour) |> Enum.concat()
+
+    names =
+      cond do
+        Modules.web?(%{exports: exports}) or Enum.any?(@parts, &(&1 in exports)) -> []
+        Enum.any?(behaviours, &(hd(String.split(inspect(&1), ".")) in @frameworks)) -> []
+        {:__ex_unit__, 0} in exports -> Enum.flat_map(behaviours, & &1.behaviour_info(:callbacks))
+        true -> for {f, _} = one <- exports, Modules.plain?(f), f not in @lifecycle, do: one
+      end
+
+    for [_ | _] <- [names],
+        {:ok, forms} <- [Netsplit.Rewrite.forms(beam)],
+        {:function, _, name, arity, clauses} <- forms,
+        {name, arity} in names do
+      uses = for {m, f} <- Modules.remote_calls(forms, {name, arity}), do: use_of(m, f, module)
+      only_ok? = Enum.all?(clauses, &match?({:atom, _, :ok}, List.last(elem(&1, 4))))
+      pure? = Enum.all?(uses, &is_nil/1)
+      {{name, arity}, %{acts?: :acts in uses, pure?: pure?, only_ok?: only_ok?}}
+    end
+  end
+
+  defp use_of(module, :__struct__, module), do: nil
+
+  defp use_of(module, name, _fake) do
+    cond do
+      Operations.hook(module, name) == :shared ->
+        if Operations.describe(module, name, []).effect == :read, do: :reads, else: :acts
+
+      module in [:erlang, Process] and name in [:put, :send, :send_after] ->
+        :acts
+
+      module in @stateful or {module, name} == {:erlang, :get} ->
+        if module == File, do: :acts, else: :reads
+
+      module == :erlang or Application.get_application(module) in @standard ->
+        nil
+
+      true ->
+        :acts
+    end
+  end
+end

@@ -1,0 +1,95 @@
+defmodule Netsplit.Record.Fakes.Repeats do
+  @moduledoc """
+  Finds out what a fake makes of the same call twice, by trying it after the last test. A recorded
+  answer alone would let both calls of a race pass a guard that the provider has.
+  """
+
+  alias Netsplit.Fake
+  alias Netsplit.Outside.Answer
+  alias Netsplit.Record.Arguments
+
+  @typedoc "The arguments of a call, and the state that the fake's process had before it."
+  @type sample :: %{arguments: [term], state: {term} | nil}
+
+  @timeout 1_000
+
+  @spec sample(module, [term]) :: sample
+  def sample(module, arguments), do: %{arguments: arguments, state: state(module)}
+
+  defp state(module) do
+    with pid when is_pid(pid) <- Process.whereis(module),
+         {_, _, _} <- :proc_lib.initial_call(pid),
+         do: {:sys.get_state(pid, @timeout)},
+         else: (_ -> nil)
+  catch
+    :exit, _ -> nil
+  end
+
+  @doc "The options of `Netsplit.Fake.stub/4`, or `:lock` for a function whose refusal another ends."
+  @spec try_all([{mfa, sample}]) :: %{mfa => keyword | :lock}
+  def try_all(samples) do
+    for {{module, _, _} = key, sample} <- samples,
+        others = for({{^module, _, _} = other, one} <- samples, other != key, do: {other, one}),
+        found <- apart(fn -> twice(key, sample, others) end),
+        reduce: %{} do
+      all -> Map.merge(all, Map.new([found]), fn _, x, y -> if x == :lock, do: x, else: y end)
+    end
+  end
+
+  defp twice({module, name, _} = key, %{arguments: arguments, state: before}, others) do
+    with {state} <- before do
+      unless Process.whereis(module), do: Fake.start(module)
+      :sys.replace_state(module, fn _ -> state end, @timeout)
+    end
+
+    call = fn -> {apply(module, name, arguments), state(module)} end
+    [{first, once}, {second, again}] = [call.(), call.()]
+
+    cond do
+      Answer.refusal?(first) ->
+        []
+
+      Answer.refusal?(second) ->
+        case Enum.find(others, &releases?(&1, arguments, call)) do
+          {release, _} -> [{key, :lock}, {release, :lock}]
+          nil -> [{key, if(Arguments.portable?(second), do: [repeated: second], else: :lock)}]
+        end
+
+      before != nil and once != before and again == once ->
+        [{key, [counts: :once]}]
+
+      true ->
+        []
+    end
+  end
+
+  defp releases?({{module, name, _}, %{arguments: own}}, arguments, call) do
+    apply(module, name, Enum.take(arguments, min(length(own), 1)) ++ Enum.drop(own, 1))
+    not Answer.refusal?(elem(call.(), 0))
+  rescue
+    _ -> false
+  end
+
+  defp apart(experiment) do
+    {pid, monitor} =
+      spawn_monitor(fn ->
+        try do
+          experiment.()
+        catch
+          _, _ -> exit({:shutdown, []})
+        else
+          found -> exit({:shutdown, found})
+        end
+      end)
+
+    receive do
+      {:DOWN, ^monitor, _, _, {:shutdown, found}} when is_list(found) -> found
+      {:DOWN, ^monitor, _, _, _} -> []
+    after
+      @timeout ->
+        Process.exit(pid, :kill)
+        Process.demonitor(monitor, [:flush])
+        []
+    end
+  end
+end

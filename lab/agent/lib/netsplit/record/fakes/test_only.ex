@@ -1,0 +1,76 @@
+defmodule Netsplit.Record.Fakes.TestOnly do
+  @moduledoc "Tells a fake that is compiled with the application from the code that production runs."
+
+  alias Netsplit.Record.{Log, Modules}
+
+  @doc """
+  Whether production cannot select the module: neither its configuration nor other code names it,
+  or `prod.exs` or `runtime.exs` names another implementation of its behaviour instead.
+  """
+  @spec only?(module, [Modules.t()]) :: boolean
+  def only?(module, own) do
+    directory = Path.dirname(Path.expand(Mix.Project.config()[:config_path]))
+    [common | production] = for name <- ~w(config prod runtime), do: "#{directory}/#{name}.exs"
+    selected? = fn one -> Enum.any?(production, &names?(&1, one)) end
+    {[%{path: path}], others} = Enum.split_with(own, &(&1.module == module))
+
+    cond do
+      selected?.(module) -> false
+      Enum.any?(siblings(module, others), selected?) -> true
+      names?(common, module) -> false
+      true -> not Enum.any?(sources(others) -- [path], &names?(&1, module))
+    end
+  end
+
+  # The supervision tree may start a fake without selecting it.
+  defp sources(modules),
+    do: for(%{path: path} = one <- modules, {:start, 2} not in one.exports, uniq: true, do: path)
+
+  defp siblings(module, others) do
+    own = Enum.filter(behaviours(module), fn name -> Enum.any?(others, &(&1.module == name)) end)
+
+    for [behaviour | _] <- [own],
+        callbacks = behaviour.behaviour_info(:callbacks),
+        %{module: other, exports: exports} <- others,
+        Enum.any?(callbacks, &(&1 in exports)) and behaviour in behaviours(other),
+        do: other
+  end
+
+  defp behaviours(module),
+    do: module.module_info(:attributes) |> Keyword.get_values(:behaviour) |> Enum.concat()
+
+  # An alias may shorten a name, so each of its endings counts.
+  defp names?(file, module) do
+    parts = String.split(inspect(module), ".")
+
+    case File.read(file) do
+      {:ok, text} ->
+        String.contains?(text, List.last(parts)) and
+          Enum.any?(Log.once({:names, file}, fn -> names(text) end), &:lists.suffix(&1, parts))
+
+      {:error, _} ->
+        false
+    end
+  end
+
+  defp names(text) do
+    {_, names} =
+      text
+      |> Code.string_to_quoted!(warnings: false, emit_warnings: false)
+      |> Macro.prewalk([], fn
+        {:defmodule, _, [_name, body]}, names ->
+          {body, names}
+
+        {:if, _, [{:==, _, [_, :test]}, branches]}, names when is_list(branches) ->
+          {[branches[:else]], names}
+
+        {:__aliases__, _, parts}, names ->
+          {nil, [for(part <- parts, is_atom(part), do: Atom.to_string(part)) | names]}
+
+        form, names ->
+          {form, names}
+      end)
+
+    names
+  end
+end

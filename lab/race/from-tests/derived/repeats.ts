@@ -1,0 +1,29 @@
+/** A call that reads what it writes may be using something up, such as a balance. `screen.ts` repeats it to find the limit. */
+import { functionOf, type Pair, titleOf } from '../pairs';
+import { tableName } from './rows';
+import { groupedBy, overlaps, type Sample } from './samples';
+
+/** The statements of all repeats of a call, and how many of its calls are tried. A function that some test sees refused gets more. */
+const effort = { refusing: { statements: 600, calls: 3 }, other: { statements: 150, calls: 2 } };
+const [leastRepeats, mostRepeats] = [6, 128];
+
+/** The largest number among the arguments, other than a generated id or a part of a time. */
+const amountOf = ({ call }: Sample): number =>
+  Math.max(0, ...(call.argumentsText?.replace(/\0[^\0]*\0/g, '').match(/(?<!\w|\w-)\d{1,8}(?![\w-])/g) ?? []).map(Number));
+
+/** `samples` have succeeded and written. `refusing` are the functions that a test saw refused. */
+export function repeatsOf(samples: readonly Sample[], refusing: ReadonlySet<string>): readonly Pair[] {
+  const readers = samples.filter(
+    ({ call, queries, writes }) => !call.check && overlaps(new Set([...queries, ...(call.loads ?? []).map(tableName)]), writes),
+  );
+  const keyOf = ({ call, writes }: Sample) => `repeated ${titleOf(call)} ${[...writes].sort()}`;
+  return groupedBy(readers, keyOf).flatMap((group) => {
+    const { statements, calls } = refusing.has(functionOf(group[0].call)) ? effort.refusing : effort.other;
+    // A larger amount reaches a limit sooner.
+    const distinct = [...groupedBy(group, (sample) => `${amountOf(sample)}`)].sort(([x], [y]) => amountOf(y) - amountOf(x));
+    return distinct.slice(0, calls).map(([{ call }], index): Pair => {
+      const repeats = Math.min(mostRepeats, Math.max(leastRepeats, Math.floor(statements / call.statementCount)));
+      return { key: index === 0 ? keyOf(group[0]) : `${keyOf(group[0])} (${index + 1})`, kind: 'limit', a: call, b: call, repeats };
+    });
+  });
+}

@@ -1,0 +1,35 @@
+/** What a recorded call left behind. */
+import type { CallEvent } from './recording';
+
+/** How many commits, writes outside a transaction and effects the call had in its test. */
+export function durableStepsIn({ statements, timeline = [] }: CallEvent): number {
+  let [count, depth, isPending, seen] = [0, 0, false, 0];
+  const write = () => {
+    if (depth > 0) isPending = true;
+    else count++;
+  };
+  const passStatements = (end: number) => {
+    for (; seen < end; seen++) if (statements[seen]?.wrote) write();
+  };
+  for (const { after, kind } of timeline) {
+    passStatements(after);
+    if (kind === 'begin') depth++;
+    else if (kind === 'mail' || kind === 'provider') count++;
+    else if (depth > 0) {
+      // An inner transaction is another Repo's.
+      if (kind === 'commit' && (isPending || depth > 1)) count++;
+      if (--depth === 0) isPending = false;
+    }
+  }
+  passStatements(statements.length);
+  return count;
+}
+
+/** Whether rows that it wrote were not rolled back. */
+export const keepsWrites = (call: CallEvent): boolean =>
+  durableStepsIn({ ...call, timeline: call.timeline?.filter((moment) => !('table' in moment)) ?? [] }) > 0;
+
+/** The tables of its mail and of what it changed at providers. */
+export const effectsOf = ({ timeline = [] }: CallEvent): readonly string[] => [
+  ...new Set(timeline.flatMap((moment) => ('table' in moment ? [moment.table] : []))),
+];
