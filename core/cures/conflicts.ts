@@ -39,7 +39,7 @@ export const isByKey = (read: SeenStep, { tables }: Evidence): boolean =>
 /** The tables in which one row may stand for what the calls contend for, the likeliest first. */
 export function lockTargetsOf(evidence: Evidence): readonly string[] {
   const reads = allStaleReads(evidence);
-  const targets = reads.map(({ call, read }) => {
+  const targets = reads.map(({ call, read }, at) => {
     const [table = ''] = read.tables;
     const { steps } = otherThan(call, evidence);
     const isOnlyInserted =
@@ -48,13 +48,14 @@ export function lockTargetsOf(evidence: Evidence): readonly string[] {
     // A call that has its row and asks about the table again asks about the row's siblings.
     const isAboutSiblings =
       !isByKey(read, evidence) && call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
-    const parents = parentsOf(read, evidence);
+    // The parent in any other read, such as its tenant, would put far more calls in order than race.
+    const parents = at === 0 || isOnlyInserted || isAboutSiblings ? parentsOf(read, evidence) : [];
     return isAboutSiblings ? [...parents, ...own] : [...own, ...parents];
   });
   return [...new Set(targets.flat())];
 }
 
-/** One row before a list of them, and a customer before its organisation. A parent in which the two new rows differ orders nothing. */
+/** One row before a list of them, and a customer instead of its organisation. A parent in which the two new rows differ orders nothing. */
 function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
   const { tables } = evidence;
   const shared = keyConditionsOf(read).filter(({ table, column }) => tables[table]?.twins?.columns.includes(column) ?? true);
@@ -62,8 +63,10 @@ function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
     const table = parentOf(condition, evidence);
     return table === undefined ? [] : [{ table, isList: condition.test === 'list' }];
   });
-  const children = (table: string) => parents.filter((each) => Object.values(tables[each.table]?.references ?? {}).includes(table)).length;
-  return parents.sort((x, y) => Number(x.isList) - Number(y.isList) || children(x.table) - children(y.table)).map(({ table }) => table);
+  const isAbove = (table: string) =>
+    parents.some((each) => each.table !== table && Object.values(tables[each.table]?.references ?? {}).includes(table));
+  const nearest = parents.filter(({ table }) => !isAbove(table));
+  return (nearest.length > 0 ? nearest : parents).sort((x, y) => Number(x.isList) - Number(y.isList)).map(({ table }) => table);
 }
 
 export interface Duplicate {

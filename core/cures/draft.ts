@@ -46,7 +46,7 @@ export interface Snippet {
 
 /** The name of a private function, and the edit that adds it unless an earlier edit has. */
 export function helper(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Snippet {
-  const compact = (code: string) => code.replace(/^\s*#.*/gm, '').replace(/\s/g, '');
+  const compact = (code: string) => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
   const module = moduleOf(file, near);
   if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { code: wanted, edits: [] };
   const name = freshName(file, near, wanted);

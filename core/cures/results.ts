@@ -5,6 +5,7 @@ import { bindingOf } from '../analysis/values/bindings';
 import { branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import type { FileFacts } from '../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, tupleItems } from '../elixir/ir';
+import { doesAny } from '../libraries/functions';
 import { isRepo, writes } from '../rules/race/analysis/commits';
 import { definitionCalled, type Scene } from './scene';
 
@@ -59,7 +60,7 @@ function unmatchedBy(scene: Scene, file: FileFacts, step: Expr, hops: number): r
 function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Result[] {
   const { module, name, args } = call;
   if (module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(name)) return [];
-  if (module === 'Oban' && name === 'insert') return ['ok', 'error'];
+  if (name === 'insert' && doesAny(call, 'inserts job')) return ['ok', 'error'];
   if (module === 'Enum' && name === 'each') return [':ok'];
   if (isRepo(call)) {
     if (name === 'rollback') return [];

@@ -246,7 +246,8 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, needed: TextEdit
     if (locks.length === 0) return { prelude: [], edits: [] };
     const roots = lock.keys.flatMap(({ root }) => bindingOf(file, root) ?? []);
     const code = locks.join('\n');
-    const ifGiven = locks.length > 1 ? `if ${values.join()} do\n  ${indented(code, '  ')}\nend` : `if ${values.join()}, do: ${code}`;
+    const ifGiven =
+      locks.length > 1 || code.length > 60 ? `if ${values.join()} do\n  ${indented(code, '  ')}\nend` : `if ${values.join()}, do: ${code}`;
     const isGuarded = lock.keys.length === 1 && isOptional(file, lock.keys[0] as Key);
     const steps = locks.map((each) => (/^\w+ = /.test(each) ? each : `_locked = ${each}`));
     return placed(file, statements, roots, [values.length > 1 ? inOrder : waits, `${isGuarded ? ifGiven : code}\n`], steps);

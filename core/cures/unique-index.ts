@@ -30,13 +30,14 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
     duplicatesOf(evidence).flatMap((duplicate) => {
       const trace = traceOf(scene, evidence, duplicate.call);
       const index = indexFor(trace, duplicate);
-      return index ? [{ ...duplicate, index, write: writeOf(trace, duplicate.insert) }] : [];
+      return index ? [{ ...duplicate, evidence, index, write: writeOf(trace, duplicate.insert) }] : [];
     }),
   );
   const [first] = all;
   const created = first && migrationOf(scene, first.index);
   if (!first || !created) return [];
   const { table, columns, where, name } = first.index;
+  if (!failures.every((failure) => all.some(({ evidence, index }) => evidence === failure && index.name === name))) return [];
   const inserts = [...new Map(all.filter(({ index }) => index.name === name).map((each) => [each.write?.call, each])).values()];
   const edits = inserts.map(
     ({ write, call }) => write && (call.isRefusedSecond ? refusing(scene, write, first.index) : returningExisting(write, first.index)),
@@ -78,7 +79,7 @@ function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
     table,
     columns,
     where: filters.join(' AND ') || undefined,
-    name: `${table}_${columns.join('_')}`.slice(0, longestName - suffix.length) + suffix,
+    name: `${table}_${columns.join('_')}`.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix,
   };
 }
 

@@ -24,7 +24,12 @@ export function wrapClauses(
   const heads = [...new Set(file.owners.values())].filter((each) => each.def === def);
   const [first, last] = [heads[0], heads.at(-1)];
   // The attributes and the clauses of a callback belong to the public function.
-  if (!first || !last || def.callback || /^\s*@(?:impl|doc|spec)\b/m.test(file.text.slice(first.clause.range.end, last.clause.range.start)))
+  if (
+    !first ||
+    !last ||
+    def.callback ||
+    /^[ \t]*@(?:impl|doc|spec)\b/m.test(file.text.slice(first.clause.range.end, last.clause.range.start))
+  )
     return undefined;
   const inner = freshName(file, first.clause, `do_${def.name}`);
   const names = parameterNames(heads);

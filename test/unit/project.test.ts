@@ -81,6 +81,8 @@ test('only its file and the rules about it name a module of a library', () => {
     const own = Object.entries(about).flatMap(([start, names]) =>
       new RegExp(`^core/rules/.+/(?:${start})`).test(file) ? names.split(' ') : [],
     );
+    // The edits for a race are all written for Ecto.
+    if (file.startsWith('core/cures/')) own.push('Ecto');
     const found = [...new Set(logicOf(file).replaceAll('\\b', ' ').match(naming))].filter((name) => !own.includes(name.replace(/_.*/, '')));
     return found.length > 0 ? [[file.replace('core/rules/', ''), found.sort().join(' ')]] : [];
   });

@@ -1,0 +1,108 @@
+/** A small Ecto project, and the evidence of a race in it as the lab would give it. */
+import assert from 'node:assert/strict';
+import type { Candidate } from '../../core/cures/candidate';
+import { candidatesOf } from '../../core/cures/cures';
+import { dedent } from '../../core/text/positions';
+import type { SeenCall, SeenStep, SeenTable } from '../../core/text/race-evidence';
+import { conditionsOf } from '../../lab/race/conditions';
+import { offerContextOf, refusalText } from './suggestions';
+
+export const path = 'lib/shop.ex';
+
+const schema = (name: string, table: string) => `
+  defmodule Shop.${name} do
+    use Ecto.Schema
+    import Ecto.Changeset
+
+    schema "${table}" do
+      field :status, :string
+    end
+
+    def changeset(row, attrs) do
+      row
+      |> cast(attrs, [:status])
+    end
+  end`;
+
+const projectWith = (ecto: string, adapter: string) => ({
+  'mix.exs': `defmodule Shop.MixProject do\n  def project, do: [app: :shop, deps: [{:ecto, "~> ${ecto}"}, {:${adapter}, ">= 0.0.0"}]]\nend`,
+  'lib/shop/repo.ex': 'defmodule Shop.Repo do\n  use Ecto.Repo, otp_app: :shop\nend',
+  'lib/shop/order.ex': schema('Order', 'orders'),
+  'lib/shop/user.ex': schema('User', 'users'),
+  'priv/repo/migrations/20990101000000_tables.exs':
+    'defmodule Shop.Repo.Migrations.Tables do\n  def change, do: create(table(:orders))\nend',
+});
+
+/** `at` has a text of each line on the stack, innermost first. `where` is SQL, in which the table is `t`. */
+export interface Written extends Pick<SeenStep, 'does'>, Partial<Pick<SeenStep, 'argument' | 'isBlamed' | 'isInTransaction'>> {
+  readonly table?: string;
+  readonly at?: readonly string[];
+  readonly where?: string;
+}
+
+export interface Seen extends Partial<Omit<SeenCall, 'name' | 'steps'>> {
+  readonly name: string;
+  readonly steps: readonly Written[];
+}
+
+export interface Race {
+  /** The functions of the module `Shop`. */
+  readonly code: string;
+  /** One call races with itself. */
+  readonly calls: readonly Seen[];
+  readonly orders?: Partial<SeenTable>;
+  readonly users?: Partial<SeenTable>;
+  readonly isCrash?: boolean;
+  readonly ecto?: string;
+  readonly adapter?: string;
+  readonly lineEnd?: string;
+}
+
+export function candidatesIn({
+  code,
+  calls,
+  orders,
+  users,
+  isCrash = false,
+  ecto = '3.13',
+  adapter = 'postgrex',
+  lineEnd = '\n',
+}: Race): readonly Candidate[] {
+  const body = dedent(code).replace(/^(?=.)/gm, '  ');
+  const aliases = ['Order', 'Repo', 'User'].filter((name) => body.includes(name)).join(', ');
+  const lines = `defmodule Shop do\n  import Ecto.Query\n  alias Shop.{${aliases}}\n\n${body.trimEnd()}\nend\n`.split('\n');
+  const frame = (text: string) => ({
+    path,
+    line: lines.findIndex((line) => line.includes(text)) + 1 || assert.fail(`no line has ${text}`),
+  });
+  const stepOf = ({ table = 'orders', at = [], where, ...step }: Written): SeenStep => ({
+    isInTransaction: false,
+    tables: step.does === 'effect' ? [] : [table],
+    stack: at.map(frame),
+    ...(where && { conditions: conditionsOf(`FROM "${table}" AS t WHERE ${where}`) }),
+    ...step,
+  });
+  const seen = (isCrash || calls.length > 1 ? calls : [...calls, ...calls]).map((call) => ({
+    isRefusedSecond: false,
+    writesAndFails: false,
+    ...call,
+    steps: call.steps.map(stepOf),
+  }));
+  const tables = {
+    orders: { key: 'id', references: { user_id: 'users' }, changed: {}, ...orders },
+    users: { key: 'id', references: {}, changed: {}, ...users },
+  };
+  const others = projectWith(ecto, adapter);
+  const context = offerContextOf({ path, project: others }, lines.join(lineEnd));
+  const project = context.options.context.project ?? assert.fail('no project');
+  const scene = { project, paths: Object.keys(others), lineNow: (_: string, line: number) => line, now: new Date(0) };
+  return candidatesOf(scene, [{ calls: seen, tables, isCrash }], context, (refusal) => assert.fail(refusalText(refusal)));
+}
+
+/** The functions of `Shop` after the edit, without the private ones that it adds. */
+export function functionsOf({ files }: Candidate): string {
+  const text = files.find((file) => file.path === path)?.after ?? '';
+  const [, functions = ''] =
+    /alias [^\n]*\n\n([\s\S]*?)\n(?:\n {2}# (?:Locks the|Reloads the|Adds `field|Returns what)|end\n$)/.exec(text) ?? [];
+  return dedent(functions).trim();
+}

@@ -1,0 +1,579 @@
+/** The edits of `race --fix`, from evidence as the lab gives it. Whether an edit holds is for the lab to show. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { CureKind } from '../../core/cures/candidate';
+import { dedent } from '../../core/text/positions';
+import { conditionsOf } from '../../lab/race/conditions';
+import { candidatesIn, functionsOf, type Race, type Written } from '../support/cures';
+
+const loaded = (...fields: string[]): Written => ({ does: 'read', argument: { index: 0, fields }, isBlamed: true });
+const status = { changed: { status: 'other' } } as const;
+const total = { changed: { total: 'number' } } as const;
+const twins = { twins: { columns: ['user_id', 'status'], earlier: [] } };
+
+/** `kinds` are those of all candidates, and `fixed` is the code after the first. */
+const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[]; readonly fixed: string }>> = {
+  'a row that a clause head decides on is reloaded before the clauses, which keep their layout': {
+    code: `
+      @doc "Pays."
+      def pay(
+            %Order{status: "open"} = order,
+            note \\\\ nil
+          )
+          when is_nil(note) or is_binary(note) do
+        mark(order, note)
+      end
+
+      defp mark(order, note), do: Repo.update(Order.changeset(order, %{status: note}))`,
+    calls: [{ name: 'Shop.pay/1', steps: [loaded('status'), { does: 'update', at: ['Repo.update'] }] }],
+    orders: status,
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      @doc "Pays."
+      def pay(%Order{} = order, note \\\\ nil) do
+        Repo.transact(fn ->
+          order = lock_row!(order)
+          do_pay(order, note)
+        end)
+      end
+
+      defp do_pay(
+             %Order{status: "open"} = order,
+             note
+           )
+           when is_nil(note) or is_binary(note) do
+        mark(order, note)
+      end
+
+      defp mark(order, note), do: Repo.update(Order.changeset(order, %{status: note}))`,
+  },
+  'what is no row still reaches the last clause, and the error of an Ecto.Multi leaves as it is': {
+    code: `
+      def pay(order, note \\\\ nil)
+
+      def pay(%Order{status: "open"} = order, note) do
+        Ecto.Multi.new()
+        |> Ecto.Multi.update(:order, Order.changeset(order, %{status: note}))
+        |> Repo.transaction()
+      end
+
+      def pay(_order, _note), do: {:error, :closed}`,
+    calls: [{ name: 'Shop.pay/1', steps: [loaded('status'), { does: 'update', at: ['Repo.transaction'], isInTransaction: true }] }],
+    orders: status,
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def pay(order, note \\\\ nil)
+
+      def pay(%Order{} = order, note) do
+        atomically(fn ->
+          order = lock_row!(order)
+          do_pay(order, note)
+        end)
+      end
+
+      def pay(order, note), do: do_pay(order, note)
+
+      defp do_pay(%Order{status: "open"} = order, note) do
+        Ecto.Multi.new()
+        |> Ecto.Multi.update(:order, Order.changeset(order, %{status: note}))
+        |> Repo.transaction()
+      end
+
+      defp do_pay(_order, _note), do: {:error, :closed}`,
+  },
+  'a broadcast stays behind the commit': {
+    code: `
+      def add(%Order{} = order, amount) do
+        with :ok <- check(order),
+             {:ok, order} <- Repo.update(Order.changeset(order, %{total: order.total + amount})) do
+          Phoenix.PubSub.broadcast(Shop.PubSub, "orders", {:added, order})
+          {:ok, order}
+        end
+      end
+
+      defp check(order), do: if(order.total > 9, do: {:error, :full}, else: :ok)`,
+    calls: [{ name: 'Shop.add/2', steps: [loaded('total'), { does: 'update', at: ['Repo.update'] }] }],
+    orders: total,
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def add(%Order{} = order, amount) do
+        result =
+          Repo.transact(fn ->
+            order = lock_row!(order)
+
+            with :ok <- check(order),
+                 {:ok, order} <- Repo.update(Order.changeset(order, %{total: order.total + amount})) do
+              {:ok, order}
+            end
+          end)
+
+        with {:ok, order} <- result do
+          Phoenix.PubSub.broadcast(Shop.PubSub, "orders", {:added, order})
+          {:ok, order}
+        end
+      end
+
+      defp check(order), do: if(order.total > 9, do: {:error, :full}, else: :ok)`,
+  },
+  'the end of a pipeline stays behind the commit, also before Ecto has transact': {
+    code: `
+      def add(order, amount) do
+        order
+        |> Order.changeset(%{total: order.total + amount})
+        |> Repo.update()
+        |> announce()
+      end
+
+      defp announce(result), do: tap(result, &Phoenix.PubSub.broadcast(Shop.PubSub, "orders", &1))`,
+    calls: [{ name: 'Shop.add/2', steps: [loaded('total'), { does: 'update', at: ['Repo.update'] }] }],
+    orders: total,
+    ecto: '3.10',
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def add(order, amount) do
+        atomically(fn ->
+          order = lock_row!(order)
+
+          order
+          |> Order.changeset(%{total: order.total + amount})
+          |> Repo.update()
+        end)
+        |> announce()
+      end
+
+      defp announce(result), do: tap(result, &Phoenix.PubSub.broadcast(Shop.PubSub, "orders", &1))`,
+  },
+  'the function that decides gets the lock, in the transaction that it has': {
+    code: `
+      def add_by_id(id, amount), do: id |> get() |> add(amount)
+
+      def get(id), do: Repo.get(Order, id)
+
+      def add(%Order{} = order, amount) do
+        # In cents.
+        total = order.total + amount
+
+        Repo.transaction(fn ->
+          Repo.update!(Order.changeset(order, %{total: total}))
+        end)
+      end`,
+    calls: [
+      {
+        name: 'Shop.add_by_id/2',
+        steps: [
+          { does: 'read', at: ['Repo.get', 'def add_by_id'], where: '(t."id" = $1)' },
+          { does: 'update', at: ['Repo.update'], isInTransaction: true },
+        ],
+      },
+    ],
+    orders: total,
+    kinds: ['row-lock'],
+    fixed: `
+      def add_by_id(id, amount), do: id |> get() |> add(amount)
+
+      def get(id), do: Repo.get(Order, id)
+
+      def add(%Order{} = order, amount) do
+        Repo.transaction(fn ->
+          order = lock_row!(order)
+          # In cents.
+          total = order.total + amount
+
+          Repo.update!(Order.changeset(order, %{total: total}))
+        end)
+      end`,
+  },
+  'a write that an error follows is committed': {
+    code: `
+      def unlock(id, pin) do
+        order = Repo.get!(Order, id)
+
+        if order.pin == pin do
+          :ok
+        else
+          Repo.update!(Order.changeset(order, %{total: order.total + 1}))
+          {:error, :wrong_pin}
+        end
+      end`,
+    calls: [
+      {
+        name: 'Shop.unlock/2',
+        steps: [
+          { does: 'read', at: ['Repo.get'], where: '(t."id" = $1)' },
+          { does: 'update', at: ['Repo.update'] },
+        ],
+      },
+    ],
+    orders: total,
+    kinds: ['row-lock'],
+    fixed: `
+      def unlock(id, pin) do
+        {:ok, result} =
+          Repo.transaction(fn ->
+            order = Repo.get!(lock(Order, "FOR UPDATE"), id)
+
+            if order.pin == pin do
+              :ok
+            else
+              Repo.update!(Order.changeset(order, %{total: order.total + 1}))
+              {:error, :wrong_pin}
+            end
+          end)
+
+        result
+      end`,
+  },
+  'a row that a `with` binds is reloaded there, and SQLite gets no row lock': {
+    code: `
+      def add(id, amount) do
+        with {:ok, order} <- fetch(id),
+             true <- order.total < 9 do
+          Repo.update(Order.changeset(order, %{total: order.total + amount}))
+        end
+      end
+
+      defp fetch(id) do
+        if order = Repo.get(Order, id), do: {:ok, order}, else: {:error, :not_found}
+      end`,
+    calls: [
+      {
+        name: 'Shop.add/2',
+        steps: [
+          { does: 'read', at: ['Repo.get', '<- fetch'], where: '(t."id" = $1)' },
+          { does: 'update', at: ['Repo.update'] },
+        ],
+      },
+    ],
+    orders: total,
+    adapter: 'ecto_sqlite3',
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def add(id, amount) do
+        atomically(fn ->
+          with {:ok, order} <- fetch(id),
+               order = reload_row!(order),
+               true <- order.total < 9 do
+            Repo.update(Order.changeset(order, %{total: order.total + amount}))
+          end
+        end)
+      end
+
+      defp fetch(id) do
+        if order = Repo.get(Order, id), do: {:ok, order}, else: {:error, :not_found}
+      end`,
+  },
+  'a limit locks the parent, whose key is traced through the callers': {
+    code: `
+      def place(scope, attrs) do
+        if open_orders(scope.user) >= 3,
+          do: {:error, :too_many},
+          else: %Order{user_id: scope.user.id} |> Order.changeset(attrs) |> Repo.insert()
+      end
+
+      defp open_orders(%User{id: id}),
+        do: Repo.aggregate(from(o in Order, where: o.user_id == ^id), :count)`,
+    calls: [
+      {
+        name: 'Shop.place/2',
+        isRefusedSecond: true,
+        steps: [
+          { does: 'read', at: ['Repo.aggregate', 'if open_orders'], where: '(t."user_id" = $1)', isBlamed: true },
+          { does: 'insert', at: ['Repo.insert'] },
+        ],
+      },
+    ],
+    orders: { twins: { columns: ['user_id'], earlier: [['user_id']] } },
+    kinds: ['row-lock'],
+    fixed: `
+      def place(scope, attrs) do
+        Repo.transact(fn ->
+          # Concurrent calls wait for this lock, and then see what this one has written.
+          Repo.get(lock(User, "FOR UPDATE"), scope.user.id)
+
+          if open_orders(scope.user) >= 3,
+            do: {:error, :too_many},
+            else: %Order{user_id: scope.user.id} |> Order.changeset(attrs) |> Repo.insert()
+        end)
+      end
+
+      defp open_orders(%User{id: id}),
+        do: Repo.aggregate(from(o in Order, where: o.user_id == ^id), :count)`,
+  },
+  'a get-or-create gets an index, partial for what it compares with a literal': {
+    code: `
+      def cart(user_id) do
+        Repo.get_by(Order, user_id: user_id, status: "cart") ||
+          Repo.insert!(%Order{user_id: user_id, status: "cart"})
+      end`,
+    calls: [
+      {
+        name: 'Shop.cart/1',
+        steps: [
+          { does: 'read', at: ['Repo.get_by'], where: '((t."user_id" = $1) AND (t."status" = $2))', isBlamed: true },
+          { does: 'insert', at: ['Repo.insert'] },
+        ],
+      },
+    ],
+    orders: twins,
+    kinds: ['unique-index', 'row-lock'],
+    fixed: `
+      def cart(user_id) do
+        Repo.get_by(Order, user_id: user_id, status: "cart") ||
+          Repo.insert!(%Order{user_id: user_id, status: "cart"},
+            on_conflict: {:replace, [:user_id]},
+            conflict_target: {:unsafe_fragment, "(user_id) WHERE status = 'cart'"},
+            returning: true
+          )
+      end`,
+  },
+  'two rows are locked in one order': {
+    code: `
+      def move(%Order{} = from, %Order{} = to, amount) do
+        Repo.update!(Order.changeset(from, %{total: from.total - amount}))
+        Repo.update!(Order.changeset(to, %{total: to.total + amount}))
+        :ok
+      end`,
+    calls: [
+      {
+        name: 'Shop.move/3',
+        steps: [
+          loaded('total'),
+          { does: 'read', argument: { index: 1, fields: ['total'] } },
+          { does: 'update', at: ['(from, '] },
+          { does: 'update', at: ['(to, '] },
+        ],
+      },
+    ],
+    orders: total,
+    kinds: ['row-lock'],
+    fixed: `
+      def move(%Order{} = from, %Order{} = to, amount) do
+        Repo.transaction(fn ->
+          # All calls lock these rows in the same order, or they would deadlock.
+          Repo.all(
+            from(o in Order, where: o.id in ^[from.id, to.id], order_by: o.id, lock: "FOR UPDATE")
+          )
+
+          from = lock_row!(from)
+          to = lock_row!(to)
+          Repo.update!(Order.changeset(from, %{total: from.total - amount}))
+          Repo.update!(Order.changeset(to, %{total: to.total + amount}))
+        end)
+
+        :ok
+      end`,
+  },
+  'a row in a scope is reloaded': {
+    code: `
+      def spend(%{user: user}, amount) do
+        if user.total >= amount do
+          user |> User.changeset(%{total: user.total - amount}) |> Repo.update()
+        else
+          {:error, :too_little}
+        end
+      end`,
+    calls: [
+      {
+        name: 'Shop.spend/2',
+        steps: [
+          { ...loaded('total'), table: 'users' },
+          { does: 'update', table: 'users', at: ['Repo.update'] },
+        ],
+      },
+    ],
+    users: total,
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def spend(%{user: user}, amount) do
+        Repo.transact(fn ->
+          user = lock_row!(user)
+
+          if user.total >= amount do
+            user |> User.changeset(%{total: user.total - amount}) |> Repo.update()
+          else
+            {:error, :too_little}
+          end
+        end)
+      end`,
+  },
+  'new rows without a parent get an advisory lock': {
+    code: `
+      def number(year) do
+        last = Repo.aggregate(where(Order, [o], o.year == ^year), :max, :number)
+        Repo.insert(%Order{year: year, number: (last || 0) + 1})
+      end`,
+    calls: [
+      {
+        name: 'Shop.number/1',
+        steps: [
+          { does: 'read', at: ['Repo.aggregate'], where: '(t."year" = $1)', isBlamed: true },
+          { does: 'insert', at: ['Repo.insert'] },
+        ],
+      },
+    ],
+    orders: { twins: { columns: ['year', 'number'], earlier: [['year']] } },
+    kinds: ['row-lock'],
+    fixed: `
+      def number(year) do
+        Repo.transact(fn ->
+          # Concurrent calls wait for this lock, and then see what this one has written.
+          Repo.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["orders:#{year}"])
+
+          last = Repo.aggregate(where(Order, [o], o.year == ^year), :max, :number)
+          Repo.insert(%Order{year: year, number: (last || 0) + 1})
+        end)
+      end`,
+  },
+  'a read in an Ecto.Multi needs no other transaction': {
+    code: `
+      def add(id, amount) do
+        Ecto.Multi.new()
+        |> Ecto.Multi.run(:order, fn repo, _ -> {:ok, repo.get!(Order, id)} end)
+        |> Ecto.Multi.update(:added, &Order.changeset(&1.order, %{total: &1.order.total + amount}))
+        |> Repo.transaction()
+      end`,
+    calls: [
+      {
+        name: 'Shop.add/2',
+        steps: [
+          { does: 'read', at: ['repo.get!', 'Repo.transaction'], where: '(t."id" = $1)', isInTransaction: true },
+          { does: 'update', at: ['Repo.transaction'], isInTransaction: true },
+        ],
+      },
+    ],
+    orders: total,
+    kinds: ['row-lock'],
+    fixed: `
+      def add(id, amount) do
+        Ecto.Multi.new()
+        |> Ecto.Multi.run(:order, fn repo, _ -> {:ok, repo.get!(lock(Order, "FOR UPDATE"), id)} end)
+        |> Ecto.Multi.update(:added, &Order.changeset(&1.order, %{total: &1.order.total + amount}))
+        |> Repo.transaction()
+      end`,
+  },
+  'writes that belong together become one transaction, without the broadcast': {
+    code: `
+      def pay(order, user) do
+        {:ok, order} = Repo.update(Order.changeset(order, %{status: "paid"}))
+        Repo.update!(User.changeset(user, %{status: "customer"}))
+        Phoenix.PubSub.broadcast(Shop.PubSub, "orders", {:paid, order})
+        {:ok, order}
+      end`,
+    calls: [
+      {
+        name: 'Shop.pay/2',
+        steps: [
+          { does: 'update', at: ['Repo.update('], isBlamed: true },
+          { does: 'update', table: 'users', at: ['Repo.update!'], isBlamed: true },
+        ],
+      },
+    ],
+    isCrash: true,
+    kinds: ['transaction'],
+    fixed: `
+      def pay(order, user) do
+        result =
+          Repo.transact(fn ->
+            {:ok, order} = Repo.update(Order.changeset(order, %{status: "paid"}))
+            Repo.update!(User.changeset(user, %{status: "customer"}))
+            {:ok, order}
+          end)
+
+        with {:ok, order} <- result do
+          Phoenix.PubSub.broadcast(Shop.PubSub, "orders", {:paid, order})
+          {:ok, order}
+        end
+      end`,
+  },
+};
+
+for (const [title, { kinds, fixed, ...race }] of Object.entries(cases)) {
+  test(title, () => {
+    const candidates = candidatesIn(race);
+    assert.deepEqual(
+      candidates.map(({ kind }) => kind),
+      kinds,
+    );
+    assert.equal(candidates[0] && functionsOf(candidates[0]), dedent(fixed).trim());
+  });
+}
+
+const refusesSecond: Race = {
+  code: `
+      def open(user, attrs) do
+        if Repo.exists?(from o in Order, where: o.user_id == ^user.id and o.status == "open") do
+          {:error, :exists}
+        else
+          Repo.insert(Order.changeset(%Order{user_id: user.id}, attrs))
+        end
+      end`,
+  calls: [
+    {
+      name: 'Shop.open/2',
+      isRefusedSecond: true,
+      steps: [
+        { does: 'read', at: ['Repo.exists'], where: `((t."user_id" = $1) AND (t."status" = 'open')) LIMIT 1`, isBlamed: true },
+        { does: 'insert', at: ['Repo.insert'] },
+      ],
+    },
+  ],
+  orders: twins,
+};
+
+test('a duplicate that is refused gets a constraint in its changeset, a migration after the last one, and a warning', () => {
+  const [index] = candidatesIn(refusesSecond);
+  const [schema, migration] = index?.files ?? [];
+  assert.match(schema?.after ?? '', /\n {4}\|> unique_constraint\(:user_id, name: :orders_user_id_unique_index\)\n/);
+  assert.equal(migration?.path, 'priv/repo/migrations/20990101000001_add_orders_user_id_unique_index.exs');
+  assert.equal(migration?.before, undefined);
+  assert.match(migration?.after ?? '', /^defmodule Shop\.Repo\.Migrations\.AddOrders[\s\S]*\[:user_id\][\s\S]*where: "status = 'open'"/);
+  assert.match(index?.caveats[0] ?? '', /^Existing duplicates in `orders` will stop the migration/);
+});
+
+test('an earlier row with the same key rules the index out', () => {
+  const orders = { twins: { ...twins.twins, earlier: [['user_id', 'status']] } };
+  assert.deepEqual(
+    candidatesIn({ ...refusesSecond, orders }).map(({ kind }) => kind),
+    ['row-lock'],
+  );
+});
+
+test('where a lock would hold back a broadcast of another function, the conditional update comes first', () => {
+  const [first, second] = candidatesIn({
+    code: `
+      def cancel(%Order{status: "open"} = order), do: set(order, "cancelled")
+
+      defp set(order, status) do
+        order
+        |> Order.changeset(%{status: status})
+        |> Repo.update()
+        |> tap(&Phoenix.PubSub.broadcast(Shop.PubSub, "orders", &1))
+      end`,
+    calls: [{ name: 'Shop.cancel/1', steps: [loaded('status'), { does: 'update', at: ['Repo.update'] }] }],
+    orders: status,
+  });
+  assert.match(first ? functionsOf(first) : '', /\|> if_unchanged\(:status\)\n {2}\|> Repo\.update\(stale_error_field: :status\)\n/);
+  assert.match(second?.caveats[0] ?? '', /in `Shop\.cancel\/1` now runs before the commit/);
+});
+
+test('a file with CRLF keeps it', () => {
+  for (const race of Object.values(cases).slice(0, 5)) {
+    const [plain, windows] = ['\n', '\r\n'].map((lineEnd) => candidatesIn({ ...race, lineEnd })[0]?.files[0]?.after);
+    assert.equal(windows, plain?.replaceAll('\n', '\r\n'));
+  }
+});
+
+test('the conditions of a query are those that AND joins', () => {
+  const source = `FROM "seats" AS s0 INNER JOIN "public"."rooms" AS r1 ON r1."id" = s0."room_id"
+    WHERE ((s0."user_id" = ANY($1)) AND (r1."name" = $2::text)) AND (s0."left_at" IS NULL) AND (NOT (s0."paid"))
+    AND (s0."state" IN ('a AND b','c')) AND ((s0."row" = $3) OR (s0."row" = $4)) AND (s0."at" > $5) ORDER BY s0."id"`;
+  assert.deepEqual(conditionsOf(source), [
+    { test: 'list', table: 'seats', column: 'user_id' },
+    { test: 'parameter', table: 'rooms', column: 'name' },
+    { test: 'constant', table: 'seats', column: 'left_at', sql: 'left_at IS NULL' },
+    { test: 'constant', table: 'seats', column: 'paid', sql: 'NOT (paid)' },
+    { test: 'constant', table: 'seats', column: 'state', sql: "state IN ('a AND b', 'c')" },
+    { test: 'other' },
+    { test: 'other', table: 'seats', column: 'at' },
+  ]);
+});
