@@ -4,9 +4,14 @@ export class LabError extends Error {
 }
 
 const excerptLines = 30;
+const exceptionLines = 100;
 
-/** The last lines of a program's output, indented to follow a message. */
+/** The last lines of a program's output, indented to follow a message. An exception is shown from its start, where its place is. */
 export function excerpt(output: string): string {
-  const kept = output.trim().split('\n').slice(-excerptLines);
+  const lines = output.trim().split('\n');
+  const tail = Math.max(0, lines.length - excerptLines);
+  const exception = lines.map((line) => line.trimStart().startsWith('** (')).lastIndexOf(true);
+  const start = exception >= 0 ? Math.min(exception, tail) : tail;
+  const kept = lines.slice(start, start + exceptionLines);
   return output.trim() === '' ? '' : `\n\n${kept.map((line) => `    ${line}`.trimEnd()).join('\n')}`;
 }

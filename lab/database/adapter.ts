@@ -60,9 +60,9 @@ export function counterpartOf({ repos, sources }: Route, others: readonly Route[
 
 export const versionsTablesOf = (group: Group): readonly string[] => group.map(({ versionsTable = 'schema_migrations' }) => versionsTable);
 
-/** Puts advice in front of what the agent raised. */
-export function explain(advice: (reason: string) => string): (error: unknown) => never {
+/** Puts advice in front of what the agent raised. `shown` is `withFrames` where the user's code ran. */
+export function explain(advice: (reason: string) => string, shown: 'message' | 'withFrames' = 'message'): (error: unknown) => never {
   return (error) => {
-    throw error instanceof AgentError ? new LabError(`${advice(error.message)}${excerpt(error.message)}`) : error;
+    throw error instanceof AgentError ? new LabError(`${advice(error.message)}${excerpt(error[shown])}`) : error;
   };
 }

@@ -170,7 +170,9 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
     for (const repo of group.filter(({ readOnly }) => !readOnly)) {
       run.progress(`Migrating ${repo.name}`);
       const plan = planMigrations(repo, project.aliases, project.mixEnv, repo === group[0]);
-      const migrated = await keeper.call(migrate, plan).catch(explain((reason) => migrationAdvice(repo.name, reason, project.mixEnv)));
+      const migrated = await keeper
+        .call(migrate, plan)
+        .catch(explain((reason) => migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
       // A further Repo of a database needs no migrations of its own.
       if (migrated.found || !isMigrated) for (const note of migrationNotes(plan, migrated)) run.progress(note);
       isMigrated ||= migrated.found;

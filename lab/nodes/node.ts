@@ -107,7 +107,9 @@ export async function prepareVm(
   /** Loads the code and the configuration, and starts no application. */
   const loadInto = (vm: Vm) => {
     watchLeftOut(run, project.root, vm);
-    return vm.call(load, sources).catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.message) : error));
+    return vm
+      .call(load, sources)
+      .catch((error) => Promise.reject(error instanceof AgentError ? configurationError(error.withFrames) : error));
   };
   return { copy, command, loadInto };
 }
@@ -179,7 +181,7 @@ export class LabNode {
     if (failure && !(failure instanceof AgentError || failure instanceof TimeoutError)) throw failure;
     const names = await this.call(strangers, {});
     if (names.length > 0) throw nodeNamesError(names);
-    if (failure instanceof AgentError) throw startError(failure.message, this.vm.output(), this.label, isAlone, this.mixEnv);
+    if (failure instanceof AgentError) throw startError(failure.withFrames, this.vm.output(), this.label, isAlone, this.mixEnv);
     if (failure) throw startTimeoutError(this.vm.output(), this.label, startTimeoutMs);
   }
 

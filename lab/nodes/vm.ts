@@ -14,6 +14,13 @@ export class AgentError extends LabError {
   ) {
     super(message);
   }
+
+  /** For an error in the user's code: the message with its frames, without those of the agent and the runtime. */
+  get withFrames(): string {
+    const isShown = (line: string) =>
+      line.trim() !== '' && !/\bNetsplit\.|^\s*\((?:elixir|stdlib|kernel|erts) |^\s*erl_eval\.erl:/.test(line);
+    return [this.message, ...this.trace.split('\n').filter(isShown)].join('\n');
+  }
 }
 
 /** A request got no reply within its timeout. The function may still be running. */

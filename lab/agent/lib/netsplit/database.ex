@@ -55,7 +55,9 @@ defmodule Netsplit.Database do
         versionsTable: config[:migration_source] || "schema_migrations"
       })
     rescue
-      error -> Map.put(known, :error, Exception.message(error))
+      error ->
+        frames = Enum.take_while(__STACKTRACE__, &(elem(&1, 0) != __MODULE__))
+        Map.put(known, :error, Exception.format(:error, error, frames))
     end
   end
 
