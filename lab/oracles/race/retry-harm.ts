@@ -31,13 +31,13 @@ export function harmOfRetry(damaged: Damaged): Harm {
   const harms = damaged.damages.map((damage): Harm => {
     const isResumed = resumedBy !== undefined && damage.fault === 'half-done';
     const severity = isResumed ? 'info' : severityOf(damage, damaged);
-    return { damage, severity, weight: ranks[severity], ...(isResumed && { resumedBy }) };
+    // A lost refund says more than the mail about it, also in another scenario.
+    const weight = ranks[severity] - (effectKindOf(damage.table ?? '') === 'mail' ? 0.5 : 0);
+    return { damage, severity, weight, ...(isResumed && { resumedBy }) };
   });
   // An order that stays pending says more than its missing notification, and a row too many more than a wrong value.
   const isTelling = ({ fault, changes }: Damage) => changes.some((change) => isValueChange(change) === (fault === 'half-done'));
-  // A lost refund says more than the mail about it.
-  const isMail = ({ table = '' }: Damage) => effectKindOf(table) === 'mail';
-  const scoreOf = ({ weight, damage }: Harm) => 4 * weight + 2 * Number(!isMail(damage)) + Number(isTelling(damage));
+  const scoreOf = ({ weight, damage }: Harm) => 4 * weight + Number(isTelling(damage));
   return harms.reduce((worst, harm) => (scoreOf(harm) > scoreOf(worst) ? harm : worst));
 }
 
