@@ -32,6 +32,7 @@ export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]):
       kind: 'conditional-update',
       title: `Update only if ${listed(all.map(({ table, column }) => `\`${table}.${column}\``))} is unchanged, in ${functions}`,
       caveats: [`The call that loses gets \`{:error, changeset}\` with "is stale" from ${functions}. Check that its callers handle that.`],
+      tables: all.map(({ table }) => table),
       edits: edits.flatMap((each) => each ?? []),
       cost: costs.conditional + (all.some(({ isAmount }) => isAmount) ? costs.refusesAmount : 0),
     },

@@ -3,9 +3,10 @@ import type { Refusal } from '../lint/gate/change';
 import { type OfferContext, offerOf } from '../lint/suggestion';
 import { overlaps } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
+import { continued } from '../text/words';
 import type { Candidate } from './candidate';
 import { conditionalUpdates } from './conditional-update';
-import type { Draft } from './draft';
+import { costs, type Draft } from './draft';
 import { oneTransaction } from './one-transaction';
 import { rowLocks } from './row-lock';
 import type { Scene } from './scene';
@@ -24,9 +25,7 @@ export function candidatesOf(
 ): readonly Candidate[] {
   const [worst] = failures;
   const races = failures.filter(({ isCrash }) => !isCrash);
-  const drafts = worst?.isCrash
-    ? oneTransaction(scene, worst)
-    : [uniqueIndexes, rowLocks, conditionalUpdates].flatMap((build) => build(scene, races));
+  const drafts = worst?.isCrash ? oneTransaction(scene, worst) : draftsFor(scene, races);
   const candidates = new Map<string, Candidate>();
   for (const draft of [...drafts].sort((x, y) => x.cost - y.cost)) {
     const key = JSON.stringify(distinct(draft.edits));
@@ -36,6 +35,24 @@ export function candidatesOf(
     else candidates.set(key, checked);
   }
   return [...candidates.values()];
+}
+
+/** A conditional update guards one row. Where the calls go on to change another, that needs its lock too. */
+function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
+  const [locks, conditionals] = [rowLocks(scene, races), conditionalUpdates(scene, races)];
+  const both = conditionals.flatMap((first) =>
+    locks
+      .filter(({ tables = [], caveats }) => caveats.length === 0 && tables.every((table) => !first.tables?.includes(table)))
+      .filter(({ tables = [] }) => tables.every((table) => races.some((race) => Object.keys(race.tables[table]?.changed ?? {}).length > 0)))
+      .slice(0, 1)
+      .map((lock) => ({
+        ...first,
+        title: `${first.title}, and ${continued(lock.title)}`,
+        edits: [...first.edits, ...lock.edits],
+        cost: first.cost + costs.lock,
+      })),
+  );
+  return [...uniqueIndexes(scene, races), ...locks, ...conditionals, ...both];
 }
 
 /** Two functions of a module may need the same directive or private function. */

@@ -12,6 +12,8 @@ export interface FileEdit extends TextEdit {
 
 export interface Draft extends Omit<Candidate, 'files'> {
   readonly edits: readonly FileEdit[];
+  /** The tables whose rows it locks or updates conditionally. */
+  readonly tables?: readonly string[];
   readonly created?: { readonly path: string; readonly text: string };
   /** The sum of its `costs`. The cheapest draft is tried first. */
   readonly cost: number;

@@ -1,8 +1,8 @@
 /** Where a call has to lock a row, and how it gets at that row. */
 import { type Binding, bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
-import { ingredientsOf, precedes } from '../analysis/values/data-flow';
+import { ingredientsOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
-import { ancestorsOf, exprsIn, parentOf, textOf } from '../elixir/facts';
+import { ancestorsOf, exprsIn, type FileFacts, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
 import { refusesLock } from '../rules/race/edits/row-lock';
@@ -28,19 +28,20 @@ import {
   keyOf,
   mentionsOf,
   readsIn,
+  reloadFunctionOf,
   type Trace,
   tableOfBinding,
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled, isSqlite, type Scene } from './scene';
+import { definitionCalled } from './scene';
 
 export type Lock =
   /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
   | { readonly by: 'heads'; readonly indexes: readonly number[] }
   | { readonly by: 'reload'; readonly rows: readonly Binding[] }
-  /** The function reads the row itself. */
-  | { readonly by: 'read'; readonly read: Call }
+  /** The query that reads the row takes the lock. It may stand in a function that this one calls. */
+  | { readonly by: 'read'; readonly file: FileFacts; readonly read: Call }
   /** The row is locked before what is read under it. */
   | { readonly by: 'key'; readonly column: string; readonly keys: readonly Key[]; readonly isList: boolean }
   /** No row stands for what is read. */
@@ -64,8 +65,6 @@ export interface Guard {
 
 /** In place of a table: an advisory lock. */
 export const noTable = '';
-
-export const reloadFunctionOf = (scene: Scene): string => (isSqlite(scene) ? 'reload_row!' : 'lock_row!');
 
 /**
  * One guard for each place at which the call acts on what it has read; undefined for a place where none can be built. `isWide`: the lock also
@@ -194,13 +193,15 @@ function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | unde
   const here = (steps: readonly SeenStep[]) => steps.filter((step) => partingOf(trace.pathTo(step), path) >= at);
   const work = callsLeadingTo(trace, link, here([...covered, ...ends]));
   const reads = here(ownReads);
+  const locking = byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
   const found =
     table === noTable
       ? byName(site, at)
       : (byParameter(site, at) ??
-        byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]) ??
+        (locking?.isShared ? undefined : locking) ??
         byVariable(site, at) ??
-        byKey(site, at, [...reads, ...here(covered)]));
+        byKey(site, at, [...reads, ...here(covered)]) ??
+        locking);
   if (!found) return undefined;
   const operations = [...found.operations, ...work];
   const start = Math.min(...operations.map(({ range }) => range.start));
@@ -268,13 +269,17 @@ function reloading(site: Site, { file, call }: Link, rows: readonly Binding[]): 
   return { lock: { by: 'reload', rows }, operations };
 }
 
-function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): Found | undefined {
-  const link = path[at] as Link;
-  const [read, ...more] = new Set(callsLeadingTo(trace, link, reads).filter((call) => call !== link.call));
-  if (read?.kind !== 'call' || more.length > 0 || !isRepo(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
+/** `isShared`: other code runs the query too, and would wait for the lock as well. */
+function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): (Found & { readonly isShared: boolean }) | undefined {
+  const ways = reads.map((read) => trace.pathTo(read).slice(at)).filter(([first]) => first?.call !== path[at]?.call);
+  const [[first, ...callees] = []] = ways;
+  const { file, call: read } = callees.at(-1) ?? first ?? {};
+  if (!first || !file || read?.kind !== 'call' || ways.some(([other]) => other?.call !== first.call)) return undefined;
+  if (!isRepo(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
   const isAggregate = (e: Expr) => e.kind === 'call' && /^(?:count|sum|max|min|avg)$/.test(e.name);
-  const query = ingredientsOf(link.file, read.args[0] as Expr);
-  return query.some((e) => refusesLock(e) || isAggregate(e)) ? undefined : { lock: { by: 'read', read }, operations: [read] };
+  if (ingredientsOf(file, read.args[0] as Expr).some((e) => refusesLock(e) || isAggregate(e))) return undefined;
+  const isShared = callees.some((each) => !onlyCallOf(each.file, each.clause.def));
+  return { lock: { by: 'read', file, read }, operations: [first.call], isShared };
 }
 
 /** The row that another function has read for this one, or that was part of an argument. */

@@ -3,8 +3,8 @@
 import { findIn } from '../analysis/calls/call-graph';
 import { bindingOf } from '../analysis/values/bindings';
 import { branchesOf, exprsRunBy } from '../analysis/values/data-flow';
-import type { FileFacts } from '../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, tupleItems } from '../elixir/ir';
+import { type FileFacts, parentOf } from '../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, tagOf, tupleItems } from '../elixir/ir';
 import { doesAny } from '../libraries/functions';
 import { isRepo, writes } from '../rules/race/analysis/commits';
 import { definitionCalled, type Scene } from './scene';
@@ -14,9 +14,17 @@ export type Result = 'ok' | 'error' | 'failure' | ':ok' | 'other' | 'unknown';
 
 const mostCalls = 6;
 
-export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined, hops = mostCalls): readonly Result[] {
-  const of = (parts: readonly (Expr | undefined)[]) => [...new Set(parts.flatMap((part) => resultKindsOf(scene, file, part, hops)))];
+interface Reach {
+  readonly hops?: number;
+  /** A branch that is left out. */
+  readonly without?: Expr;
+}
+
+export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined, reach: Reach = {}): readonly Result[] {
+  const { hops = mostCalls, without } = reach;
+  const of = (parts: readonly (Expr | undefined)[]) => [...new Set(parts.flatMap((part) => resultKindsOf(scene, file, part, reach)))];
   if (!e) return ['other'];
+  if (e === without) return [];
   switch (e.kind) {
     case 'block':
       return of([e.body.at(-1)]);
@@ -34,13 +42,23 @@ export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined
     case 'variable': {
       const source = bindingOf(file, e)?.source;
       if (source?.from !== 'value') return ['unknown'];
-      return source.path.length === 0 ? of([source.expr]) : ['other'];
+      return source.path.length === 0 ? of([source.expr]).filter((kind) => !matchedEarlier(file, e).includes(kind)) : ['other'];
     }
     case 'call':
       return e.module === 'Kernel' && e.name === 'tap' ? of([e.args[0]]) : resultKindsOfCall(scene, e, hops);
     default:
       return [kindOfLiteral(e)];
   }
+}
+
+/** What the clauses above have taken from a variable that a clause of a `case` binds. */
+function matchedEarlier(file: FileFacts, variable: Expr): readonly Result[] {
+  const clause = bindingOf(file, variable)?.clause;
+  const around = clause && parentOf(file, clause);
+  const earlier = clause && around?.kind === 'case' ? around.clauses.slice(0, around.clauses.indexOf(clause)) : [];
+  return earlier.flatMap(({ patterns: [pattern], guard }) =>
+    !guard && tagOf(pattern) === 'ok' && tupleItems(pattern, 2)[1]?.kind === 'variable' ? 'ok' : [],
+  );
 }
 
 function kindOfLiteral(e: Expr): Result {
@@ -54,7 +72,7 @@ function kindOfLiteral(e: Expr): Result {
 function unmatchedBy(scene: Scene, file: FileFacts, step: Expr, hops: number): readonly Result[] {
   if (step.kind !== 'arrow') return [];
   const matched = step.guard ? undefined : kindOfLiteral(step.pattern);
-  return resultKindsOf(scene, file, step.value, hops).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
+  return resultKindsOf(scene, file, step.value, { hops }).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
 }
 
 function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Result[] {
@@ -69,7 +87,7 @@ function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Res
   }
   const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
   if (!callee) return ['unknown'];
-  return [...new Set(callee.def.clauses.flatMap(({ clause }) => resultKindsOf(scene, callee.file, clause.body, hops - 1)))];
+  return [...new Set(callee.def.clauses.flatMap(({ clause }) => resultKindsOf(scene, callee.file, clause.body, { hops: hops - 1 })))];
 }
 
 /** Whether a branch writes and then returns an error, as one that counts failed attempts does. A rollback would undo that. */

@@ -14,9 +14,9 @@ import { enumerated } from '../text/words';
 import { allStaleReads, lockTargetsOf, otherThan, writesTo } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit, helper, type Snippet } from './draft';
 import { effectsSeenIn } from './effects';
-import { type Guard, guardsOf, keyCode, type Lock, noTable, reloadFunctionOf } from './guards';
+import { type Guard, guardsOf, keyCode, type Lock, noTable } from './guards';
 import type { Link } from './paths';
-import { type Key, traceOf } from './rows';
+import { type Key, reloadFunctionOf, traceOf } from './rows';
 import { isSqlite, lastPartOf, repoOf, type Scene, schemaOfTable, writtenName } from './scene';
 import { enclose, sectionAround } from './transaction';
 import { wrapClauses } from './wrapper';
@@ -95,6 +95,7 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number): Draft 
       : tables.length > 0
         ? `${verb} ${rows} with FOR UPDATE ${where}`
         : `Check and write under an advisory lock ${where}`,
+    tables: guards.map(({ table }) => table),
     caveats: moved.map(movedEffect),
     edits: built.flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
@@ -122,7 +123,7 @@ function lockedFunction(
     effects: guards.flatMap((guard) => effectsSeenIn(guard.trace, linkOf(guard))),
     keepsFailedWrites: guards.some(({ trace }) => trace.call.writesAndFails),
   };
-  const needed: TextEdit[] = [];
+  const needed: FileEdit[] = [];
   const writer = (guard: Locking) => lockWriter(scene, guard, writtenName(file, link.call, repo), needed);
 
   const heads = guards.find(({ lock }) => lock.by === 'heads');
@@ -151,7 +152,7 @@ function lockedFunction(
   });
   const parts = [...wrapped, ...enclosed];
   if (parts.includes(undefined)) return undefined;
-  const edits = editsIn(file, [...parts.flatMap((part) => part?.edits ?? []), ...needed]);
+  const edits = [...parts.flatMap((part) => editsIn(file, part?.edits ?? [])), ...needed];
   return { name: nameOf(link), edits, movesEffect: parts.some((part) => part?.movesEffect) };
 }
 
@@ -161,11 +162,11 @@ interface Placed {
 }
 
 /** Writes the statements that take a guard's lock. What they need of the module is added to `needed`. */
-function lockWriter(scene: Scene, guard: Locking, repo: string, needed: TextEdit[]) {
+function lockWriter(scene: Scene, guard: Locking, repo: string, needed: FileEdit[]) {
   const link = linkOf(guard);
   const { file, call: near } = link;
   const use = ({ code, edits }: Snippet): string => {
-    needed.push(...edits);
+    needed.push(...editsIn(file, edits));
     return code;
   };
   const macro = (name: 'from' | 'lock') => {
@@ -220,10 +221,11 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, needed: TextEdit
     if (lock.by === 'heads') return undefined;
     if (lock.by === 'read') {
       if (isSqlite(scene)) return { prelude: [], edits: [] };
-      const found = queryMacro(file, near, 'lock');
-      const { edit, needsMacro } = lockedRead(file, lock.read, found.name, 'FOR UPDATE');
-      if (needsMacro) needed.push(...found.edits);
-      return { prelude: [], edits: [edit] };
+      const found = queryMacro(lock.file, lock.read, 'lock');
+      const { edit, needsMacro } = lockedRead(lock.file, lock.read, found.name, 'FOR UPDATE');
+      const isHere = lock.file === file && statements.some(({ range }) => contains(range, lock.read.range));
+      needed.push(...editsIn(lock.file, [...(needsMacro ? found.edits : []), ...(isHere ? [] : [edit])]));
+      return { prelude: [], edits: isHere ? [edit] : [] };
     }
     if (lock.by === 'reload') {
       const code = reloads(

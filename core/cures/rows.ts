@@ -9,7 +9,7 @@ import { contains } from '../text/positions';
 import type { Evidence, SeenCall, SeenStep } from '../text/race-evidence';
 import { isRead, type KeyCondition } from './conflicts';
 import { entryOf, type Link, type Path, pathOf } from './paths';
-import { type Scene, schemaNamed } from './scene';
+import { isSqlite, type Scene, schemaNamed } from './scene';
 
 /** One call of a failing run, with the way to each of its steps. */
 export interface Trace {
@@ -28,6 +28,9 @@ export function traceOf(scene: Scene, evidence: Evidence, call: SeenCall): Trace
 /** The calls of a link's function that lead to these steps. */
 export const callsLeadingTo = ({ pathTo }: Trace, { clause }: Link, steps: readonly SeenStep[]): readonly Expr[] =>
   steps.flatMap((step) => pathTo(step).find((link) => link.clause === clause)?.call ?? []);
+
+/** The private function with which an edit reloads a row. */
+export const reloadFunctionOf = (scene: Scene): string => (isSqlite(scene) ? 'reload_row!' : 'lock_row!');
 
 export function structOf(pattern: Expr | undefined): Alias | undefined {
   if (pattern?.kind === 'match') return structOf(pattern.pattern) ?? structOf(pattern.value);
@@ -73,7 +76,8 @@ function holdsRows(file: FileFacts, use: Variable, table: string): boolean {
 /** The table of the row, or of the rows, that an expression of a function on the path holds. */
 export function tableOfValue(trace: Trace, path: Path, at: number, e: Expr | undefined): string | undefined {
   const link = path[at] as Link;
-  if (e?.kind === 'call' && isRepo(e) && e.name === 'preload') return tableOfValue(trace, path, at, e.args[0]);
+  if (e?.kind === 'call' && (isRepo(e) ? e.name === 'preload' : e.name === reloadFunctionOf(trace.scene)))
+    return tableOfValue(trace, path, at, e.args[0]);
   if (e?.kind === 'field') return tableInField(trace, e.name);
   const binding = bindingOf(link.file, e);
   if (binding) return tableOfBinding(trace, path, at, binding);

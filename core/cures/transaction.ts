@@ -5,15 +5,15 @@ import { type FileFacts, functionClauseOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, statementsOf } from '../elixir/ir';
 import { appendArgument, insertAt, replace } from '../lint/edits/basic';
 import { assigned, codeOf, elixir, indented, replaceCode, spanOf } from '../lint/edits/code';
-import { deferEffects } from '../lint/edits/deferred';
 import { freshName } from '../lint/edits/names';
 import { type Section, sectionOf, sectionWith } from '../lint/edits/sections';
 import { isBefore } from '../project/project';
 import { isRepo } from '../rules/race/analysis/commits';
-import { contains, indentationAt, type Range, type TextEdit } from '../text/positions';
+import { contains, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
+import { cutOf } from './cut';
 import { helper, type Snippet } from './draft';
 import { hasEffect, ownTransaction, transactionAround } from './effects';
-import { type Result, resultKindsOf, writesAndFails } from './results';
+import { type Result, writesAndFails } from './results';
 import { isSqlite, type Scene, writtenName } from './scene';
 
 export interface Enclosure {
@@ -50,7 +50,8 @@ export function enclose(scene: Scene, enclosure: Enclosure): Enclosed | undefine
   // The steps of an `Ecto.Multi` are one transaction already.
   const isStep = (e: Expr) =>
     transactionAround(file, e)?.call.module === 'Ecto.Multi' || (e.kind === 'call' && isRepo(e) && /^transact/.test(e.name));
-  if (prelude.length === 0 && edits.length > 0 && more.length === 0 && operations.every(isStep)) return { edits, movesEffect: false };
+  if (prelude.length === 0 && more.length === 0 && operations.every(isStep) && operations.some((e) => transactionAround(file, e)))
+    return { edits, movesEffect: false };
   const around = transactionAround(file, first);
   if (!around && !enclosure.isInTransaction) return joinTransaction(scene, enclosure, section) ?? newTransaction(scene, enclosure, section);
   const begun = replaceStatements(
@@ -114,51 +115,30 @@ function joinTransaction(scene: Scene, enclosure: Enclosure, { statements }: Sec
 function newTransaction(scene: Scene, enclosure: Enclosure, given: Section): Enclosed {
   const { file, operations, prelude, edits, effects } = enclosure;
   const { statements } = withExports(file, given);
-  const range = commented(file, statements);
-  const [last, write] = [statements.at(-1) as Expr, lastOf(operations)];
+  const [range, last] = [commented(file, statements), statements.at(-1) as Expr];
   const acts = (e: Expr) => hasEffect(scene, file, e, effects);
-  const whole = last.kind === 'match' ? last.value : last;
-  const value = beforeEffects(file, whole, write, range, acts);
+  const cut = cutOf({ scene, file, statements, operations, write: lastOf(operations), acts });
+  const { value } = cut;
   const inside = [...statements.slice(0, -1), value];
 
-  const isOwn = (e: Expr) => operations.some((each) => contains(e.range, each.range) || contains(each.range, e.range));
-  const tagged = resultKindsOf(scene, file, value);
-  const deferral =
-    value === last
-      ? deferEffects(
-          file,
-          statements,
-          operations,
-          write,
-          (e) => e.kind === 'call' && !isOwn(e) && acts(e),
-          isOkOnlyAfter(scene, file, last),
-        )
-      : undefined;
-  const tails = deferral?.tails ?? [];
-  const marks = tails.map(({ range: tail, marker }) => replace(tail, marker));
   const isInValue = (edit: TextEdit) => contains(value.range, edit.range);
-  const unbound = () => replaceCode(file, { ...value.range, start: last.range.start }, codeOf(file, value.range, edits.filter(isInValue)));
-  const own = last.kind === 'match' ? [...edits.filter((edit) => !isInValue(edit)), unbound()] : [...edits, ...marks];
-  const body = [...prelude, codeOf(file, { start: range.start, end: value.range.end }, own)].join('\n');
+  const all = [...edits, ...cut.edits];
+  const ending = replaceCode(file, last.range, codeOf(file, value.range, all.filter(isInValue)));
+  const body = [...prelude, codeOf(file, range, value === last ? all : [...all.filter((edit) => !isInValue(edit)), ending])].join('\n');
+  const isUsed = value !== last || cut.edits.length > 0 || isResultUsed(file, last);
+  const transaction = transactionCode(scene, enclosure, inside, body, isUsed ? cut.results : []);
 
-  const isUsed = last.kind === 'match' || value !== whole || tails.length > 0 || isResultUsed(file, last);
-  const isPair = tails.every(({ marker }) => /^\{:ok, \w+\}$/.test(marker));
-  const results: readonly Result[] = !isUsed ? [] : isPair ? tagged : ['unknown'];
-  const transaction = transactionCode(scene, enclosure, inside, body, results);
   const name = freshName(file, last, 'result');
-  const rest = codeOf(file, { start: value.range.end, end: whole.range.end }).replace(/^\s*\|>/, '\n|>');
-  const finish = (code: string) =>
-    last.kind === 'match' ? assigned(codeOf(file, last.pattern.range), code + rest) : (deferral?.after(code, name) ?? code + rest);
-  const unwrapped = () =>
-    last.kind === 'match' && rest === ''
+  const isUnwrapped = isUsed && transaction.wrapsResult;
+  const code = !isUnwrapped
+    ? cut.around(transaction.code, name)
+    : last.kind === 'match' && value === last.value && cut.edits.length === 0
       ? assigned(`{:ok, ${codeOf(file, last.pattern.range)}}`, transaction.code)
-      : `${assigned(`{:ok, ${name}}`, transaction.code)}\n\n${finish(name)}`;
+      : `${assigned(`{:ok, ${name}}`, transaction.code)}\n\n${cut.around(name, name)}`;
+  const stays = (e: Expr) => e.kind === 'call' && !cut.edits.some((edit) => overlaps(edit.range, e.range));
   return {
-    edits: [
-      replaceStatements(file, statements, isUsed && transaction.wrapsResult ? unwrapped() : finish(transaction.code)),
-      ...transaction.edits,
-    ],
-    movesEffect: deferral ? operations.some(acts) : inside.some(acts),
+    edits: [replaceStatements(file, statements, code), ...transaction.edits],
+    movesEffect: inside.some((statement) => [...descendants(statement)].some((e) => stays(e) && acts(e))),
   };
 }
 
@@ -168,21 +148,6 @@ function withExports(file: FileFacts, section: Section): Section {
   const rest = statementsAfter(file, last);
   const bound = { start: section.range.start, end: last.kind === 'match' ? last.range.start : last.range.end };
   return rest.some((e) => usesVariableBoundIn(file, e, bound)) ? sectionWith(file, [...section.statements, ...rest]) : section;
-}
-
-/** Of `… |> Repo.update() |> broadcast()`, the part up to the write. */
-function beforeEffects(file: FileFacts, e: Expr, write: Expr, section: Range, acts: (e: Expr) => boolean): Expr {
-  const [piped, ...others] = e.kind === 'call' && e.piped ? e.args : [];
-  const bound = { start: section.start, end: piped?.range.end ?? 0 };
-  if (!piped || !contains(piped.range, write.range) || !acts(e) || others.some((arg) => usesVariableBoundIn(file, arg, bound))) return e;
-  return beforeEffects(file, piped, write, section, acts);
-}
-
-/** Whether a `with` returns `:ok` only from its body. */
-function isOkOnlyAfter(scene: Scene, file: FileFacts, e: Expr): boolean {
-  if (e.kind !== 'with' || statementsOf(e.body).some(({ kind }) => /^(?:case|cond|if|with)$/.test(kind))) return false;
-  const body: Expr = { kind: 'atom', value: 'error', id: e.body.id, range: e.body.range };
-  return resultKindsOf(scene, file, { ...e, body }).every((kind) => kind === 'error' || kind === 'failure');
 }
 
 interface TransactionCode extends Snippet {

@@ -232,7 +232,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         end
       end
 
-      defp fetch(id) do
+      def fetch(id) do
         if order = Repo.get(Order, id), do: {:ok, order}, else: {:error, :not_found}
       end`,
     calls: [
@@ -258,7 +258,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         end)
       end
 
-      defp fetch(id) do
+      def fetch(id) do
         if order = Repo.get(Order, id), do: {:ok, order}, else: {:error, :not_found}
       end`,
   },
@@ -485,6 +485,152 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         end
       end`,
   },
+  'a `case` on the write follows the transaction': {
+    code: `
+      def add(%Order{} = order, amount) do
+        changeset = Order.changeset(order, %{total: order.total + amount})
+
+        case Repo.update(changeset) do
+          {:ok, updated} ->
+            Phoenix.PubSub.broadcast(Shop.PubSub, "orders", updated)
+            {:ok, updated}
+
+          error ->
+            error
+        end
+      end`,
+    calls: [{ name: 'Shop.add/2', steps: [loaded('total'), { does: 'update', at: ['Repo.update'] }] }],
+    orders: total,
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def add(%Order{} = order, amount) do
+        result =
+          Repo.transact(fn ->
+            order = lock_row!(order)
+            changeset = Order.changeset(order, %{total: order.total + amount})
+
+            Repo.update(changeset)
+          end)
+
+        case result do
+          {:ok, updated} ->
+            Phoenix.PubSub.broadcast(Shop.PubSub, "orders", updated)
+            {:ok, updated}
+
+          error ->
+            error
+        end
+      end`,
+  },
+  'a private query takes the lock itself': {
+    code: `
+      def redeem(code) do
+        case find(code) do
+          nil ->
+            {:error, :not_found}
+
+          %Order{status: "open"} = order ->
+            with {:ok, order} <- Repo.update(Order.changeset(order, %{status: "used"})) do
+              Phoenix.PubSub.broadcast(Shop.PubSub, "orders", order)
+              {:ok, order}
+            end
+
+          _ ->
+            {:error, :used}
+        end
+      end
+
+      defp find(code), do: Repo.get_by(Order, hash: :crypto.hash(:sha256, code))`,
+    calls: [
+      {
+        name: 'Shop.redeem/1',
+        steps: [
+          { does: 'read', at: ['Repo.get_by', 'case find'], where: '(t."hash" = $1)' },
+          { does: 'update', at: ['Repo.update'] },
+        ],
+      },
+    ],
+    orders: status,
+    kinds: ['row-lock', 'conditional-update'],
+    fixed: `
+      def redeem(code) do
+        result =
+          Repo.transact(fn ->
+            case find(code) do
+              nil ->
+                {:error, :not_found}
+
+              %Order{status: "open"} = order ->
+                with {:ok, order} <- Repo.update(Order.changeset(order, %{status: "used"})) do
+                  {:ok, order}
+                end
+
+              _ ->
+                {:error, :used}
+            end
+          end)
+
+        with {:ok, order} <- result do
+          Phoenix.PubSub.broadcast(Shop.PubSub, "orders", order)
+          {:ok, order}
+        end
+      end
+
+      defp find(code), do: Repo.get_by(lock(Order, "FOR UPDATE"), hash: :crypto.hash(:sha256, code))`,
+  },
+  'a last stage that lets errors pass follows the transaction from within a branch': {
+    code: `
+      def join(%User{} = user, attrs) do
+        if Repo.aggregate(where(Order, user_id: ^user.id), :count) >= 3 do
+          {:error, :full}
+        else
+          %Order{user_id: user.id}
+          |> Order.changeset(attrs)
+          |> Repo.insert()
+          |> announce(:joined)
+        end
+      end
+
+      defp announce({:ok, order}, event) do
+        Phoenix.PubSub.broadcast(Shop.PubSub, "orders", {event, order})
+        {:ok, order}
+      end
+
+      defp announce(error, _event), do: error`,
+    calls: [
+      {
+        name: 'Shop.join/2',
+        steps: [
+          { does: 'read', at: ['Repo.aggregate'], where: '(t."user_id" = $1)' },
+          { does: 'insert', at: ['Repo.insert'] },
+        ],
+      },
+    ],
+    kinds: ['row-lock'],
+    fixed: `
+      def join(%User{} = user, attrs) do
+        Repo.transact(fn ->
+          # Concurrent calls wait for this lock, and then see what this one has written.
+          Repo.get(lock(User, "FOR UPDATE"), user.id)
+
+          if Repo.aggregate(where(Order, user_id: ^user.id), :count) >= 3 do
+            {:error, :full}
+          else
+            %Order{user_id: user.id}
+            |> Order.changeset(attrs)
+            |> Repo.insert()
+          end
+        end)
+        |> announce(:joined)
+      end
+
+      defp announce({:ok, order}, event) do
+        Phoenix.PubSub.broadcast(Shop.PubSub, "orders", {event, order})
+        {:ok, order}
+      end
+
+      defp announce(error, _event), do: error`,
+  },
 };
 
 for (const [title, { kinds, fixed, ...race }] of Object.entries(cases)) {
@@ -554,6 +700,38 @@ test('where a lock would hold back a broadcast of another function, the conditio
   });
   assert.match(first ? functionsOf(first) : '', /\|> if_unchanged\(:status\)\n {2}\|> Repo\.update\(stale_error_field: :status\)\n/);
   assert.match(second?.caveats[0] ?? '', /in `Shop\.cancel\/1` now runs before the commit/);
+});
+
+test('a broadcast of a result that may be an error stays in the transaction, which has to roll that back, and the edit says so', () => {
+  const [lock] = candidatesIn({
+    code: `
+      def join(%User{} = user, attrs) do
+        count = Repo.aggregate(where(Order, user_id: ^user.id), :count)
+
+        cond do
+          count >= 3 ->
+            {:error, :full}
+
+          true ->
+            result = %Order{user_id: user.id} |> Order.changeset(attrs) |> Repo.insert()
+            Phoenix.PubSub.broadcast(Shop.PubSub, "orders", result)
+            result
+        end
+      rescue
+        _ -> {:error, :oops}
+      end`,
+    calls: [
+      {
+        name: 'Shop.join/2',
+        steps: [
+          { does: 'read', at: ['Repo.aggregate'], where: '(t."user_id" = $1)' },
+          { does: 'insert', at: ['Repo.insert'] },
+        ],
+      },
+    ],
+  });
+  assert.match(lock ? functionsOf(lock) : '', /broadcast\(.*\)\n +result\n +end\n +end\)\nrescue/);
+  assert.match(lock?.caveats[0] ?? '', /now runs before the commit/);
 });
 
 test('a file with CRLF keeps it', () => {

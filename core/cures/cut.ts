@@ -1,0 +1,125 @@
+/** Parts the statements that move into a transaction from the mail and broadcasts at their end, which wait for its commit. */
+import { usesVariableBoundIn } from '../analysis/values/bindings';
+import { clausesOf, resultsOf } from '../analysis/values/data-flow';
+import { variablesNaming } from '../analysis/values/pattern-matching';
+import { type FileFacts, parentOf, textOf } from '../elixir/facts';
+import { type Call, type Expr, soleStatementOf, tagOf } from '../elixir/ir';
+import { replace } from '../lint/edits/basic';
+import { assigned, codeOf, spanOf } from '../lint/edits/code';
+import { deferEffects } from '../lint/edits/deferred';
+import { contains, type TextEdit } from '../text/positions';
+import { type Result, resultKindsOf } from './results';
+import { definitionCalled, type Scene } from './scene';
+
+interface Moved {
+  readonly scene: Scene;
+  readonly file: FileFacts;
+  readonly statements: readonly Expr[];
+  /** What has to stay in the transaction, and the last of that. */
+  readonly operations: readonly Expr[];
+  readonly write: Expr;
+  acts(e: Expr): boolean;
+}
+
+export interface Cut {
+  /** The last statement, or the part of it with which the transaction ends. */
+  readonly value: Expr;
+  /** They take the effects out of the statements. */
+  readonly edits: readonly TextEdit[];
+  /** What the transaction's function returns. */
+  readonly results: readonly Result[];
+  /** The code around the transaction's result. `name` is free for a variable. */
+  around(result: string, name: string): string;
+}
+
+export function cutOf(moved: Moved): Cut {
+  const { scene, file, statements } = moved;
+  const last = statements.at(-1) as Expr;
+  const whole = last.kind === 'match' ? last.value : last;
+  const value = beforeEffects(moved, whole, whole === last);
+  const results = resultKindsOf(scene, file, value);
+  const bound = (code: string) => (last.kind === 'match' ? assigned(codeOf(file, last.pattern.range), code) : code);
+  if (value.range.start !== whole.range.start) {
+    const around = (result: string, name: string) =>
+      `${result === name ? '' : `${assigned(name, result)}\n\n`}${codeOf(file, whole.range, [replace(value.range, name)])}`;
+    return { value, edits: [], results, around };
+  }
+  const piped = (from: Expr, to: Expr) => codeOf(file, { start: from.range.end, end: to.range.end }).replace(/^\s*\|>/, '\n|>');
+  if (value !== whole) return { value, edits: [], results, around: (result) => bound(result + piped(value, whole)) };
+
+  const stage = passingStage(moved, value);
+  const [input] = stage?.args ?? [];
+  if (stage && input) {
+    const edits = [replace({ start: input.range.end, end: stage.range.end }, '')];
+    return {
+      value,
+      edits,
+      results: [...resultKindsOf(scene, file, input), ...kindsWithout(moved, value, stage)],
+      around: (result) => bound(result + piped(input, stage)),
+    };
+  }
+  return (value === last ? byMarkers(moved, results) : undefined) ?? { value, edits: [], results, around: bound };
+}
+
+const usesMoved = ({ file, statements }: Moved, parts: readonly Expr[], end: number): boolean =>
+  parts.some((part) => usesVariableBoundIn(file, part, { start: spanOf(statements).start, end }));
+
+/** Of `… |> Repo.update() |> broadcast()`, and of a `case` on the write whose clauses have the effects, the part up to the write. */
+function beforeEffects(moved: Moved, e: Expr, isStatement: boolean): Expr {
+  const isCase = e.kind === 'case' && (isStatement || e.subject.range.start === e.range.start);
+  const [input, ...others] = e.kind === 'call' && e.piped ? e.args : isCase ? [e.subject, ...e.clauses] : [];
+  if (!input || !contains(input.range, moved.write.range) || !moved.acts(e) || usesMoved(moved, others, input.range.end)) return e;
+  return input.range.start === e.range.start ? beforeEffects(moved, input, false) : input;
+}
+
+const isError = (kind: Result): boolean => kind === 'error' || kind === 'failure';
+
+/** What an expression returns in its other branches. */
+const kindsWithout = ({ scene, file }: Moved, e: Expr, end: Expr): readonly Result[] => resultKindsOf(scene, file, e, { without: end });
+
+/** The last stage of the one branch that succeeds, if it lets errors pass: it can then follow the transaction as a whole. */
+function passingStage(moved: Moved, value: Expr): Call | undefined {
+  const { scene, write, acts } = moved;
+  const stage = resultsOf(value).find(({ range }) => contains(range, write.range));
+  const [input, ...others] = stage?.kind === 'call' && stage.piped ? stage.args : [];
+  if (stage?.kind !== 'call' || !input || !contains(input.range, write.range) || acts(input) || !acts(stage)) return undefined;
+  const callee = definitionCalled(scene, stage);
+  if (!callee || usesMoved(moved, others, stage.range.start) || !kindsWithout(moved, value, stage).every((kind) => kind === 'error'))
+    return undefined;
+  const isOk = (pattern: Expr | undefined): boolean =>
+    pattern?.kind === 'match' ? isOk(pattern.pattern) || isOk(pattern.value) : tagOf(pattern) === 'ok';
+  const rest = clausesOf(callee.def).filter(({ patterns }) => !isOk(patterns[0]));
+  const passes = rest.every(({ patterns: [pattern], body }) => {
+    const returned = textOf(callee.file, (soleStatementOf(body) ?? body).range);
+    return [pattern ?? body, ...variablesNaming(pattern)].some(({ range }) => textOf(callee.file, range) === returned);
+  });
+  return rest.length > 0 && passes ? stage : undefined;
+}
+
+/** The transaction tells which branch it took, and the caller runs the rest of that. */
+function byMarkers(moved: Moved, results: readonly Result[]): Cut | undefined {
+  const { scene, file, statements, operations, write, acts } = moved;
+  const last = statements.at(-1) as Expr;
+  const isOwn = (e: Expr) => operations.some((each) => contains(e.range, each.range) || contains(each.range, e.range));
+  const acting = resultsOf(last).filter((result) => acts(blockEndedBy(file, result)));
+  const isOkFree = acting.length === 1 && kindsWithout(moved, last, acting[0] as Expr).every(isError);
+  const deferral = deferEffects(file, statements, operations, write, (e) => e.kind === 'call' && !isOwn(e) && acts(e), isOkFree);
+  // A failed write has aborted the transaction, so a marker for it would not be committed.
+  const mayFail = (tail: readonly Expr[]) =>
+    (tail[0]?.range.start ?? 0) > write.range.start && resultKindsOf(scene, file, tail.at(-1)).some(isError);
+  if (!deferral || deferral.tails.some((tail) => mayFail(tail.statements))) return undefined;
+  const { tails, after } = deferral;
+  const isPair = tails.every(({ marker }) => /^\{:ok, \w+\}$/.test(marker));
+  const marked: readonly Result[] = isOkFree ? ['ok', ...kindsWithout(moved, last, acting[0] as Expr)] : results;
+  return {
+    value: last,
+    edits: tails.map(({ range, marker }) => replace(range, marker)),
+    results: tails.length === 0 ? results : isPair ? marked : ['unknown'],
+    around: after,
+  };
+}
+
+function blockEndedBy(file: FileFacts, result: Expr): Expr {
+  const around = parentOf(file, result);
+  return around?.kind === 'block' ? around : result;
+}
