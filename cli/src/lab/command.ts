@@ -105,7 +105,8 @@ async function openLabReporter(
         fold: outcome.fold,
         conclusion: (summary) => {
           const found = describeFindings(summary);
-          if (outcome.done) return `${outcome.done} ${found.replace(/^No findings/, 'None').replace(/\.$/, ' left.')} ${outcome.ran}`;
+          if (outcome.done)
+            return `${outcome.done} ${found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&')} ${outcome.ran}`;
           // A run that could not tell must not open like a pass.
           return problems.length > 0 && found === 'No findings.' ? outcome.ran : `${found} ${outcome.ran}`;
         },

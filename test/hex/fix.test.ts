@@ -1,0 +1,58 @@
+/** `netsplit race --diff` and `--fix` on the real Ecto. test/lab/race-fix.test.ts has the edits that must be rejected. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { raceAnswer } from '../../cli/src/assistant/race-answer';
+import { netsplit } from '../support/race';
+import { changesOf, treeOf } from './project';
+import { env, fromTests, project } from './run';
+
+const race = (root: string, ...args: string[]) => netsplit(root, ['race', '--from-tests', ...args], { env });
+
+test('--diff prints a patch with a lock and an index, after which the races pass', async () => {
+  const root = project('items', 'lost-update', 'carts');
+  const before = treeOf(root);
+  const { status, stdout, stderr } = await race(root, '--diff', '--output-file', 'json:_build/report.json');
+  assert.equal(status, 1, stderr);
+  assert.deepEqual(changesOf(before, treeOf(root)), ['_build/report.json']);
+  assert.match(stdout, /FOR UPDATE/, stderr);
+  assert.match(stdout, /^--- \/dev\/null\n\+\+\+ b\/priv\/repo\/migrations\/\d+_\w+\.exs\n[\s\S]*unique_index\(:carts/m, stderr);
+  assert.match(stderr, /duplicates/);
+  const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
+  assert.ok(answer.includes(`No file was changed. The proven edits:\n${stdout}`), answer);
+
+  execFileSync('git', ['apply'], { cwd: root, input: stdout });
+  await fromTests(root, 0);
+});
+
+test('--fix leaves a suppressed finding alone, and writes nothing if a file changes meanwhile', async () => {
+  const root = project('items', 'lost-update', 'carts');
+  const [carts, stock] = [path.join(root, 'lib/carts.ex'), path.join(root, 'lib/stock.ex')];
+  writeFileSync(
+    carts,
+    readFileSync(carts, 'utf8').replace('    case', '    # netsplit:disable-for-next-line race-not-serializable -- one client\n$&'),
+  );
+  const text = readFileSync(stock, 'utf8');
+  let isSaved = false;
+  const onOutput = (events: string) => {
+    if (!isSaved && events.includes('Trying a fix')) appendFileSync(stock, '# saved\n');
+    isSaved ||= events.includes('Trying a fix');
+  };
+  const refused = await netsplit(root, ['race', '--from-tests', '--fix', '--format', 'events'], { env, onOutput });
+  assert.equal(refused.status, 2, refused.stderr);
+  assert.match(refused.stderr, /lib\/stock\.ex: has changed since the run began, so no file was changed/);
+  assert.equal(readFileSync(stock, 'utf8'), `${text}# saved\n`);
+
+  const before = treeOf(root);
+  const fixed = await race(root, '--fix');
+  assert.equal(fixed.status, 0, fixed.stderr);
+  assert.match(fixed.stdout, /^Fixed lib\/stock\.ex:5: [\s\S]*^Fixed 1 finding in 1 file\. None left \(1 suppressed\)\./m);
+  assert.deepEqual(changesOf(before, treeOf(root)), ['lib/stock.ex']);
+});
+
+test('an index is proven on SQLite', async () => {
+  const { text } = await fromTests(project('sqlite', 'carts'), 1, 'test/carts_test.exs', '--diff');
+  assert.match(text, /unique_index\(:carts[\s\S]*Proven: /);
+});

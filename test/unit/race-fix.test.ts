@@ -1,0 +1,80 @@
+/** `netsplit race --fix` without nodes: what counts as other behaviour or a new mishap, and how edits are written. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import { filesOf, writeEdits } from '../../cli/src/race/fix/write';
+import type { Answer, History, Run } from '../../lab/history/race';
+import { changeOfBehaviour } from '../../lab/race/proof/behaviour';
+import type { EditedFile, Fix } from '../../lab/race/proof/edit';
+import { isStuck, Sightings } from '../../lab/race/proof/sightings';
+import type { RunRequest, Stage } from '../../lab/race/runner';
+import type { Scenario } from '../../lab/race/scenario';
+import { writeProject } from '../support/lab';
+
+const item = { stock: '5', token: 'none', updated_at: '2026-01-01 10:00:00' };
+const run = (changed: object, answer: Answer = { value: { atom: ':ok' } }): Run => ({
+  nodes: 2,
+  order: 'a',
+  steps: [],
+  followed: true,
+  answers: { a: answer },
+  observed: [],
+  before: { items: [item] },
+  rows: { items: [{ ...item, stock: '4', updated_at: '2026-01-01 10:00:09', ...changed }] },
+});
+const history: History = {
+  version: 1,
+  startedAt: 0,
+  nodeNames: [],
+  keys: {},
+  ignore: [],
+  runs: [run({ token: 'x' }), run({ token: 'y' })],
+};
+
+test('a value that varies anyway is no change of behaviour, but a time that is no longer written is', () => {
+  assert.equal(changeOfBehaviour(history, [run({ token: 'z', updated_at: '2026-01-01 10:00:30' })], true), undefined);
+  const untouched = run({ token: 'z', updated_at: item.updated_at });
+  assert.match(changeOfBehaviour(history, [untouched], true) ?? '', /no longer writes items\.updated_at/);
+  assert.equal(changeOfBehaviour(history, [untouched], false), undefined);
+});
+
+test('a deadlock is told from other errors of the database', async () => {
+  const [sightings, scenario] = [new Sightings(), { id: 'x' } as Scenario];
+  for (const message of ['ERROR 40P01 (deadlock_detected) deadlock detected', 'ERROR 23505 (unique_violation) duplicate key']) {
+    const stage = { run: async (_: RunRequest) => run({}, { raised: 'Postgrex.Error', message, stack: [] }) } as Stage;
+    await sightings.watch(stage, scenario).run({} as RunRequest);
+  }
+  assert.deepEqual(
+    [...sightings.of(scenario).mishaps].map((mishap) => [mishap, isStuck(mishap)]),
+    [
+      ['the calls deadlock', true],
+      ['a call raises Postgrex.Error (unique_violation)', false],
+    ],
+  );
+});
+
+const proven = (...files: EditedFile[]): Fix => ({ status: 'proven', edit: { title: '', caveats: [], files }, proof: '', tried: [] });
+const files = filesOf([
+  proven({ path: 'a.ex', before: 'a\r\n', after: 'a1\r\n' }, { path: '2_index.exs', before: undefined, after: 'new' }),
+  proven({ path: 'a.ex', before: 'a1\r\n', after: 'a2\r\n' }, { path: 'b.ex', before: 'b', after: 'b1' }),
+]);
+const textsIn = (root: string) => Object.fromEntries(readdirSync(root).map((name) => [name, readFileSync(path.join(root, name), 'utf8')]));
+
+test('edits on top of each other are written together', () => {
+  const root = writeProject({ 'a.ex': 'a\r\n', 'b.ex': 'b' });
+  assert.equal(writeEdits(files, root), undefined);
+  assert.deepEqual(textsIn(root), { 'a.ex': 'a2\r\n', 'b.ex': 'b1', '2_index.exs': 'new' });
+});
+
+test('no edit is written if one file has changed, is gone, or is in the way', () => {
+  for (const [texts, obstacle] of [
+    [{ 'a.ex': 'a\r\n', 'b.ex': 'saved since' }, 'b.ex'],
+    [{ 'a.ex': 'a\r\n' }, 'b.ex'],
+    [{ 'a.ex': 'a\r\n', 'b.ex': 'b', '2_index.exs': 'mine' }, '2_index.exs'],
+  ] as const) {
+    const root = writeProject(texts);
+    assert.equal(writeEdits(files, root)?.path, obstacle);
+    assert.deepEqual(textsIn(root), texts);
+  }
+});
