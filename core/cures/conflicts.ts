@@ -36,21 +36,22 @@ export const isByKey = (read: SeenStep, { tables }: Evidence): boolean =>
   read.argument !== undefined ||
   keyConditionsOf(read).some(({ table, column }) => table === read.tables[0] && tables[table]?.key === column);
 
+/** In place of a table: no row stands for what the calls contend for, so it takes an advisory lock. */
+export const noTable = '';
+
 /** The tables in which one row may stand for what the calls contend for, the likeliest first. */
 export function lockTargetsOf(evidence: Evidence): readonly string[] {
-  const reads = allStaleReads(evidence);
-  const targets = reads.map(({ call, read }, at) => {
+  const targets = allStaleReads(evidence).map(({ call, read }, at) => {
     const [table = ''] = read.tables;
-    const { steps } = otherThan(call, evidence);
-    const isOnlyInserted =
-      steps.some((step) => writesTo(step, table)) && steps.every((step) => !writesTo(step, table) || step.does === 'insert');
-    const own = isOnlyInserted ? [] : [table];
+    const writes = otherThan(call, evidence).steps.filter((step) => writesTo(step, table));
+    const isOnlyInserted = writes.length > 0 && writes.every(({ does }) => does === 'insert');
     // A call that has its row and asks about the table again asks about the row's siblings.
-    const isAboutSiblings =
-      !isByKey(read, evidence) && call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
+    const hasRow = call.steps.some((step) => step.tables[0] === table && isRead(step) && isByKey(step, evidence));
+    const parents = parentsOf(read, evidence);
+    if (isOnlyInserted || (hasRow && !isByKey(read, evidence)))
+      return [...parents, ...(parents.length === 0 && at === 0 ? [noTable] : []), ...(isOnlyInserted ? [] : [table])];
     // The parent in any other read, such as its tenant, would put far more calls in order than race.
-    const parents = at === 0 || isOnlyInserted || isAboutSiblings ? parentsOf(read, evidence) : [];
-    return isAboutSiblings ? [...parents, ...own] : [...own, ...parents];
+    return [table, ...(at === 0 ? parents : [])];
   });
   return [...new Set(targets.flat())];
 }

@@ -6,7 +6,7 @@ import type { Evidence } from '../text/race-evidence';
 import { continued } from '../text/words';
 import type { Candidate } from './candidate';
 import { conditionalUpdates } from './conditional-update';
-import { costs, type Draft } from './draft';
+import { costs, type Draft, type FileEdit } from './draft';
 import { oneTransaction } from './one-transaction';
 import { rowLocks } from './row-lock';
 import type { Scene } from './scene';
@@ -60,8 +60,20 @@ const distinct = (edits: Draft['edits']): Draft['edits'] => [
   ...new Map(edits.map((edit) => [JSON.stringify([edit.path, edit.range.start, edit.range.end, edit.newText]), edit])).values(),
 ];
 
+/** A second `import … only:` of a module would replace the first. */
+function withOneImport(edits: Draft['edits']): Draft['edits'] {
+  const imports = (edit: FileEdit, macro: string) => edit.newText.includes(`only: [${macro}: 2]`);
+  const hasOther = (edit: FileEdit, macro: string) =>
+    edits.some((other) => other.path === edit.path && other.range.start === edit.range.start && imports(other, macro));
+  return edits
+    .filter((edit) => !imports(edit, 'lock') || !hasOther(edit, 'from'))
+    .map((edit) =>
+      imports(edit, 'from') && hasOther(edit, 'lock') ? { ...edit, newText: edit.newText.replace('from: 2', '$&, lock: 2') } : edit,
+    );
+}
+
 function candidateOf({ kind, title, caveats, created, ...draft }: Draft, context: OfferContext): Candidate | Refusal {
-  const edits = distinct(draft.edits);
+  const edits = withOneImport(distinct(draft.edits));
   if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
     return { title, reason: 'changes one place twice' };
   const offer = offerOf({ title, edits }, context);

@@ -13,6 +13,7 @@ import {
   isRead,
   isWrite,
   keyConditionsOf,
+  noTable,
   otherThan,
   parentOf as parentTableOf,
   staleReadsOf,
@@ -62,9 +63,6 @@ export interface Guard {
   /** The tables that are read under the lock. */
   readonly reads: readonly string[];
 }
-
-/** In place of a table: an advisory lock. */
-export const noTable = '';
 
 /**
  * One guard for each place at which the call acts on what it has read; undefined for a place where none can be built. `isWide`: the lock also
@@ -347,7 +345,7 @@ function byName({ trace, covered }: Site, at: number): Found | undefined {
   const read = covered.find(({ isBlamed }) => isBlamed) ?? covered.at(-1);
   const { call, evidence } = trace;
   const table = read?.tables[0];
-  if (!read || table === undefined || staleReadsOf(call, evidence).some(({ argument }) => argument)) return undefined;
+  if (!read || table === undefined) return undefined;
   const shared = keyConditionsOf(read).filter(
     ({ test, column }) => test === 'parameter' && evidence.tables[table]?.twins?.columns.includes(column),
   );

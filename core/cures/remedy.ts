@@ -1,7 +1,7 @@
 /** The remedy of a race in words. */
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf } from './conflicts';
+import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf, noTable } from './conflicts';
 
 const quoted = (names: readonly string[]): string => enumerated([...new Set(names)].map((name) => `\`${name}\``));
 
@@ -19,7 +19,8 @@ export function remedyOf(evidence: Evidence | undefined): string {
   const [target] = lockTargetsOf(evidence);
   const [table] = stale.read.tables;
   const where = new Set(evidence.calls.map(({ name }) => name)).size > 1 ? ', in both functions' : '';
-  if (target === undefined) return `Run the check of \`${table}\` and the write in one transaction, under an advisory lock${where}.`;
+  if (target === undefined || target === noTable)
+    return `Run the check of \`${table}\` and the write in one transaction, under an advisory lock${where}.`;
   if (target !== table)
     return `Lock the \`${target}\` row with \`FOR UPDATE\` before reading \`${table}\`, in one transaction with the write${where}.`;
   return `Read the \`${table}\` row with \`FOR UPDATE\` in one transaction with the write, and decide on what that returns${where}.`;

@@ -1,6 +1,6 @@
 /** What code returns, as far as a transaction around it has to know. */
 
-import { findIn } from '../analysis/calls/call-graph';
+import { findIn, searchFor } from '../analysis/calls/call-graph';
 import { bindingOf } from '../analysis/values/bindings';
 import { branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
@@ -98,3 +98,11 @@ export const writesAndFails = ({ project }: Scene, file: FileFacts, code: readon
       atomOrTagOf(e.body.at(-1)) === 'error' &&
       e.body.slice(0, -1).some((statement) => findIn(writes, project.code, file, statement)),
   );
+
+const failing = searchFor(/[Rr]epo/, (_, { calls }) =>
+  /(?:^repo|Repo)\.(?:insert|update|delete|insert_or_update|transact(?:ion)?)$/.test(calls),
+);
+
+/** Whether the code may return an error after which the transaction around it can only roll back. */
+export const mayAbort = ({ project }: Scene, file: FileFacts, code: readonly Expr[]): boolean =>
+  code.some((e) => findIn(failing, project.code, file, e, mostCalls));

@@ -11,10 +11,10 @@ import { lockedRead } from '../rules/race/edits/row-lock';
 import { contains, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { allStaleReads, lockTargetsOf, otherThan, writesTo } from './conflicts';
+import { lockTargetsOf, noTable, otherThan, writesTo } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit, helper, type Snippet } from './draft';
 import { effectsSeenIn } from './effects';
-import { type Guard, guardsOf, keyCode, type Lock, noTable } from './guards';
+import { type Guard, guardsOf, keyCode, type Lock } from './guards';
 import type { Link } from './paths';
 import { type Key, reloadFunctionOf, traceOf } from './rows';
 import { isSqlite, lastPartOf, repoOf, type Scene, schemaOfTable, writtenName } from './scene';
@@ -58,11 +58,10 @@ function optionsFor(scene: Scene, evidence: Evidence): readonly Option[] {
       const cost = (guards.length < wanted.length ? costs.partial : 0) + (guards.some(({ spansLoop }) => spansLoop) ? costs.loop : 0);
       return guards.length > 0 ? [{ table, guards, cost }] : [];
     });
-  const isAboutNewRows = !lockTargetsOf(evidence).includes(allStaleReads(evidence)[0]?.read.tables[0] ?? '');
-  const ofRows = lockTargetsOf(evidence)
+  return lockTargetsOf(evidence)
     .map(optionsOf)
-    .filter(({ length }) => length > 0);
-  return (ofRows.length > 0 || !isAboutNewRows ? ofRows.slice(0, mostTargets) : [optionsOf(noTable)])
+    .filter(({ length }) => length > 0)
+    .slice(0, mostTargets)
     .flatMap((options, guess) => options.map((option) => ({ ...option, cost: costs.lock + option.cost + guess * costs.laterGuess })))
     .sort((x, y) => x.cost - y.cost);
 }

@@ -13,7 +13,7 @@ import { contains, indentationAt, overlaps, type Range, type TextEdit } from '..
 import { cutOf } from './cut';
 import { helper, type Snippet } from './draft';
 import { hasEffect, ownTransaction, transactionAround } from './effects';
-import { type Result, writesAndFails } from './results';
+import { mayAbort, type Result, writesAndFails } from './results';
 import { isSqlite, type Scene, writtenName } from './scene';
 
 export interface Enclosure {
@@ -176,7 +176,8 @@ export function transactionCode(
   const isTagged = results.length > 0 && results.every((kind) => kind === 'ok' || kind === 'error');
   if (!commits && isTagged && isBefore(scene.project, 'ecto', '3.13') === false)
     return { code: call(`${name}.transact`, body), edits: [], wrapsResult: false };
-  if (commits || results.every((kind) => kind === 'ok' || kind === ':ok' || kind === 'other'))
+  const isError = (kind: Result) => kind === 'error' || kind === 'failure';
+  if (commits || (!results.includes('unknown') && !(results.some(isError) && mayAbort(scene, file, run))))
     return { code: call(`${name}.transaction`, body), edits: [], wrapsResult: true };
   const rollback = elixir`
     case fun.() do

@@ -1,6 +1,6 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
 import { definitionOf } from '../analysis/values/data-flow';
-import { moduleOf } from '../elixir/facts';
+import { type FileFacts, moduleOf } from '../elixir/facts';
 import { type Expr, statementsOf, stringValue } from '../elixir/ir';
 import { elixir } from '../lint/edits/code';
 import { passedThrough, wrappedIn } from '../lint/edits/pipes';
@@ -11,7 +11,7 @@ import { type Duplicate, duplicatesOf, keyConditionsOf } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit } from './draft';
 import { nameOf } from './row-lock';
 import { isLiteral, keyOf, type Trace, traceOf } from './rows';
-import { definitionCalled, type Scene, schemaNamed } from './scene';
+import { definitionCalled, type Scene, schemaNamed, writtenName } from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Index {
@@ -108,11 +108,15 @@ function refusing(scene: Scene, { link: { file }, call, index }: Write, { column
   const [clause, ...more] = maker?.def.clauses ?? [];
   const result = clause && statementsOf(clause.clause.body).at(-1);
   if (maker && result?.kind === 'call' && result.piped && more.length === 0) {
-    const isImported = moduleOf(maker.file, result)?.imports.some(({ module, only }) => module === 'Ecto.Changeset' && !only);
-    return editsIn(maker.file, [wrappedIn(maker.file, result, `${isImported ? '' : 'Ecto.Changeset.'}unique_constraint`, rest)]);
+    return editsIn(maker.file, [wrappedIn(maker.file, result, constraintAt(maker.file, result), rest)]);
   }
-  const edit = passedThrough(file, call, index, 'Ecto.Changeset.unique_constraint', rest);
+  const edit = passedThrough(file, call, index, constraintAt(file, call), rest);
   return edit && editsIn(file, [edit]);
+}
+
+function constraintAt(file: FileFacts, near: Expr): string {
+  const isImported = moduleOf(file, near)?.imports.some(({ module, only }) => module === 'Ecto.Changeset' && !only);
+  return `${isImported ? '' : `${writtenName(file, near, 'Ecto.Changeset')}.`}unique_constraint`;
 }
 
 /** Beside the migration that names the table, and after the last one there. */

@@ -55,6 +55,7 @@ export interface Race {
   readonly isCrash?: boolean;
   readonly ecto?: string;
   readonly adapter?: string;
+  readonly directive?: string;
   readonly lineEnd?: string;
 }
 
@@ -66,11 +67,12 @@ export function candidatesIn({
   isCrash = false,
   ecto = '3.13',
   adapter = 'postgrex',
+  directive = 'import Ecto.Query',
   lineEnd = '\n',
 }: Race): readonly Candidate[] {
   const body = dedent(code).replace(/^(?=.)/gm, '  ');
   const aliases = ['Order', 'Repo', 'User'].filter((name) => body.includes(name)).join(', ');
-  const lines = `defmodule Shop do\n  import Ecto.Query\n  alias Shop.{${aliases}}\n\n${body.trimEnd()}\nend\n`.split('\n');
+  const lines = `defmodule Shop do\n  ${directive}\n  alias Shop.{${aliases}}\n\n${body.trimEnd()}\nend\n`.split('\n');
   const frame = (text: string) => ({
     path,
     line: lines.findIndex((line) => line.includes(text)) + 1 || assert.fail(`no line has ${text}`),

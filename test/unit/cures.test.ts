@@ -734,6 +734,12 @@ test('a broadcast of a result that may be an error stays in the transaction, whi
   assert.match(lock?.caveats[0] ?? '', /now runs before the commit/);
 });
 
+test('a module without Ecto.Query gets one import for all that the edit needs', () => {
+  const race = cases['two rows are locked in one order'] ?? assert.fail();
+  const [lock] = candidatesIn({ ...race, directive: 'require Logger' });
+  assert.deepEqual(lock?.files[0]?.after.match(/import .*/g), ['import Ecto.Query, only: [from: 2, lock: 2]']);
+});
+
 test('a file with CRLF keeps it', () => {
   for (const race of Object.values(cases).slice(0, 5)) {
     const [plain, windows] = ['\n', '\r\n'].map((lineEnd) => candidatesIn({ ...race, lineEnd })[0]?.files[0]?.after);

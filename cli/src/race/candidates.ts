@@ -47,19 +47,24 @@ export async function candidatesFor(
     place?.path === settings.path ? scene.lineNow(place.path, place.line) : [],
   );
   const suggested = suggestedAt(linted, lines, context).slice(0, mostSuggested);
-  return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
+  try {
+    return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
+  } catch (error) {
+    // A long run must not lose its report to one edit.
+    return { candidates: suggested, remedy: `${none.remedy} Netsplit failed to build that edit, which is a bug: ${error}` };
+  }
 }
 
-/** For each old line, its number in the new text. A line that was changed or moved is the first new one that begins like it. */
+/** For each old line, its number in the new text. A line that was changed or moved is the next new one with its first call. */
 function linesAfter(before: string, after: string): readonly number[] {
-  const now = after.split('\n').map((line) => line.trim());
+  const now = after.split('\n');
   const numbers: number[] = [];
   let next = 1;
   for (const { added, removed, value, count } of diffLines(before, after, { ignoreWhitespace: true })) {
     if (!added) {
       for (const [at, line] of value.split('\n').slice(0, count).entries()) {
-        const opening = line.trim().replace(/\(.*/, '(');
-        const moved = removed ? now.findIndex((other, index) => index >= next - 1 && other.startsWith(opening)) : -1;
+        const opening = /\b\w+[!?]?\(/.exec(line)?.[0] ?? line.trim();
+        const moved = removed ? now.findIndex((other, index) => index >= next - 1 && other.includes(opening)) : -1;
         numbers.push(!removed ? next + at : moved < 0 ? next : moved + 1);
       }
     }
