@@ -1,6 +1,7 @@
 /** Which steps of a failing run are to blame, and where they are in the user's code. */
 import type { Frame, Step, Store } from '../history/race';
 import type { Change } from '../oracles/race/changes';
+import { writesTo } from '../oracles/race/durable';
 import { isAction } from './own-code';
 
 const nodeLocal: readonly Store[] = ['ets', 'dets', 'atomics', 'persistent_term', 'environment', 'cache'];
@@ -40,9 +41,10 @@ export interface StaleRead {
 
 /**
  * The search tries the earliest switch first, and the schedule that switches one step sooner did not fail like this. So if the last step before a
- * switch is a read, it is the stale one. Otherwise it is a read of something that the other call then writes or commits.
+ * switch is a read, it is the stale one. Otherwise it is a read of something that the other call then writes or commits. If an update in the
+ * table `lostIn` is lost, the read behind the last write there comes before both.
  */
-export function staleReadOf(steps: readonly Step[]): StaleRead | undefined {
+export function staleReadOf(steps: readonly Step[], lostIn?: string): StaleRead | undefined {
   const later = (step: Step) => steps.slice(steps.indexOf(step) + 1);
   const ownLater = (step: Step) => later(step).filter(({ side }) => side === step.side);
   const writeAfter = (step: Step) => ownLater(step).find(isWrite) ?? ownLater(step).find(mayWrite);
@@ -73,6 +75,13 @@ export function staleReadOf(steps: readonly Step[]): StaleRead | undefined {
   const overtaken = [...steps].reverse().filter((step) => isRead(step) && writeAfter(step) !== undefined && isOvertaken(step));
 
   const interrupted = steps.filter((step, index) => steps[index + 1]?.side !== step.side && ownLater(step).length > 0);
+
+  const isAtLoss = (step: Step) => lostIn !== undefined && writesTo(step, lostIn);
+  const overwrite = steps.filter((step) => isWrite(step) && isAtLoss(step)).at(-1);
+  const feeding = overtaken.filter((step) => isAtLoss(step) && !readsBack(step) && overwrite && ownLater(step).includes(overwrite));
+  const lost = feeding.find((step) => interrupted.includes(step)) ?? feeding[0];
+  if (lost && overwrite) return { read: lost, write: overwrite, sequel: overwrite };
+
   const read =
     interrupted.find((step) => isRead(step) || mayRead(step) || clears(step)) ?? overtaken.find((step) => !readsBack(step)) ?? overtaken[0];
   return read && { read, write: writeAfter(read), sequel: writeAfter(read) ?? ownLater(read).at(-1) ?? read };

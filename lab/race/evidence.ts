@@ -12,8 +12,8 @@ interface Subject {
   tables(): readonly Table[];
 }
 
-export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: Subject): Evidence {
-  const stale = staleReadOf(run.steps)?.read;
+export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: Subject, lostIn?: string): Evidence {
+  const stale = staleReadOf(run.steps, lostIn)?.read;
   const calls = sides.map((side) => callOf(side, run, runs, subject, (step) => step === stale));
   return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false };
 }

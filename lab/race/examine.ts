@@ -5,7 +5,7 @@ import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { createHider } from '../oracles/race/secrets';
 import type { Failed, FailureKind } from '../oracles/race/verdict';
-import { isAccepted, twoSuccesses } from './accepted';
+import { answersAre, isAccepted, isExcused } from './accepted';
 import { evidenceOfRace } from './evidence';
 import { describeFailure, describeTie, describeUnclear } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
@@ -32,11 +32,13 @@ export class Examination {
   readonly #trials: Trials;
   #schedules = 0;
   #unfollowed = 0;
+  #hasExcused = false;
   #switches: number[] = [];
   /** The most harmful failure of an interleaving so far, and how it is reported. */
   #worst: (Failed & { readonly reported: RaceFailure }) | undefined;
   readonly #explored: NodeCount[] = [];
-  readonly #accepted = new Set<FailureKind>();
+  /** The first of each kind. */
+  readonly #accepted = new Map<FailureKind, Failed>();
 
   /** `beforeRun` may throw to end the examination. */
   constructor(
@@ -61,7 +63,14 @@ export class Examination {
       ...(this.#unfollowed > 0 ? ['Some schedules could not be followed, and are not counted.'] : []),
     ];
     const switches = this.#switches.length > 0 ? Math.min(...this.#switches) : 0;
-    return { failures: this.failures, accepted: [...this.#accepted], schedules: this.#schedules, switches, nodes: this.#explored, notes };
+    return {
+      failures: this.failures,
+      accepted: [...this.#accepted.keys()],
+      schedules: this.#schedules,
+      switches,
+      nodes: this.#explored,
+      notes,
+    };
   }
 
   async run(): Promise<void> {
@@ -136,7 +145,11 @@ export class Examination {
 
   #isAccepted(failed: Failed): boolean {
     const accepted = isAccepted(this.scenario, failed);
-    if (accepted) this.#accepted.add(failed.kind);
+    if (accepted && !this.#accepted.has(failed.kind)) {
+      this.#accepted.set(failed.kind, failed);
+      // Its race file has to accept this kind too.
+      if (this.#worst) this.#report(this.#worst);
+    }
     return accepted;
   }
 
@@ -146,7 +159,7 @@ export class Examination {
     if (suspicion.status !== 'fail' || this.#isAccepted(suspicion)) return true;
     const verdict = await this.#trials.confirmNodes();
     if (verdict.status !== 'fail' || this.#isAccepted(verdict)) return true;
-    this.failures.push(describeFailure('nodes', verdict, this.scenario, this.stage.names));
+    this.failures.push(describeFailure('nodes', verdict, this.scenario, this.stage.names, [...this.#accepted.values()]));
     return false;
   }
 
@@ -199,17 +212,27 @@ export class Examination {
     if (verdict.status === 'fail') this.#noteUnclear(verdict);
     const isWorse = ({ harm }: Failed) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
+    if (verdict.status === 'fail' && isExcused(this.scenario, verdict) && (this.#worst || this.#hasExcused)) return;
     const confirmed = await this.#trials.confirm(run, this.#worst?.harm ?? 0);
+    if (confirmed && isExcused(this.scenario, confirmed)) {
+      this.#hasExcused = true;
+      return this.#note(describeFailure('schedule', confirmed, this.scenario, this.stage.names));
+    }
     if (!confirmed || confirmed.isOnlySubject || this.#isAccepted(confirmed) || !isWorse(confirmed)) return;
+    this.#report(confirmed);
+  }
+
+  #report(worst: Failed): void {
     if (this.#worst) this.failures.splice(this.failures.indexOf(this.#worst.reported), 1);
-    const evidence = evidenceOfRace(confirmed.run, this.#trials.history, this.stage);
-    this.#worst = { ...confirmed, reported: { ...describeFailure('schedule', confirmed, this.scenario, this.stage.names), evidence } };
+    const failure = describeFailure('schedule', worst, this.scenario, this.stage.names, [...this.#accepted.values()]);
+    const evidence = evidenceOfRace(worst.run, this.#trials.history, this.stage, worst.lostIn);
+    this.#worst = { ...worst, reported: { ...failure, evidence } };
     this.failures.push(this.#worst.reported);
     this.failures.sort((x, y) => Number(x.severity === 'info') - Number(y.severity === 'info'));
   }
 
   #noteUnclear(failed: Failed): void {
-    if (twoSuccesses(this.scenario, failed) === 'unclear') this.#note(describeUnclear(failed, this.scenario, this.stage.names));
+    if (answersAre('unclear', this.scenario, failed)) this.#note(describeUnclear(failed, this.scenario, this.stage.names));
   }
 
   /** Information is never the worst failure, or it would hide others of its weight. */

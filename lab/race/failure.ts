@@ -7,11 +7,12 @@ import type { Tie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
 import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
-import { acceptedKinds, twoSuccesses } from './accepted';
+import type { Excuse } from '../oracles/race/weigh';
+import { isExcused, reasonsFor, twoSuccesses } from './accepted';
 import { conflictsOf } from './conflicts';
 import { type Cause, causeOf, localWritesFirst, runsTransaction, type StaleRead, staleReadOf, writesFirst } from './culprit';
 import { isAction } from './own-code';
-import { raceFileOf } from './race-file';
+import { type Accepted, raceFileOf } from './race-file';
 import type { RaceFailure, ShownStep } from './reported';
 import type { Scenario } from './scenario';
 import { isOperation } from './search';
@@ -19,8 +20,17 @@ import { isOperation } from './search';
 type Names = Readonly<Record<Side, string>>;
 type Oracle = 'nodes' | 'schedule';
 
-/** `oracle` is `nodes` for a serial order that differs on two nodes, and `schedule` for an interleaving. */
-export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenario, names: Names): RaceFailure {
+/**
+ * `oracle` is `nodes` for a serial order that differs on two nodes, and `schedule` for an interleaving. `accepted` are the failures of
+ * other schedules that are not reported, and that the race file therefore accepts.
+ */
+export function describeFailure(
+  oracle: Oracle,
+  failed: Failed,
+  scenario: Scenario,
+  names: Names,
+  accepted: readonly Failed[] = [],
+): RaceFailure {
   const { run, kind, harm } = failed;
   const { cause, ...evidence } = evidenceOf(oracle, failed, scenario, names);
   const { message, ...problem } =
@@ -32,10 +42,18 @@ export function describeFailure(oracle: Oracle, failed: Failed, scenario: Scenar
     rank: -harm,
     ...evidence,
     differences: [...failed.differences, ...exceptions(run)],
-    ...savedAs({ ...scenario, accept: acceptedKinds(scenario).filter((accepted) => accepted !== kind) }, evidence.calls, run),
+    ...savedAs(scenario, evidence.calls, run, reasonsFor(accepted, kind)),
   };
+  if (failed.excuse && isExcused(scenario, failed)) return asInformation({ ...failure, message }, excuses[failed.excuse]);
   return failed.isOnlySubject ? asInformation({ ...failure, message }, 'Each recipient gets as many mails as in a serial order.') : failure;
 }
+
+const excuses: Readonly<Record<Excuse, string>> = {
+  toggle: 'Two calls that undo each other count as one, and nothing else differs.',
+  record: 'The row too many only records the step.',
+  merge: 'Each row is as one of the calls wanted it.',
+  order: 'Only the order of the rows differs.',
+};
 
 /** The write of a get-or-create repeats in a serial order too, unless it follows its check. Siblings are no double submit. */
 function withChecks(names: Names, scenario: Scenario): Names {
@@ -52,10 +70,15 @@ function asInformation({ raceFile: _, raceFileWithheld: __, ...failure }: RaceFa
 export const ifLikely = (failure: RaceFailure, { unlikely }: Scenario): RaceFailure =>
   unlikely === undefined ? failure : asInformation(failure, unlikely);
 
-export function savedAs(scenario: Scenario, names: Names, run: Run): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
+export function savedAs(
+  scenario: Scenario,
+  names: Names,
+  run: Run,
+  accepted?: Accepted,
+): Pick<RaceFailure, 'raceFile' | 'raceFileWithheld'> {
   const { setup } = scenario;
   const source = setup?.kind === 'recorded' && setup.source?.bind(setup, Object.keys(run.rows));
-  const raceFile = raceFileOf(source ? { ...scenario, setup: { ...setup, source } } : scenario, names);
+  const raceFile = raceFileOf(source ? { ...scenario, setup: { ...setup, source } } : scenario, names, accepted);
   if (!raceFile) return {};
   return { raceFile, ...(!scenario.revealsRaceFile && holdsSecrets(raceFile.text, scenario, run) && { raceFileWithheld: true }) };
 }
@@ -63,7 +86,7 @@ export function savedAs(scenario: Scenario, names: Names, run: Run): Pick<RaceFa
 /** A mail too many is no error, unless two successes are one by themselves. */
 function isMinor(failed: Failed, scenario: Scenario): boolean {
   if (!failed.isOnlyMail) return false;
-  return !failed.bothSucceed || /harmless|unclear/.test(twoSuccesses(scenario, { ...failed, kind: 'answers' }) ?? '');
+  return !failed.bothSucceed || (scenario.accept === undefined && /harmless|unclear/.test(twoSuccesses(scenario, failed) ?? ''));
 }
 
 /** It has no race file, since that would pass. */
@@ -93,7 +116,7 @@ export function describeUnclear(failed: Failed, scenario: Scenario, names: Names
   };
 }
 
-function evidenceOf(oracle: Oracle, { run, kind, written }: Failed, scenario: Scenario, names: Names) {
+function evidenceOf(oracle: Oracle, { run, kind, written, lostIn }: Failed, scenario: Scenario, names: Names) {
   const steps = run.steps.filter(isOperation);
   const isRecorded = scenario.a.kind === 'recorded';
   const frames = (oracle === 'nodes' ? localWritesFirst(steps) : writesFirst(steps, isRecorded && run.nodes === 2)).flatMap(
@@ -101,7 +124,7 @@ function evidenceOf(oracle: Oracle, { run, kind, written }: Failed, scenario: Sc
   );
   const frame = frames.find(({ own }) => own) ?? frames[0];
   const write = frame ? placeOf(frame) : (scenario.a.place ?? scenario.place ?? { path: 'mix.exs', line: 1 });
-  const stale = oracle === 'schedule' && kind !== 'hangs' ? staleReadOf(steps) : undefined;
+  const stale = oracle === 'schedule' && kind !== 'hangs' ? staleReadOf(steps, lostIn) : undefined;
   const cause = stale && causeOf(stale, written);
   const place = cause ? placeOf(cause.frame) : write;
   return {

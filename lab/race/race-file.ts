@@ -3,14 +3,21 @@
 import { elixirString, fileStemOf } from '../../core/text/elixir';
 import type { Side } from '../history/race';
 import { clause } from '../source';
-import type { Scenario } from './scenario';
+import type { FailureKind, Scenario } from './scenario';
+
+/** The kinds of failure that a run saw and did not report, each with the reason. */
+export type Accepted = ReadonlyMap<FailureKind, string>;
 
 /**
  * Undefined if a part has no source text. The file holds one failure, so that it passes once that is fixed: a crash is not interleaved, and an
  * interleaving is not crashed.
  */
-export function raceFileOf(scenario: Scenario, names: Readonly<Record<Side, string>>): { name: string; text: string } | undefined {
-  const { prelude, setup, a, b, observe, ignore = [], accept = [], nodes = [], switches, pauseIn = [] } = scenario;
+export function raceFileOf(
+  scenario: Scenario,
+  names: Readonly<Record<Side, string>>,
+  accepted: Accepted = new Map(),
+): { name: string; text: string } | undefined {
+  const { prelude, setup, a, b, observe, ignore = [], nodes = [], switches, pauseIn = [] } = scenario;
   const setupText = setup?.kind === 'recorded' ? setup.source?.() : setup?.text;
   if (a.text === undefined || b.text === undefined || (setup && setupText === undefined)) return undefined;
   const isCrash = scenario.crashes === 'only';
@@ -21,9 +28,7 @@ export function raceFileOf(scenario: Scenario, names: Readonly<Record<Side, stri
     ...clause('b', isCrash || b.text === a.text ? undefined : b.text),
     ...clause('observe', observe?.text),
     ...(ignore.length > 0 ? [`  ignore [${ignore.map(elixirString).join(', ')}]`] : []),
-    ...accept
-      .filter((kind) => kind !== 'state' && !isCrash)
-      .map((kind) => `  accept :${kind}, "the run that saved this file did not report these"`),
+    ...[...accepted].map(([kind, reason]) => `  accept :${kind}, ${elixirString(reason)}`),
     ...(nodes.length === 1 ? [`  nodes ${nodes[0]}`] : []),
     ...(switches === undefined || isCrash ? [] : [`  switches ${switches}`]),
     ...(pauseIn.length > 0 ? [`  pause_in [${pauseIn.map((name) => `:${name}`).join(', ')}]`] : []),

@@ -7,6 +7,7 @@ import { Crashes } from './crashes';
 import { timeLeft } from './estimate';
 import { defaultLimits, Examination, NothingShared } from './examine';
 import { ifLikely } from './failure';
+import { withFormattedFiles } from './formatted';
 import type { Lanes } from './lanes';
 import type { RaceEvent, RaceReport, ScenarioResult, Status } from './result';
 import { type Runner, ScenarioError, type Stage } from './runner';
@@ -100,7 +101,7 @@ export async function runScenarios(
   }
 
   const results = await lanes.map(scenarios, async (scenario, runner) => {
-    const result = await examine(scenario, runner);
+    const result = await withFormattedFiles(await examine(scenario, runner), runner.nodes[0]);
     durations.push(result.durationMs);
     onEvent?.({ type: 'finished', result });
     return result;

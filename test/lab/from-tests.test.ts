@@ -161,7 +161,8 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
   ]);
   const file = 'test/netsplit/shop_sell.race.exs';
   const saved = readFileSync(path.join(root, file), 'utf8');
-  assert.match(saved, /Shop\.sell\(%\{Shop\.Repo\.get_by!\(Shop\.Item, \[id: \d+\]\) \| note: "gift"\}\)/);
+  assert.match(saved, /Shop\.sell\(%\{Shop\.Repo\.get_by!\(Shop\.Item, id: \d+\) \| note: "gift"\}\)/);
+  execFileSync('mix', ['format', '--check-formatted', 'test/netsplit/*.race.exs'], { cwd: root, env: labEnv });
   const before = await race(root, file);
   assert.deepEqual([before.status, before.report?.findings[0]?.rule], [1, 'race-not-serializable'], before.stderr);
 
@@ -214,8 +215,13 @@ const carts = {
       ${['open', 'add', 'import'].map((name) => `def ${name}(owner), do: create(owner)`).join('\n')}
       ${['from_support', 'from_web', 'from_context'].map((name) => `def ${name}(owner), do: create(owner.())`).join('\n')}
       def guest(name), do: fn -> name end
-      ${['tested', 'captured', 'inner', 'configured'].map((name) => `def only_${name}(owner), do: get(owner) || create(owner)`).join('\n')}
+      ${['tested', 'captured', 'inner', 'configured', 'delegated', 'aliased'].map((name) => `def only_${name}(owner), do: get(owner) || create(owner)`).join('\n')}
       def outer(owner), do: only_inner(owner)
+    end
+    defmodule Facade do
+      defdelegate only_delegated(owner), to: Carts
+      defdelegate only_captured(owner), to: Carts
+      defdelegate ensure(owner), to: Carts, as: :only_aliased
     end`,
   // The nodes rewrite these modules, because they use ETS or an Agent.
   'lib/router.ex': `defmodule Plug.Conn do defstruct [:owner] end
@@ -225,7 +231,7 @@ const carts = {
       def call(conn, :always), do: {if(Carts.get(conn.owner), do: :again, else: :first), Carts.add(conn.owner)}
       def call(conn, :closure), do: Carts.from_web(fn -> conn.owner end)
     end
-    defmodule Endpoint do def __sockets__, do: [&Carts.only_captured/1] end
+    defmodule Endpoint do def __sockets__, do: [&Facade.only_captured/1, &Facade.ensure/1] end
     defmodule CartPlug do
       def call(conn) do
         found = Carts.fetch(conn.owner)
@@ -253,7 +259,7 @@ const carts = {
     end`,
   'test/callers_test.exs': `defmodule CallersTest do
       use ExUnit.Case
-      for name <- ~w(only_tested only_captured only_inner only_configured)a, do: test("#{name}", do: Carts.unquote(name)("#{unquote(name)}"))
+      for name <- ~w(only_tested only_captured only_inner only_configured only_delegated only_aliased)a, do: test("#{name}", do: Carts.unquote(name)("#{unquote(name)}"))
     end`,
 };
 
@@ -292,8 +298,10 @@ for (const [name, PATH, skip] of [
       'Carts.from_support/1 with itself: passed',
       'Carts.from_web/1 with itself: passed',
       'Carts.import/1 with itself: passed',
+      'Carts.only_aliased/1 with itself: failed',
       'Carts.only_captured/1 with itself: failed',
       'Carts.only_configured/1 with itself: failed',
+      'Carts.only_delegated/1 with itself: passed',
       'Carts.only_inner/1 with itself: failed',
       'Carts.only_tested/1 with itself: passed',
       'Carts.open/1 after Carts.fetch/1 with itself: failed',
@@ -308,7 +316,8 @@ for (const [name, PATH, skip] of [
     const limited = await run('--from-tests', '--max-steps', '2', 'test/carts_test.exs');
     assert.match(limited.coverage.join('\n'), /Skipped \(6\): the calls take more than 2 steps/);
     writeProject({ 'priv/repo/migrations/2_unique.exs': migration('Unique', 'CREATE UNIQUE INDEX ON carts (owner)') }, cwd);
-    assert.deepEqual((await run(...saved)).verdicts, ['Carts.create/1 with itself: passed', 'Carts.open/1 with itself: passed']);
+    // The index alone is no fix: the loser raises.
+    assert.match((await run(...saved)).messages, /^Carts\.create\/1 races with itself: a call raises /m);
   });
 
 test('a limit that no test reaches is raced with the answers of a fake, and saved with them', async () => {

@@ -99,7 +99,7 @@ test('failures are ranked, placed and worded', async (t) => {
     for (const name of ['assign', 'adopt', 'award', 'rent', 'log_in'])
       assert.match(`${at(name).severity} ${at(name).message}`, /^error .* both calls succeed/);
     assert.deepEqual([statusOf('cancel/1'), statusOf('assign/2')], ['passed', 'passed']);
-    assert.deepEqual([withItself('collect/1')?.failures[0]?.severity, statusOf('collect/1')], ['info', 'passed']);
+    assert.deepEqual([withItself('collect/1')?.failures, statusOf('collect/1')], [[], 'passed']);
     assert.match(`${at('collect').severity} ${at('collect').message}`, /^error Shop\.collect\/1 races with Shop\.finish\/1: both/);
   });
 

@@ -68,6 +68,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   4  Agent.update  lib/bank.ex:13
 
   observe: 5; in a serial order: 10
+  remedy: Make the read and the write one atomic operation, or run both under one lock that all nodes share.
   scenario: ${call} with itself
 
 1 error. 1 scenario, 5 schedules: 1 failed.

@@ -280,8 +280,14 @@ test('derived calls that both succeed are one request if the rows show no winner
     );
   const rivals = scenarioOf('cancel', 'move', { derived: 'rival' });
   assert.deepEqual([both(rivals, pages('x')), both(rivals, pages('y'))], [false, true]);
-  assert.deepEqual(
-    ['approve', 'assign', 'lock'].map((name) => both(scenarioOf(name, name, { derived: 'sibling' }), pages('y'))),
-    [false, true, true],
-  );
+  const siblings = (column: string) => {
+    const order = (state: string, who: string | null): Rows => ({ orders: [{ state, [column]: who }] });
+    const after = (name: Run['order'], a: Answer, b: Answer, who: string) => ({
+      ...run(name, a, b, order('done', who)),
+      before: order('open', null),
+    });
+    const known = history(after('ab', ok, error('closed'), 'ann'), after('ba', error('closed'), ok, 'bob'));
+    return isReported(scenarioOf('step', 'step', { derived: 'sibling' }), known, after(undefined, ok, ok, 'ann'));
+  };
+  assert.deepEqual(['approved_by_id', 'courier_id', 'locked_by'].map(siblings), [false, true, true]);
 });

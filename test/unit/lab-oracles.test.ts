@@ -6,6 +6,7 @@ import type { Answer, History, Rows, Run, Side, Step, Term } from '../../lab/his
 import { nodesAgree } from '../../lab/oracles/race/nodes-agree';
 import { outcomesOf } from '../../lab/oracles/race/outcome';
 import { serializable } from '../../lab/oracles/race/serializable';
+import type { Failed } from '../../lab/oracles/race/verdict';
 import { isAccepted } from '../../lab/race/accepted';
 import { describeFailure } from '../../lab/race/failure';
 import { raceFileOf } from '../../lab/race/race-file';
@@ -81,8 +82,13 @@ test('recorded calls that both get the last item are reported and saved as faili
   assert.equal(isAccepted(scenario, failure('UPDATE items', stock(0))), true);
   assert.equal(isAccepted(scenario, failure('DELETE items', stock(0))), true);
   assert.equal(isAccepted({ ...scenario, accept: ['answers'] }, failure('UPDATE items')), true);
-  const { raceFile } = describeFailure('schedule', failure('UPDATE items'), scenario, { a: 'Shop.buy/1', b: 'Shop.buy/1' });
-  assert.deepEqual(raceFile?.text.match(/accept :\w+/g), ['accept :hangs', 'accept :raises']);
+  const acceptLines = (...accepted: Failed[]) =>
+    describeFailure('schedule', failure('UPDATE items'), scenario, { a: 'buy', b: 'buy' }, accepted).raceFile?.text.match(/accept .*/g);
+  const stale = serializable(counter, run(undefined, ok, { raised: 'Ecto.StaleEntryError', message: '', stack: [] }, stock(1))) as Failed;
+  assert.equal(acceptLines(), null);
+  assert.deepEqual(acceptLines(failure('DELETE items', stock(0)), stale), [
+    'accept :raises, "a call can raise Ecto.StaleEntryError, but the state is sound"',
+  ]);
 });
 
 test('a call may give up if it leaves no trace', () => {

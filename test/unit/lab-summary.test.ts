@@ -68,16 +68,20 @@ test('the text names a few places of the writes that were left out, and an assis
   assert.equal(answer.match(/^Left out \(1\): lib\/web\.ex:\d+ on items, because /gm)?.length, 40);
 });
 
-test('the columns of a failure overlap as far as the terminal needs, and lose no text', () => {
+test('the columns of a failure never overlap: in a narrow terminal the places get their own', () => {
   const steps = ['a', 'b'].map((side) => ({ side, node: side, label: 'UPDATE items', place: { path: 'lib/shop.ex', line: 7 } }));
   const within = (width: number) => stepLines({ steps, nodes: 2 } as never, String, coloursFor({}, {}), width);
-  const step = 'UPDATE items  lib/shop.ex:7';
-  for (const [width, indent] of [
-    [200, 30],
-    [50, 18],
-    [20, 9],
-  ] as const)
-    assert.deepEqual(within(width), [`     ${'node a'.padEnd(indent)}node b`, `  1  ${step}`, `  2  ${' '.repeat(indent)}${step}`]);
+  assert.deepEqual(within(62), [
+    '     node a                        node b',
+    '  1  UPDATE items  lib/shop.ex:7',
+    '  2                                UPDATE items  lib/shop.ex:7',
+  ]);
+  for (const width of [61, 20])
+    assert.deepEqual(within(width), [
+      '     node a         node b',
+      '  1  UPDATE items                 lib/shop.ex:7',
+      '  2                 UPDATE items  lib/shop.ex:7',
+    ]);
 });
 
 test('progress has an estimate: on a terminal in one line, in a log now and then, and not with --no-progress', (t) => {

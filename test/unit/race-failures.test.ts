@@ -61,39 +61,48 @@ const recorded = (name: string, args = '1') => ({ kind: 'recorded', module: 'Sho
 const scenarioOf = (a: object, b = a) => ({ id: 'x', name: 'x', a, b }) as Scenario;
 
 test('two successes of one request matter if something is used up, and not if a status is set twice', () => {
+  const [id, time] = ['700000001', '2030-01-01T00:00:00'];
   const cases: readonly (readonly [
     isReported: boolean,
     name: string,
+    args: string,
     table: string,
     before: Values,
     after: Values | undefined,
-    reason: string,
+    reason?: string,
   ])[] = [
-    [true, 'buy', 'items', { stock: '1' }, { stock: '0' }, 'sold_out'],
-    [true, 'apply', 'vouchers', { active: 'true' }, { active: 'false' }, 'invalid'],
-    [true, 'apply', 'gifts', { redeemed_at: null }, { redeemed_at: '2030-01-01T00:00:00' }, 'invalid'],
-    [true, 'enter', 'passes', { state: 'new' }, { state: 'used' }, 'invalid'],
-    [true, 'enter', 'passes', { valid: 'true' }, { valid: 'false' }, 'already_used'],
-    [true, 'claim_next', 'jobs', { state: 'open' }, { state: 'running' }, 'none'],
-    [true, 'log_in', 'users_tokens', { context: 'login' }, undefined, 'not_found'],
-    [true, 'verify', 'links', { token: 'abc' }, undefined, 'not_found'],
-    [true, 'set_password', 'users', { reset_token: 'abc' }, { reset_token: null }, 'not_found'],
-    [false, 'cancel', 'orders', { state: 'open' }, { state: 'cancelled' }, 'closed'],
-    [false, 'ship', 'orders', { status: '1', lock_version: '1' }, { status: '2', lock_version: '2' }, 'shipped'],
-    [false, 'confirm', 'users', { confirmed_at: null, token: 'abc' }, { confirmed_at: '2030-01-01T00:00:00', token: 'abc' }, 'confirmed'],
-    [false, 'revoke', 'api_tokens', { revoked: 'false' }, { revoked: 'true' }, 'revoked'],
-    [false, 'delete_token', 'api_tokens', { name: 'ci' }, undefined, 'not_found'],
-    [false, 'update_user_email', 'users_tokens', { context: 'change' }, undefined, 'transaction_aborted'],
-    [false, 'confirm_user', 'users_tokens', { context: 'confirm' }, undefined, 'not_found'],
-    [true, 'confirm_payment', 'payment_tokens', { context: 'confirm' }, undefined, 'not_found'],
-    [false, 'unfollow', 'follows', { name: 'ann' }, undefined, 'not_found'],
+    [true, 'kaufen', id, 'waren', { vorrat: '1' }, { vorrat: '0' }],
+    [true, 'einloesen', '"TEN"', 'gutscheine', { text: 'TEN', aktiv: 'true' }, { aktiv: 'false', text: 'TEN' }],
+    [true, 'einloesen', '700000009, "123456"', 'gutscheine', { hash: 'ab', am: null }, { hash: 'ab', am: time }],
+    [true, 'pruefen', '"abc"', 'schluessel', { hash: 'ab' }, undefined],
+    [true, 'set_password', `"${'x'.repeat(40)}"`, 'users', { reset: 'abc' }, { reset: null }],
+    [true, 'apply', id, 'vouchers', { active: 'true' }, { active: 'false' }],
+    [true, 'apply', id, 'gifts', { redeemed_at: null }, { redeemed_at: time }],
+    [true, 'enter', id, 'passes', { state: 'new' }, { state: 'used' }],
+    [true, 'enter', id, 'passes', { valid: 'true' }, { valid: 'false' }, 'already_used'],
+    [false, 'cancel', id, 'orders', { state: 'open' }, { state: 'cancelled' }],
+    [false, 'stornieren', '"A-1"', 'auftraege', { nummer: 'A-1', lage: 'offen' }, { nummer: 'A-1', lage: 'storniert' }],
+    [false, 'ship', id, 'orders', { status: '1', lock_version: '1' }, { status: '2', lock_version: '2' }],
+    [false, 'confirm', `"${'x'.repeat(40)}"`, 'users', { confirmed_at: null }, { confirmed_at: time }],
+    [false, 'sperren', `${id}, "lost"`, 'api_tokens', { revoked: 'false' }, { revoked: 'true' }],
+    [false, 'take_down', id, 'api_tokens', { name: 'ci' }, undefined],
+    [false, 'unfollow', '700000008, 700000009', 'follows', { name: 'ann' }, undefined],
   ];
-  for (const [isReported, name, of, before, after, reason] of cases) {
+  for (const [isReported, name, args, of, before, after, reason = 'no'] of cases) {
     const rows = after ? table(of, after) : {};
     const failed = failureOf({ before: table(of, before), serial: rows, actual: rows, second: error(reason) });
-    assert.equal(!isAccepted(scenarioOf(recorded(name)), failed), isReported, `${name} ${of}`);
-    assert.ok(isAccepted({ ...scenarioOf(recorded(name)), accept: ['answers'] }, failed));
+    assert.equal(!isAccepted(scenarioOf(recorded(name, args)), failed), isReported, `${name} ${of}`);
+    assert.ok(isAccepted({ ...scenarioOf(recorded(name, args)), accept: ['answers'] }, failed));
   }
+});
+
+test('a token that is deleted twice while its owner is changed once is information, and a code is an error', () => {
+  const verdictOf = (name: string) => {
+    const after = table('users', { confirmed_at: '2030-01-01T00:00:00' });
+    const before = { ...table('users', { confirmed_at: null }), [name]: [{ id: '700100001', user_id: '700000001', token: 't1' }] };
+    return twoSuccesses(scenarioOf(recorded('enter', '"t1"')), failureOf({ before, serial: after, actual: after, second: error('no') }));
+  };
+  assert.deepEqual([verdictOf('users_tokens'), verdictOf('backup_codes')], ['unclear', 'harmful']);
 });
 
 test('two successes of different requests matter', () => {
@@ -102,32 +111,32 @@ test('two successes of different requests matter', () => {
   const close = recorded('close', 'Repo.get_by!(Offer, [id: 1])');
   const preloaded = recorded('close', '%{Repo.get_by!(Offer, [id: 1]) | buyer: nil}');
   assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf(story)), false);
-  assert.equal(isAccepted(scenarioOf(recorded('delete_team'), recorded('remove_member')), failureOf(story)), true);
+  assert.equal(isAccepted(scenarioOf(close, recorded('expire')), failureOf({ ...story, serial: {}, actual: {} })), true);
   const verdictOf = (name: string, x: string, y: string) =>
     twoSuccesses(scenarioOf(recorded(name, x), recorded(name, y)), failureOf(story));
   assert.equal(verdictOf('accept', '1, "ann"', '1, "bob"'), 'harmful');
-  assert.equal(verdictOf('accept', '1, [request_id: "1"]', '1, [request_id: "2"]'), 'unclear');
-  assert.equal(verdictOf('close', '1, [request_id: "1"]', '1, [request_id: "2"]'), 'harmless');
+  assert.equal(verdictOf('accept', '1, [request_id: "1"]', '1, [request_id: "2"]'), 'harmless');
   assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf(story)), true);
   assert.equal(isAccepted(scenarioOf(close, preloaded), failureOf({ ...story, reversed: table('offers', { state: 'lost' }) })), false);
 });
 
-test('two successes of one request are harmless only if they plainly set a status, and harmful if they hand something out', () => {
+test('two successes of one request are harmful if they hand something out, or both pick one row', () => {
   const prize = (status: string) => table('prizes', { status, amount: '50' });
-  const verdictOf = (name: string, given: Term) => {
+  const verdictOf = (args: string, given: Term) => {
     const [history, run] = historyOf({ before: prize('won'), serial: prize('over'), actual: prize('over'), second: error('over') });
     const answer: Answer = { value: { tuple: [{ atom: ':ok' }, given] } };
     const giving = (one: Run): Run => ({
       ...one,
       answers: Object.fromEntries(Object.entries(one.answers).map(([side, old]) => [side, old === ok ? answer : old])),
     });
-    return twoSuccesses(scenarioOf(recorded(name)), serializable({ ...history, runs: history.runs.map(giving) }, giving(run)) as Failed);
+    return twoSuccesses(
+      scenarioOf(recorded('collect', args)),
+      serializable({ ...history, runs: history.runs.map(giving) }, giving(run)) as Failed,
+    );
   };
   const row: Term = { struct: 'Shop.Prize', map: [[{ atom: ':amount' }, 50]] };
-  for (const name of ['cancel', 'close', 'publish', 'archive', 'mark_read', 'unfollow'])
-    assert.equal(verdictOf(name, row), 'harmless', name);
-  for (const given of [row, 1, 'over', [700_000_001, 50]]) assert.equal(verdictOf('collect', given), 'unclear');
-  assert.deepEqual([verdictOf('collect', 50), verdictOf('cancel', 50)], ['harmful', 'unclear']);
+  for (const given of [row, 1, 'over', [700_000_001, 50]]) assert.equal(verdictOf('700000001', given), 'unclear');
+  assert.deepEqual([verdictOf('700000001', 50), verdictOf('', 700_000_001)], ['harmful', 'harmful']);
 });
 
 const votes = (count: number) => table('polls', { votes: `${count}` });
@@ -163,14 +172,55 @@ test('the worst difference is put in words', () => {
   for (const [story, words] of stories) assert.equal(failureOf(story).effect, words);
 });
 
-test('rows outweigh amounts, amounts other values, and those a flag or a log', () => {
-  const logged: Story = { serial: table('audit_logs', { n: 'x' }), actual: table('audit_logs', { n: 'x' }, { n: 'x' }) };
-  const harms = [extraRow, lostVote, overwritten, lostToggle].map((story) => failureOf(story).harm);
+test('a lost amount outweighs rows, those other values, and those a toggle', () => {
+  const harms = [lostVote, extraRow, overwritten, lostToggle].map((story) => failureOf(story).harm);
   assert.deepEqual(
     harms,
     [...new Set(harms)].sort((x, y) => y - x),
   );
-  assert.equal(failureOf(logged).harm, harms.at(-1));
+  const { serial, actual } = lostVote;
+  const both = failureOf({ ...lostVote, serial: { ...serial, ...extraRow.serial }, actual: { ...actual, ...extraRow.actual } });
+  assert.deepEqual([both.effect, both.differences[0]], [failureOf(lostVote).effect, 'polls.votes: 1; in a serial order: 2']);
+});
+
+/** `first` and `second` are the statements of the calls of a serial order. */
+function severityOf(story: Story, first: readonly string[] = [], second = first, call: object = recorded('run', '700000001')) {
+  const [history, run] = historyOf(story);
+  const stepsIn = ([x, y]: string) =>
+    y ? [...first.map((text) => step(`${x} ${text}`)), ...second.map((text) => step(`${y} ${text}`))] : [];
+  const failed = serializable({ ...history, runs: history.runs.map((one) => ({ ...one, steps: stepsIn(one.order ?? '') })) }, run);
+  return describeFailure('schedule', failed as Failed, scenarioOf(call), { a: 'run', b: 'run' }).severity;
+}
+
+test('a lost toggle is information, unless more differs or the race is written down', () => {
+  assert.equal(severityOf(lostToggle), 'info');
+  assert.equal(severityOf(lostToggle, [], [], { kind: 'source', text: 'flip()' }), 'error');
+  assert.equal(severityOf({ ...lostToggle, alone: done(false) }), 'error');
+  assert.equal(severityOf({ ...lostToggle, actual: { ...done(true), ...table('prizes', { name: 'x' }) } }), 'error');
+});
+
+test('a row too many is information only if it records a step, holds no amount and is not counted', () => {
+  const [before, closed] = [table('orders', { state: 'open' }), table('orders', { state: 'shipped' })];
+  const severityWith = (row: Values, second: readonly string[] = ['SELECT orders']) => {
+    const notes = (count: number) => Array.from({ length: count }, (_, n) => ({ id: `70010000${n}`, of: '700000001', ...row }));
+    const story = { before, serial: { ...closed, notes: notes(1) }, actual: { ...closed, notes: notes(2) }, second: error('no') };
+    return severityOf(story, ['SELECT orders', 'INSERT notes', 'UPDATE orders'], second);
+  };
+  assert.deepEqual([severityWith({ to: 'shipped' }), severityWith({ what: 'Shop.Order' })], ['info', 'info']);
+  for (const row of [{ to: 'shipped', fee: '250' }, { state: 'shipped' }, { carrier: 'post' }] as Values[])
+    assert.equal(severityWith(row), 'error', JSON.stringify(row));
+  assert.equal(severityWith({ to: 'shipped' }, ['SELECT notes']), 'error');
+});
+
+test('two replacements that merge are information, and a repeated row or a second default is not', () => {
+  const tags = (...names: string[]) => table('tags', ...names.map((name) => ({ name })));
+  const replaced = { serial: tags('b'), reversed: tags('a'), actual: tags('a', 'b') };
+  const replace = ['DELETE tags', 'INSERT tags'];
+  assert.equal(severityOf(replaced, replace), 'info');
+  assert.equal(severityOf(replaced, ['SELECT tags', ...replace]), 'error');
+  assert.equal(severityOf({ ...replaced, actual: tags('a', 'a') }, replace), 'error');
+  const cards = (a: boolean, b: boolean) => table('cards', { name: 'a', main: `${a}` }, { name: 'b', main: `${b}` });
+  assert.equal(severityOf({ serial: cards(true, false), reversed: cards(false, true), actual: cards(true, true) }), 'error');
 });
 
 test('only a repeated integer in an ordering column is a tie', () => {
@@ -197,8 +247,8 @@ test('a difference names its column and its row, and a long value shows only wha
   const linesOf = (serial: Rows, actual: Rows) => failureOf({ before: serial, serial, actual }).differences;
   const items = (tea: string, rum: string) => table('items', { title: 'tea', shelf: tea }, { title: 'rum', shelf: rum });
   assert.deepEqual(linesOf(items('1', '2'), items('2', '1')), [
-    'items.shelf (where title is tea): 2; in a serial order: 1',
     'items.shelf (where title is rum): 1; in a serial order: 2',
+    'items.shelf (where title is tea): 2; in a serial order: 1',
   ]);
   const long = 'lorem ipsum '.repeat(20);
   const settings = (more: object) => table('users', { settings: JSON.stringify({ about: long, ...more }) });
@@ -266,15 +316,17 @@ function step(text: string, ...frames: string[]): Step {
 }
 
 test('the stale read is the one before the switch, or one that the other call overtakes', () => {
-  const staleIn = (schedule: string) => {
+  const staleIn = (schedule: string, lostIn?: string) => {
     const steps = schedule.split(', ').map((text) => step(text));
-    const stale = staleReadOf(steps);
+    const stale = staleReadOf(steps, lostIn);
     return stale && steps.indexOf(stale.read);
   };
   assert.equal(staleIn('a SELECT users, a SELECT items, b UPDATE items, a SELECT bins, a UPDATE bins'), 1);
   assert.equal(staleIn('a INSERT lines, b SELECT lines, b SELECT users, b INSERT parts, b COMMIT, a COMMIT'), 1);
   const readsBack = 'a SELECT items, a UPDATE items, b SELECT items, b UPDATE items, a SELECT items, a INSERT jobs, a COMMIT, b COMMIT';
   assert.equal(staleIn(readsBack), 2);
+  const pays = 'a SELECT loans, a SELECT rates, b SELECT loans, b UPDATE rates, b UPDATE loans, a UPDATE rates, a UPDATE loans';
+  assert.deepEqual([staleIn(pays), staleIn(pays, 'loans')], [1, 0]);
   assert.equal(staleIn('a DELETE parts, b DELETE parts, b INSERT parts, a INSERT parts'), 0);
   assert.equal(staleIn('a SELECT users, a UPDATE items, b UPDATE items, b UPDATE bins, a UPDATE bins'), undefined);
 });

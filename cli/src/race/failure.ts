@@ -8,6 +8,7 @@ import type { Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import type { RaceFinding } from './findings';
 import { keptSteps } from './kept-steps';
+import { remedyFor } from './remedy';
 
 const mostSteps = 40;
 const mostFolded = 3;
@@ -22,12 +23,14 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
     }) => (place ? `${name} (${shown(place.path)}:${place.line})` : name),
   );
   const names = [...new Set(all)];
+  const remedy = remedyFor(failure);
   return [
     ...findingHead(report, path, finding, colours),
     '',
     ...stepLines(failure, shown, colours, width),
     '',
     ...failure.differences.map((text) => `  ${oneLine(text)}`),
+    ...(remedy ? [`  remedy: ${oneLine(remedy)}`] : []),
     colours.dim(
       `  scenario: ${oneLine(names[0] ?? '')}${names.length > 1 ? `, and ${names.length - 1} more ${finding.samePlaces?.length ? 'with this cause' : 'at this line'}` : ''}`,
     ),
@@ -36,7 +39,10 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
   ].join('\n');
 }
 
-/** A column for each call. A step says where it ran if that is not the call's own process. */
+/**
+ * A column for each call. Where those do not fit with their places, the places get a third. A step says where it ran if that is not the call's
+ * own process.
+ */
 export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours, width: number): readonly string[] {
   const rows = steps.map(({ side, node, process, label, place, dies }, index) => {
     const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
@@ -56,13 +62,14 @@ export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, 
   const gutter = String(rows.length).length + 2;
   const widthOf = (side: string) => widest(side, 'what') + 2 + widest(side, 'where');
   const beside = Math.max(a.length, widthOf('a')) + 3;
-  // A row has one step, so the columns can overlap where they do not fit side by side.
-  const indent = Math.max(a.length + 3, Math.min(beside, width - gutter - 2 - widthOf('b')));
+  const fits = gutter + 2 + beside + widthOf('b') <= width;
+  const indent = fits ? beside : Math.max(a.length, widest('a', 'what')) + 3;
+  const endOf = (side: string) => (fits && side === 'a' ? widest('a', 'what') : indent + widest('b', 'what'));
   return [
     colours.bold(`${' '.repeat(gutter + 2)}${a.padEnd(indent)}${b}`),
     ...kept.map(({ number, side, what, where }) => {
-      const cell = where === '' ? what : `${what.padEnd(widest(side, 'what'))}  ${colours.dim(where)}`;
-      return `${colours.dim(number.padStart(gutter))}  ${side === 'b' ? ' '.repeat(indent) : ''}${cell}`;
+      const step = ' '.repeat(side === 'b' ? indent : 0) + what;
+      return `${colours.dim(number.padStart(gutter))}  ${where === '' ? step : `${step.padEnd(endOf(side))}  ${colours.dim(where)}`}`;
     }),
   ];
 }
@@ -72,12 +79,12 @@ function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | unde
   return `${callName(side, isRetry)}${side === 'a' ? ', on one node' : ''}`;
 }
 
-export function jsonFailure(
-  { place, write, conflicts: _conflicts, steps, rank: _, evidence: _evidence, raceFile, ...rest }: RaceFailure,
-  shown: Shown,
-): object {
+export function jsonFailure(failure: RaceFailure, shown: Shown): object {
+  const { place, write, conflicts: _conflicts, steps, rank: _, evidence: _evidence, raceFile, ...rest } = failure;
+  const remedy = remedyFor(failure);
   return {
     ...rest,
+    ...(remedy && { remedy }),
     ...(raceFile && !rest.raceFileWithheld && { raceFile }),
     ...jsonPlace(place, shown),
     ...(write && { write: jsonPlace(write, shown) }),

@@ -42,13 +42,40 @@ export function changesOf(actual: Tables, expected: Tables, keys: Readonly<Recor
   });
 }
 
-/** What a run changed, with the values as they are: `wanted` is the value before. */
-export function writtenIn({ rows, before }: Run, history: History): readonly Change[] {
+/** The rows as they are, without masks. */
+function plainTables(all: Rows, history: History): Tables {
   const withNulls = (row: Rows[string][number]) =>
     Object.fromEntries(Object.entries(row).map(([column, value]) => [column, value ?? 'NULL']));
-  const tablesOf = (all: Rows) =>
-    Object.fromEntries(Object.entries(withoutIgnored(all, history)).map(([table, list]) => [table, list.map(withNulls)]));
-  return changesOf(tablesOf(rows), tablesOf(before), history.keys);
+  return Object.fromEntries(Object.entries(withoutIgnored(all, history)).map(([table, list]) => [table, list.map(withNulls)]));
+}
+
+/** What a run changed, with the values as they are: `wanted` is the value before. */
+export function writtenIn({ rows, before }: Run, history: History): readonly Change[] {
+  return changesOf(plainTables(rows, history), plainTables(before, history), history.keys);
+}
+
+/** A row that a run changed or deleted, with the values as they are. */
+export interface Touched {
+  readonly table: string;
+  readonly key: string | undefined;
+  readonly before: Row;
+  readonly after: Row | undefined;
+  /** Those that differ. */
+  readonly columns: readonly string[];
+}
+
+export function touchedIn(run: Run, history: History): readonly Touched[] {
+  const now = plainTables(run.rows, history);
+  return Object.entries(plainTables(run.before, history)).flatMap(([table, earlier]) => {
+    const [key = '', later = []] = [history.keys[table], now[table]];
+    const gone = surplus(earlier, later, rowText);
+    const successors = new Map(paired(gone, surplus(later, earlier, rowText), key));
+    return gone.map((before) => {
+      const successor = successors.get(before);
+      const after = successor?.[key] === before[key] ? successor : undefined;
+      return { table, key: before[key], before, after, columns: Object.keys(after ?? {}).filter((name) => after?.[name] !== before[name]) };
+    });
+  });
 }
 
 export const isValueChange = (change: Change): change is ValueChange => change.column !== undefined;

@@ -1,17 +1,19 @@
 /** The worst difference of a state from those of the serial orders, in words. */
 import { type Change, type CountChange, isValueChange, referencedTable, type ValueChange } from './changes';
-import { type Comparison, observedText, shownValue, tellingChanges } from './differences';
-import { weightOf, weights } from './harm';
+import { type Comparison, observedText, shownValue } from './differences';
+import { weights } from './harm';
 import type { Outcome, Row, Tables } from './outcome';
 import { outsideEffect } from './outside';
 import { hidden } from './secrets';
 
 export interface Evidence {
-  /** With each serial order, the nearest first. */
+  /** With each serial order, the nearest first. Their changes begin with the worst. */
   readonly comparisons: readonly [Comparison, ...Comparison[]];
   /** After no call and after each call alone, if those have run. */
   readonly alone: Readonly<Record<'' | 'a' | 'b', Outcome | undefined>>;
   readonly keys: Readonly<Record<string, string>>;
+  /** Of the worst change. */
+  readonly weight: number;
 }
 
 const longestValue = 30;
@@ -19,9 +21,9 @@ const longestValue = 30;
 /** A clause, such as "two `orders` rows where any serial order creates one". */
 export function effectOf(evidence: Evidence): string {
   const [{ actual, expected, changes }] = evidence.comparisons;
-  const [worst] = [...tellingChanges(changes)].sort((x, y) => weightOf(y) - weightOf(x));
+  const [worst] = changes;
   const observesOther = observedText(actual) !== observedText(expected);
-  if (!worst || (observesOther && weightOf(worst) < weights.value)) return observedEffect(evidence);
+  if (!worst || (observesOther && evidence.weight < weights.value)) return observedEffect(evidence);
   const isSame = (other: Change) => other.table === worst.table && other.column === worst.column && other.wanted === worst.wanted;
   const serial = evidence.comparisons.every((comparison) => comparison.changes.some(isSame)) ? 'any serial order' : 'a serial order';
   const outside = outsideEffect(worst, actual.before[worst.table]?.length ?? 0, serial, numeral);

@@ -1,7 +1,5 @@
 /** How much a failure matters. */
-import { effectKindOf } from '../../history/effects';
 import type { History, Run } from '../../history/race';
-import { type Change, isNumber, isValueChange } from './changes';
 import type { FailureKind } from './verdict';
 
 /** A failure weighs the sum of what it shows. Each outweighs all below it. */
@@ -13,25 +11,23 @@ export const weights = {
   mail: 16,
   value: 32,
   bothSucceed: 64,
-  number: 128,
+  /** In a row that the calls create. */
+  newNumber: 128,
   rows: 256,
+  amount: 512,
+  /** Rows in a table that the calls check before they write. */
+  limit: 1024,
+  lostAmount: 2048,
+  provider: 4096,
 } as const;
 
 /** The search goes on to longer schedules after such a failure. */
 export const isHarmless = (harm: number): boolean => harm < weights.hangs;
 
-export function harmOf(kind: FailureKind, changes: readonly Change[], observesOther: boolean, bothSucceed: boolean): number {
-  const shown = kind === 'state' ? [...changes.map(weightOf), ...(observesOther ? [weights.value] : [])] : [weights[kind]];
+/** `ofRows` are the weights of the differences in the rows. */
+export function harmOf(kind: FailureKind, ofRows: readonly number[], observesOther: boolean, bothSucceed: boolean): number {
+  const shown = kind === 'state' ? [...ofRows, ...(observesOther ? [weights.value] : [])] : [weights[kind]];
   return shown.reduce((sum, weight) => sum | weight, bothSucceed ? weights.bothSucceed : 0);
-}
-
-export function weightOf(change: Change): number {
-  if (effectKindOf(change.table) === 'mail') return weights.mail;
-  if (/(?:^|[._])(?:logs?|audits?|versions|activities)$/.test(change.table)) return weights.cosmetic;
-  if (!isValueChange(change)) return weights.rows;
-  const { table, column, got, wanted } = change;
-  if (isOrdering(table, column) || [got, wanted].every((value) => value === 'true' || value === 'false')) return weights.cosmetic;
-  return isNumber(got) && isNumber(wanted) ? weights.number : weights.value;
 }
 
 const orderingColumn =

@@ -146,7 +146,7 @@ const time = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d(?::\d
 const varying = new RegExp(`${uuid.source}|${time.source}|#(?:PID|Reference)<[\\d.]{1,60}>|\\b\\d{9,19}\\b`, 'g');
 
 const isSerial = (text: string): boolean => Number(text) >= idRange.first && Number(text) < idRange.end;
-const isId = (text: string): boolean => isSerial(text) || (text.length === 36 && uuid.test(text));
+export const isId = (text: string): boolean => isSerial(text) || (text.length === 36 && uuid.test(text));
 const sequenceOf = (text: string): number => Math.floor(Number(text) / idRange.size);
 const day = 86_400_000;
 

@@ -3,22 +3,24 @@ import type { History, Run, Side } from '../../history/race';
 import { changesOf, writtenIn } from './changes';
 import { type Comparison, differences, observedText } from './differences';
 import { effectOf } from './effect';
-import { handsOut } from './handout';
-import { harmOf } from './harm';
+import { harmOf, weights } from './harm';
 import { type Outcome, outcomesOf, sameKinds, sides } from './outcome';
 import { isOnlyMail } from './outside';
 import { createHider } from './secrets';
+import { successesOf } from './successes';
 import type { FailureKind, Verdict } from './verdict';
+import { createScale } from './weigh';
 
 const other = { a: 'b', b: 'a' } as const;
 
 export function serializable(history: History, run: Run): Verdict {
   const outcomes = outcomesOf(history);
-  const inOrder = (order: Run['order']) => history.runs.filter((one) => one.nodes === run.nodes && one.order === order).map(outcomes.of);
-  const [ab, ba] = [inOrder('ab'), inOrder('ba')];
-  if (!ab[0] || !ba[0]) return { status: 'unknown', reason: 'the serial orders have not run', needs: ['ab', 'ba'] };
-  const serial = [...ab, ...ba];
-  const asFirst = { a: ab[0].kinds.a, b: ba[0].kinds.b };
+  const runsIn = (order: Run['order']) => history.runs.filter((one) => one.nodes === run.nodes && one.order === order);
+  const inOrder = (order: Run['order']) => runsIn(order).map(outcomes.of);
+  const [[abRun], [baRun]] = [runsIn('ab'), runsIn('ba')];
+  if (!abRun || !baRun) return { status: 'unknown', reason: 'the serial orders have not run', needs: ['ab', 'ba'] };
+  const serial = [...inOrder('ab'), ...inOrder('ba')];
+  const asFirst = { a: outcomes.of(abRun).kinds.a, b: outcomes.of(baRun).kinds.b };
   const actual = outcomes.of(run);
   const sameState = serial.filter(({ state }) => state === actual.state);
   const equal = sameState.filter((outcome) => sameKinds(outcome, actual));
@@ -37,14 +39,24 @@ export function serializable(history: History, run: Run): Verdict {
   const fail = (kind: FailureKind): Verdict => {
     if (!outcomes.isStable) return { status: 'unknown', reason: 'the same serial order gave different outcomes' };
     const hide = createHider([run, ...history.runs]);
+    const weigh = createScale(history, run);
     const compared = (sameState.length > 0 ? sameState : serial).map((expected) => {
-      const changes = changesOf(actual.tables, expected.tables, history.keys);
-      const harm = harmOf(kind, changes, observedText(actual) !== observedText(expected), bothSucceed);
+      const weighed = weigh(changesOf(actual.tables, expected.tables, history.keys));
+      const changes = weighed.map(({ change }) => change);
+      const harm = harmOf(
+        kind,
+        weighed.map(({ weight }) => weight),
+        observedText(actual) !== observedText(expected),
+        bothSucceed,
+      );
       const size = changes.length + sides.filter((side) => actual.kinds[side] !== expected.kinds[side]).length;
-      return { actual, expected, changes, hide, harm, size };
+      return { actual, expected, changes, weighed, hide, harm, size };
     });
     const [nearest, ...others] = compared.sort((x, y) => x.harm - y.harm || x.size - y.size) as [(typeof compared)[0], ...Comparison[]];
-    const isMail = isOnlyMail(nearest.changes) && observedText(actual) === observedText(nearest.expected);
+    const observesSame = observedText(actual) === observedText(nearest.expected);
+    const harmful = nearest.weighed.filter(({ excuse }) => !excuse);
+    const [worst] = nearest.weighed;
+    const isMail = isOnlyMail(nearest.changes) && observesSame;
     const isSubject = isMail && kind === 'state' && !bothSucceed && nearest.changes.every(({ column }) => column === 'subject');
     return {
       status: 'fail',
@@ -54,15 +66,17 @@ export function serializable(history: History, run: Run): Verdict {
       harm: nearest.harm,
       ...(isMail && { isOnlyMail: true as const }),
       ...(isSubject && { isOnlySubject: true as const }),
-      ...(kind === 'state' && { effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys }) }),
+      ...(kind === 'state' && {
+        effect: effectOf({ comparisons: [nearest, ...others], alone, keys: history.keys, weight: worst?.weight ?? 0 }),
+      }),
+      ...(worst?.weight === weights.lostAmount && { lostIn: worst.change.table }),
+      ...(kind === 'state' && observesSame && harmful.length === 0 && worst?.excuse && { excuse: worst.excuse }),
       written: [run, ...history.runs.filter(({ order }) => order?.length === 2).slice(-2)].flatMap((one) => writtenIn(one, history)),
       ...(kind === 'raises' &&
         sameState.length === 0 &&
         refusals.flat().length === 0 &&
         leavesTrace(serial, history) && { losesRequest: true }),
-      ...(bothSucceed && {
-        bothSucceed: { refusals: refusals.flat(), isWinnerStored: ab[0]?.state !== ba[0]?.state, handsOut: handsOut(run, history) },
-      }),
+      ...(bothSucceed && { bothSucceed: successesOf(history, run, [abRun, baRun], refusals.flat()) }),
     };
   };
   if (sides.some((side) => 'timeout' in (run.answers[side] ?? {}))) return fail('hangs');

@@ -1,6 +1,8 @@
 /** What an oracle says of a history. Types only. */
 import type { Run } from '../../history/race';
 import type { Change } from './changes';
+import type { Successes } from './successes';
+import type { Excuse } from './weigh';
 
 /** What tells an outcome from every expected one. */
 export type FailureKind = 'state' | 'hangs' | 'raises' | 'answers';
@@ -15,6 +17,10 @@ export interface Failed {
   readonly harm: number;
   /** What is wrong with the state, as a clause. */
   readonly effect?: string;
+  /** The table of the worst difference, if that is an amount of which an update is lost. */
+  readonly lostIn?: string;
+  /** The state differs from that of a serial order, but each difference has an excuse. */
+  readonly excuse?: Excuse;
   /** The rows are sound, and only the mail differs. */
   readonly isOnlyMail?: true;
   /** Nothing is wrong but the subject of a mail. */
@@ -24,14 +30,7 @@ export interface Failed {
   /** A call raises and its write is missing, although in any serial order both calls succeed and write. */
   readonly losesRequest?: true;
   /** Both calls answer as if they came first, although any serial order refuses the second. */
-  readonly bothSucceed?: {
-    /** The answers of the refused calls. */
-    readonly refusals: readonly string[];
-    /** Whether the state shows which call came first. */
-    readonly isWinnerStored: boolean;
-    /** Whether an answer is something that the changed row held, such as a code or an amount, rather than the row or its status. */
-    readonly handsOut: boolean;
-  };
+  readonly bothSucceed?: Successes;
 }
 
 export type Verdict =

@@ -151,7 +151,7 @@ step('scenarios from the tests appear as they run, and their failure can be save
   await expand('Race the calls from the tests');
   await row(/Shop.sell\/1 with itself.*Failed/).waitFor();
   await shown().getByRole('button', { name: 'Save as a race file' }).click();
-  assert.match(await fileWith('test/netsplit/shop_sell.race.exs', 'end'), /a Shop\.sell\(1\)/);
+  assert.match(await fileWith('test/netsplit/shop_sell.race.exs', 'end'), /a\(Shop\.sell\(1\)\)/);
   await row('shop_sell.race.exs').waitFor();
   await workbench.picture('race-from-tests');
 });

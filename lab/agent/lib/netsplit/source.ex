@@ -49,6 +49,17 @@ defmodule Netsplit.Source do
     {:invalid, _line, message} -> message
   end
 
+  @doc "Returns `text` as `mix format` leaves it in the project, or unchanged if that fails."
+  @spec format(%{text: String.t()}) :: String.t()
+  def format(%{text: text}) do
+    file = Path.join(Netsplit.Node.project().root, ".formatter.exs")
+    options = if File.exists?(file), do: elem(Code.eval_file(file), 0), else: []
+    options = Keyword.take(options, [:line_length, :locals_without_parens])
+    IO.iodata_to_binary([Code.format_string!(text, options), ?\n])
+  rescue
+    _ -> text
+  end
+
   defp quoted!(text) do
     case Code.string_to_quoted(text) do
       {:ok, ast} ->

@@ -1,7 +1,8 @@
 defmodule Netsplit.Record.Callers do
   @moduledoc """
   Finds what the tests call and production does not, or not twice at once. A name anywhere in
-  another module or in the configuration counts as a call, so what is in doubt has a caller.
+  another module or in the configuration counts as a call, so what is in doubt has a caller. Only
+  a `defdelegate` does not: what it leads to is called if the delegate is.
   """
 
   alias Netsplit.Record.{Log, Modules}
@@ -16,39 +17,75 @@ defmodule Netsplit.Record.Callers do
   @spec find([Modules.t()]) :: %{uncalled: [String.t()], alone: [String.t()]}
   def find(own) do
     recorded = Enum.filter(own, &Log.called?(&1.module))
-    {workers, plain} = Enum.split_with(recorded, &(Oban.Worker in behaviours(&1.module)))
+    workers = for %{module: module} <- recorded, Oban.Worker in behaviours(module), do: module
 
     functions =
       for true <- [Enum.any?(own, &({:__sockets__, 0} in &1.exports))],
-          %{module: module, exports: exports} <- plain,
+          %{module: module, exports: exports} <- recorded,
           behaviours(module) == [],
           {name, _} <- exports,
           Modules.plain?(name),
           uniq: true,
           do: {module, name}
 
-    workers = Enum.map(workers, & &1.module)
-    named? = naming(own, Enum.map(functions, &elem(&1, 1)) ++ workers)
+    names = functions |> Enum.map(&elem(&1, 1)) |> Enum.uniq()
+    namers = namers(own, names ++ workers)
+    uncalled = uncalled(own, names, namers)
+    uncalled = for {module, name} <- functions, name in uncalled, do: "#{inspect(module)}.#{name}"
+
+    alone = Enum.filter(workers, &(unique?(&1) or (scheduled?(&1) and namers.(&1) -- [&1] == [])))
+    %{uncalled: uncalled, alone: Enum.map(alone, &inspect/1)}
+  end
+
+  defp uncalled(own, names, namers) do
     settings = :erlang.term_to_binary(:ets.match(:ac_tab, {{:env, :_, :_}, :"$1"}))
 
-    uncalled =
-      for {module, names} <- Enum.group_by(functions, &elem(&1, 0), &elem(&1, 1)),
-          names = Enum.reject(names, &(named?.(module, &1) or settings =~ Atom.to_string(&1))),
-          names != [],
-          name <- names -- Modules.called_inside(module),
-          do: "#{inspect(module)}.#{name}"
+    plain =
+      for info <- own,
+          behaviours(info.module) == [] and not Modules.web?(info),
+          into: %{},
+          do: {info.module, Keyword.keys(info.exports)}
 
-    alone = Enum.filter(workers, &(unique?(&1) or (scheduled?(&1) and not named?.(&1, &1))))
-    %{uncalled: uncalled, alone: Enum.map(alone, &inspect/1)}
+    suspects =
+      for name <- names,
+          not (settings =~ Atom.to_string(name)),
+          Enum.all?(namers.(name), &is_map_key(plain, &1)),
+          do: name
+
+    calls =
+      suspects |> Enum.flat_map(namers) |> Enum.uniq() |> Map.new(&{&1, Modules.callees(&1)})
+
+    # The public delegates through which a module calls the name, and `nil` for any other use of it.
+    uses = fn module, name ->
+      case for {caller, kind, ^name} <- calls[module], do: {caller, kind} do
+        [] ->
+          if name in plain[module], do: [], else: [nil]
+
+        callers ->
+          for {caller, kind} <- callers,
+              {caller, kind} != {name, :inside},
+              do: if(kind == :delegate and caller in plain[module], do: caller)
+      end
+    end
+
+    suspects
+    |> Map.new(fn name -> {name, Enum.flat_map(namers.(name), &uses.(&1, name))} end)
+    |> without_called()
+  end
+
+  # A name is called if one of its uses is no longer among the suspects.
+  defp without_called(suspects) do
+    left = Map.filter(suspects, fn {_, uses} -> Enum.all?(uses, &is_map_key(suspects, &1)) end)
+    if left == suspects, do: Map.keys(left), else: without_called(left)
   end
 
   defp behaviours(module),
     do: module.module_info(:attributes) |> Keyword.get_values(:behaviour) |> Enum.concat()
 
-  # Returns whether a module other than the given one has a name among its atoms or literals.
-  defp naming(_own, []), do: fn _module, _name -> true end
+  # Returns the modules that have a name among their atoms or literals.
+  defp namers(_own, []), do: fn _name -> [] end
 
-  defp naming(own, names) do
+  defp namers(own, names) do
     pattern = names |> Enum.uniq() |> Enum.map(&Atom.to_string/1) |> :binary.compile_pattern()
 
     found =
@@ -59,7 +96,7 @@ defmodule Netsplit.Record.Callers do
           do: {:binary.part(text, match), module}
 
     modules = Enum.group_by(found, &elem(&1, 0), &elem(&1, 1))
-    fn module, name -> Map.get(modules, Atom.to_string(name), []) -- [module] != [] end
+    fn name -> Map.get(modules, Atom.to_string(name), []) end
   end
 
   defp constants(module) do

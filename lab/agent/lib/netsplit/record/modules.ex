@@ -169,20 +169,28 @@ defmodule Netsplit.Record.Modules do
     not String.starts_with?(Atom.to_string(name), ["_", "MACRO-", "module_info", "child_spec"])
   end
 
-  @doc "The names of the functions that another function of this module calls."
-  @spec called_inside(module) :: [atom]
-  def called_inside(module) do
-    for {{caller, _}, calls} <- calls_by_function(forms(module)),
-        call <- calls,
-        name <- inside(call, module),
-        name != caller,
+  @doc """
+  Each function's name with those that it calls: `:inside` the module, `:outside` it, or as a
+  `:delegate`, which only passes its arguments on.
+  """
+  @spec callees(module) :: [{atom, :inside | :outside | :delegate, atom}]
+  def callees(module) do
+    for {:function, _, caller, _, clauses} <- forms(module),
+        call <- calls(clauses, []),
+        {kind, name} <- callee(call, module),
         uniq: true,
-        do: name
+        do: {caller, if(kind == :outside and delegate?(clauses), do: :delegate, else: kind), name}
   end
 
-  defp inside({:local, name, _arity}, _module), do: [name]
-  defp inside({:remote, module, name}, module), do: [name]
-  defp inside(_call, _module), do: []
+  defp callee({:local, name, _arity}, _module), do: [inside: name]
+  defp callee({:remote, module, name}, module), do: [inside: name]
+  defp callee({:remote, _other, name}, _module), do: [outside: name]
+  defp callee(_text, _module), do: []
+
+  defp delegate?([{:clause, _, _, [], [{:call, _, {:remote, _, _, _}, arguments}]}]),
+    do: Enum.all?(arguments, &match?({:var, _, _}, &1))
+
+  defp delegate?(_clauses), do: false
 
   @doc "Whether `module` branches on the result of `check`, and calls `write` in a branch."
   @spec branches?(module, {module, atom}, {module, atom}) :: boolean

@@ -1,0 +1,59 @@
+/** What the rows show of two calls that both succeed, although any serial order refuses one. */
+import type { History, Run, Term } from '../../history/race';
+import { changesOf, isNumber, isValueChange, referencedTable, type Touched, touchedIn } from './changes';
+import { isOrdering } from './harm';
+import { outcomesOf } from './outcome';
+import { isRead } from './weigh';
+
+export interface Successes {
+  /** The answers of the refused calls. */
+  readonly refusals: readonly string[];
+  /** The rows that were there before, and that the calls changed or deleted. */
+  readonly touched: readonly Touched[];
+  /** Whether the state shows which call came first: by `credit` if only in who is noted for the step, as in `approved_by_id`. */
+  readonly winner: 'unseen' | 'credit' | 'stored';
+  /** The refused call reads an amount that the other changes. */
+  readonly takesAmount: boolean;
+  /** The numbers and strings of the answers, outside structs and in all. */
+  readonly given: Readonly<Record<'plain' | 'all', readonly string[]>>;
+}
+
+/** Such a column says what a row is, not what it is worth. Its type does not tell: `Ecto.Enum` may be an integer. */
+export const enumeration = /(?:^|_)(?:id|at|status|state|stage|phase|role|kind|type|version|priority|visibility)$/;
+
+export function successesOf(history: History, run: Run, [ab, ba]: readonly [Run, Run], refusals: readonly string[]): Successes {
+  const touched = touchedIn(run, history);
+  const refused = [ab, ba].flatMap(({ steps, order }) => steps.filter(({ side }) => side === order?.[1]));
+  // A call that is refused without a read was given the row.
+  const isChecked = (table: string) => !refused.some(({ effect }) => effect === 'read') || refused.some(isRead(table));
+  const isAmount = ({ table, before, after }: Touched, column: string) =>
+    [before, after].every((row) => isNumber(row?.[column] ?? '')) && !enumeration.test(column) && !isOrdering(table, column);
+  const answers = Object.values(run.answers).flatMap((answer) => ('value' in answer ? [answer.value] : []));
+  return {
+    refusals,
+    touched,
+    winner: winnerOf(history, ab, ba),
+    takesAmount: touched.some((row) => isChecked(row.table) && row.columns.some((column) => isAmount(row, column))),
+    given: { plain: valuesIn(answers, false), all: valuesIn(answers, true) },
+  };
+}
+
+function winnerOf(history: History, ab: Run, ba: Run): Successes['winner'] {
+  const { of } = outcomesOf(history);
+  if (of(ab).state === of(ba).state) return 'unseen';
+  const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
+  // A new row is named by its content, so its key differs with any other column.
+  const telling = changes.filter(
+    (change) => !(isValueChange(change) && change.column === history.keys[change.table] && referencedTable(change.got)),
+  );
+  return telling.length > 0 && telling.every(({ column = '' }) => /_by(?:_\w*id)?$/.test(column)) ? 'credit' : 'stored';
+}
+
+function valuesIn(term: Term, inStructs: boolean): readonly string[] {
+  const inside = (terms: readonly Term[]) => terms.flatMap((one) => valuesIn(one, inStructs));
+  if (typeof term !== 'object') return [String(term)];
+  if ('tuple' in term) return inside(term.tuple);
+  if ('length' in term) return inside(term);
+  if ('map' in term) return term.struct && !inStructs ? [] : inside(term.map.map(([, value]) => value));
+  return 'text' in term ? (/-?\d+(?:\.\d+)?/.exec(term.text)?.slice(0, 1) ?? []) : [];
+}

@@ -1,0 +1,173 @@
+/** Weighs each difference from a serial order by what the rows and the statements show. */
+import { effectKindOf } from '../../history/effects';
+import type { History, Run, Side, Step } from '../../history/race';
+import { type Change, type CountChange, changesOf, isNumber, isValueChange, referencedTable, surplus, type ValueChange } from './changes';
+import { writesTo } from './durable';
+import { isOrdering, weights } from './harm';
+import { type Outcome, outcomesOf, type Row, rowText, sameKinds, sides, type Tables } from './outcome';
+
+/**
+ * Why a difference does no harm.
+ * - `toggle`: the calls undo each other in any serial order, and here count as one.
+ * - `record`: a row too many only describes a change of another row.
+ * - `merge`: each row is as one of the calls wanted it.
+ * - `order`: the column only sorts the rows.
+ */
+export type Excuse = 'toggle' | 'record' | 'merge' | 'order';
+
+export interface Weighed {
+  readonly change: Change;
+  readonly weight: number;
+  readonly excuse?: Excuse;
+}
+
+/** An interleaving beside the runs without one. */
+interface Scene {
+  readonly actual: Outcome;
+  readonly serial: readonly Outcome[];
+  readonly serialRuns: readonly Run[];
+  /** Each call by itself, if those have run. */
+  readonly alone: readonly Outcome[];
+  readonly keys: History['keys'];
+}
+
+/** Returns a function that weighs the differences of `run` from one serial order, the worst first. */
+export function createScale(history: History, run: Run): (changes: readonly Change[]) => readonly Weighed[] {
+  const { of } = outcomesOf(history);
+  const ofLength = (calls: number) => history.runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === calls);
+  const serialRuns = ofLength(2);
+  const scene: Scene = { actual: of(run), serial: serialRuns.map(of), serialRuns, alone: ofLength(1).map(of), keys: history.keys };
+  return (changes) =>
+    changes
+      .map((change): Weighed => {
+        const excuse = excuseFor(change, scene);
+        return excuse ? { change, weight: weights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
+      })
+      .sort((x, y) => y.weight - x.weight || sizeOf(y.change, scene) - sizeOf(x.change, scene));
+}
+
+function weightOf(change: Change, scene: Scene): number {
+  const effect = effectKindOf(change.table);
+  if (effect === 'mail') return weights.mail;
+  if (!isValueChange(change))
+    return effect === 'provider' ? weights.provider : isChecked(change.table, scene) ? weights.limit : weights.rows;
+  if (!isNumber(change.got) || !isNumber(change.wanted)) return weights.value;
+  const earlier = valueIn(scene.actual.before, change, scene);
+  if (earlier === undefined) return weights.newNumber;
+  const distance = (value: string) => Math.abs(Number(value) - (Number(earlier) || 0));
+  return distance(change.got) < distance(change.wanted) ? weights.lostAmount : weights.amount;
+}
+
+/** Of two wrong amounts the larger says more, and of two tables the one that the other's rows belong to. */
+function sizeOf(change: Change, scene: Scene): number {
+  // The name of a new row follows from its content, so a changed reference to it only repeats another change.
+  if (isValueChange(change) && referencedTable(change.got) && referencedTable(change.wanted)) return -1;
+  if (isValueChange(change)) return Math.abs(Number(change.got) - Number(change.wanted)) + Math.abs(Number(change.wanted)) / 1e6 || 0;
+  return Number(addedTo(change.table, scene.actual).some((row) => isReferredTo(change.table, row, scene)));
+}
+
+function excuseFor(change: Change, scene: Scene): Excuse | undefined {
+  if (effectKindOf(change.table)) return undefined;
+  if (!isValueChange(change)) return isRecord(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
+  if (isOrdering(change.table, change.column)) return 'order';
+  if (isNumber(change.got) || isNumber(change.wanted)) return undefined;
+  return isToggle(change, scene) ? 'toggle' : isMergedValue(change, scene) ? 'merge' : undefined;
+}
+
+/** Undefined if the row is not in `tables`. */
+function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: Scene): string | undefined {
+  const [key = '', list = []] = [keys[table], tables[table]];
+  return (row[key] === undefined ? (list.length === 1 ? list[0] : undefined) : list.find((other) => other[key] === row[key]))?.[column];
+}
+
+const addedTo = (table: string, { tables, before }: Outcome): readonly Row[] => surplus(tables[table] ?? [], before[table] ?? [], rowText);
+
+const stepsOf = ({ steps }: Run, side: Side): readonly Step[] => steps.filter((step) => step.side === side);
+const secondOf = (run: Run): readonly Step[] => stepsOf(run, run.order === 'ab' ? 'b' : 'a');
+const isWrite = (table: string) => (step: Step) => step.effect === 'write' && writesTo(step, table);
+export const isRead = (table: string) => (step: Step) => (step.effect === 'read' || step.effect === 'lock') && writesTo(step, table);
+
+/** The second call of a serial order looks into the table, and then leaves it alone: the code guards a limit or a uniqueness there. */
+const isChecked = (table: string, { serialRuns }: Scene): boolean =>
+  serialRuns.map(secondOf).some((steps) => steps.some(isRead(table)) && !steps.some(isWrite(table)));
+
+/** Each call answers and writes alike, whether it is first or second. */
+function isUnguarded({ serial, serialRuns }: Scene): boolean {
+  const writesOf = (run: Run) =>
+    sides
+      .map((side) => [...new Set(stepsOf(run, side).flatMap(({ effect, label }) => (effect === 'write' ? label : [])))].sort())
+      .join(';');
+  return serial.every((outcome) => sameKinds(outcome, serial[0] ?? outcome)) && new Set(serialRuns.map(writesOf)).size === 1;
+}
+
+/** 0 to 9 are levels and kinds as often as they are amounts. */
+export const holdsAmount = (row: Row): boolean => Object.values(row).some((value) => isNumber(value) && value.length > 1);
+
+function isReferredTo(table: string, row: Row, { actual, keys }: Scene): boolean {
+  const name = row[keys[table] ?? ''] ?? '';
+  const refers = (other: Row, key: string | undefined) => Object.entries(other).some(([column, value]) => column !== key && value === name);
+  return (
+    referencedTable(name) !== undefined && Object.entries(actual.tables).some(([of, list]) => list.some((other) => refers(other, keys[of])))
+  );
+}
+
+function isToggle(change: ValueChange, scene: Scene): boolean {
+  const earlier = valueIn(scene.actual.before, change, scene);
+  const isAsBefore = ({ tables }: Outcome) => valueIn(tables, change, scene) === earlier;
+  return earlier !== undefined && scene.serial.every(isAsBefore) && !scene.alone.some(isAsBefore);
+}
+
+/**
+ * An entry of a history or an audit log: no check counts it, it holds no amount, and nothing belongs to it. It refers to a row that the calls
+ * changed, and names that row's table or repeats what was set there. A state in a column of the same name is the row's own, as a shipment's is.
+ */
+function isRecord({ table, got, wanted }: CountChange, scene: Scene): boolean {
+  const { actual, keys } = scene;
+  if (got < wanted || isChecked(table, scene)) return false;
+  const set = changesOf(actual.tables, actual.before, keys).filter(isValueChange);
+  const describes = (row: Row) => {
+    const texts = Object.values(row).filter((value) => !referencedTable(value));
+    const subjects = set.filter((change) =>
+      Object.values(row).some((value) => value.includes(change.row[keys[change.table] ?? ''] ?? '\0')),
+    );
+    const repeated = subjects.filter(({ got: value }) => !/^(?:NULL|<time>|true|false)$/.test(value) && Object.values(row).includes(value));
+    const isNamed = ({ table: name }: ValueChange) =>
+      texts.some((text) => lettersOf(text).includes(lettersOf(name).replace(/(?:ie|e)?s$/, '')));
+    return (
+      subjects.some(isNamed) ||
+      repeated.length > 1 ||
+      repeated.some(({ column, got: value }) => row[column] !== value && !referencedTable(value))
+    );
+  };
+  return addedTo(table, actual).every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene) && describes(row));
+}
+
+const lettersOf = (text: string): string => text.replace(/<[^>]*>|[\W_]/g, '').toLowerCase();
+
+/** No row is there more often than in some serial order. */
+function isMixture(table: string, { actual, serial }: Scene): boolean {
+  const excess = serial.map(({ tables }) => new Set(surplus(actual.tables[table] ?? [], tables[table] ?? [], rowText).map(rowText)));
+  return (actual.tables[table] ?? []).every((row) => excess.some((texts) => !texts.has(rowText(row))));
+}
+
+/** Two calls replace a set without a look at it, and it ends up with members of both. */
+function isBlindMerge(table: string, scene: Scene): boolean {
+  const { actual, serial, serialRuns } = scene;
+  const replaces = (steps: readonly Step[]) => steps.find((step) => writesTo(step, table))?.label.startsWith('DELETE') === true;
+  return (
+    serialRuns.every((run) => sides.every((side) => replaces(stepsOf(run, side)))) &&
+    isUnguarded(scene) &&
+    isMixture(table, scene) &&
+    ![actual, ...serial].some((outcome) => addedTo(table, outcome).some(holdsAmount))
+  );
+}
+
+/** Some serial order leaves this value here, and as many rows with it. A row that was there before may have been checked. */
+function isMergedValue(change: ValueChange, scene: Scene): boolean {
+  const { table, column, got } = change;
+  const { actual, serial } = scene;
+  const holders = ({ tables }: Outcome) => (tables[table] ?? []).filter((row) => row[column] === got).length;
+  if (serial.every((outcome) => holders(outcome) < holders(actual))) return false;
+  if (valueIn(actual.before, change, scene) === undefined) return isMixture(table, scene);
+  return isUnguarded(scene) && serial.some(({ tables }) => valueIn(tables, change, scene) === got);
+}
