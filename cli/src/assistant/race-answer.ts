@@ -11,8 +11,7 @@ import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
 
 type JsonStep = Omit<ShownStep, 'place'> & Partial<Place>;
 
-type JsonFailure = Pick<RaceFailure, 'message' | 'nodes' | 'isRetry' | 'differences'> &
-  Place & { readonly remedy?: string; readonly steps: readonly JsonStep[] };
+type JsonFailure = Pick<RaceFailure, 'message' | 'nodes' | 'isRetry' | 'differences'> & Place & { readonly steps: readonly JsonStep[] };
 
 interface JsonWrites extends Partial<Place> {
   readonly statements: number;
@@ -79,7 +78,7 @@ function leftOutLine({ statements, because, detail, name, path, line, tables }: 
   return oneLine(`Left out (${statements}): ${where}, because ${because}${detail ? `: ${detail}` : '.'}`);
 }
 
-function detailsOf({ steps, nodes, isRetry, differences, remedy }: JsonFailure): readonly string[] {
+function detailsOf({ steps, nodes, isRetry, differences }: JsonFailure): readonly string[] {
   const lines = steps.map(({ side, node, process, label, path, line }, index) => {
     const where = process === undefined ? '' : ` (in ${process}${nodes === 2 ? ` on node ${node}` : ''})`;
     return `${index + 1}. ${isRetry ? callName(side, isRetry) : side}: ${label}${where}${path === undefined ? '' : ` ${path}:${line}`}`;
@@ -89,6 +88,5 @@ function detailsOf({ steps, nodes, isRetry, differences, remedy }: JsonFailure):
     ...keptSteps(lines, steps, most.steps, String),
     ...(isRetry && !steps.some(({ side }) => side === 'b') ? [`The retry ${idleRetry}.`] : []),
     ...capped(differences, most.lines),
-    ...(remedy ? [`Remedy: ${remedy}`] : []),
   ];
 }
