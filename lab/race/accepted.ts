@@ -40,8 +40,10 @@ function failsValidRequest({ accept }: Calls, { losesRequest, run }: Failed): bo
 }
 
 /** Undefined unless recorded calls both succeed where any serial order refuses one. */
-export function twoSuccesses({ a, b, derived }: Calls, { bothSucceed }: Failed): ReturnType<typeof judgeSuccesses> | undefined {
-  return bothSucceed && a.kind === 'recorded' && b.kind === 'recorded' ? judgeSuccesses(a, b, derived, bothSucceed) : undefined;
+export function twoSuccesses({ a, b, derived }: Calls, { bothSucceed, excuse }: Failed): ReturnType<typeof judgeSuccesses> | undefined {
+  return bothSucceed && a.kind === 'recorded' && b.kind === 'recorded'
+    ? judgeSuccesses(a, b, derived, bothSucceed, excuse === 'record')
+    : undefined;
 }
 
 /** An explicit `accept` says for itself what becomes of two successes. */

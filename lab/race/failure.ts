@@ -52,6 +52,7 @@ const excuses: Readonly<Record<Excuse, string>> = {
   toggle: 'Two calls that undo each other count as one, and nothing else differs.',
   record: 'The row too many only records the step.',
   merge: 'Each row is as one of the calls wanted it.',
+  unlinked: 'A new row only lacks an optional reference.',
   order: 'Only the order of the rows differs.',
 };
 

@@ -7,18 +7,20 @@ import type { RecordedCall, Scenario } from './scenario';
 
 /**
  * It is harmful if the calls are different requests, or if each gets what only one may have. It is harmless if one request sets a status or deletes
- * a row twice. A prize that is collected twice looks like that, so with an amount in the row it is unclear.
+ * a row twice. A prize that is collected twice looks like that, so with an amount in the row it is unclear. `hasHistory`: each call has left a row that
+ * records its step.
  */
-export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenario['derived'], successes: Successes) {
+export function judgeSuccesses(a: RecordedCall, b: RecordedCall, derived: Scenario['derived'], successes: Successes, hasHistory: boolean) {
   const { touched, winner, takesAmount, given } = successes;
   if (takesAmount || touched.some((row) => handsOut(row, given.plain))) return 'harmful';
-  if (winner !== 'stored' && isLink(touched)) return 'unclear';
+  if ((winner === 'unseen' || winner === 'credit') && isLink(touched)) return 'unclear';
   if (touched.some((row) => [a, b].every((call) => isCode(row, call) || isPicked(row, call, given.all)))) return 'harmful';
   if (isNamedForSpending([a, b], successes)) return 'harmful';
   // The later delete of a serial order only finds nothing.
   if (touched.length > 0 && touched.every(({ after }) => !after)) return 'harmless';
-  // Two admins who approve one order differ only in who is noted for it.
-  if (winner !== 'unseen') return winner === 'credit' && derived && touched.some(setsStatus) ? 'unclear' : 'harmful';
+  // Two admins who approve one order differ only in who is noted for it, and a history keeps the remarks of both.
+  const isOneStep = winner === 'credit' ? derived || hasHistory : winner === 'remarks' && hasHistory && a.function === b.function;
+  if (winner !== 'unseen') return isOneStep && touched.some(setsStatus) ? 'unclear' : 'harmful';
   // Derived calls that leave the same rows in either order are one request, such as `cancel(order)` and `move(order, :cancelled)`.
   if (!derived && (a.module !== b.module || a.function !== b.function || differInArguments(a, b))) return 'harmful';
   return touched.some(({ before }) => holdsAmount(withoutIds(before))) ? 'unclear' : 'harmless';

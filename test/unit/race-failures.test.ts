@@ -212,6 +212,13 @@ test('a row too many is information only if it records a step, holds no amount a
   assert.equal(severityWith({ to: 'shipped' }, ['SELECT notes']), 'error');
 });
 
+test('a new row without an optional reference is information, and an old one that loses it is not', () => {
+  const rows = (shelf: string | null) => ({ ...table('shelves', { name: 'x' }), items: [{ id: '700100001', shelf }] });
+  const story = { serial: rows('700000001'), actual: rows(null) };
+  assert.equal(severityOf({ ...story, before: table('shelves', { name: 'x' }) }), 'info');
+  assert.equal(severityOf({ ...story, before: story.serial }), 'error');
+});
+
 test('two replacements that merge are information, and a repeated row or a second default is not', () => {
   const tags = (...names: string[]) => table('tags', ...names.map((name) => ({ name })));
   const replaced = { serial: tags('b'), reversed: tags('a'), actual: tags('a', 'b') };

@@ -1,6 +1,6 @@
 /** What the rows show of two calls that both succeed, although any serial order refuses one. */
 import type { History, Run, Term } from '../../history/race';
-import { changesOf, isNumber, isValueChange, referencedTable, type Touched, touchedIn } from './changes';
+import { type Change, changesOf, isNumber, isValueChange, referencedTable, type Touched, touchedIn } from './changes';
 import { isOrdering } from './harm';
 import { outcomesOf } from './outcome';
 import { isRead } from './weigh';
@@ -10,8 +10,11 @@ export interface Successes {
   readonly refusals: readonly string[];
   /** The rows that were there before, and that the calls changed or deleted. */
   readonly touched: readonly Touched[];
-  /** Whether the state shows which call came first: by `credit` if only in who is noted for the step, as in `approved_by_id`. */
-  readonly winner: 'unseen' | 'credit' | 'stored';
+  /**
+   * Whether the state shows which call came first: by `credit` if only in who is noted for the step, as in `approved_by_id`, and by `remarks` if
+   * also in texts that fill empty columns.
+   */
+  readonly winner: 'unseen' | 'credit' | 'remarks' | 'stored';
   /** The refused call reads an amount that the other changes. */
   readonly takesAmount: boolean;
   /** The numbers and strings of the answers, outside structs and in all. */
@@ -32,13 +35,13 @@ export function successesOf(history: History, run: Run, [ab, ba]: readonly [Run,
   return {
     refusals,
     touched,
-    winner: winnerOf(history, ab, ba),
+    winner: winnerOf(history, ab, ba, touched),
     takesAmount: touched.some((row) => isChecked(row.table) && row.columns.some((column) => isAmount(row, column))),
     given: { plain: valuesIn(answers, false), all: valuesIn(answers, true) },
   };
 }
 
-function winnerOf(history: History, ab: Run, ba: Run): Successes['winner'] {
+function winnerOf(history: History, ab: Run, ba: Run, touched: readonly Touched[]): Successes['winner'] {
   const { of } = outcomesOf(history);
   if (of(ab).state === of(ba).state) return 'unseen';
   const changes = changesOf(of(ab).tables, of(ba).tables, history.keys);
@@ -46,7 +49,14 @@ function winnerOf(history: History, ab: Run, ba: Run): Successes['winner'] {
   const telling = changes.filter(
     (change) => !(isValueChange(change) && change.column === history.keys[change.table] && referencedTable(change.got)),
   );
-  return telling.length > 0 && telling.every(({ column = '' }) => /_by(?:_\w*id)?$/.test(column)) ? 'credit' : 'stored';
+  const rest = telling.filter(({ column = '' }) => !/_by(?:_\w*id)?$/.test(column));
+  if (rest.length === 0) return telling.length > 0 ? 'credit' : 'stored';
+  const isRemark = (change: Change) =>
+    isValueChange(change) &&
+    !isNumber(change.got) &&
+    !referencedTable(change.got) &&
+    touched.every(({ table, before }) => table !== change.table || before[change.column] === 'NULL');
+  return rest.every(isRemark) ? 'remarks' : 'stored';
 }
 
 function valuesIn(term: Term, inStructs: boolean): readonly string[] {

@@ -11,9 +11,10 @@ import { type Outcome, outcomesOf, type Row, rowText, sameKinds, sides, type Tab
  * - `toggle`: the calls undo each other in any serial order, and here count as one.
  * - `record`: a row too many only describes a change of another row.
  * - `merge`: each row is as one of the calls wanted it.
+ * - `unlinked`: a new row lacks a reference that the schema lets it do without.
  * - `order`: the column only sorts the rows.
  */
-export type Excuse = 'toggle' | 'record' | 'merge' | 'order';
+export type Excuse = 'toggle' | 'record' | 'merge' | 'unlinked' | 'order';
 
 export interface Weighed {
   readonly change: Change;
@@ -69,8 +70,11 @@ function sizeOf(change: Change, scene: Scene): number {
 function excuseFor(change: Change, scene: Scene): Excuse | undefined {
   if (effectKindOf(change.table)) return undefined;
   if (!isValueChange(change)) return isRecord(change, scene) ? 'record' : isBlindMerge(change.table, scene) ? 'merge' : undefined;
+  // The name of a new row follows from its content, so its key differs with any other column.
+  if (change.column === scene.keys[change.table] && referencedTable(change.got) && referencedTable(change.wanted)) return 'merge';
   if (isOrdering(change.table, change.column)) return 'order';
   if (isNumber(change.got) || isNumber(change.wanted)) return undefined;
+  if (change.got === 'NULL' && referencedTable(change.wanted) && isNew(change, scene)) return 'unlinked';
   return isToggle(change, scene) ? 'toggle' : isMergedValue(change, scene) ? 'merge' : undefined;
 }
 
@@ -79,6 +83,8 @@ function valueIn(tables: Tables, { table, column, row }: ValueChange, { keys }: 
   const [key = '', list = []] = [keys[table], tables[table]];
   return (row[key] === undefined ? (list.length === 1 ? list[0] : undefined) : list.find((other) => other[key] === row[key]))?.[column];
 }
+
+const isNew = (change: ValueChange, scene: Scene): boolean => valueIn(scene.actual.before, change, scene) === undefined;
 
 const addedTo = (table: string, { tables, before }: Outcome): readonly Row[] => surplus(tables[table] ?? [], before[table] ?? [], rowText);
 
@@ -139,7 +145,9 @@ function isRecord({ table, got, wanted }: CountChange, scene: Scene): boolean {
       repeated.some(({ column, got: value }) => row[column] !== value && !referencedTable(value))
     );
   };
-  return addedTo(table, actual).every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene) && describes(row));
+  const added = addedTo(table, actual);
+  // What the earlier call set may be overwritten.
+  return added.some(describes) && added.every((row) => !holdsAmount(row) && !isReferredTo(table, row, scene));
 }
 
 const lettersOf = (text: string): string => text.replace(/<[^>]*>|[\W_]/g, '').toLowerCase();
@@ -168,6 +176,6 @@ function isMergedValue(change: ValueChange, scene: Scene): boolean {
   const { actual, serial } = scene;
   const holders = ({ tables }: Outcome) => (tables[table] ?? []).filter((row) => row[column] === got).length;
   if (serial.every((outcome) => holders(outcome) < holders(actual))) return false;
-  if (valueIn(actual.before, change, scene) === undefined) return isMixture(table, scene);
+  if (isNew(change, scene)) return isMixture(table, scene);
   return isUnguarded(scene) && serial.some(({ tables }) => valueIn(tables, change, scene) === got);
 }
