@@ -161,7 +161,7 @@ test('a race that the tests of an umbrella lead to is reported and saved, and pa
   ]);
   const file = 'test/netsplit/shop_sell.race.exs';
   const saved = readFileSync(path.join(root, file), 'utf8');
-  assert.match(saved, /Shop\.sell\(%\{Shop\.Repo\.get_by!\(Shop\.Item, id: \d+\) \| note: "gift"\}\)/);
+  assert.match(saved, /Shop\.sell\(%\{Shop\.Repo\.get_by!\(Shop\.Item, id: [\d_]+\) \| note: "gift"\}\)/);
   execFileSync('mix', ['format', '--check-formatted', 'test/netsplit/*.race.exs'], { cwd: root, env: labEnv });
   const before = await race(root, file);
   assert.deepEqual([before.status, before.report?.findings[0]?.rule], [1, 'race-not-serializable'], before.stderr);
@@ -307,7 +307,7 @@ for (const [name, PATH, skip] of [
       'Carts.open/1 after Carts.fetch/1 with itself: failed',
     ]);
     assert.match(messages, /^Carts\.open\/1 after Carts\.fetch\/1 races with itself/m);
-    assert.deepEqual(remarks, ['Only tests call Carts.only_tested/1.']);
+    assert.deepEqual(remarks, ['Only tests call Carts.only_tested/1.', 'Only tests call Carts.only_delegated/1.']);
     assert.match(coverage.join('\n'), /Left out \(1\), because an argument is an anonymous function .*: Carts\.from_context\/1 /);
     if (name !== '') return;
 

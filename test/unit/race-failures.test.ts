@@ -216,7 +216,7 @@ test('a new row without an optional reference is information, and an old one tha
   const rows = (shelf: string | null) => ({ ...table('shelves', { name: 'x' }), items: [{ id: '700100001', shelf }] });
   const story = { serial: rows('700000001'), actual: rows(null) };
   assert.equal(severityOf({ ...story, before: table('shelves', { name: 'x' }) }), 'info');
-  assert.equal(severityOf({ ...story, before: story.serial }), 'error');
+  assert.equal(severityOf({ ...story, before: story.serial, alone: story.serial }), 'error');
 });
 
 test('two replacements that merge are information, and a repeated row or a second default is not', () => {
