@@ -32,7 +32,8 @@ export class Examination {
   readonly #trials: Trials;
   #schedules = 0;
   #unfollowed = 0;
-  #hasExcused = false;
+  /** A wrong state without harm. It is reported only as long as there is none with harm. */
+  #excused: RaceFailure | undefined;
   #switches: number[] = [];
   /** The most harmful failure of an interleaving so far, and how it is reported. */
   #worst: (Failed & { readonly reported: RaceFailure }) | undefined;
@@ -212,18 +213,19 @@ export class Examination {
     if (verdict.status === 'fail') this.#noteUnclear(verdict);
     const isWorse = ({ harm }: Failed) => harm > (this.#worst?.harm ?? 0);
     if (verdict.status === 'pass' || (verdict.status === 'fail' && (this.#isAccepted(verdict) || !isWorse(verdict)))) return;
-    if (verdict.status === 'fail' && isExcused(this.scenario, verdict) && (this.#worst || this.#hasExcused)) return;
+    if (verdict.status === 'fail' && isExcused(this.scenario, verdict) && (this.#worst || this.#excused)) return;
     const confirmed = await this.#trials.confirm(run, this.#worst?.harm ?? 0);
     if (confirmed && isExcused(this.scenario, confirmed)) {
-      this.#hasExcused = true;
-      return this.#note(describeFailure('schedule', confirmed, this.scenario, this.stage.names));
+      this.#excused = describeFailure('schedule', confirmed, this.scenario, this.stage.names);
+      return this.#note(this.#excused);
     }
     if (!confirmed || confirmed.isOnlySubject || this.#isAccepted(confirmed) || !isWorse(confirmed)) return;
     this.#report(confirmed);
   }
 
   #report(worst: Failed): void {
-    if (this.#worst) this.failures.splice(this.failures.indexOf(this.#worst.reported), 1);
+    const replaced = this.failures.findIndex((failure) => failure === this.#worst?.reported || failure === this.#excused);
+    if (replaced >= 0) this.failures.splice(replaced, 1);
     const failure = describeFailure('schedule', worst, this.scenario, this.stage.names, [...this.#accepted.values()]);
     const evidence = evidenceOfRace(worst.run, this.#trials.history, this.stage, worst.lostIn);
     this.#worst = { ...worst, reported: { ...failure, evidence } };

@@ -111,7 +111,7 @@ test('failures are ranked, placed and worded', async (t) => {
     for (const name of ['add_counted_step', 'toggle_and_count'])
       assert.match(at(name).message, /one of two updates of `counts\.parts` is lost/);
     assert.match(`${at('invoice').severity} ${at('invoice').message}`, /^error .* two `invoices` rows get `number` \d/);
-    assert.equal(findings.length, 14, findings.map(({ severity, message }) => `${severity} ${message}`).join('\n'));
+    assert.equal(findings.length, 14);
   });
 
   await t.test('comments, strings, CTEs and functions do not hide what a statement does', () => {
