@@ -1,7 +1,19 @@
 /** The server's code actions as VS Code has them. The language client would let VS Code change the indentation of snippet edits. */
-import { type CodeAction, commands, SnippetString, SnippetTextEdit, window } from 'vscode';
+import {
+  type CodeAction,
+  commands,
+  CodeActionKind as EditorKind,
+  type Range,
+  SnippetString,
+  SnippetTextEdit,
+  type TextDocument,
+  window,
+  workspace,
+} from 'vscode';
 import {
   type BaseLanguageClient,
+  type CodeActionContext,
+  CodeActionKind,
   CodeActionRequest,
   Command,
   type Middleware,
@@ -10,21 +22,38 @@ import {
   TextDocumentEdit,
 } from 'vscode-languageclient';
 import { caveatCommand } from '../../core/workspace/protocol';
+import type { Confirmed, ConfirmedFinding } from './confirmed';
 
 export const codeActionsOf =
-  (clientOf: () => BaseLanguageClient): NonNullable<Middleware['provideCodeActions']> =>
+  (clientOf: () => BaseLanguageClient, confirmed: Confirmed): NonNullable<Middleware['provideCodeActions']> =>
   async (document, range, context, token) => {
     const client = clientOf();
     const convert = client.code2ProtocolConverter;
-    const params = {
-      textDocument: convert.asTextDocumentIdentifier(document),
-      range: convert.asRange(range),
-      context: convert.asCodeActionContextSync(context),
+    const ask = async (asked: TextDocument, within: Range, about: CodeActionContext) => {
+      const params = { textDocument: convert.asTextDocumentIdentifier(asked), range: convert.asRange(within), context: about };
+      const sent = await client
+        .sendRequest(CodeActionRequest.type, params, token)
+        .catch((error: unknown) => client.handleFailedRequest(CodeActionRequest.type, token, error, null));
+      return (sent ?? []).filter(isAction);
     };
-    const sent = await client
-      .sendRequest(CodeActionRequest.type, params, token)
-      .catch((error: unknown) => client.handleFailedRequest(CodeActionRequest.type, token, error, null));
-    return Promise.all((sent ?? []).filter(isAction).map((action) => asCodeAction(client, action)));
+    /** The squiggle of a race stands for the findings that it confirms, so it has their fixes. */
+    const fixesOf = async ({ rule, uri, line }: ConfirmedFinding) => {
+      const home = await workspace.openTextDocument(uri).then(undefined, () => undefined);
+      if (!home || line >= home.lineCount) return [];
+      const actions = await ask(home, home.lineAt(line).range, { diagnostics: [], only: [CodeActionKind.QuickFix] });
+      return actions.filter(
+        ({ title, edit, diagnostics }) => edit && !title.startsWith('Disable ') && diagnostics?.some(({ code }) => code === rule),
+      );
+    };
+    const wantsFixes = context.only?.contains(EditorKind.QuickFix) ?? true;
+    const [own, ...behind] = await Promise.all([
+      ask(document, range, convert.asCodeActionContextSync(context)),
+      ...(wantsFixes ? confirmed.behind(document.uri, range) : []).map(fixesOf),
+    ]);
+    const keyOf = ({ title, edit }: SentAction) => JSON.stringify([title, edit]);
+    const more = new Map(behind.flat().map((action) => [keyOf(action), action]));
+    for (const action of more.size > 0 ? own : []) more.delete(keyOf(action));
+    return Promise.all([...more.values(), ...own].map((action) => asCodeAction(client, action)));
   };
 
 export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);

@@ -15,6 +15,7 @@ import {
 import { discardCancelledPulls } from './cancelled-pulls';
 import { codeActionsOf, showCaveatWhole } from './code-actions';
 import { createConfiguration } from './configuration';
+import { createConfirmed } from './confirmed';
 import { createCrashes, offerLog } from './crashes';
 import { copyDebugInfo } from './debug-info';
 import { design } from './design/design';
@@ -54,6 +55,7 @@ export async function activate(
   const log = window.createOutputChannel('Netsplit', { log: true });
   const trace = createTrace(log);
   const crashes = createCrashes();
+  const confirmed = createConfirmed();
   const linted = new EventEmitter<void>();
   const initializationOptions: InitializationOptions = {
     pages: pagesOf(context).toString(),
@@ -73,8 +75,9 @@ export async function activate(
     initializationOptions,
     markdown: { isTrusted: { enabledCommands: [explainCommand, fixCommand] } },
     diagnosticPullOptions: { onChange: true, onSave: true },
+    diagnosticCollectionProvider: confirmed.collections,
     middleware: {
-      provideCodeActions: codeActionsOf(() => started),
+      provideCodeActions: codeActionsOf(() => started, confirmed),
       executeCommand: showCaveatWhole,
       ...discardCancelledPulls(
         () => new CancellationError(),
@@ -110,7 +113,7 @@ export async function activate(
     provideTasks(),
     answerFileRequests(started),
     registerReview(context, started),
-    registerLab(context, started, labCli),
+    registerLab(context, started, labCli, confirmed),
     commands.registerCommand(designCommand, (argument?: unknown) => design(context, argument)),
     commands.registerCommand('netsplit.simulate', (argument?: unknown) => simulate(context, argument)),
     commands.registerCommand('netsplit.investigate', (argument?: unknown) => investigate(started, diagnosisPanel, argument)),

@@ -127,7 +127,7 @@ function lineOf(keyword: string, given: string): string {
 }
 
 /** The fields of a run's events that hold Netsplit's own sentences. */
-const worded = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems']);
+const worded = new Set(['reason', 'notes', 'coverage', 'details', 'stopped', 'problems', 'remedy', 'proof', 'caveats']);
 
 /** Names, steps, values and headlines are left as they are, and so is a detail that quotes the application. */
 export function withEditorWording<Value>(value: Value, run: Run, field = ''): Value {

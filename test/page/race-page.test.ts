@@ -22,14 +22,14 @@ test('each step is in the column of its call, and the keyboard reaches every but
     ['5', 'UPDATE items lib/shop.ex:29 ✕ Reported here', ''],
   ]);
   assert.deepEqual(await page.locator('.evidence li').allTextContents(), failure.differences);
-  for (let control = 0; control < 9; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  for (let control = 0; control < 10; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await asked('explain-race');
   await page.evaluate('say({ type: "ready" })');
   const place = (line: number, path = 'lib/shop.ex') => ({ type: 'open-place', path, line });
   assert.deepEqual(said.filter(isRaceRequest), [
     place(12, 'test/shop_test.exs'),
     place(29),
-    ...['explain-race', 'save-race', 'run-race'].map((type) => ({ type })),
+    ...['explain-race', 'find-fix', 'save-race', 'run-race'].map((type) => ({ type })),
     ...[28, 28, 29, 29].map((line) => place(line)),
   ]);
   assert.deepEqual(complaints, []);
@@ -62,6 +62,54 @@ test('the stale read and the write on it are marked, and information is not show
   await tell({ type: 'race', shown: { ...shown, failure: { ...tie, severity: 'info' } } });
   await page.getByText('Information, not a failure').waitFor();
   assert.equal(await page.locator('.title .bad, .note').count(), 0);
+  assert.equal(await page.getByRole('button', { name: 'Find a fix' }).count(), 0);
+});
+
+const remedy = 'Reload the row with `FOR UPDATE`.';
+const tried = [{ title: 'Wrap it in a transaction', reason: 'the race still fails.' }];
+const explained = {
+  ...shown,
+  failure: {
+    ...failure,
+    remedy,
+    confirms: [{ rule: 'repo-read-modify-write', path: 'lib/shop.ex', line: 31 }],
+    sameCause: [7, 9].map((line) => ({ path: 'lib/cart.ex', line })),
+  },
+};
+const fix = {
+  title: 'Add a unique index on `orders.cart_id`',
+  proof: 'The race passes in 12 schedules, and 3 tests pass as before.',
+  caveats: ['Existing duplicates will stop the migration.'],
+  files: [
+    { path: 'lib/shop.ex', before: 'a', after: 'b' },
+    { path: 'priv/repo/migrations/2_index.exs', before: null, after: 'c' },
+  ],
+  tried,
+};
+
+test('it has the remedy, then a proven fix with what was run or the edits that failed, and previews only a proven one', async () => {
+  const { page, tell, asked, complaints } = await open(explained);
+  const textOf = async (selector: string) => (await page.locator(selector).first().innerText()).replace(/\s+/g, ' ');
+  const preview = page.getByRole('button', { name: 'Preview the edit' });
+  assert.match(
+    await textOf('header'),
+    /Confirms repo-read-modify-write at lib\/shop.ex:31 The same cause fails at lib\/cart.ex:7 ?, lib\/cart.ex:9/,
+  );
+  assert.equal(await textOf('section'), 'Remedy Reload the row with FOR UPDATE.');
+  await tell({ type: 'race', shown: { ...explained, fix: { tried } } });
+  await page.getByText('Wrap it in a transaction: the race still fails.').waitFor();
+  assert.deepEqual(
+    [await textOf('section'), await preview.count()],
+    ['Remedy No edit could be proven. Reload the row with FOR UPDATE.', 0],
+  );
+  await tell({ type: 'race', shown: { ...explained, fix } });
+  await preview.click();
+  await asked('preview-fix');
+  assert.match(await textOf('section'), /12 schedules.* Existing duplicates .* lib\/shop.ex priv\S+ \(new\)/);
+  await tell({ type: 'race', shown: { ...explained, fix: { ...fix, applied: true } } });
+  await page.getByText('Applied fix').waitFor();
+  assert.equal(await page.getByRole('button', { name: /Preview|Find a fix/ }).count(), 0);
+  assert.deepEqual(complaints, []);
 });
 
 const crash = { ...shown, scenario: { name: 'Shop.pay/1 with a crash and a retry', notes: [] }, failure: crashFailure };
@@ -124,7 +172,7 @@ test('text from the application stays text, and long text keeps both columns on 
 
 for (const theme of themeNames) {
   test(`it is accessible in ${theme}`, async () => {
-    const opened = await open({ ...shown, outdated }, { theme, width: 760, height: 620 });
+    const opened = await open({ ...explained, fix, outdated }, { theme, width: 760, height: 900 });
     assert.deepEqual(await violations(opened.page), []);
     await opened.picture(`race-${theme}`);
     await opened.tell({ type: 'race', shown: crash });

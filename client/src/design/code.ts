@@ -41,6 +41,7 @@ export async function createFiles(decision: Decision, root?: Uri): Promise<Outco
     ...code.notes,
   ];
   if (edited.length === 0) return { done: true, text: [text, ...notes].join(' ') };
-  offerEdits({ folder, edits: edited, text: `${text} The code also needs changes in ${paths(edited)}.`, notes });
+  const question = `${text} The code also needs changes in ${paths(edited)}.`;
+  offerEdits({ folder, edits: edited, text: question, notes, name: 'generated changes', again: 'Create the files' });
   return undefined;
 }

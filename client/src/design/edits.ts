@@ -1,17 +1,32 @@
 /** Edits to files of the project, which the user can see as diffs and apply with one click: all of them or none. */
-import { commands, Disposable, Range, Uri, WorkspaceEdit, window, workspace } from 'vscode';
+import { commands, Disposable, EndOfLine, Range, type TextDocument, Uri, WorkspaceEdit, window, workspace } from 'vscode';
 import { difference } from '../../../core/text/positions';
-import type { Change } from '../../../design/code/changes';
+import { exists } from '../folders';
 import type { Outcome } from '../knowledge-base';
 import { tell } from './outcome';
+import { textOf } from './project';
+
+interface Edit {
+  readonly path: string;
+  /** The text that the edit was made for; undefined for a new file. */
+  readonly before: string | undefined;
+  readonly text: string;
+}
 
 export interface Offer {
   readonly folder: Uri;
-  readonly edits: readonly Change[];
+  readonly edits: readonly Edit[];
   /** The message that offers them. */
   readonly text: string;
   /** What is left to do once they are applied. */
   readonly notes: readonly string[];
+  /** After “Apply” in the status bar. */
+  readonly name: string;
+  /** The button that makes the edits anew, for files that have changed. */
+  readonly again: string;
+  /** The diffs open at once, and `text` asks whether to apply them. */
+  readonly opensDiffs?: boolean;
+  onApplied?(): void;
 }
 
 const scheme = 'netsplit-proposed';
@@ -29,10 +44,13 @@ export function offerEdits(offer: Offer): void {
   const query = String(++offers);
   const proposed = (path: string) => Uri.joinPath(folder, path).with({ scheme, query });
   const button = window.createStatusBarItem();
+  const close = () => {
+    if (open === own) open = undefined;
+    own.dispose();
+  };
   const apply = async () => {
     if (open === own) {
-      open = undefined;
-      own.dispose();
+      close();
       const tabs = window.tabGroups.all.flatMap((group) => group.tabs);
       await window.tabGroups.close(tabs.filter(({ label, isDirty }) => label.startsWith(reviewTitle) && !isDirty));
     }
@@ -46,7 +64,7 @@ export function offerEdits(offer: Offer): void {
     }),
   );
   open = own;
-  button.text = '$(check) Apply generated changes';
+  button.text = `$(check) Apply ${offer.name}`;
   button.tooltip = `Netsplit: change and save ${edits.map(({ path }) => path).join(', ')}`;
   button.command = applyCommand;
   button.show();
@@ -55,29 +73,64 @@ export function offerEdits(offer: Offer): void {
     const choice = await window.showInformationMessage(text, 'Apply', ...more);
     if (choice === 'Apply') return apply();
     if (choice === undefined || open !== own) return;
-    const diffs = edits.map(({ path }) => [Uri.joinPath(folder, path), Uri.joinPath(folder, path), proposed(path)]);
-    await commands.executeCommand('vscode.changes', reviewTitle, diffs);
-    return ask(`Apply these changes to ${edits.map(({ path }) => path).join(', ')}?`);
+    return review(`Apply these changes to ${edits.map(({ path }) => path).join(', ')}?`);
   };
-  void ask(offer.text, 'Review Changes');
+  const review = async (question: string): Promise<void> => {
+    // The diff of a file that has changed would undo that change.
+    const changed = await changedSince(offer);
+    if (changed.length > 0) {
+      close();
+      return tell(refusal(changed, offer.again));
+    }
+    const diffs = edits.map(({ path, before }) => {
+      const file = Uri.joinPath(folder, path);
+      return [file, before === undefined ? undefined : file, proposed(path)];
+    });
+    await commands.executeCommand('vscode.changes', reviewTitle, diffs);
+    return ask(question);
+  };
+  void (offer.opensDiffs ? review(offer.text) : ask(offer.text, 'Review Changes'));
 }
 
-async function applied({ folder, edits, notes }: Offer): Promise<Outcome> {
-  const files = await Promise.all(
-    edits.map(async (edit) => ({ ...edit, document: await workspace.openTextDocument(Uri.joinPath(folder, edit.path)) })),
+/** A document has one kind of line ending, whatever its file has. */
+const withEndings = (text: string, ending: string): string => text.replace(/\r?\n/g, ending);
+
+/** The paths of the files that have neither the text that their edit was made for nor its result. An unsaved text counts. */
+async function changedSince({ folder, edits }: Offer): Promise<readonly string[]> {
+  const changed = await Promise.all(
+    edits.map(async ({ path, before, text }) => {
+      const [now, ...expected] = [await textOf(Uri.joinPath(folder, path)), before, text].map((each) => each && withEndings(each, '\n'));
+      return expected.includes(now) ? [] : [path];
+    }),
   );
-  const paths = (some: typeof files) => some.map(({ path }) => path).join(', ');
-  const stale = files.filter(({ document, before, text }) => ![before, text].includes(document.getText()));
-  if (stale.length > 0)
-    return { done: false, text: `Nothing was applied, because ${paths(stale)} changed in the meantime. Choose Create the files again.` };
+  return changed.flat();
+}
+
+function refusal(changed: readonly string[], again: string): Outcome {
+  return { done: false, text: `Nothing was applied, because ${changed.join(', ')} changed in the meantime. Choose ${again} again.` };
+}
+
+async function applied(offer: Offer): Promise<Outcome> {
+  const { folder, edits, notes } = offer;
+  const changed = await changedSince(offer);
+  if (changed.length > 0) return refusal(changed, offer.again);
   const change = new WorkspaceEdit();
-  for (const { document, text } of files) {
-    const { range, newText } = difference(document.getText(), text);
-    change.replace(document.uri, new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
+  const documents: TextDocument[] = [];
+  for (const { path, text } of edits) {
+    const uri = Uri.joinPath(folder, path);
+    if (!(await exists(uri))) {
+      change.createFile(uri, { contents: new TextEncoder().encode(text) });
+      continue;
+    }
+    const document = await workspace.openTextDocument(uri);
+    const { range, newText } = difference(document.getText(), withEndings(text, document.eol === EndOfLine.CRLF ? '\r\n' : '\n'));
+    change.replace(uri, new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
+    documents.push(document);
   }
   if (!(await workspace.applyEdit(change))) return { done: false, text: 'Could not apply the changes.' };
-  await Promise.all(files.map(({ document }) => document.save()));
-  const unsaved = files.filter(({ document }) => document.isDirty);
-  if (unsaved.length > 0) return { done: false, text: `Applied the changes, but could not save ${paths(unsaved)}.` };
-  return { done: true, text: [`Changed and saved ${paths(files)}.`, ...notes].join(' ') };
+  await Promise.all(documents.map((document) => document.save()));
+  const unsaved = documents.filter(({ isDirty }) => isDirty).map(({ uri }) => workspace.asRelativePath(uri));
+  if (unsaved.length > 0) return { done: false, text: `Applied the changes, but could not save ${unsaved.join(', ')}.` };
+  offer.onApplied?.();
+  return { done: true, text: [`Changed and saved ${edits.map(({ path }) => path).join(', ')}.`, ...notes].join(' ') };
 }

@@ -1,11 +1,14 @@
 /** Races and drills in the Testing view, and their commands. The CLI runs them, in a process of its own. Start here. */
-import { commands, Disposable, type ExtensionContext, type TestItem, tests, window } from 'vscode';
+import { type Command, commands, Disposable, type ExtensionContext, type TestItem, tests, window } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { drillFindingCommand, type ReproduceArguments, reproduceCommand } from '../../../core/workspace/protocol';
+import type { ShownRace } from '../../webview/race/messages';
+import type { Confirmed } from '../confirmed';
 import type { Deploy } from '../drill/deploy';
 import { createExploreConsent } from '../drill/explore-consent';
 import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
 import { openHistory, openHistoryCommand } from '../drill/saved-history';
+import { findFix, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
 import type { LabCli } from './cli';
 import { canRun } from './consent';
@@ -13,6 +16,7 @@ import type { RunAgain } from './presenter';
 import { createRunner, type Runner } from './runner';
 import { createRuns } from './runs';
 import { saveForFinding } from './save';
+import { createSquiggles } from './squiggles';
 import { type ToolName, toolNames, tools } from './tools';
 import { childrenOf, createTree, isWritten, toolOf, unwrittenId, withDescendants } from './tree';
 
@@ -21,9 +25,16 @@ const commandsOf: Readonly<Record<ToolName, Readonly<Record<'files' | 'unwritten
   drill: { files: 'netsplit.drill', unwritten: 'netsplit.drillApplication', show: showDrillCommand },
 };
 
-export function registerLab(context: ExtensionContext, client: BaseLanguageClient, cli: LabCli | undefined): Disposable {
+const showResult = (tool: ToolName): Command => ({ title: `Show the result of this ${tool}`, command: commandsOf[tool].show });
+
+export function registerLab(
+  context: ExtensionContext,
+  client: BaseLanguageClient,
+  cli: LabCli | undefined,
+  confirmed: Confirmed,
+): Disposable {
   const reproducing = commands.registerCommand(reproduceCommand, async (file: ReproduceArguments) => void (await saveForFinding(file)));
-  return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli) : registerRefusals()));
+  return Disposable.from(reproducing, ...(cli ? registerRuns(context, client, cli, confirmed) : registerRefusals()));
 }
 
 /** In a browser, files are still written. */
@@ -42,7 +53,7 @@ function registerRefusals(): readonly Disposable[] {
   ];
 }
 
-function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli: LabCli): readonly Disposable[] {
+function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli: LabCli, confirmed: Confirmed): readonly Disposable[] {
   const controller = tests.createTestController('netsplit', 'Netsplit');
   const projects = () => childrenOf(controller.items);
   const allItems = () => projects().flatMap(withDescendants);
@@ -59,11 +70,16 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
   });
   const drills = createDrillPresenter(context, runAgain('drill'));
   const confirmCalls = createExploreConsent(context.workspaceState, cli);
+  const races = createRacePresenter(context, runAgain('race'));
+  const raceSquiggles = createSquiggles<ShownRace>('race', {
+    commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFix]), showResult('race')],
+    confirmed,
+  });
   const runners: Readonly<Record<ToolName, Runner>> = {
-    race: createRunner(createRacePresenter(context, runAgain('race')), cli, tree, confirmCalls),
-    drill: createRunner(drills, cli, tree, confirmCalls),
+    race: createRunner(races, raceSquiggles, cli, tree, confirmCalls),
+    drill: createRunner(drills, createSquiggles('drill', { commandsOf: () => [showResult('drill')] }), cli, tree, confirmCalls),
   };
-  const runChosen = createRuns({ context, cli, controller, tree, runners });
+  const { runChosen, inTurn } = createRuns({ context, cli, controller, tree, runners });
 
   function runFound(tool: ToolName, id: string, otherwise: string, deploy?: Deploy): Promise<void> {
     const choose = async () => {
@@ -115,6 +131,14 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     tree,
     ...Object.values(runners),
     controller,
+    registerFixes({
+      context,
+      cli,
+      pages: races,
+      squiggles: raceSquiggles,
+      inTurn,
+      itemWith: (id) => tree.settled().then(() => itemWith(id)),
+    }),
     ...toolNames.flatMap((tool) => [
       commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool))),
       commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseUnwritten(tool))),

@@ -1,4 +1,5 @@
 /** What differs between races and drills after a run: their texts and their page. Types only. */
+import type { Place } from '../../../core/picture/types';
 import type { Deploy } from '../drill/deploy';
 import type { Finding, Report, ScenarioResult } from './cli';
 import type { ToolName } from './tools';
@@ -36,8 +37,12 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   causeOf(finding: Whole['findings'][number]): { readonly failure: FailureOf<Result>; readonly scenarios: readonly string[] };
   /** In place of the finding's own related places. */
   relatedOf?(finding: Whole['findings'][number]): Finding['related'];
+  /** The findings of the linter that it confirms. */
+  confirmedBy?(finding: Whole['findings'][number]): readonly (Place & { readonly rule: string })[];
 
   pageOfFailure(origin: Origin, result: Result, failure: FailureOf<Result>): Shown;
+  /** Adds to the page of a failure what only its finding has. */
+  withFinding?(shown: Shown, finding: Whole['findings'][number]): Shown;
   /** Where a result has a page whatever its status. */
   pageOfResult?(origin: Origin, result: Result): Shown | undefined;
   isShown(value: unknown): value is Shown;

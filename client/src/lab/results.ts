@@ -143,10 +143,11 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
         const failure = result?.failures.find(
           ({ rule, path, line }) => rule === finding.rule && path === finding.path && line === cause.failure.line,
         );
-        return item && result ? [presenter.pageOfFailure(originOf(item), result, failure ?? cause.failure)] : [];
+        const page = item && result && presenter.pageOfFailure(originOf(item), result, failure ?? cause.failure);
+        return page ? [presenter.withFinding?.(page, finding) ?? page] : [];
       });
       const related = presenter.relatedOf?.(finding) ?? finding.related;
-      for (const shown of all) squiggles.add({ ...finding, related }, shown);
+      for (const shown of all) squiggles.add({ ...finding, related }, shown, presenter.confirmedBy?.(finding));
       if (finding.severity !== 'info' || cause.failure.severity !== 'info') outcome.findings.push(...all.slice(0, 1));
     }
     const summary = presenter.summaryOf(whole);
@@ -223,7 +224,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   };
 }
 
-function progressText({ finished, total, remainingMs, text }: Progress): string {
+export function progressText({ finished, total, remainingMs, text }: Progress): string {
   const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
   return `Scenario ${Math.min(finished + 1, total)} of ${total}${remainingMs > 0 ? `, about ${left} left` : ''}${text ? `: ${text}` : ''}`;
 }

@@ -7,7 +7,7 @@ import type { Job } from './jobs';
 import type { Origin, Presenter } from './presenter';
 import { createResults, type Views } from './results';
 import { argumentsOf } from './settings';
-import { createSquiggles } from './squiggles';
+import type { Squiggles } from './squiggles';
 import { exploreFlag } from './tools';
 import type { Tree } from './tree';
 
@@ -26,12 +26,12 @@ export interface Runner extends Disposable {
 
 export function createRunner<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
   presenter: Presenter<Result, Whole, Shown>,
+  squiggles: Squiggles<Shown>,
   cli: LabCli,
   tree: Tree,
   confirmCalls: ConfirmCalls,
 ): Runner {
   const { tool, nothingToShow } = presenter;
-  const squiggles = createSquiggles<Shown>(tool, { title: `Show the result of this ${tool}`, command: presenter.showCommand });
   const views: Views<Shown> = { tree, squiggles, messages: new Map(), pages: new Map() };
 
   /** The argument comes from a code action, from the button of a test message, or from the menu of an item. Without one, the user picks. */

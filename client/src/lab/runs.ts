@@ -29,10 +29,22 @@ interface Parts {
 /** Starts a run from a command. `choose` is called once the items are up to date. With `deploy`, the user is not asked for one. */
 export type RunChosen = (tool: ToolName, choose: () => Promise<readonly TestItem[] | undefined>, deploy?: Deploy) => Promise<void>;
 
-export function createRuns({ context, cli, controller, tree, runners }: Parts): RunChosen {
+export interface Runs {
+  readonly runChosen: RunChosen;
+  /** Starts `run` when the runs before it have ended. */
+  inTurn(run: () => Promise<void>): Promise<void>;
+}
+
+export function createRuns({ context, cli, controller, tree, runners }: Parts): Runs {
   const profile = controller.createRunProfile('Run races and drills', TestRunProfileKind.Run, (request) => start(request), true);
   /** Runs wait for each other: each one needs several nodes, and is slowed by the others. */
   let previous: Promise<unknown> = Promise.resolve();
+
+  function inTurn(run: () => Promise<void>): Promise<void> {
+    const running = previous.then(run);
+    previous = running.catch(() => undefined);
+    return running;
+  }
 
   async function start(request: TestRunRequest, given?: Deploy): Promise<void> {
     if (!canRun(cli)) return;
@@ -64,7 +76,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
       run.enqueued(item);
     }
     const endings: Record<ToolName, Ending[]> = { race: [], drill: [] };
-    const running = previous.then(async () => {
+    const running = inTurn(async () => {
       for (const job of jobsNow()) {
         const invocation = invocations.get(keyOf(job));
         if (!invocation || run.token.isCancellationRequested) continue;
@@ -76,13 +88,12 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
         endings[job.tool].push(ending);
       }
     });
-    previous = running.catch(() => undefined);
     await running.finally(() => run.end());
     for (const tool of toolNames) conclude(tool, endings[tool]);
   }
 
   /** As the Testing view does before it starts a run, this saves the open files. */
-  return async (tool, choose, deploy) => {
+  const runChosen: RunChosen = async (tool, choose, deploy) => {
     if (!canRun(cli, tool)) return;
     await tree.settled();
     if (tree.mixProjects().length === 0)
@@ -92,6 +103,7 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     if (workspace.getConfiguration('testing').get('saveBeforeTest', true)) await workspace.saveAll();
     await start(new TestRunRequest(items, undefined, profile), deploy);
   };
+  return { runChosen, inTurn };
 }
 
 function conclude(tool: ToolName, endings: readonly Ending[]): void {

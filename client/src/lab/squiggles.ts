@@ -9,12 +9,15 @@ import {
   Disposable,
   Location,
   languages,
+  Position,
   Range,
   type TextDocumentChangeEvent,
   Uri,
   workspace,
 } from 'vscode';
+import type { Place } from '../../../core/picture/types';
 import { explainCommand } from '../../../core/workspace/protocol';
+import type { Confirmed } from '../confirmed';
 import type { Finding, Region } from './cli';
 import type { Origin } from './presenter';
 import type { ToolName } from './tools';
@@ -31,19 +34,33 @@ interface Squiggle<Shown> {
   readonly rule: string;
   readonly diagnostic: Diagnostic;
   readonly shown: Shown;
+  /** `lib/shop.ex:12`, as the run reported it. */
+  readonly reportedAt: string;
+  /** The findings of the linter that it stands for. Their lines count from 0, and follow edits. */
+  readonly confirms: readonly { readonly rule: string; readonly uri: Uri; line: number }[];
+}
+
+export interface SquiggleOptions<Shown> {
+  /** What the light bulb offers. Each command gets the page as its argument. */
+  commandsOf(shown: Shown): readonly Command[];
+  /** For the one tool whose findings confirm those of the linter. */
+  readonly confirmed?: Confirmed | undefined;
 }
 
 export interface Squiggles<Shown> extends Disposable {
   /** For the scenario of `shown.item`. Several scenarios with one finding give one squiggle. */
-  add(finding: Finding, shown: Shown): void;
+  add(finding: Finding, shown: Shown, confirms?: readonly (Place & { readonly rule: string })[]): void;
+  /** The line, from 1, to which edits have moved the finding that was reported at this place of a project. */
+  lineOf(root: string, place: Place): number;
+  /** Removes the finding that was reported there. */
+  remove(root: string, place: Place): void;
   /** Removes those of the items with such an id. */
   clear(isCleared: (item: string) => boolean): void;
   /** One for each squiggle. */
   failures(): readonly Shown[];
 }
 
-/** `show` is offered in the light bulb, with the page as its argument. */
-export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Command): Squiggles<Shown> {
+export function createSquiggles<Shown extends Origin>(tool: ToolName, { commandsOf, confirmed }: SquiggleOptions<Shown>): Squiggles<Shown> {
   const source = `netsplit ${tool}`;
   const collection = languages.createDiagnosticCollection(source);
   let squiggles: readonly Squiggle<Shown>[] = [];
@@ -59,6 +76,21 @@ export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Comm
 
   const inFile = (file: Uri) => distinct().filter(({ uri }) => uri.toString() === file.toString());
 
+  const confirmedFindings = () =>
+    squiggles.flatMap(({ confirms, uri, diagnostic: { range } }) => confirms.map((finding) => ({ ...finding, by: { uri, range } })));
+
+  const isAt =
+    (root: string, { path, line }: Place) =>
+    (squiggle: Squiggle<Shown>) =>
+      squiggle.shown.root === root && squiggle.reportedAt === `${path}:${line}`;
+
+  function removeAll(isGone: (squiggle: Squiggle<Shown>) => boolean): void {
+    const gone = squiggles.filter(isGone);
+    squiggles = squiggles.filter((squiggle) => !isGone(squiggle));
+    publish(gone);
+    if (gone.length > 0) confirmed?.hide(confirmedFindings());
+  }
+
   function publish(changed: readonly Squiggle<Shown>[]): void {
     for (const uri of new Map(changed.map(({ uri }) => [uri.toString(), uri])).values())
       collection.set(
@@ -71,17 +103,26 @@ export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Comm
   function follow({ document, contentChanges }: TextDocumentChangeEvent): void {
     const moving = squiggles.filter(({ uri }) => uri.toString() === document.uri.toString());
     if (contentChanges.length === 0) return;
-    for (const { diagnostic } of moving) {
-      let { line } = diagnostic.range.start;
-      const { start } = diagnostic.range;
+    const moved = (start: Position): number => {
+      let { line } = start;
       for (const { range, text } of contentChanges) {
         if (range.end.isBeforeOrEqual(start)) line += text.split('\n').length - 1 - (range.end.line - range.start.line);
         else if (range.start.line < start.line) line -= start.line - range.start.line;
       }
-      const { range, firstNonWhitespaceCharacterIndex } = document.lineAt(Math.max(0, Math.min(line, document.lineCount - 1)));
+      return Math.max(0, Math.min(line, document.lineCount - 1));
+    };
+    for (const finding of squiggles.flatMap(({ confirms }) => confirms)) {
+      if (finding.uri.toString() !== document.uri.toString()) continue;
+      finding.line = moved(new Position(finding.line, 0));
+      // A line break within the indentation moves the code too.
+      while (finding.line < document.lineCount - 1 && document.lineAt(finding.line).isEmptyOrWhitespace) finding.line++;
+    }
+    for (const { diagnostic } of moving) {
+      const { range, firstNonWhitespaceCharacterIndex } = document.lineAt(moved(diagnostic.range.start));
       diagnostic.range = range.with(range.start.translate(0, firstNonWhitespaceCharacterIndex));
     }
     publish(moving);
+    confirmed?.move(confirmedFindings());
   }
 
   const parts = Disposable.from(
@@ -93,12 +134,14 @@ export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Comm
         provideCodeActions: ({ uri }, range) =>
           inFile(uri)
             .filter(({ diagnostic }) => diagnostic.range.intersection(range))
-            .map(({ diagnostic, shown }) => {
-              const action = new CodeAction(show.title, CodeActionKind.QuickFix);
-              action.diagnostics = [diagnostic];
-              action.command = { ...show, arguments: [shown] };
-              return action;
-            }),
+            .flatMap(({ diagnostic, shown }) =>
+              commandsOf(shown).map((command) => {
+                const action = new CodeAction(command.title, CodeActionKind.QuickFix);
+                action.diagnostics = [diagnostic];
+                action.command = { ...command, arguments: [shown] };
+                return action;
+              }),
+            ),
       },
       { providedCodeActionKinds: [CodeActionKind.QuickFix] },
     ),
@@ -106,7 +149,7 @@ export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Comm
 
   return {
     dispose: () => parts.dispose(),
-    add({ rule, severity, message, path, range, related }, shown) {
+    add({ rule, severity, message, path, range, related }, shown, confirms = []) {
       const fileOf = (file: string) => Uri.joinPath(Uri.parse(shown.root, true), file);
       const diagnostic = new Diagnostic(rangeOf(range), message, severities[severity]);
       diagnostic.source = source;
@@ -114,15 +157,19 @@ export function createSquiggles<Shown extends Origin>(tool: ToolName, show: Comm
       diagnostic.relatedInformation = related.map(
         (step) => new DiagnosticRelatedInformation(new Location(fileOf(step.path), rangeOf(step.range)), step.message),
       );
-      const squiggle = { uri: fileOf(path), rule, diagnostic, shown };
+      // A finding that the configuration has lowered must not hide a warning.
+      const hidden = severity === 'error' || severity === 'warning' ? confirms : [];
+      const squiggle = {
+        ...{ uri: fileOf(path), rule, diagnostic, shown, reportedAt: `${path}:${range.start.line}` },
+        confirms: hidden.map((finding) => ({ rule: finding.rule, uri: fileOf(finding.path), line: finding.line - 1 })),
+      };
       squiggles = [...squiggles, squiggle];
       publish([squiggle]);
+      if (hidden.length > 0) confirmed?.hide(confirmedFindings());
     },
-    clear(isCleared) {
-      const cleared = squiggles.filter(({ shown }) => isCleared(shown.item));
-      squiggles = squiggles.filter(({ shown }) => !isCleared(shown.item));
-      publish(cleared);
-    },
+    lineOf: (root, place) => (squiggles.find(isAt(root, place))?.diagnostic.range.start.line ?? place.line - 1) + 1,
+    remove: (root, place) => removeAll(isAt(root, place)),
+    clear: (isCleared) => removeAll(({ shown }) => isCleared(shown.item)),
     failures: () => distinct().map(({ shown }) => shown),
   };
 }

@@ -6,6 +6,9 @@ import { createRunPanel, type RunPanel } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
 import { openLine } from '../panels';
 
+export const findFixCommand = 'netsplit.findRaceFix';
+export const previewFixCommand = 'netsplit.previewRaceFix';
+
 export type RacePanel = RunPanel<ShownRace>;
 
 export function createRacePanel(context: ExtensionContext, runAgain: (shown: ShownRace) => Promise<void>): RacePanel {
@@ -24,6 +27,10 @@ export function createRacePanel(context: ExtensionContext, runAgain: (shown: Sho
           return;
         case 'run-race':
           return runAgain(shown);
+        case 'find-fix':
+          return commands.executeCommand(findFixCommand, shown);
+        case 'preview-fix':
+          return commands.executeCommand(previewFixCommand, shown);
         case 'explain-race':
           return commands.executeCommand(explainCommand, shown.failure?.rule);
       }

@@ -49,7 +49,9 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     summaryOf,
     uncheckedIn: ({ checked }) => checked.nothing,
     causeOf: ({ race }) => ({ failure: race, scenarios: race.scenarios }),
+    confirmedBy: ({ race }) => race.confirms ?? [],
     pageOfFailure: (origin, result, failure) => ({ ...pageOf(origin, result), failure }),
+    withFinding,
     isShown: isShownRace,
     choiceOf: ({ failure, scenario }) => ({
       label: failure ? `${failure.path}:${failure.line}` : scenario.name,
@@ -63,13 +65,21 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
       if (status === 'failed') {
         const real = failures.filter(({ severity }) => severity !== 'info');
         const failure = real.find(({ rule }) => rule === shown.failure?.rule) ?? real[0];
-        return { ...pageOf(origin, result), ...(failure && { failure }) };
+        const page = { ...pageOf(origin, result), ...(failure && { failure }) };
+        const finding = report?.findings.find(
+          ({ race }) => race.rule === failure?.rule && race.path === failure.path && race.line === failure.line,
+        );
+        return finding ? withFinding(page, finding) : page;
       }
       const outcome = { status, ...(reason !== undefined && { reason }), tried: triedIn(result), coverage: report?.coverage ?? [] };
       const notes = [...failures.map(({ message, path, line }) => `${path}:${line}: ${message}`), ...result.notes];
       return { ...pageOf(origin, { ...result, notes }), outcome };
     },
   };
+}
+
+function withFinding(shown: ShownRace, { race: { confirms = [], sameCause = [] } }: RaceReport['findings'][number]): ShownRace {
+  return shown.failure ? { ...shown, failure: { ...shown.failure, confirms, sameCause } } : shown;
 }
 
 function pageOf({ root, item }: Origin, { name, notes, path, line }: RaceResult): ShownRace {

@@ -26,6 +26,26 @@ export interface Failure extends Place {
   readonly steps: readonly Step[];
   readonly differences: readonly string[];
   readonly raceFile?: RaceFile;
+  readonly remedy?: string;
+  /** Of a finding: those of the linter that it confirms, and the other places at which its cause fails. */
+  readonly confirms?: readonly (Place & { readonly rule: string })[];
+  readonly sameCause?: readonly Place[];
+}
+
+/** What *Find a fix* has found. See docs/lab-json.md. */
+export interface Fix {
+  readonly title?: string;
+  readonly caveats?: readonly string[];
+  /** What was run. */
+  readonly proof?: string;
+  /** Only of a proven edit. `before` is null for a new file. */
+  readonly files?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
+  readonly applied?: boolean;
+  /** Why not all edits were tried. */
+  readonly stopped?: string;
+  /** The edits that were rejected. */
+  readonly tried: readonly { readonly title: string; readonly reason: string }[];
+  readonly remedy?: string;
 }
 
 /** A run of the scenario that had no failure. */
@@ -48,6 +68,7 @@ export interface ShownRace {
   /** One of the two. */
   readonly failure?: Failure;
   readonly outcome?: Outcome;
+  readonly fix?: Fix;
   /** The scenario is a whole race of a race file, so there is nothing to save. */
   readonly isSaved: boolean;
   /** Why this is not the result of the scenario's last run. */
@@ -57,11 +78,13 @@ export interface ShownRace {
 /** Raise it when `ShownRace` changes: a page that was kept in another format is closed. */
 export const shownFormat = 2;
 
-export type RaceRequest = OpenPlace | { readonly type: 'save-race' | 'run-race' | 'explain-race' };
+const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix'] as const;
+
+export type RaceRequest = OpenPlace | { readonly type: (typeof buttons)[number] };
 
 export function isRaceRequest(value: unknown): value is RaceRequest {
   const { type } = Object(value) as Readonly<Record<string, unknown>>;
-  return isOpenPlace(value) || type === 'save-race' || type === 'run-race' || type === 'explain-race';
+  return isOpenPlace(value) || buttons.some((button) => button === type);
 }
 
 export function isShownRace(value: unknown): value is ShownRace {

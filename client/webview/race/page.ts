@@ -59,22 +59,55 @@ function failureView(page: Page, failure: Failure): TemplateResult {
   const { scenario, isSaved, outdated, ask } = page;
   const isInformation = failure.severity === 'info';
   const canSave = !isSaved && failure.raceFile !== undefined;
+  const canFix = !isInformation && !page.fix?.applied;
   return html`<main class="page race">
     <header>
       ${eyebrow('Prove', html`${failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
       ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
       <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, ${failure.isRetry ? 'through' : 'then'} the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
+      ${placesLine(page, 'Confirms', failure.confirms ?? [], ({ rule }) => html`<code>${rule}</code> at `)}
+      ${placesLine(page, 'The same cause fails at', failure.sameCause ?? [], () => nothing)}
       <div class="actions">
-        ${canSave ? html`<vscode-button @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
-        <vscode-button ?secondary=${canSave} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
+        ${canFix ? html`<vscode-button ?secondary=${page.fix !== undefined} @click=${() => ask({ type: 'find-fix' })}>Find a fix</vscode-button>` : nothing}
+        ${canSave ? html`<vscode-button secondary @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
+        <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
       </div>
       ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
       ${outdatedNotice(outdated)}
     </header>
+    ${fixView(page, failure)}
     ${listSection('Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution"><samp>${text}</samp></li>`)}</ul>`)}
     ${section('Steps', stepsView(page, failure))}
     ${listSection('Notes', scenario.notes, bullets)}
   </main>`;
+}
+
+function placesLine<Item extends Place>(page: Page, lead: string, places: readonly Item[], before: (item: Item) => unknown) {
+  if (places.length === 0) return nothing;
+  return html`<p>${lead} ${places.map((place, index) => html`${index > 0 ? ', ' : ''}${before(place)}${placeLink(page, place)}`)}</p>`;
+}
+
+/** A proven edit, or else the remedy in words. */
+function fixView({ fix, ask }: Page, failure: Failure): TemplateResult | typeof nothing {
+  const remedy = fix?.remedy ?? failure.remedy;
+  const inWords = remedy ? html`<p>${prose(remedy)}</p>` : nothing;
+  if (!fix) return remedy ? section('Remedy', inWords) : nothing;
+  const { title: name = '', proof = '', caveats = [], files, applied, stopped, tried } = fix;
+  const rejected = listSection('Edits that were tried and rejected', tried, () =>
+    bullets(tried.map((edit) => `${edit.title}: ${edit.reason}`)),
+  );
+  if (!files) {
+    const why =
+      stopped || tried.length > 0 ? `No edit could be proven${stopped ? `: ${stopped}` : '.'}` : 'Netsplit has no edit for this code.';
+    return html`${section('Remedy', html`<div class="callout caution" role="status"><p><strong>${prose(why)}</strong></p>${inWords}</div>`)}${rejected}`;
+  }
+  return html`${section(
+    applied ? 'Applied fix' : 'Proven fix',
+    html`<div class="race-fix"><div class="callout good" role="status"><p><strong>${prose(name)}</strong></p><p>${prose(proof)}</p></div>
+      ${caveats.map((caveat) => html`<p class="callout caution">${sign('caution')} ${prose(caveat)}</p>`)}
+      <ul>${files.map(({ path, before }) => html`<li><samp>${path}</samp>${before === null ? ' (new)' : ''}</li>`)}</ul>
+      ${applied ? nothing : html`<div class="actions"><vscode-button @click=${() => ask({ type: 'preview-fix' })}>Preview the edit</vscode-button></div>`}</div>`,
+  )}${rejected}`;
 }
 
 function stepsView(page: Page, failure: Failure): TemplateResult {

@@ -41,6 +41,16 @@ const files = {
   end
 end
 `,
+  'lib/shelves.ex': `defmodule Shelves do
+  def move(id) do
+    with [[_]] <- Shop.Repo.query!("SELECT id FROM items WHERE id = $1 AND stock = 5", [id]).rows do
+      Shop.Repo.query!("UPDATE items SET stock = 0 WHERE id = $1", [id])
+      Shop.Repo.query!("INSERT INTO items VALUES (2, 5)")
+      :ok
+    end
+  end
+end
+`,
   'lib/hits.ex': `defmodule Hits do
   def new, do: :ets.new(:hits, [:named_table, :public])
 
@@ -58,6 +68,9 @@ end
   'test/shop_test.exs': 'defmodule ShopTest do\n  use ExUnit.Case\n\n  test "sells" do\n    assert Shop.sell(1) == :ok\n  end\nend\n',
   [raceFile]: mine,
 };
+
+/** The finding of the linter in `Hits.hit/1`. The race's lists it as a related place. */
+const linted = () => problem('followed by').filter({ hasNotText: 'Confirmed' });
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
@@ -126,23 +139,35 @@ step('a failure is a failed test, a squiggle on the stale read, and a page whose
   await workbench.run('View: Focus Problems');
   await problem('races with itself').filter({ hasText: 'Ln 5' }).waitFor();
   assert.equal(await problem('.race.exs').count(), 0);
+  await shown().getByText('Confirms ets-read-modify-write at').waitFor();
+  await linted().waitFor({ state: 'hidden' });
 });
 
-step('the squiggle follows its line, and is cleared when the fixed code passes', async () => {
-  await workbench.line('defmodule Hits').click();
-  for (const key of ['End', 'Enter']) await workbench.page.keyboard.press(key);
-  await problem('races with itself').filter({ hasText: 'Ln 6' }).waitFor();
-  await workbench.line('count + 1').getByText('insert').click();
-  await workbench.quickFix('update_counter');
-  await workbench.line(':ets.update_counter').waitFor();
-  await shown().getByRole('button', { name: 'Run again' }).click();
-  await row(/Hits.hit\/1 with itself.*Passed/).waitFor(slow);
-  await shown().locator('.callout.good').getByText('schedules ran').waitFor();
-  await shown().getByText('Not covered:').waitFor();
-  assert.doesNotMatch(String(await shown().locator('main').textContent()), /races with itself|--[a-z]/);
-  await workbench.picture('race-passed');
-  await workbench.run('View: Focus Problems');
-  await workbench.page.locator('.markers-panel').getByText('No problems have been detected').waitFor();
+step(
+  'the squiggle follows its line, has the edits of the finding that it confirms, and is cleared when the fixed code passes',
+  async () => {
+    await workbench.line('defmodule Hits').click();
+    for (const key of ['End', 'Enter']) await workbench.page.keyboard.press(key);
+    await problem('races with itself').filter({ hasText: 'Ln 6' }).waitFor();
+    await workbench.line(':ets.lookup').getByText('lookup').click();
+    await workbench.quickFix('update_counter');
+    await workbench.line(':ets.update_counter').waitFor();
+    await shown().getByRole('button', { name: 'Run again' }).click();
+    await row(/Hits.hit\/1 with itself.*Passed/).waitFor(slow);
+    await shown().locator('.callout.good').getByText('schedules ran').waitFor();
+    await shown().getByText('Not covered:').waitFor();
+    assert.doesNotMatch(String(await shown().locator('main').textContent()), /races with itself|--[a-z]/);
+    await workbench.picture('race-passed');
+    await workbench.run('View: Focus Problems');
+    await workbench.page.locator('.markers-panel').getByText('No problems have been detected').waitFor();
+  },
+);
+
+step('without the squiggle of the race, that of the linter is back', async () => {
+  await workbench.page.getByRole('tab', { name: /^hits\.ex/ }).click();
+  await workbench.line(':ets.update_counter').click();
+  await workbench.page.keyboard.press('Control+Z');
+  await linted().filter({ hasText: 'Ln 7' }).waitFor();
 });
 
 step('scenarios from the tests appear as they run, and their failure can be saved', async () => {
@@ -180,8 +205,8 @@ step('a race that checks none of the application is not green', async () => {
 });
 
 step('a cancelled run keeps what it has found, and leaves no database', async () => {
-  const race = (name: string, call: string) => `race "${name}" do\n  a ${call}\nend\n`;
-  const calls = race('first', 'Shop.sell(1)') + race('second', '(Process.sleep(:infinity); Shop.sell(1))');
+  const race = (name: string, call: string) => `race "${name}" do\n  ${call}\nend\n`;
+  const calls = `version 2\n${race('first', 'crash Shelves.move(1)')}${race('second', 'a (Process.sleep(:infinity); Shop.sell(1))')}`;
   for (const name of readdirSync(path.join(folder, 'test/netsplit'))) rmSync(path.join(folder, 'test/netsplit', name));
   writeProject({ 'test/netsplit/slow.race.exs': calls }, folder);
   await expand('slow.race.exs');
@@ -196,4 +221,30 @@ step('a cancelled run keeps what it has found, and leaves no database', async ()
   await row(/first.*Failed/).waitFor();
   await row('second').locator('.codicon-testing-skipped-icon').waitFor();
   assert.deepEqual(scratchDatabases(postgres), []);
+});
+
+step('Find a fix previews a proven edit, which is refused for a changed file and applied to an unchanged one', async () => {
+  const message = (text: string) => workbench.messages().filter({ hasText: text });
+  const shelves = () => readFileSync(path.join(folder, 'lib/shelves.ex'), 'utf8');
+  await workbench.run('View: Focus First Editor Group');
+  await workbench.open('shelves.ex');
+  await workbench.underlined('error').waitFor();
+  await workbench.line('stock = 0').getByText('query').click();
+  await workbench.quickFix('Find a fix');
+  await message('Finding a fix').getByRole('button', { name: 'Cancel' }).waitFor();
+  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
+  await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
+  await workbench.picture('race-fix');
+  await workbench.open('shelves.ex');
+  await workbench.page.keyboard.insertText('x');
+  await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
+  await message('Nothing was applied, because lib/shelves.ex changed').waitFor();
+  assert.equal(shelves(), files['lib/shelves.ex']);
+  await workbench.run('File: Revert File');
+  await shown().getByRole('button', { name: 'Preview the edit' }).click();
+  await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
+  await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
+  assert.match(shelves(), /Repo\.transaction/);
+  await workbench.underlined('error').waitFor({ state: 'hidden' });
+  await workbench.run('Notifications: Clear All Notifications');
 });

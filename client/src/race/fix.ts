@@ -1,0 +1,132 @@
+/** *Find a fix*: has the CLI try edits for one finding in its copy of the project, and previews the one that it has proven. */
+import { type Command, commands, Disposable, type ExtensionContext, ProgressLocation, type TestItem, Uri, window, workspace } from 'vscode';
+import { type Fix, isShownRace, type ShownRace } from '../../webview/race/messages';
+import { offerEdits } from '../design/edits';
+import type { Invocation, LabCli, Report, ScenarioResult } from '../lab/cli';
+import { canRun, confirm } from '../lab/consent';
+import { jobsOf } from '../lab/jobs';
+import { progressText } from '../lab/results';
+import type { Runs } from '../lab/runs';
+import { argumentsOf } from '../lab/settings';
+import type { Squiggles } from '../lab/squiggles';
+import { kindOf } from '../lab/tree';
+import { findFixCommand, previewFixCommand, type RacePanel } from './panel';
+
+export const findFix: Command = { title: 'Find a fix', command: findFixCommand };
+
+interface Parts extends Pick<Runs, 'inTurn'> {
+  readonly context: ExtensionContext;
+  readonly cli: LabCli;
+  readonly pages: RacePanel;
+  readonly squiggles: Squiggles<ShownRace>;
+  /** In the Testing view. */
+  itemWith(id: string): Promise<TestItem | undefined>;
+}
+
+/** Both commands take a page with a failure. */
+export function registerFixes(parts: Parts): Disposable {
+  const { context, cli, pages, squiggles } = parts;
+  const searching = new Set<string>();
+
+  async function find(shown: ShownRace): Promise<void> {
+    const { failure, scenario } = shown;
+    if (!failure || !canRun(cli, 'race')) return;
+    const root = Uri.parse(shown.root, true);
+    const item = await parts.itemWith(shown.item);
+    // A fix must not break another scenario, and a derived one needs several tests, so the whole entry runs.
+    const [job] = item ? jobsOf([kindOf(item) === 'scenario' && item.parent ? item.parent : item]) : [];
+    if (!job) return void window.showErrorMessage(`“${scenario.name}” is no longer in the Testing view. Run the race again from there.`);
+    const invocation = await confirm(context, cli, 'race', root);
+    if (!invocation || !(await isSaved(root))) return;
+    const place = `${failure.path}:${squiggles.lineOf(shown.root, failure)}`;
+    const key = `${shown.root} ${place}`;
+    if (searching.has(key)) return void window.showInformationMessage(`Netsplit is already looking for a fix for ${place}.`);
+    searching.add(key);
+    const args = argumentsOf('race', job.args, invocation.args);
+    const fix = await Promise.resolve(search(parts, { ...invocation, args }, place)).finally(() => searching.delete(key));
+    if (!fix) return;
+    pages.show({ ...shown, fix }, { preserveFocus: true });
+    await preview({ ...shown, fix });
+  }
+
+  async function preview({ root, failure, fix }: ShownRace): Promise<void> {
+    if (!failure || !fix?.files) return;
+    // The diffs open in the active group, and must not cover the page.
+    await commands.executeCommand('workbench.action.focusFirstEditorGroup');
+    offerEdits({
+      folder: Uri.parse(root, true),
+      edits: fix.files.map(({ path, before, after }) => ({ path, before: before ?? undefined, text: after })),
+      text: [`Proven fix: ${fix.title}.`, ...(fix.caveats ?? [])].join(' '),
+      notes: fix.caveats ?? [],
+      name: 'the fix',
+      again: findFix.title,
+      opensDiffs: true,
+      onApplied() {
+        // The race has passed with this very text.
+        squiggles.remove(root, failure);
+        pages.update((open) => (open.fix?.files === fix.files ? { ...open, fix: { ...fix, applied: true } } : undefined));
+      },
+    });
+  }
+
+  return Disposable.from(
+    commands.registerCommand(findFixCommand, (shown: unknown) => isShownRace(shown) && find(shown)),
+    commands.registerCommand(previewFixCommand, (shown: unknown) => isShownRace(shown) && preview(shown)),
+  );
+}
+
+/** The lab copies the files on disk. They are saved as before a test run, or else after a question. */
+async function isSaved(root: Uri): Promise<boolean> {
+  const unsaved = workspace.textDocuments.filter(
+    ({ isDirty, uri }) => isDirty && uri.toString().startsWith(Uri.joinPath(root, '/').toString()),
+  );
+  if (unsaved.length === 0) return true;
+  const names = unsaved.map(({ uri }) => workspace.asRelativePath(uri)).join(', ');
+  const maySave =
+    workspace.getConfiguration('testing').get('saveBeforeTest', true) ||
+    (await window.showWarningMessage(
+      'A fix is proven for the saved files.',
+      { modal: true, detail: `Unsaved: ${names}` },
+      'Save and Continue',
+    ));
+  if (!maySave) return false;
+  if ((await Promise.all(unsaved.map((document) => document.save()))).every(Boolean)) return true;
+  void window.showErrorMessage(`Could not save ${names}, so no fix was looked for.`);
+  return false;
+}
+
+interface FixReport extends Report {
+  readonly findings: readonly (Report['findings'][number] & { readonly race: { readonly fix?: Fix } })[];
+}
+
+/** Undefined if it was cancelled or has no result, which a message then explains. */
+function search({ cli, inTurn }: Parts, invocation: Invocation, place: string): Thenable<Fix | undefined> {
+  const args = [...invocation.args, '--diff', `--finding=${place}`];
+  const options = { location: ProgressLocation.Notification, title: `Finding a fix for ${place}`, cancellable: true };
+  return window.withProgress(options, async (progress, token) => {
+    let fix: Fix | undefined;
+    let why = `${place} no longer fails in a race, so there is nothing to fix. Run the race again to update its findings.`;
+    const tell = (message: string) => progress.report({ message });
+    tell('Waiting for the other run');
+    await inTurn(async () => {
+      if (token.isCancellationRequested) return;
+      tell('Starting');
+      await cli.run<ScenarioResult, FixReport>(
+        { ...invocation, args },
+        (event) => {
+          if (event.type === 'message' && !event.text.startsWith('This runs')) tell(event.text);
+          if (event.type === 'progress') tell(progressText(event));
+          if (event.type === 'error') why = `Could not look for a fix: ${event.message}`;
+          if (event.type !== 'report') return;
+          fix = event.findings.find(({ race }) => race.fix)?.race.fix;
+          if (event.problems?.[0]) why = `Could not look for a fix: ${event.problems[0]}`;
+        },
+        token,
+      );
+    });
+    if (token.isCancellationRequested) return undefined;
+    // With a button, VS Code shows more than the first line.
+    if (!fix) void window.showWarningMessage(why, 'OK');
+    return fix;
+  });
+}
