@@ -183,6 +183,13 @@ test('a lost amount outweighs rows, those other values, and those a toggle', () 
   assert.deepEqual([both.effect, both.differences[0]], [failureOf(lostVote).effect, 'polls.votes: 1; in a serial order: 2']);
 });
 
+test('of several lost amounts, the one that was read first leads', () => {
+  const balances = (n: number) => Object.assign({}, ...['customers', 'loans', 'rates'].map((name) => ({ [name]: [{ balance: `${n}` }] })));
+  const [history, run] = historyOf({ before: balances(90), serial: balances(70), actual: balances(80) });
+  const steps = ['a SELECT loans', 'a SELECT rates'].map((text) => step(text));
+  assert.equal((serializable(history, { ...run, steps }) as Failed).lostIn, 'loans');
+});
+
 /** `first` and `second` are the statements of the calls of a serial order. */
 function severityOf(story: Story, first: readonly string[] = [], second = first, call: object = recorded('run', '700000001')) {
   const [history, run] = historyOf(story);

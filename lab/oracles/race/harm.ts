@@ -1,6 +1,5 @@
 /** How much a failure matters. */
 import type { History, Run } from '../../history/race';
-import type { FailureKind } from './verdict';
 
 /** A failure weighs the sum of what it shows. Each outweighs all below it. */
 export const weights = {
@@ -25,7 +24,12 @@ export const weights = {
 export const isHarmless = (harm: number): boolean => harm < weights.hangs;
 
 /** `ofRows` are the weights of the differences in the rows. */
-export function harmOf(kind: FailureKind, ofRows: readonly number[], observesOther: boolean, bothSucceed: boolean): number {
+export function harmOf(
+  kind: 'state' | keyof typeof weights,
+  ofRows: readonly number[],
+  observesOther: boolean,
+  bothSucceed: boolean,
+): number {
   const shown = kind === 'state' ? [...ofRows, ...(observesOther ? [weights.value] : [])] : [weights[kind]];
   return shown.reduce((sum, weight) => sum | weight, bothSucceed ? weights.bothSucceed : 0);
 }

@@ -38,13 +38,18 @@ export function createScale(history: History, run: Run): (changes: readonly Chan
   const ofLength = (calls: number) => history.runs.filter(({ nodes, order }) => nodes === run.nodes && order?.length === calls);
   const serialRuns = ofLength(2);
   const scene: Scene = { actual: of(run), serial: serialRuns.map(of), serialRuns, alone: ofLength(1).map(of), keys: history.keys };
+  // Of lost amounts, one that the calls never read is computed from another, and a later one may be.
+  const readAt = ({ change, weight }: Weighed) => {
+    const index = weight === weights.lostAmount ? run.steps.findIndex(isRead(change.table)) : -1;
+    return index < 0 ? run.steps.length : index;
+  };
   return (changes) =>
     changes
       .map((change): Weighed => {
         const excuse = excuseFor(change, scene);
         return excuse ? { change, weight: weights.cosmetic, excuse } : { change, weight: weightOf(change, scene) };
       })
-      .sort((x, y) => y.weight - x.weight || sizeOf(y.change, scene) - sizeOf(x.change, scene));
+      .sort((x, y) => y.weight - x.weight || readAt(x) - readAt(y) || sizeOf(y.change, scene) - sizeOf(x.change, scene));
 }
 
 function weightOf(change: Change, scene: Scene): number {
