@@ -81,7 +81,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
     (async (ran: RaceReport) => {
       const outcome = await outcomeOf(ran);
       const found = await labRun.preview(outcome);
-      tried = { fixing, outcome, found, chosen: chooseFindings(found, fixing, ran.root) };
+      tried = { fixing, outcome, found, chosen: chooseFindings(found, fixing, ran.root, host.note) };
       return tried.chosen;
     });
   const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>

@@ -1,6 +1,7 @@
 /** Which findings get edits. */
 import type { RaceTarget } from '../../../../lab/race/proof/judge';
 import { type Report, regionOf, severities } from '../../output/report';
+import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 import type { Fixing } from './flags';
@@ -14,7 +15,7 @@ export interface Chosen extends RaceTarget {
 }
 
 /** The errors and warnings of a report, the worst first. `root` is that of the Mix project. */
-export function chooseFindings(report: Report, { only }: Fixing, root: string): readonly Chosen[] {
+export function chooseFindings(report: Report, { only }: Fixing, root: string, note: (message: string) => void): readonly Chosen[] {
   const lineOf = (file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
   const all = raceFindingsOf(report)
     .filter(({ finding: { severity, failure } }) => (severity === 'error' || severity === 'warning') && failure.severity !== 'info')
@@ -31,9 +32,15 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string): 
         name: `${file}:${line}`,
         occurrences: finding.occurrences.filter(({ failure }) => failure.severity !== 'info'),
         async editsFor(failures, texts) {
-          const { candidates, remedy } = await candidatesFor(failures, root, texts);
-          chosen.remedy = remedy;
-          return candidates;
+          try {
+            const { candidates, remedy } = await candidatesFor(failures, root, texts);
+            chosen.remedy = remedy;
+            return candidates;
+          } catch (error) {
+            // The findings and the other proofs stand without it.
+            note(oneLine(`could not build an edit for ${chosen.name}: ${error instanceof Error ? error.message : error}`));
+            return [];
+          }
         },
       };
       return chosen;

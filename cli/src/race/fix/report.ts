@@ -82,7 +82,7 @@ export async function reportFixes(
       host.stdout.write(
         patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after, encoding: undefined }, host),
       );
-    for (const text of [...provenTexts(attempts, 'Would fix', plain), ...unprovenTexts(attempts, plain)]) host.note(text);
+    for (const text of [...provenTexts(attempts, 'Would fix', plain), ...unprovenTexts(attempts, plain, true)]) host.note(text);
     host.note(`${report.conclusion}${files.length > 0 ? ` ${toApply(size)}` : ''}`);
   }
   if (fixing.only && chosen.length === 0)

@@ -38,14 +38,14 @@ export function provenTexts(attempts: readonly Attempt[], verb: string, colours:
   });
 }
 
-/** A paragraph for each finding without a proven edit. */
-export function unprovenTexts(attempts: readonly Attempt[], colours: Colours): readonly string[] {
+/** A paragraph for each finding without a proven edit. Without `withRemedy` that is left to the report. */
+export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, withRemedy = false): readonly string[] {
   return attempts.flatMap(({ chosen, fix }) => {
     if (fix.status !== 'unproven') return [];
     const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : 'no edit passed.');
     const lines = [
       ...fix.tried.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
-      ...(chosen.remedy ? [`By hand: ${chosen.remedy}`] : []),
+      ...(withRemedy && chosen.remedy ? [`By hand: ${chosen.remedy}`] : []),
     ];
     return [[colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)), ...lines.map((line) => `  ${oneLine(line)}`)].join('\n')];
   });
