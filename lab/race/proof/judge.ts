@@ -180,8 +180,9 @@ export class RaceJudge implements Judge<RaceTarget> {
 
   /** At least as thoroughly as before, and with room for the steps that a transaction adds. */
   async #examine({ scenario, switches }: ScenarioResult, runner: Runner): Promise<Examined> {
-    const { steps, schedules } = { ...defaultLimits, ...scenario.limits };
-    const limits = { ...scenario.limits, steps: 2 * steps, schedules: 2 * schedules };
+    const { steps, schedules, scenarioMs } = { ...defaultLimits, ...scenario.limits };
+    // A scenario can fail with half of its schedules run when its time is up, but passes only with all.
+    const limits = { ...scenario.limits, steps: 2 * steps, schedules: 2 * schedules, ...(scenarioMs && { scenarioMs: 4 * scenarioMs }) };
     const run = async (wanted: Scenario): Promise<Examined> => {
       const sightings = new Sightings();
       const options = { ...this.options, budgetMs: this.options.deadline - performance.now() };
