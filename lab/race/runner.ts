@@ -59,7 +59,7 @@ export interface Stage {
   wroteMemory(): boolean;
   run(request: RunRequest): Promise<Run>;
   /** Runs call `a` up to `most` times in a row, from the scenario's state. */
-  repeat?(nodes: NodeCount, most: number): Promise<Repeated>;
+  repeat?(nodes: NodeCount, most: number, withinMs?: number): Promise<Repeated>;
   /** Throws if the calls wrote to a table that is not compared. Call it before the scenario passes. */
   checkCompared(): void;
 }
@@ -95,7 +95,7 @@ const compile = request<{ prelude: Text; setup: Text; parts: object; file: strin
 const load = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
 const setup = request<{ compiled: boolean; recorded: object; timeout: number }, Answer | null>('Netsplit.Race.Program', 'setup');
 const observe = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Program', 'observe');
-const repeatCall = request<{ most: number; timeout: number }, Repeated>('Netsplit.Race.Program', 'repeat');
+const repeatCall = request<{ most: number; timeout: number; within: number | null }, Repeated>('Netsplit.Race.Program', 'repeat');
 const conduct = request<Conduct, Conducted>('Netsplit.Race.Conductor', 'run');
 const lockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
 const asksLockWaits = event<null>('race_lock_waits');
@@ -209,9 +209,9 @@ export class Runner {
         );
     };
 
-    const repeat = async (nodes: NodeCount, most: number): Promise<Repeated> => {
+    const repeat = async (nodes: NodeCount, most: number, withinMs?: number): Promise<Repeated> => {
       await prepare({ nodes, restart: false, keepsMemory: true, localPauses: false });
-      const repeated = await first.call(repeatCall, { most, timeout: limits.callMs });
+      const repeated = await first.call(repeatCall, { most, timeout: limits.callMs, within: withinMs ?? null });
       if (repeated.ending === 'timeout') this.#running = 0;
       return repeated;
     };

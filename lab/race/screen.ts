@@ -19,6 +19,8 @@ export interface Screened {
 
 /** Of a time budget. It does not count against it, as the recording does not. */
 const shareOfBudget = 0.25;
+/** A call may be slow without many statements, as when it hashes a password. */
+const repeatMs = 3000;
 
 export async function screen(
   all: readonly Scenario[],
@@ -74,7 +76,7 @@ async function belowLimit({ repeats: _, ...scenario }: Scenario, most: number, r
   const { setup } = scenario;
   const { repeat } = await runner.stage(scenario, { ...defaultLimits, ...scenario.limits });
   if (!repeat || setup?.kind !== 'recorded' || !setup.withRows) return false;
-  const { successes, ending } = await repeat(nodesOf(scenario), most);
+  const { successes, ending } = await repeat(nodesOf(scenario), most, repeatMs);
   // After one success, the call's race with itself is at the limit already.
   if (ending !== 'refused' || successes < 2) return false;
   const again = await repeat(nodesOf(scenario), successes - 1);

@@ -180,9 +180,9 @@ test('a call that reads what it writes is repeated with its largest amounts, and
   const calls = [spend(5), spend(30), spend(1), spend(2), call('add', '@2', ['insertRoom'], { teams: ['@2'] })];
   const repeatsOf = async (...more: CallEvent[]) =>
     (await derive([...calls, ...more])).repeated.map(({ a, repeats }) => `${shown(a)} ${repeats}`);
-  assert.deepEqual(await repeatsOf(), ['spend(@1, 30) 75', 'spend(@1, 5) 75']);
+  assert.deepEqual(await repeatsOf(), ['spend(@1, 30) 150', 'spend(@1, 5) 150']);
   const refusal = call('spend', '@1, 999', ['getOffer'], { offers: ['@1,,A,open'] }, { refusal: ':insufficient' });
-  assert.deepEqual(await repeatsOf(refusal), ['spend(@1, 30) 128', 'spend(@1, 5) 128', 'spend(@1, 2) 128']);
+  assert.deepEqual(await repeatsOf(refusal), ['spend(@1, 30) 256', 'spend(@1, 5) 256', 'spend(@1, 2) 256']);
 });
 
 test('a large suite gives the same few pairs in any order, and only some of its rows are read', async () => {

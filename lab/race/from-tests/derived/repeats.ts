@@ -4,8 +4,8 @@ import { tableName } from './rows';
 import { groupedBy, overlaps, type Sample } from './samples';
 
 /** The statements of all repeats of a call, and how many of its calls are tried. A function that some test sees refused gets more. */
-const effort = { refusing: { statements: 600, calls: 3 }, other: { statements: 150, calls: 2 } };
-const [leastRepeats, mostRepeats] = [6, 128];
+const effort = { refusing: { statements: 600, calls: 3 }, other: { statements: 300, calls: 2 } };
+const [leastRepeats, mostRepeats] = [6, 256];
 
 /** The largest number among the arguments, other than a generated id or a part of a time. */
 const amountOf = ({ call }: Sample): number =>

@@ -137,11 +137,13 @@ defmodule Netsplit.Race.Program do
   end
 
   @doc """
-  Runs call `a` up to `most` times without pauses, and returns how many calls succeeded. One is
-  refused if it raises, returns an error or changes no row.
+  Runs call `a` up to `most` times and for `within` ms, without pauses, and returns how many calls
+  succeeded. One is refused if it raises, returns an error or changes no row.
   """
-  @spec repeat(%{most: pos_integer, timeout: timeout}) :: %{successes: integer, ending: atom}
-  def repeat(%{most: most, timeout: timeout}) do
+  @spec repeat(%{most: pos_integer, timeout: timeout, within: pos_integer | nil}) ::
+          %{successes: integer, ending: atom}
+  def repeat(%{most: most, timeout: timeout, within: within}) do
+    start = System.monotonic_time(:millisecond)
     call = Pause.get_in_run(:parts).a
     # The calls of the race must not draw the same random values.
     Pause.put_in_run(:seed, :earlier)
@@ -157,8 +159,19 @@ defmodule Netsplit.Race.Program do
       answer = await(node(), :a, succeeds?, timeout)
       if Pause.get(:dirty, false), do: rest()
 
-      if answer != %{value: Term.encode(true)},
-        do: %{successes: turn, ending: if(answer[:timeout], do: :timeout, else: :refused)}
+      cond do
+        answer[:timeout] ->
+          %{successes: turn, ending: :timeout}
+
+        answer != %{value: Term.encode(true)} ->
+          %{successes: turn, ending: :refused}
+
+        within && System.monotonic_time(:millisecond) - start > within ->
+          %{successes: turn + 1, ending: :bound}
+
+        true ->
+          nil
+      end
     end)
   end
 

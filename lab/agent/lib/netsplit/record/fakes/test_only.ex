@@ -5,7 +5,8 @@ defmodule Netsplit.Record.Fakes.TestOnly do
 
   @doc """
   Whether production cannot select the module: neither its configuration nor other code names it,
-  or `prod.exs` or `runtime.exs` names another implementation of its behaviour instead.
+  or `prod.exs` or `runtime.exs` names another implementation of its behaviour instead. Where
+  one configuration serves all environments, only its name tells.
   """
   @spec only?(module, [Modules.t()]) :: boolean
   def only?(module, own) do
@@ -17,6 +18,7 @@ defmodule Netsplit.Record.Fakes.TestOnly do
     cond do
       selected?.(module) -> false
       Enum.any?(siblings(module, others), selected?) -> true
+      inspect(module) =~ ~r/(Fake|Stub|Mock)(?![a-z])/ -> true
       names?(common, module) -> false
       true -> not Enum.any?(sources(others) -- [path], &names?(&1, module))
     end
