@@ -30,7 +30,7 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   );
   const [raced = '', checked = '', , passed = ''] = runs.map(({ stdout }) => stdout);
   assert.equal(raced.slice(0, failure.length), failure);
-  const [, write] = /:ets\.insert .* (\S+)\n/.exec(raced) ?? [];
+  const [, write] = /This confirms `ets-read-modify-write` at (\S+)\.\n/.exec(raced) ?? [];
   assert.match(checked, new RegExp(`^${write}:\\d+: warning\\[ets-read-modify-write]`));
   assert.match(readFileSync(path.join(cwd, 'examples/polls/lib/polls/tally.ex'), 'utf8'), /:ets\.update_counter\(/);
   assert.match(pass, /^No findings/);

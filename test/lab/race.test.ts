@@ -55,7 +55,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
   );
   assert.equal(
     shown.stdout,
-    `error[race-not-serializable]: Bank.deposit/3 races with itself: one of two updates is lost (\`observe\` returns 5 instead of 10). What is read here is stale by the time of \`Agent.update\`.
+    `error[race-not-serializable]: Bank.deposit/3 races with itself: one of two updates is lost (\`observe\` returns 5 instead of 10). What is read here is stale by the time of \`Agent.update\`. This confirms \`kv-get-then-put\` at lib/bank.ex:13.
   --> lib/bank.ex:12:5
    |
 12 |     balance = balance(account)
@@ -75,7 +75,7 @@ test('a race is shown, saved, and fails until it is fixed', async (t) => {
 `,
   );
   const [result] = JSON.parse(read('out.sarif')).runs[0].results;
-  assert.deepEqual([result.ruleId, result.ruleIndex, result.relatedLocations.length], ['race-not-serializable', 4, 4]);
+  assert.deepEqual([result.ruleId, result.ruleIndex, result.relatedLocations.length], ['race-not-serializable', 4, 5]);
   assert.match(read('out.md'), /race-not-serializable[\s\S]*1 error\. 1 scenario/);
   assert.equal(JSON.parse(read('out.json')).findings[0].race.raceFile.text, read('test/netsplit/bank_deposit.race.exs'));
 
