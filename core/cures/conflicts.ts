@@ -50,8 +50,11 @@ export function lockTargetsOf(evidence: Evidence): readonly string[] {
     const parents = parentsOf(read, evidence);
     if (isOnlyInserted || (hasRow && !isByKey(read, evidence)))
       return [...parents, ...(parents.length === 0 && at === 0 ? [noTable] : []), ...(isOnlyInserted ? [] : [table])];
+    // Where the parent's own row is stale too, its lock cures both.
+    const isWhole = (parent: string) =>
+      !isByKey(read, evidence) && staleReadsOf(call, evidence).some((step) => step.tables[0] === parent && isByKey(step, evidence));
     // The parent in any other read, such as its tenant, would put far more calls in order than race.
-    return [table, ...(at === 0 ? parents : [])];
+    return [...parents.filter(isWhole), table, ...(at === 0 ? parents : [])];
   });
   return [...new Set(targets.flat())];
 }
