@@ -79,7 +79,8 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const toFix =
     fixing &&
     (async (ran: RaceReport) => {
-      const outcome = await outcomeOf(ran);
+      // A report with `fixes` does not advise looking for them.
+      const outcome = await outcomeOf({ ...ran, fixes: [] });
       const found = await labRun.preview(outcome);
       tried = { fixing, outcome, found, chosen: chooseFindings(found, fixing, ran.root, host.note) };
       return tried.chosen;
