@@ -30,11 +30,11 @@ export async function screen(
   const start = performance.now();
   const derived = all.filter((scenario) => scenario.derived);
   const verdicts = await lanes.map(derived, async (scenario, runner) => {
-    signal?.throwIfAborted();
-    if (performance.now() - start > budgetMs * shareOfBudget) return undefined;
+    if (signal?.aborted || performance.now() - start > budgetMs * shareOfBudget) return undefined;
     try {
       return scenario.repeats ? await belowLimit(scenario, scenario.repeats, runner) : (await isContested(scenario, runner)) && scenario;
     } catch (error) {
+      if (signal?.aborted) return undefined;
       if (error instanceof ScenarioError) return false;
       throw error;
     }
@@ -47,6 +47,11 @@ export async function screen(
     derived.flatMap((scenario, index) => (verdicts[index] && !isAnotherWay(scenario, index) ? [[scenario, verdicts[index]] as const] : [])),
   );
   const scenarios = all.flatMap((scenario) => (scenario.derived ? (contested.get(scenario) ?? []) : scenario));
+  if (signal?.aborted) {
+    // The report of an interrupted run lists the scenarios that it did not reach.
+    if (scenarios.length === 0) signal.throwIfAborted();
+    return { scenarios, notes: [] };
+  }
   const untried = verdicts.filter((verdict) => verdict === undefined).length;
   const [tried, kept] = [derived.length - untried, contested.size];
   const notes = [

@@ -203,6 +203,7 @@ test('only the tests and scenarios that can reach a change run, and the rest is 
 
   writeProject({ 'apps/shop/lib/steps.ex': 'defmodule Shop.Steps, do: def(up, do: Ecto.Migration.execute("SELECT 1"))' }, root);
   const migrated = await race('--from-tests', '--changed-since', 'base', '--format', 'json', 'apps/web/test/same_route_test.exs');
-  assert.equal(JSON.parse(migrated.stdout).changed.selectsAll, 'Shop.Steps', migrated.stderr);
+  assert.notEqual(migrated.stdout, '', migrated.stderr);
+  assert.equal(JSON.parse(migrated.stdout).changed.selectsAll, 'Shop.Steps');
   assert.deepEqual(scratchDatabases(postgres), []);
 });
