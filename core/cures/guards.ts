@@ -25,6 +25,7 @@ import { type Link, type Path, partingOf } from './paths';
 import {
   callsLeadingTo,
   isLiteral,
+  isPreload,
   type Key,
   keyOf,
   mentionsOf,
@@ -274,6 +275,7 @@ function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): 
   const { file, call: read } = callees.at(-1) ?? first ?? {};
   if (!first || !file || read?.kind !== 'call' || ways.some(([other]) => other?.call !== first.call)) return undefined;
   if (!isRepo(read) || !/^(?:get|get_by|one|all)!?$/.test(read.name)) return undefined;
+  if (reads.every((step) => isPreload(trace, step))) return undefined;
   const isAggregate = (e: Expr) => e.kind === 'call' && /^(?:count|sum|max|min|avg)$/.test(e.name);
   if (ingredientsOf(file, read.args[0] as Expr).some((e) => refusesLock(e) || isAggregate(e))) return undefined;
   const isShared = callees.some((each) => !onlyCallOf(each.file, each.clause.def));
@@ -311,7 +313,8 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
   const traced = reads.flatMap((read) =>
     keyConditionsOf(read).flatMap((condition) => {
       const column = condition.table === table ? condition.column : parentTableOf(condition, evidence) === table ? key : undefined;
-      const found = column === undefined ? undefined : keyOf(trace, trace.pathTo(read), condition, at);
+      const isOthersKey = isPreload(trace, read) && condition.column === evidence.tables[condition.table]?.key;
+      const found = column === undefined || isOthersKey ? undefined : keyOf(trace, trace.pathTo(read), condition, at);
       const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChanged(site)(column);
       return isUsable ? [{ column, key: found, isList: condition.test === 'list' }] : [];
     }),

@@ -29,6 +29,12 @@ export function traceOf(scene: Scene, evidence: Evidence, call: SeenCall): Trace
 export const callsLeadingTo = ({ pathTo }: Trace, { clause }: Link, steps: readonly SeenStep[]): readonly Expr[] =>
   steps.flatMap((step) => pathTo(step).find((link) => link.clause === clause)?.call ?? []);
 
+/** A stack has only lines, so a preload seems to come from the query before it. That query's lock and key are not its own. */
+export function isPreload({ call, pathTo }: Trace, read: SeenStep): boolean {
+  const query = pathTo(read).at(-1)?.call;
+  return call.steps.find((step) => pathTo(step).at(-1)?.call === query)?.tables[0] !== read.tables[0];
+}
+
 /** The private function with which an edit reloads a row. */
 export const reloadFunctionOf = (scene: Scene): string => (isSqlite(scene) ? 'reload_row!' : 'lock_row!');
 

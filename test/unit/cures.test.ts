@@ -761,3 +761,27 @@ test('the conditions of a query are those that AND joins', () => {
     { test: 'other', table: 'seats', column: 'at' },
   ]);
 });
+
+test('neither the query nor the key of a row locks what it preloads', () => {
+  const at = ['Repo.get!'];
+  const candidates = candidatesIn({
+    code: `
+      def charge(id) do
+        order = Repo.get!(Order, id) |> Repo.preload(:user)
+        Repo.update(Ecto.Changeset.change(order.user, total: order.user.total + 1))
+      end`,
+    calls: [
+      {
+        name: 'Shop.charge/1',
+        steps: [
+          { does: 'read', at, where: 't."id" = $1' },
+          { does: 'read', table: 'users', at, where: 't."id" = $1', isBlamed: true },
+          { does: 'update', table: 'users', at: ['Repo.update'] },
+        ],
+      },
+    ],
+    users: total,
+  });
+  assert.notEqual(candidates.length, 0);
+  for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR UPDATE"\), id\)/);
+});
