@@ -54,11 +54,12 @@ describe('netsplit drill --explore', { concurrency: 3 }, () => {
   test('it finds lost state and a stale pid, and so does the drill file that it saves', async () => {
     const root = writeProject(shop(['auctions'], lots));
     const first = await drill(root, '--explore', '--scenario', 'kill', '--settle', '4s', '--save', '--history', 'h.json');
-    assert.deepEqual(first.found, [
+    const expected = [
       `warning drill-calls-fail ${at('auctions', 'def footer')}`,
       `warning drill-state-reset ${at('auctions', '{:auction, lot}})')}`,
       `warning drill-state-reset ${at('auctions', '{:tickets, queue}})')}`,
-    ]);
+    ];
+    assert.deepEqual(first.found, expected, JSON.stringify([first.found, first.result.explored, first.result.scenarios]));
     assert.equal(first.status, 1);
     const details = JSON.stringify(first.result.failures);
     assert.match(details, /before, on node \w: state\.bids: \[3, 2, 1\]".*after, on node \w: state\.bids: \[\]"/);

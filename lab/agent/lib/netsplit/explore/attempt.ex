@@ -114,7 +114,9 @@ defmodule Netsplit.Explore.Attempt do
     changed =
       Enum.uniq(if key == nil and spawned == 0, do: hd(trials).changed ++ twice, else: twice)
 
-    if changed == [], do: [], else: changed -- Trial.idle(80)
+    # A timer that fired in two trials fires again in as long as they all took.
+    idle_ms = trials |> Enum.map(& &1.ms) |> Enum.sum() |> max(80) |> min(2_000)
+    if changed == [], do: [], else: changed -- Trial.idle(idle_ms)
   end
 
   defp role(

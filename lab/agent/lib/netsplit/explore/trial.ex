@@ -10,7 +10,8 @@ defmodule Netsplit.Explore.Trial do
           changed: [term],
           spawned: non_neg_integer,
           ended: non_neg_integer,
-          shrank?: boolean
+          shrank?: boolean,
+          ms: non_neg_integer
         }
 
   @timeout 2_000
@@ -21,13 +22,15 @@ defmodule Netsplit.Explore.Trial do
 
   @spec run(String.t(), keyword, node) :: t
   def run(text, binding, node) do
+    began = System.monotonic_time(:millisecond)
     before = Snapshot.take()
     result = Evaluation.run(fn -> evaluate(text, binding, node) end, @timeout)
     # Asking a server waits for its mailbox.
     Snapshot.take()
     Process.sleep(@pause)
     now = Snapshot.take()
-    await_names(now, System.monotonic_time(:millisecond) + @registry)
+    ended = System.monotonic_time(:millisecond)
+    await_names(now, ended + @registry)
 
     %{
       outcome: outcome(result, crash(now.crashes -- before.crashes, node)),
@@ -35,7 +38,8 @@ defmodule Netsplit.Explore.Trial do
       changed: changes(before, now),
       spawned: length(now.processes -- before.processes),
       ended: length(before.processes -- now.processes),
-      shrank?: shrank?(before.sizes, now.sizes)
+      shrank?: shrank?(before.sizes, now.sizes),
+      ms: ended - began
     }
   end
 
