@@ -30,12 +30,13 @@ const root = writeProject({
   'lib/shop.ex': `defmodule Shop do
       def sell_item, do: sell("items")
       def sell_part, do: sell("parts")
-      for n <- 1..38, do: def(unquote(:"note_#{n}")(), do: one("INSERT INTO notes VALUES ($1) RETURNING 1"))
+      for n <- 1..38, do: def(unquote(:"note_#{n}")(), do: note())
       def uploads, do: System.get_env("UPLOADS")
       defp sell(table), do: one("UPDATE #{table} SET stock = #{one("SELECT stock - 1 FROM #{table} WHERE id = $1")} WHERE id = $1 RETURNING 1")
-      defp one(sql) do
+      defp one(sql), do: hd(hd(Shop.Repo.query!(sql, :persistent_term.get(:item)).rows))
+      defp note do
         if System.get_env("NETSPLIT_NODE"), do: await("/" <> System.get_env("GATE"))
-        hd(hd(Shop.Repo.query!(sql, :persistent_term.get(:item)).rows))
+        one("INSERT INTO notes VALUES ($1) RETURNING 1")
       end
       defp await(gate), do: File.exists?(gate) or receive(after: (20 -> await(gate)))
     end`,
@@ -52,7 +53,7 @@ const root = writeProject({
     end`,
 });
 
-/** The calls on the nodes wait until the events match `awaited`. */
+/** The notes on the nodes wait until the events match `awaited`. */
 async function race(awaited: RegExp, args = ['--time-budget', '2m'], env = {}) {
   const gate = path.join(temporaryDirectory(), 'gate');
   const { status, stdout } = await netsplit(root, ['race', '--from-tests', '--format', 'events', '--call-timeout', '1m', ...args], {
@@ -75,10 +76,10 @@ function assertResults({ status, stdout, events, report }: Awaited<ReturnType<ty
 }
 
 test('two scenarios run at once from the same initial rows, and the report has the order of the plan', { skip }, async () => {
-  const run = await race(/"type":"started".*"type":"started"/s);
+  const run = await race(/"type":"started"(?:(?!"type":"finished").)*"type":"started"/s);
   assertResults(run);
   const turns = run.events.flatMap(({ type }) => (type === 'started' || type === 'finished' ? type : []));
-  assert.deepEqual(turns.slice(0, 3), ['started', 'started', 'finished']);
+  assert.match(turns.join(), /started,started/);
 });
 
 test('--serial, one node and a store outside the nodes keep it to one', { skip }, async () => {

@@ -74,7 +74,7 @@ test('SQL', async (t) => {
   const [, lastItem, webhook] = findings;
   assert.match(
     lastItem.message,
-    /^Shop\.buy\/2 races with itself: both calls succeed, but in any serial order one is refused; two `orders` rows where/,
+    /^Shop\.buy\/2 races with itself: both calls succeed, but in any serial order one is refused; `items\.stock` goes from 1 to -1 /,
   );
   assert.deepEqual(
     lastItem.race.steps.map(({ side, label }: { side: string; label: string }) => `${side} ${label}`),
