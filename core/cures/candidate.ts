@@ -17,6 +17,8 @@ export interface Candidate {
   /** What to check before merging, as sentences. */
   readonly caveats: readonly string[];
   readonly files: readonly CandidateFile[];
+  /** The same with a weaker lock, to try if this one deadlocks. */
+  readonly afterDeadlock?: Candidate;
 }
 
 export interface Cures {

@@ -17,7 +17,6 @@ interface Conditional {
   readonly write: Write;
   readonly table: string;
   readonly column: string;
-  readonly isAmount: boolean;
 }
 
 export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
@@ -34,7 +33,7 @@ export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]):
       caveats: [`The call that loses gets \`{:error, changeset}\` with "is stale" from ${functions}. Check that its callers handle that.`],
       tables: all.map(({ table }) => table),
       edits: edits.flatMap((each) => each ?? []),
-      cost: costs.conditional + (all.some(({ isAmount }) => isAmount) ? costs.refusesAmount : 0),
+      cost: costs.conditional,
     },
   ];
 }
@@ -51,8 +50,7 @@ function conditionalsFor(scene: Scene, evidence: Evidence): readonly Conditional
         return update ? [conditionalOf(trace, table, update)] : [];
       }),
   );
-  const whole = options.filter((all): all is Conditional[] => all.length > 0 && !all.includes(undefined));
-  return whole.find((all) => !all.some(({ isAmount }) => isAmount)) ?? whole[0] ?? [];
+  return options.find((all): all is Conditional[] => all.length > 0 && !all.includes(undefined)) ?? [];
 }
 
 function conditionalOf(trace: Trace, table: string, update: SeenStep): Conditional | undefined {
@@ -65,8 +63,9 @@ function conditionalOf(trace: Trace, table: string, update: SeenStep): Condition
     .flatMap(({ argument, conditions = [] }) => [...(argument?.fields ?? []), ...conditions.map(({ column }) => column)]);
   const isUsed = (column: string) => asked.includes(column) || path.some((link) => mentionsOf(link, (name) => name === column).length > 0);
   const used = Object.entries(trace.evidence.tables[table]?.changed ?? {}).filter(([column]) => isUsed(column));
-  const [column, kind] = ['other', 'time', 'number'].flatMap((wanted) => used.filter(([, each]) => each === wanted))[0] ?? [];
-  return column === undefined ? undefined : { write, table, column, isAmount: kind === 'number' };
+  // Of two changes of an amount, it would refuse one although both can succeed.
+  const [column] = ['other', 'time'].flatMap((wanted) => used.filter(([, each]) => each === wanted))[0] ?? [];
+  return column === undefined ? undefined : { write, table, column };
 }
 
 function editsOf({ write, column }: Conditional) {

@@ -73,6 +73,21 @@ function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
   return (nearest.length > 0 ? nearest : parents).sort((x, y) => Number(x.isList) - Number(y.isList)).map(({ table }) => table);
 }
 
+const insertsChild = ({ does, tables: [child = ''] }: SeenStep, table: string, { tables }: Evidence): boolean =>
+  does === 'insert' && Object.values(tables[child]?.references ?? {}).includes(table);
+
+/** Before it reads the row, its transaction has inserted one that refers to it. Two such calls would deadlock on `FOR UPDATE`. */
+export function sharesKeyFirst(call: SeenCall, table: string, evidence: Evidence): boolean {
+  const read = call.steps.findIndex((step) => isRead(step) && !step.argument && step.tables[0] === table);
+  return call.steps.slice(0, Math.max(0, read)).some((step) => step.isInTransaction && insertsChild(step, table, evidence));
+}
+
+/** The call only adds a child to the row that the other deletes, and that insert waits for the other's lock. */
+export const waitsByForeignKey = (call: SeenCall, table: string, evidence: Evidence): boolean =>
+  call.steps.some((step) => insertsChild(step, table, evidence)) &&
+  !call.steps.some((step) => writesTo(step, table)) &&
+  otherThan(call, evidence).steps.some((step) => step.does === 'delete' && writesTo(step, table));
+
 export interface Duplicate {
   readonly call: SeenCall;
   readonly read: SeenStep;

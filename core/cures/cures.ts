@@ -72,12 +72,13 @@ function withOneImport(edits: Draft['edits']): Draft['edits'] {
     );
 }
 
-function candidateOf({ kind, title, caveats, created, ...draft }: Draft, context: OfferContext): Candidate | Refusal {
+function candidateOf({ kind, title, caveats, created, afterDeadlock, ...draft }: Draft, context: OfferContext): Candidate | Refusal {
   const edits = withOneImport(distinct(draft.edits));
   if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
     return { title, reason: 'changes one place twice' };
   const offer = offerOf({ title, edits }, context);
   if ('reason' in offer) return offer;
-  const files = filesOf(offer, context);
-  return { kind, title, caveats, files: [...files, ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])] };
+  const files = [...filesOf(offer, context), ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])];
+  const weaker = afterDeadlock && candidateOf(afterDeadlock, context);
+  return { kind, title, caveats, files, ...(weaker && !('reason' in weaker) && { afterDeadlock: weaker }) };
 }

@@ -10,7 +10,8 @@ export interface FileEdit extends TextEdit {
   readonly path: string;
 }
 
-export interface Draft extends Omit<Candidate, 'files'> {
+export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
+  readonly afterDeadlock?: Draft | undefined;
   readonly edits: readonly FileEdit[];
   /** The tables whose rows it locks or updates conditionally. */
   readonly tables?: readonly string[];
@@ -32,8 +33,8 @@ export const costs = {
   partial: 2,
   /** One transaction holds all rounds of a loop. */
   loop: 3,
-  /** Of two changes of an amount, one is refused although both could succeed. */
-  refusesAmount: 3,
+  /** A call takes a lock that its foreign key may make needless. */
+  needless: 0.5,
   /** A mail or a broadcast comes to run before the commit. */
   movesEffect: 4,
 } as const;

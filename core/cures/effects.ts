@@ -17,14 +17,16 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
     if (call.kind !== 'call') continue;
     const [fun] = call.args;
     const body =
-      call.local && call.name === ownTransaction && fun?.kind === 'fn' ? fun.clauses[0]?.body : transactionOf(file, call)[0]?.body;
+      call.local && isOwnTransaction(call.name) && fun?.kind === 'fn' ? fun.clauses[0]?.body : transactionOf(file, call)[0]?.body;
     if (body && contains(body.range, e.range)) return { call, body };
   }
   return undefined;
 }
 
-/** The private function that an edit adds where `Repo.transact/1` does not fit. */
-export const ownTransaction = 'atomically';
+/** The private functions that an edit adds where `Repo.transact/1` does not fit. */
+export const ownTransactions = { opening: 'atomically', joining: 'within_transaction' } as const;
+
+export const isOwnTransaction = (name: string): boolean => Object.values<string>(ownTransactions).includes(name);
 
 const mostCalls = 4;
 

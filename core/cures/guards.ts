@@ -36,7 +36,7 @@ import {
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled } from './scene';
+import { definitionCalled, isSqlite } from './scene';
 
 export type Lock =
   /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
@@ -343,18 +343,21 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
   return { lock: { by: 'key', column: best.column, keys, isList: best.isList }, operations: [...top, ...operations] };
 }
 
-/** Only calls of one function are known to spell a key alike. */
+/** A lock without a key would put all writers of the table in order. SQLite does that anyway. */
 function byName({ trace, covered }: Site, at: number): Found | undefined {
   const read = covered.find(({ isBlamed }) => isBlamed) ?? covered.at(-1);
-  const { call, evidence } = trace;
+  const { scene, evidence } = trace;
   const table = read?.tables[0];
   if (!read || table === undefined) return undefined;
   const shared = keyConditionsOf(read).filter(
     ({ test, column }) => test === 'parameter' && evidence.tables[table]?.twins?.columns.includes(column),
   );
-  const keys =
-    otherThan(call, evidence).name === call.name ? shared.flatMap((each) => keyOf(trace, trace.pathTo(read), each, at) ?? []) : [];
-  return { lock: { by: 'name', table, key: keys.find(({ root }) => !isLiteral(root)) }, operations: [] };
+  // Two functions have to choose the same column.
+  const key = shared
+    .sort((x, y) => x.column.localeCompare(y.column))
+    .flatMap((each) => keyOf(trace, trace.pathTo(read), each, at) ?? [])
+    .find(({ root }) => !isLiteral(root));
+  return key || isSqlite(scene) ? { lock: { by: 'name', table, key }, operations: [] } : undefined;
 }
 
 export const keyCode = ({ file }: Link, { root, fields }: Key): string => [textOf(file, root.range), ...fields].join('.');

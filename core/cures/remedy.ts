@@ -1,7 +1,7 @@
 /** The remedy of a race in words. */
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf, noTable } from './conflicts';
+import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf, noTable, sharesKeyFirst } from './conflicts';
 
 const quoted = (names: readonly string[]): string => enumerated([...new Set(names)].map((name) => `\`${name}\``));
 
@@ -19,11 +19,17 @@ export function remedyOf(evidence: Evidence | undefined): string {
   const [target] = lockTargetsOf(evidence);
   const [table] = stale.read.tables;
   const where = new Set(evidence.calls.map(({ name }) => name)).size > 1 ? ', in both functions' : '';
-  if (target === undefined || target === noTable)
-    return `Run the check of \`${table}\` and the write in one transaction, under an advisory lock${where}.`;
+  if (target === undefined || target === noTable) {
+    const { references = {}, twins } = evidence.tables[table ?? ''] ?? {};
+    const parent = Object.entries(references).find(([column]) => twins?.columns.includes(column))?.[1];
+    const advisory = 'an advisory lock on the values that it compares';
+    const lock = parent ? `a lock on the \`${parent}\` row if the check stays within one, or else ${advisory}` : advisory;
+    return `Run the check of \`${table}\` and the write in one transaction${where}, under ${lock}.`;
+  }
+  const mode = evidence.calls.some((call) => sharesKeyFirst(call, target, evidence)) ? 'FOR NO KEY UPDATE' : 'FOR UPDATE';
   if (target !== table)
-    return `Lock the \`${target}\` row with \`FOR UPDATE\` before reading \`${table}\`, in one transaction with the write${where}.`;
-  return `Read the \`${table}\` row with \`FOR UPDATE\` in one transaction with the write, and decide on what that returns${where}.`;
+    return `Lock the \`${target}\` row with \`${mode}\` before reading \`${table}\`, in one transaction with the write${where}.`;
+  return `Read the \`${table}\` row with \`${mode}\` in one transaction with the write, and decide on what that returns${where}.`;
 }
 
 function remedyOfCrash({ calls }: Evidence): string {

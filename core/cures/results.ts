@@ -4,9 +4,10 @@ import { findIn, searchFor } from '../analysis/calls/call-graph';
 import { bindingOf } from '../analysis/values/bindings';
 import { branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
-import { atomOrTagOf, type Call, type Expr, tagOf, tupleItems } from '../elixir/ir';
+import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } from '../elixir/ir';
 import { doesAny } from '../libraries/functions';
 import { isRepo, writes } from '../rules/race/analysis/commits';
+import { transactionAround } from './effects';
 import { definitionCalled, type Scene } from './scene';
 
 /** `ok` and `error` are pairs. `failure` is any other error, such as that of an `Ecto.Multi`; `:ok` is the atom. */
@@ -106,3 +107,10 @@ const failing = searchFor(/[Rr]epo/, (_, { calls }) =>
 /** Whether the code may return an error after which the transaction around it can only roll back. */
 export const mayAbort = ({ project }: Scene, file: FileFacts, code: readonly Expr[]): boolean =>
   code.some((e) => findIn(failing, project.code, file, e, mostCalls));
+
+/** Whether the code goes on after a write that may fail, as after an audit entry. In a transaction that failure would undo the rest. */
+export const ignoresFailure = (scene: Scene, file: FileFacts, code: readonly Expr[], isExempt: (e: Expr) => boolean): boolean =>
+  [...code.slice(0, -1), ...code.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'block' ? e.body.slice(0, -1) : []))]
+    .map((e) => (e.kind === 'match' && e.pattern.kind === 'variable' && e.pattern.name.startsWith('_') ? e.value : e))
+    .filter((e) => e.kind === 'call' && !isExempt(e) && !transactionAround(file, e))
+    .some((e) => resultKindsOf(scene, file, e).some((kind) => kind === 'error' || kind === 'failure') && mayAbort(scene, file, [e]));

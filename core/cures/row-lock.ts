@@ -1,7 +1,7 @@
 /** Locks one row with `FOR UPDATE` in both calls, in a transaction with what they read and write under it. */
 import { type Binding, bindingOf } from '../analysis/values/bindings';
 import { statementOf } from '../analysis/values/result-branches';
-import { type FileFacts, groupBy, parentOf, stepsUpFrom } from '../elixir/facts';
+import { type FileFacts, groupBy, parentOf, stepsUpFrom, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
 import { codeOf, elixir, indented } from '../lint/edits/code';
@@ -11,7 +11,7 @@ import { lockedRead } from '../rules/race/edits/row-lock';
 import { contains, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { lockTargetsOf, noTable, otherThan, writesTo } from './conflicts';
+import { lockTargetsOf, noTable, otherThan, sharesKeyFirst, waitsByForeignKey, writesTo } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit, helper, type Snippet } from './draft';
 import { effectsSeenIn } from './effects';
 import { type Guard, guardsOf, keyCode, type Lock } from './guards';
@@ -27,6 +27,9 @@ interface Locking extends Guard {
   /** The tables whose rows under the locked one are locked too. */
   readonly children: readonly string[];
 }
+
+/** A row that refers to another holds a share of its key, for which only `FOR UPDATE` waits. */
+type Mode = 'FOR UPDATE' | 'FOR NO KEY UPDATE';
 
 interface Option {
   readonly table: string;
@@ -44,7 +47,12 @@ export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly 
       return isBest && (!same || same.cost > (options[0]?.cost ?? 0)) ? (options[0] ?? option) : same;
     });
     const guards = [option, ...more].flatMap((each) => each?.guards ?? []);
-    return more.includes(undefined) ? [] : (draftOf(scene, guards, option.cost) ?? []);
+    if (more.includes(undefined)) return [];
+    const hasWeaker = scene.project.dependencies.has('postgrex') && guards.some(({ table }) => table !== noTable);
+    const weaker = hasWeaker ? draftOf(scene, guards, option.cost, 'FOR NO KEY UPDATE') : undefined;
+    if (weaker && guards.some(({ trace, table }) => sharesKeyFirst(trace.call, table, trace.evidence))) return weaker;
+    const draft = draftOf(scene, guards, option.cost, 'FOR UPDATE');
+    return draft ? { ...draft, afterDeadlock: weaker } : [];
   });
 }
 
@@ -56,7 +64,12 @@ function optionsFor(scene: Scene, evidence: Evidence): readonly Option[] {
       const built = wanted.filter((guard) => guard !== undefined);
       const guards = built.map((guard) => ({ ...guard, children: childrenToLock(guard, built) }));
       const cost = (guards.length < wanted.length ? costs.partial : 0) + (guards.some(({ spansLoop }) => spansLoop) ? costs.loop : 0);
-      return guards.length > 0 ? [{ table, guards, cost }] : [];
+      const needed = guards.filter(({ trace }) => !waitsByForeignKey(trace.call, table, evidence));
+      if (needed.length === 0 || needed.length === guards.length) return guards.length > 0 ? [{ table, guards, cost }] : [];
+      return [
+        { table, guards: needed, cost },
+        { table, guards, cost: cost + costs.needless },
+      ];
     });
   return lockTargetsOf(evidence)
     .map(optionsOf)
@@ -79,8 +92,8 @@ function childrenToLock({ trace: { call, evidence }, table, reads }: Guard, guar
 
 const linkOf = ({ path, at }: Guard): Link => path[at] as Link;
 
-function draftOf(scene: Scene, guards: readonly Locking[], cost: number): Draft | undefined {
-  const built = [...groupBy(guards, (guard) => linkOf(guard).clause.def).values()].map((some) => lockedFunction(scene, some));
+function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: Mode): Draft | undefined {
+  const built = [...groupBy(guards, (guard) => linkOf(guard).clause.def).values()].map((some) => lockedFunction(scene, some, mode));
   if (built.includes(undefined)) return undefined;
   const moved = built.flatMap((each) => (each?.movesEffect ? each.name : []));
   const tables = [...new Set(guards.flatMap(({ table }) => (table === noTable ? [] : `\`${table}\``)))];
@@ -92,7 +105,7 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number): Draft 
     title: isSqlite(scene)
       ? `Check and write in one immediate transaction, ${where}`
       : tables.length > 0
-        ? `${verb} ${rows} with FOR UPDATE ${where}`
+        ? `${verb} ${rows} with ${mode} ${where}`
         : `Check and write under an advisory lock ${where}`,
     tables: guards.map(({ table }) => table),
     caveats: moved.map(movedEffect),
@@ -110,6 +123,7 @@ export const nameOf = ({ clause: { def } }: Link): string => `\`${lastPartOf(def
 function lockedFunction(
   scene: Scene,
   guards: readonly Locking[],
+  mode: Mode,
 ): { name: string; edits: readonly FileEdit[]; movesEffect: boolean } | undefined {
   const first = guards[0] as Locking;
   const link = linkOf(first);
@@ -123,7 +137,7 @@ function lockedFunction(
     keepsFailedWrites: guards.some(({ trace }) => trace.call.writesAndFails),
   };
   const needed: FileEdit[] = [];
-  const writer = (guard: Locking) => lockWriter(scene, guard, writtenName(file, link.call, repo), needed);
+  const writer = (guard: Locking) => lockWriter(scene, guard, writtenName(file, link.call, repo), mode, needed);
 
   const heads = guards.find(({ lock }) => lock.by === 'heads');
   const wrapped =
@@ -161,7 +175,7 @@ interface Placed {
 }
 
 /** Writes the statements that take a guard's lock. What they need of the module is added to `needed`. */
-function lockWriter(scene: Scene, guard: Locking, repo: string, needed: FileEdit[]) {
+function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, needed: FileEdit[]) {
   const link = linkOf(guard);
   const { file, call: near } = link;
   const use = ({ code, edits }: Snippet): string => {
@@ -176,7 +190,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, needed: FileEdit
   const module = schemaOfTable(scene, guard.table.replace(/^.*\./, ''), file);
   const schema = module && writtenName(file, near, module);
   const hasPrefix = guard.table.includes('.');
-  const locking = (source: string) => (isSqlite(scene) ? source : `${macro('lock')}(${source}, "FOR UPDATE")`);
+  const locking = (source: string) => (isSqlite(scene) ? source : `${macro('lock')}(${source}, "${mode}")`);
 
   const reload = (name: string) => elixir`
     # ${isSqlite(scene) ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
@@ -186,7 +200,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, needed: FileEdit
     end`;
   const all = (source: string, table: string, clauses: (row: string) => string) => {
     const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));
-    return `${repo}.all(${macro('from')}(${row} in ${source}, ${clauses(row)}, lock: "FOR UPDATE"))`;
+    return `${repo}.all(${macro('from')}(${row} in ${source}, ${clauses(row)}, lock: "${mode}"))`;
   };
   /** `filter` is what the foreign key is compared with. */
   const children = (filter: string): readonly string[] =>
@@ -221,7 +235,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, needed: FileEdit
     if (lock.by === 'read') {
       if (isSqlite(scene)) return { prelude: [], edits: [] };
       const found = queryMacro(lock.file, lock.read, 'lock');
-      const { edit, needsMacro } = lockedRead(lock.file, lock.read, found.name, 'FOR UPDATE');
+      const { edit, needsMacro } = lockedRead(lock.file, lock.read, found.name, mode);
       const isHere = lock.file === file && statements.some(({ range }) => contains(range, lock.read.range));
       needed.push(...editsIn(lock.file, [...(needsMacro ? found.edits : []), ...(isHere ? [] : [edit])]));
       return { prelude: [], edits: isHere ? [edit] : [] };
@@ -234,12 +248,11 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, needed: FileEdit
       return placed(file, statements, lock.rows, code, code);
     }
     if (lock.by === 'name') {
-      const name = lock.key ? `${lock.table}:#{${keyCode(link, lock.key)}}` : lock.table;
+      if (isSqlite(scene) || !lock.key) return { prelude: [], edits: [] };
+      const name = `${lock.table}:#{${keyCode(link, lock.key)}}`;
       const statement = `${repo}.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
-      const roots = [bindingOf(file, lock.key?.root) ?? []].flat();
-      return isSqlite(scene)
-        ? { prelude: [], edits: [] }
-        : placed(file, statements, roots, [waits, `${statement}\n`], [`_locked = ${statement}`]);
+      const roots = [bindingOf(file, lock.key.root) ?? []].flat();
+      return placed(file, statements, roots, [waits, `${statement}\n`], [`_locked = ${statement}`]);
     }
     if (!schema) return undefined;
     const values = lock.keys.map((each) => keyCode(link, each));
@@ -276,9 +289,9 @@ function placed(
   if (!around || !step) return undefined;
   const column = ' '.repeat(step.range.start - file.text.lastIndexOf('\n', step.range.start) - 1);
   if (around.kind === 'with' && around.steps.includes(step))
-    return { prelude: [], edits: [insertAt(step.range.end, steps.map((code) => `,\n${column}${code}`).join(''))] };
+    return { prelude: [], edits: [insertAt(step.range.end, steps.map((code) => indented(`,\n${code}`, column)).join(''))] };
   if (step.kind !== 'match' || !contains(step.pattern.range, late.at.range) || step === statements.at(-1)) return undefined;
-  return { prelude: [], edits: [insertAt(step.range.end, prelude.map((code) => `\n${column}${code.trimEnd()}`).join(''))] };
+  return { prelude: [], edits: [insertAt(step.range.end, prelude.map((code) => indented(`\n${code.trimEnd()}`, column)).join(''))] };
 }
 
 /** `row = get(id)`, where nothing has branched on it since. */
@@ -292,5 +305,12 @@ function mayBeNil(file: FileFacts, { at, source }: Binding, [first]: readonly Ex
 /** A key that is looked up in parameters may be missing, and Ecto refuses to compare with `nil`. */
 function isOptional(file: FileFacts, { root, fields }: Key): boolean {
   const source = bindingOf(file, root)?.source;
-  return fields.length === 0 && source?.from === 'value' && /\[|\.get\(/.test(codeOf(file, source.expr.range));
+  if (fields.length > 0 || source?.from !== 'value' || !/\[|\.get\(/.test(codeOf(file, source.expr.range))) return false;
+  const isKey = (test: Expr | undefined) =>
+    test && [root, source.expr].some(({ range }) => textOf(file, range) === textOf(file, test.range));
+  return ![...stepsUpFrom(file, source.expr)].some(([above, below]) =>
+    above.kind === 'if'
+      ? !above.unless && below === above.consequent && isKey(above.condition)
+      : above.kind === 'cond' && above.clauses.some((clause) => clause === below && isKey(clause.patterns[0])),
+  );
 }

@@ -10,10 +10,11 @@ import { type Section, sectionOf, sectionWith } from '../lint/edits/sections';
 import { isBefore } from '../project/project';
 import { isRepo } from '../rules/race/analysis/commits';
 import { contains, indentationAt, overlaps, type Range, type TextEdit } from '../text/positions';
+import { mayRunInTransaction } from './callers';
 import { cutOf } from './cut';
 import { helper, type Snippet } from './draft';
-import { hasEffect, ownTransaction, transactionAround } from './effects';
-import { mayAbort, type Result, writesAndFails } from './results';
+import { hasEffect, ownTransactions, transactionAround } from './effects';
+import { ignoresFailure, mayAbort, type Result, writesAndFails } from './results';
 import { isSqlite, type Scene, writtenName } from './scene';
 
 export interface Enclosure {
@@ -52,6 +53,16 @@ export function enclose(scene: Scene, enclosure: Enclosure): Enclosed | undefine
     transactionAround(file, e)?.call.module === 'Ecto.Multi' || (e.kind === 'call' && isRepo(e) && /^transact/.test(e.name));
   if (prelude.length === 0 && more.length === 0 && operations.every(isStep) && operations.some((e) => transactionAround(file, e)))
     return { edits, movesEffect: false };
+  // A transaction around the one that takes the lock and writes would protect nothing.
+  const inner = transactionAround(file, lastOf(operations));
+  if (
+    inner &&
+    isRepo(inner.call) &&
+    prelude.length === 0 &&
+    edits.length > 0 &&
+    edits.every(({ range }) => contains(inner.body.range, range))
+  )
+    return { edits: [...edits, ...asWriter(scene, file, inner.call)], movesEffect: false };
   const around = transactionAround(file, first);
   if (!around && !enclosure.isInTransaction) return joinTransaction(scene, enclosure, section) ?? newTransaction(scene, enclosure, section);
   const begun = replaceStatements(
@@ -112,7 +123,7 @@ function joinTransaction(scene: Scene, enclosure: Enclosure, { statements }: Sec
   };
 }
 
-function newTransaction(scene: Scene, enclosure: Enclosure, given: Section): Enclosed {
+function newTransaction(scene: Scene, enclosure: Enclosure, given: Section): Enclosed | undefined {
   const { file, operations, prelude, edits, effects } = enclosure;
   const { statements } = withExports(file, given);
   const [range, last] = [commented(file, statements), statements.at(-1) as Expr];
@@ -120,6 +131,9 @@ function newTransaction(scene: Scene, enclosure: Enclosure, given: Section): Enc
   const cut = cutOf({ scene, file, statements, operations, write: lastOf(operations), acts });
   const { value } = cut;
   const inside = [...statements.slice(0, -1), value];
+  const isDeferred = (e: Expr) => cut.edits.some(({ range }) => contains(range, e.range));
+  if (ignoresFailure(scene, file, inside, (e) => isDeferred(e) || operations.some(({ range }) => contains(e.range, range))))
+    return undefined;
 
   const isInValue = (edit: TextEdit) => contains(value.range, edit.range);
   const all = [...edits, ...cut.edits];
@@ -157,7 +171,7 @@ interface TransactionCode extends Snippet {
 
 /**
  * An error has to leave by a rollback: after a nested transaction or a constraint has failed, a commit would turn it into `{:error, :rollback}`.
- * `run` is the code that `body` runs.
+ * But a rollback also aborts the transaction of a caller, which may have gone on after the error. `run` is the code that `body` runs.
  */
 export function transactionCode(
   scene: Scene,
@@ -174,27 +188,32 @@ export function transactionCode(
       : `${callee}(fn ->\n  ${indented(code, '  ')}\nend)`;
   const commits = keepsFailedWrites || writesAndFails(scene, file, run);
   const isTagged = results.length > 0 && results.every((kind) => kind === 'ok' || kind === 'error');
-  if (!commits && isTagged && isBefore(scene.project, 'ecto', '3.13') === false)
+  const mayFail = results.some((kind) => kind === 'error' || kind === 'failure');
+  const needsRollback = results.includes('unknown') || (mayFail && mayAbort(scene, file, run));
+  const joins = mayRunInTransaction(scene, file, near);
+  if (!commits && isTagged && (!mayFail || (needsRollback && !joins)) && isBefore(scene.project, 'ecto', '3.13') === false)
     return { code: call(`${name}.transact`, body), edits: [], wrapsResult: false };
-  const isError = (kind: Result) => kind === 'error' || kind === 'failure';
-  if (commits || (!results.includes('unknown') && !(results.some(isError) && mayAbort(scene, file, run))))
-    return { code: call(`${name}.transaction`, body), edits: [], wrapsResult: true };
+  if (commits || !needsRollback) return { code: call(`${name}.transaction`, body), edits: [], wrapsResult: true };
   const rollback = elixir`
     case fun.() do
       error when elem(error, 0) == :error -> ${name}.rollback(error)
       result -> result
     end`;
+  const opening = `${assigned('{_status, result}', call(`${name}.transaction`, rollback))}\n\nresult`;
+  const joining = elixir`
+    if ${name}.in_transaction?() do
+      fun.()
+    else
+      ${opening}
+    end`;
   const own = helper(
     file,
     near,
-    ownTransaction,
+    joins ? ownTransactions.joining : ownTransactions.opening,
     (wanted) => elixir`
-      # Returns what \`fun\` returns. An error tuple rolls the transaction back.
+      # Returns what \`fun\` returns. An error tuple rolls ${joins ? "back a new transaction, but not the caller's" : 'the transaction back'}.
       defp ${wanted}(fun) do
-        {_status, result} =
-          ${call(`${name}.transaction`, rollback)}
-
-        result
+        ${joins ? joining : opening}
       end`,
   );
   return { code: call(own.code, body), edits: own.edits, wrapsResult: false };

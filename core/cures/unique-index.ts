@@ -1,17 +1,21 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
-import { definitionOf } from '../analysis/values/data-flow';
-import { type FileFacts, moduleOf } from '../elixir/facts';
-import { type Expr, statementsOf, stringValue } from '../elixir/ir';
+import { definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
+import { exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
+import { descendants, type Expr, isAtom, statementsOf, stringValue } from '../elixir/ir';
+import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
+import { freshName } from '../lint/edits/names';
 import { passedThrough, wrappedIn } from '../lint/edits/pipes';
 import { elixirString } from '../text/elixir';
+import { contains } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
 import { type Duplicate, duplicatesOf, keyConditionsOf } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit } from './draft';
+import { type Link, partingOf } from './paths';
 import { nameOf } from './row-lock';
 import { isLiteral, keyOf, type Trace, traceOf } from './rows';
-import { definitionCalled, type Scene, schemaNamed, writtenName } from './scene';
+import { definitionCalled, fileAt, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Index {
@@ -30,7 +34,10 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
     duplicatesOf(evidence).flatMap((duplicate) => {
       const trace = traceOf(scene, evidence, duplicate.call);
       const index = indexFor(trace, duplicate);
-      return index ? [{ ...duplicate, evidence, index, write: writeOf(trace, duplicate.insert) }] : [];
+      const path = trace.pathTo(duplicate.insert);
+      // From the function that has looked for the row.
+      const way = path.slice(Math.max(0, partingOf(trace.pathTo(duplicate.read), path)));
+      return index ? [{ ...duplicate, evidence, index, way, write: writeOf(trace, duplicate.insert) }] : [];
     }),
   );
   const [first] = all;
@@ -39,15 +46,21 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
   const { table, columns, where, name } = first.index;
   if (!failures.every((failure) => all.some(({ evidence, index }) => evidence === failure && index.name === name))) return [];
   const inserts = [...new Map(all.filter(({ index }) => index.name === name).map((each) => [each.write?.call, each])).values()];
-  const edits = inserts.map(
-    ({ write, call }) => write && (call.isRefusedSecond ? refusing(scene, write, first.index) : returningExisting(write, first.index)),
-  );
+  const edits = inserts.map(({ write, call, way }) => {
+    if (!write) return undefined;
+    const refused = refusing(scene, write, first.index);
+    const own = call.isRefusedSecond ? refused && [] : returningExisting(write, way, first.index);
+    const isNeeded = call.isRefusedSecond || isShared(way) || refused?.some(({ path }) => path !== write.link.file.path);
+    const constraint = isNeeded ? (refused ?? []) : [];
+    return own && [...own, ...constraint, ...inOtherChangesets(scene, write, first.index, constraint)];
+  });
   if (edits.includes(undefined)) return [];
-  const handled = inserts.flatMap(({ write, call }) =>
-    write
-      ? `For a duplicate, ${nameOf(write.link)} now returns ${call.isRefusedSecond ? '`{:error, changeset}`' : 'the existing row'}.`
-      : [],
-  );
+  const handled = inserts.flatMap(({ write, call, way: [looking] }) => {
+    if (!write || !looking) return [];
+    return call.isRefusedSecond
+      ? `For a duplicate, ${nameOf(write.link)} now returns \`{:error, changeset}\`.`
+      : `For a duplicate, ${nameOf(looking)} returns the existing row. Other writes of one now fail: through the schema's changesets with \`{:error, changeset}\`.`;
+  });
   return [
     {
       kind: 'unique-index',
@@ -92,18 +105,57 @@ function sqlOf(e: Expr): string {
 const atoms = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
 
 /** An update of the key to its own value returns the row that is there, which `on_conflict: :nothing` does not. */
-function returningExisting(write: Write, { columns, where }: Index): readonly FileEdit[] | undefined {
+function returningExisting(write: Write, way: readonly Link[], { columns, where }: Index): readonly FileEdit[] | undefined {
   const target = where ? `{:unsafe_fragment, ${elixirString(`(${columns.join(', ')}) WHERE ${where}`)}}` : atoms(columns);
   const options = [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
+  if (isShared(way)) return handedDown(write, way, options);
   const edits = withOptions(write.link.file, write, options);
   return edits && editsIn(write.link.file, edits);
 }
 
+/** Code that has not looked for the row may run the insert too. */
+const isShared = (way: readonly Link[]): boolean => way.slice(1).some(({ file, clause }) => !onlyCallOf(file, clause.def));
+
+/** The function that inserts gets a parameter for the options, which only the caller that has looked passes. */
+function handedDown(write: Write, way: readonly Link[], options: readonly string[]): readonly FileEdit[] | undefined {
+  const { file, clause } = write.link;
+  const { def } = clause;
+  const caller = way.at(-2);
+  const last = clause.defaults.get(def.arity - 1) ?? clause.clause.patterns.at(-1);
+  if (caller?.call.kind !== 'call' || caller.call.args.length !== def.arity || isShared(way.slice(0, -1)) || !last) return undefined;
+  const heads = new Set([...file.owners.values()].filter((each) => each.def === def));
+  if (heads.size > 1 || def.callback || findFunction(def.module, def.name, def.arity + 1) || write.call.args.length > write.index + 1)
+    return undefined;
+  const name = freshName(file, write.call, 'opts');
+  const taken = withOptions(file, write, [name]);
+  const given = withOptions(caller.file, { link: caller, call: caller.call, index: def.arity - 1 }, options);
+  return taken && given && [...editsIn(file, [insertAt(last.range.end, `, ${name} \\\\ []`), ...taken]), ...editsIn(caller.file, given)];
+}
+
+const constraintOf = ({ columns, name }: Index): string => `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${name}`;
+
+/** Without the constraint, the other functions of the schema that cast one of the columns would begin to raise. */
+function inOtherChangesets(scene: Scene, { link }: Write, index: Index, done: readonly FileEdit[]): readonly FileEdit[] {
+  const schema = schemaOfTable(scene, index.table, link.file);
+  const [home] = schema === undefined ? [] : scene.project.sources.homesOf(schema);
+  const file = home && fileAt(scene, home.path);
+  if (!file) return [];
+  const module = findModule(file, schema);
+  const namesColumn = (fields: Expr) =>
+    ingredientsOf(file, fields).some((part) => [...descendants(part)].some((e) => index.columns.some((column) => isAtom(e, column))));
+  return [...new Set(file.owners.values())]
+    .filter(
+      ({ def, clause }) => def.module === module && !done.some(({ path, range }) => path === file.path && contains(clause.range, range)),
+    )
+    .flatMap((clause) => exprsIn(file, clause).filter((e) => e.kind === 'call' && e.name === 'cast' && e.args[2] && namesColumn(e.args[2])))
+    .flatMap((cast) => editsIn(file, [wrappedIn(file, cast, constraintAt(file, cast), constraintOf(index))]));
+}
+
 /** In the schema's function that makes the changeset, where there is one. */
-function refusing(scene: Scene, { link: { file }, call, index }: Write, { columns, name }: Index): readonly FileEdit[] | undefined {
+function refusing(scene: Scene, { link: { file }, call, index }: Write, unique: Index): readonly FileEdit[] | undefined {
   const changeset = call.args[index] && definitionOf(file, call.args[index]);
   if (changeset?.kind !== 'call' || call.name.endsWith('!')) return undefined;
-  const rest = `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${name}`;
+  const rest = constraintOf(unique);
   const maker = schemaNamed(scene, changeset.module) && definitionCalled(scene, changeset);
   const [clause, ...more] = maker?.def.clauses ?? [];
   const result = clause && statementsOf(clause.clause.body).at(-1);

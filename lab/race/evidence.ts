@@ -39,7 +39,7 @@ function callOf(side: Side, run: Run, serial: readonly Run[], { names }: Subject
   };
 }
 
-const isError = (answer: Answer | undefined): boolean =>
+export const isError = (answer: Answer | undefined): boolean =>
   answer !== undefined && 'value' in answer && /^(?:\{"tuple":\[)?\{"atom":":error"\}/.test(JSON.stringify(answer.value));
 
 function doingOf({ store, effect, label }: Step): SeenStep['does'] | undefined {

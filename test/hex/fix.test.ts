@@ -56,3 +56,8 @@ test('an index is proven on SQLite', async () => {
   const { text } = await fromTests(project('sqlite', 'carts'), 1, 'test/carts_test.exs', '--diff');
   assert.match(text, /unique_index\(:carts[\s\S]*Proven: /);
 });
+
+test('an edit does not abort the transaction of a caller that ignores its error', async () => {
+  const { text } = await fromTests(project('items', 'outer-transaction'), 1, 'test/gifts_test.exs', '--no-crashes', '--diff');
+  assert.match(text, /^\+ {4}within_transaction\(fn ->[\s\S]*Proven: .*2 tests pass/m);
+});

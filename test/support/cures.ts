@@ -22,6 +22,8 @@ const schema = (name: string, table: string) => `
       row
       |> cast(attrs, [:status])
     end
+
+    def moved(row, attrs), do: cast(row, attrs, [:user_id])
   end`;
 
 const projectWith = (ecto: string, adapter: string) => ({

@@ -94,7 +94,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
       defp check(order), do: if(order.total > 9, do: {:error, :full}, else: :ok)`,
     calls: [{ name: 'Shop.add/2', steps: [loaded('total'), { does: 'update', at: ['Repo.update'] }] }],
     orders: total,
-    kinds: ['row-lock', 'conditional-update'],
+    kinds: ['row-lock'],
     fixed: `
       def add(%Order{} = order, amount) do
         result =
@@ -128,7 +128,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
     calls: [{ name: 'Shop.add/2', steps: [loaded('total'), { does: 'update', at: ['Repo.update'] }] }],
     orders: total,
     ecto: '3.10',
-    kinds: ['row-lock', 'conditional-update'],
+    kinds: ['row-lock'],
     fixed: `
       def add(order, amount) do
         atomically(fn ->
@@ -246,7 +246,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
     ],
     orders: total,
     adapter: 'ecto_sqlite3',
-    kinds: ['row-lock', 'conditional-update'],
+    kinds: ['row-lock'],
     fixed: `
       def add(id, amount) do
         atomically(fn ->
@@ -382,7 +382,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
       },
     ],
     users: total,
-    kinds: ['row-lock', 'conditional-update'],
+    kinds: ['row-lock'],
     fixed: `
       def spend(%{user: user}, amount) do
         Repo.transact(fn ->
@@ -501,7 +501,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
       end`,
     calls: [{ name: 'Shop.add/2', steps: [loaded('total'), { does: 'update', at: ['Repo.update'] }] }],
     orders: total,
-    kinds: ['row-lock', 'conditional-update'],
+    kinds: ['row-lock'],
     fixed: `
       def add(%Order{} = order, amount) do
         result =
@@ -768,7 +768,7 @@ test('neither the query nor the key of a row locks what it preloads', () => {
     code: `
       def charge(id) do
         order = Repo.get!(Order, id) |> Repo.preload(:user)
-        Repo.update(Ecto.Changeset.change(order.user, total: order.user.total + 1))
+        Repo.update(Ecto.Changeset.change(order.user, status: next(order.user.status)))
       end`,
     calls: [
       {
@@ -780,7 +780,7 @@ test('neither the query nor the key of a row locks what it preloads', () => {
         ],
       },
     ],
-    users: total,
+    users: status,
   });
   assert.notEqual(candidates.length, 0);
   for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR UPDATE"\), id\)/);

@@ -3,11 +3,12 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
+import { rootsFirst } from '../../cli/src/race/fix/choice';
 import { filesOf, writeEdits } from '../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../lab/history/race';
 import { changeOfBehaviour } from '../../lab/race/proof/behaviour';
 import type { EditedFile, Fix } from '../../lab/race/proof/edit';
-import { isStuck, Sightings } from '../../lab/race/proof/sightings';
+import { isStuck, refusesNeedlessly, Sightings } from '../../lab/race/proof/sightings';
 import type { RunRequest, Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
 import { writeProject } from '../support/lab';
@@ -51,6 +52,27 @@ test('a deadlock is told from other errors of the database', async () => {
       ['the calls deadlock', true],
       ['a call raises Postgrex.Error (unique_violation)', false],
     ],
+  );
+});
+
+test('a refusal is needless only if no serial order has one', async () => {
+  const [sightings, scenario] = [new Sightings(), { id: 'x' } as Scenario];
+  const stage = { run: async (_: RunRequest) => run({}, { value: { tuple: [{ atom: ':error' }, { atom: ':stale' }] } }) } as Stage;
+  await sightings.watch(stage, scenario).run({} as RunRequest);
+  assert.equal(refusesNeedlessly(sightings.of(scenario)), true);
+  await sightings.watch(stage, scenario).run({ order: 'ba' } as RunRequest);
+  assert.equal(refusesNeedlessly(sightings.of(scenario)), false);
+});
+
+test('a race at a line that the others run too is fixed first, unless its edit would be in two functions', () => {
+  const placeAt = (line: number) => ({ path: 'a.ex', line });
+  const finding = (line: number, b: string, ...others: number[]) => {
+    const steps = [line, ...others].map((each) => ({ side: 'a' as const, node: 'a', label: '', place: placeAt(each) }));
+    return { name: `${line}${b}`, finding: { failure: { place: placeAt(line), calls: { a: 'f', b }, steps } } };
+  };
+  assert.deepEqual(
+    rootsFirst([finding(20, 'f', 1), finding(1, 'g'), finding(30, 'f'), finding(1, 'f')]).map(({ name }) => name),
+    ['1f', '20f', '1g', '30f'],
   );
 });
 

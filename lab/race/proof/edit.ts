@@ -13,6 +13,8 @@ export interface Edit {
   /** Sentences for whoever applies it. */
   readonly caveats: readonly string[];
   readonly files: readonly EditedFile[];
+  /** It is tried next if this edit makes calls deadlock. */
+  readonly afterDeadlock?: Edit;
 }
 
 export interface Rejected {
@@ -24,7 +26,7 @@ export interface Rejected {
 /** `proof` says what was run. Proven edits apply in the order of their findings, each to the text that the earlier ones leave. */
 export type Fix = { readonly tried: readonly Rejected[] } & (
   | { readonly status: 'proven'; readonly edit: Edit; readonly proof: string }
-  /** `by` is the index of the finding whose edit fixes this one too. */
+  /** `by` is the index of the finding whose edit fixes this one too, on top of the earlier edits. */
   | { readonly status: 'cured'; readonly by: number; readonly proof: string }
   /** `stopped` is why not every edit was tried. */
   | { readonly status: 'unproven'; readonly stopped?: string }

@@ -12,7 +12,7 @@ import { changeOfBehaviour, runInTurn } from './behaviour';
 import type { Edit } from './edit';
 import type { Judge } from './prove';
 import { Rejection } from './rejection';
-import { isStuck, type Sighting, Sightings } from './sightings';
+import { isStuck, refusesNeedlessly, type Sighting, Sightings } from './sightings';
 import type { Reach } from './tests';
 
 interface Occurrence {
@@ -36,12 +36,17 @@ export interface Finished {
   readonly sightings: Sightings;
 }
 
-interface Examined extends Pick<Sighting, 'mishaps'> {
+interface Examined extends Pick<Sighting, 'mishaps' | 'refused'> {
   readonly result: ScenarioResult;
 }
 
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
 const sourcesOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
+
+const changesAmount = ({ evidence }: RaceFailure): boolean =>
+  Object.values(evidence?.tables ?? {}).some(({ changed, references }) =>
+    Object.entries(changed).some(([column, kind]) => kind === 'number' && !Object.hasOwn(references, column)),
+  );
 
 export class RaceJudge implements Judge<RaceTarget> {
   /** By scenario: its calls without an overlap and without any edit, or why they could not run so. */
@@ -57,7 +62,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     private readonly options: Pick<RunOptions, 'signal' | 'crashes'> & { readonly deadline: number },
   ) {
     const { results, sightings } = finished;
-    this.#accepted = new Map(results.map((result) => [result.scenario, { result, mishaps: sightings.of(result.scenario).mishaps }]));
+    this.#accepted = new Map(results.map((result) => [result.scenario, { result, ...sightings.of(result.scenario) }]));
   }
 
   async prepare(targets: readonly RaceTarget[]): Promise<void> {
@@ -133,9 +138,10 @@ export class RaceJudge implements Judge<RaceTarget> {
 
   /** Why a scenario of the finding does not count as fixed. Only a failure that it had besides may remain, not even new information. */
   #objection({ occurrences }: RaceTarget, source: ScenarioResult, known: ReadonlyMap<Scenario, Examined>): string | undefined {
-    const { result, mishaps } = known.get(source.scenario) ?? { result: source, mishaps: [] };
-    const former = this.finished.sightings.of(source.scenario).mishaps;
-    const mishap = [...mishaps].find((each) => !former.has(each));
+    const former = this.finished.sightings.of(source.scenario);
+    const now = known.get(source.scenario) ?? { result: source, ...former };
+    const { result } = now;
+    const mishap = [...now.mishaps].find((each) => !former.mishaps.has(each));
     if (mishap) return `${mishap}, which did not happen before.`;
     const besides = source.failures.filter((failure) => !occurrences.some((occurrence) => occurrence.failure === failure));
     const left = result.failures.find(
@@ -143,6 +149,8 @@ export class RaceJudge implements Judge<RaceTarget> {
         !besides.some((old) => old.rule === failure.rule && old.severity === failure.severity && old.isRetry === failure.isRetry),
     );
     if (left) return `it still fails: ${left.message}`;
+    if (refusesNeedlessly(now) && !refusesNeedlessly(former) && source.failures.some(changesAmount))
+      return 'a call is refused, although both changes of the amount succeed one after the other.';
     return isJudged(result) ? undefined : `the scenario can no longer be judged: ${result.reason}`;
   }
 
@@ -189,7 +197,7 @@ export class RaceJudge implements Judge<RaceTarget> {
       const { results, stopped } = await runScenarios(new Lanes(runner), [wanted], sightings.watch.bind(sightings), options);
       runner.lab.signal.throwIfAborted();
       if (stopped || !results[0]) throw new OutOfTime();
-      return { result: results[0], mishaps: sightings.of(wanted).mishaps };
+      return { result: results[0], ...sightings.of(wanted) };
     };
     const wanted = { ...scenario, limits, ...(switches > 1 && { switches: Math.max(switches, scenario.switches ?? 0) }) };
     const examined = await run(wanted);

@@ -6,6 +6,7 @@ import { LabError } from '../../error';
 import { OutOfTime, type Stop, stopOf } from '../../stop';
 import type { Edit, Fix, Rejected } from './edit';
 import { brief } from './rejection';
+import { deadlock } from './sightings';
 import { type Reach, Tests } from './tests';
 import type { Workbench } from './workbench';
 
@@ -70,12 +71,14 @@ export async function prove<Target extends { readonly name: string }>(
     await judge.prepare(targets);
     for (const [index, entry] of entries.entries()) {
       const { target, tried } = entry;
-      for (const edit of entry.fix ? [] : await judge.editsFor(target, bench.texts)) {
+      const edits = entry.fix ? [] : [...(await judge.editsFor(target, bench.texts))];
+      for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
         if (performance.now() > deadline) throw new OutOfTime();
         progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
         const result = await attempt(target, edit);
         if ('reason' in result) {
           tried.push(result);
+          if (afterDeadlock && result.reason.includes(deadlock)) edits.splice(at + 1, 0, afterDeadlock);
           continue;
         }
         entry.fix = { status: 'proven', ...result, tried };

@@ -1,5 +1,6 @@
 /** What the runs of each scenario showed besides its failures: the exceptions, also accepted ones, and the tables that were written. */
 import type { Answer } from '../../history/race';
+import { isError } from '../evidence';
 import type { Stage } from '../runner';
 import type { Scenario } from '../scenario';
 
@@ -7,9 +8,15 @@ export interface Sighting {
   /** As clauses: `a call raises Ecto.ConstraintError`. */
   readonly mishaps: Set<string>;
   readonly tables: Set<string>;
+  /** The kinds of run in which a call returned an error. */
+  readonly refused: Set<'in turn' | 'overlapping'>;
 }
 
-const [deadlock, hang] = ['the calls deadlock', 'a call never returns'];
+/** A call returned an error, which none does in a serial order. */
+export const refusesNeedlessly = ({ refused }: Pick<Sighting, 'refused'>): boolean => refused.has('overlapping') && !refused.has('in turn');
+
+export const deadlock = 'the calls deadlock';
+const hang = 'a call never returns';
 
 export const isStuck = (mishap: string): boolean => mishap === deadlock || mishap === hang;
 
@@ -25,17 +32,18 @@ export class Sightings {
   readonly #all = new Map<string, Sighting>();
 
   of({ id }: Scenario): Sighting {
-    const sighting = this.#all.get(id) ?? { mishaps: new Set(), tables: new Set() };
+    const sighting = this.#all.get(id) ?? { mishaps: new Set(), tables: new Set(), refused: new Set() };
     this.#all.set(id, sighting);
     return sighting;
   }
 
   watch(stage: Stage, scenario: Scenario): Stage {
-    const { mishaps, tables } = this.of(scenario);
+    const { mishaps, tables, refused } = this.of(scenario);
     const run: Stage['run'] = async (request) => {
       const done = await stage.run(request);
       const answers = done.diedAfter === undefined ? [done.answers.a, done.answers.b] : [done.answers.b];
       for (const mishap of answers.flatMap((answer) => (answer && mishapOf(answer)) ?? [])) mishaps.add(mishap);
+      if (done.diedAfter === undefined && answers.some(isError)) refused.add(request.order === undefined ? 'overlapping' : 'in turn');
       for (const step of done.steps)
         if (step.effect === 'write') for (const table of [...(step.tables ?? []), ...(step.changed ?? [])]) tables.add(table);
       return done;

@@ -1,10 +1,13 @@
 /** Which findings get edits. */
 import type { RaceTarget } from '../../../../lab/race/proof/judge';
+import type { RaceFailure } from '../../../../lab/race/result';
 import { type Report, regionOf, severities } from '../../output/report';
 import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 import type { Fixing } from './flags';
+
+type Raced = Pick<RaceFailure, 'place' | 'calls' | 'steps'>;
 
 export interface Chosen extends RaceTarget {
   readonly path: string;
@@ -14,7 +17,7 @@ export interface Chosen extends RaceTarget {
   remedy?: string;
 }
 
-/** The errors and warnings of a report, the worst first. `root` is that of the Mix project. */
+/** The errors and warnings of a report, in the order in which to fix them. `root` is that of the Mix project. */
 export function chooseFindings(report: Report, { only }: Fixing, root: string, note: (message: string) => void): readonly Chosen[] {
   const lineOf = (file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
   const all = raceFindingsOf(report)
@@ -45,10 +48,20 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
       };
       return chosen;
     });
-  if (!only) return all;
+  if (!only) return rootsFirst(all);
   const isAsked = (file: string, line: number) => file === only.path && line === only.line;
   const exact = all.filter(({ path: file, line }) => isAsked(file, line));
   const isNear = ({ path: own, finding }: Chosen) =>
     finding.related?.some(({ path: file = own, range }) => isAsked(file, lineOf(file, { range })));
   return exact.length > 0 ? exact : all.filter(isNear).slice(0, 1);
+}
+
+/** A call that races with itself at a line which other races run too comes first: its edit goes there, and may make theirs needless. */
+export function rootsFirst<Each extends { readonly finding: { readonly failure: Raced } }>(all: readonly Each[]): readonly Each[] {
+  const failures = all.map(({ finding }) => finding.failure);
+  const sharers = ({ finding: { failure } }: Each) => {
+    const isThere = ({ place }: Raced['steps'][number]) => place?.path === failure.place.path && place.line === failure.place.line;
+    return failure.calls.a === failure.calls.b ? failures.filter((other) => other !== failure && other.steps.some(isThere)).length : 0;
+  };
+  return [...all].sort((x, y) => sharers(y) - sharers(x));
 }

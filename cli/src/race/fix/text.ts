@@ -26,12 +26,13 @@ export function provenTexts(attempts: readonly Attempt[], verb: string, colours:
   return attempts.flatMap(({ chosen, fix }, index) => {
     if (fix.status !== 'proven') return [];
     const cured = attempts.flatMap((other) => (other.fix.status === 'cured' && other.fix.by === index ? [other.chosen.name] : []));
+    const isFirst = attempts.findIndex((other) => other.fix.status === 'proven') === index;
     const hunks = hunksIn ? fix.edit.files.flatMap((file) => hunkLines(file, hunksIn, colours)) : [];
     const lines = [
       oneLine(chosen.finding.message),
       ...(hunks.length > 0 ? ['', ...hunks, ''] : []),
       oneLine(`Proven: ${fix.proof.replace(/^./, (letter) => letter.toLowerCase())}`),
-      ...(cured.length > 0 ? [oneLine(`It also fixes ${cured.join(', ')}.`)] : []),
+      ...(cured.length > 0 ? [oneLine(`${isFirst ? 'It' : 'With the edits above, it'} also fixes ${cured.join(', ')}.`)] : []),
       ...fix.edit.caveats.map((caveat) => colours.yellow(oneLine(caveat))),
     ];
     return [[colours.bold(oneLine(`${verb} ${chosen.name}: ${fix.edit.title}`)), ...lines.map((line) => line && `  ${line}`)].join('\n')];

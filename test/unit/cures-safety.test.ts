@@ -1,0 +1,189 @@
+/** What an edit of `race --fix` must leave as it is: errors, other callers of a function, and calls that do not race. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { candidatesIn, functionsOf, type Race, type Written } from '../support/cures';
+
+const total = { changed: { total: 'number' } } as const;
+const best = (race: Race) => candidatesIn(race)[0] ?? assert.fail('no candidate');
+const read = (where: string, ...at: string[]): Written => ({ does: 'read', at, where, isBlamed: true });
+
+const adding = (body: string, more = ''): Race => ({
+  code: `
+      def add(id, amount) do
+        order = Repo.get!(Order, id)
+        ${body}
+      end
+
+      ${more}`,
+  calls: [{ name: 'Shop.add/2', steps: [read('t."id" = $1', 'Repo.get!'), { does: 'update', at: ['Repo.update'] }] }],
+  orders: total,
+});
+const update = 'Repo.update(Order.changeset(order, %{total: order.total + amount}))';
+
+test('an error does not roll back the transaction of a caller, however far up', () => {
+  assert.match(functionsOf(best(adding(update, 'def tip(id), do: add(id, 1)'))), /Repo\.transact\(fn/);
+  for (const caller of [
+    'Repo.transaction(fn -> tip(id) end)',
+    'Ecto.Multi.run(Ecto.Multi.new(), :tip, fn _, _ -> tip(id) end)',
+    'locked(fn -> tip(id) end)',
+  ]) {
+    const more = ['def tip(id), do: add(id, 1)', `def close(id), do: ${caller}`, 'def locked(fun), do: Repo.transaction(fun)'];
+    const after = best(adding(update, more.join('\n      '))).files[0]?.after ?? '';
+    assert.match(after, /do\n {4}within_transaction\(fn ->/, caller);
+    assert.match(after, /defp within_transaction\(fun\) do\n {4}if Repo\.in_transaction\?\(\) do\n {6}fun\.\(\)\n {4}else/);
+  }
+});
+
+test('an error that leaves nothing to undo is returned without a rollback', () => {
+  const body = `if order.total > 9, do: {:error, :full}, else: {:ok, ${update.replace('update', 'update!')}}`;
+  assert.match(functionsOf(best(adding(body))), /\{:ok, result\} =\n +Repo\.transaction\(fn/);
+});
+
+test('no transaction takes in a write whose failure is ignored', () => {
+  const log = 'Repo.insert(User.changeset(%User{}, %{}))';
+  for (const statement of [log, `_ = ${log}`]) assert.deepEqual(candidatesIn(adding(`${statement}\n        ${update}`)), []);
+  assert.equal(candidatesIn(adding(`{:ok, _} = ${log}\n        ${update}`)).length, 1);
+});
+
+const counting = (...before: Written[]): Race['calls'] => [
+  {
+    name: 'Shop.place/1',
+    steps: [
+      ...before,
+      { ...read('t."user_id" = $1', 'Repo.aggregate'), isInTransaction: true },
+      { does: 'insert', at: ['Repo.insert'], isInTransaction: true },
+    ],
+  },
+];
+
+test('a lock that is taken in a transaction gets no other around it', () => {
+  const code = `
+      def place(id) do
+        model = Repo.get!(Order, id)
+
+        if model.status == "open" do
+          Repo.transaction(fn ->
+            user_id = model.user_id
+            count = Repo.aggregate(where(Order, user_id: ^user_id), :count)
+            Repo.insert!(%Order{user_id: user_id, number: count})
+          end)
+        end
+      end`;
+  const locks = candidatesIn({ code, calls: counting({ does: 'read', at: ['Repo.get!'], where: 't."id" = $1' }) })
+    .map(functionsOf)
+    .filter((fixed) => fixed.includes('lock(Shop.User'));
+  assert.deepEqual(new Set(locks.map((fixed) => fixed.match(/Repo\.transact|atomically/g)?.length)), new Set([1]));
+});
+
+test('a key is tested for nil unless its branch has done that, at the indentation of the branch', () => {
+  const first: Written = { does: 'read', at: ['Repo.one'], isInTransaction: true };
+  const lockUnder = (condition: string) => {
+    const code = `
+      def place(attrs) do
+        Repo.transaction(fn ->
+          Repo.one(Order)
+
+          cond do
+            ${condition} ->
+              identifier_of_the_user = attrs["user_id"]
+              count = Repo.aggregate(where(Order, user_id: ^identifier_of_the_user), :count)
+              Repo.insert!(%Order{user_id: identifier_of_the_user, number: count})
+          end
+        end)
+      end`;
+    return functionsOf(best({ code, calls: counting(first) }));
+  };
+  assert.match(lockUnder('attrs["place"]'), /\n {8}if identifier_of_the_user do\n {10}Repo\.get\(lock\(Shop\.User.*\n {8}end\n/);
+  assert.match(lockUnder('attrs["user_id"]'), /written\.\n {8}Repo\.get\(lock\(Shop\.User/);
+});
+
+const finding = (create: string): Race => ({
+  code: `
+      def cart(user_id) do
+        Repo.get_by(Order, user_id: user_id) || create(%{user_id: user_id})
+      end
+
+      ${create} create(attrs) do
+        %Order{} |> Order.changeset(attrs) |> Repo.insert()
+      end`,
+  calls: [{ name: 'Shop.cart/1', steps: [read('t."user_id" = $1', 'Repo.get_by'), { does: 'insert', at: ['Repo.insert'] }] }],
+  orders: { twins: { columns: ['user_id'], earlier: [] } },
+});
+
+test('only the function that has looked for a row gets the existing one, and the changesets refuse a duplicate', () => {
+  const index = best(finding('def'));
+  assert.match(
+    functionsOf(index),
+    /create\(%\{user_id: user_id\},\s+on_conflict: .*\bdef create\(attrs, opts \\\\ \[\]\).*Repo\.insert\(opts\)/s,
+  );
+  const schema = index.files.find(({ path }) => path === 'lib/shop/order.ex')?.after ?? '';
+  assert.match(schema, /\[:status\]\)\n +\|> unique_constraint\(:user_id, name: :orders_user_id_unique_index\)\n/);
+  assert.match(schema, /unique_constraint\(cast\(row, attrs, \[:user_id\]\), :user_id,\s+name:/);
+  assert.match(functionsOf(best(finding('defp'))), /defp create\(attrs\).*Repo\.insert\(\s*on_conflict/s);
+});
+
+test('a lock has a weaker one for a deadlock, which comes first where the call has inserted a child of the row', () => {
+  const plain = best(adding(update));
+  assert.match(functionsOf(plain), /"FOR UPDATE"/);
+  assert.match(functionsOf(plain.afterDeadlock ?? assert.fail()), /"FOR NO KEY UPDATE"/);
+
+  const code = `
+      def charge(id, amount) do
+        Repo.transaction(fn ->
+          Repo.insert!(%Order{user_id: id})
+          user = Repo.get!(User, id)
+          Repo.update(User.changeset(user, %{total: user.total - amount}))
+        end)
+      end`;
+  const steps: Written[] = [
+    { does: 'insert', at: ['Repo.insert'] },
+    { ...read('t."id" = $1', 'Repo.get!'), table: 'users' },
+    { does: 'update', table: 'users', at: ['Repo.update'] },
+  ];
+  const calls = [{ name: 'Shop.charge/2', steps: steps.map((step) => ({ ...step, isInTransaction: true })) }];
+  assert.deepEqual(
+    candidatesIn({ code, calls, users: total }).map(({ title }) => title),
+    ['Lock the `users` row with FOR NO KEY UPDATE in `Shop.charge/2`'],
+  );
+});
+
+test('no advisory lock is taken without a key', () => {
+  const code = `
+      def number do
+        last = Repo.aggregate(Order, :max, :number)
+        Repo.insert(%Order{number: last + 1})
+      end`;
+  const steps: Written[] = [
+    { does: 'read', at: ['Repo.aggregate'], isBlamed: true },
+    { does: 'insert', at: ['Repo.insert'] },
+  ];
+  assert.deepEqual(candidatesIn({ code, calls: [{ name: 'Shop.number/0', steps }] }), []);
+});
+
+test('a call that only adds a child is first left to the lock of its foreign key', () => {
+  const code = `
+      def place(id) do
+        user = Repo.get!(User, id)
+        Repo.insert(%Order{user_id: user.id})
+      end
+
+      def remove(%User{} = user) do
+        if Repo.exists?(where(Order, user_id: ^user.id)), do: {:error, :busy}, else: Repo.delete(user)
+      end`;
+  const calls: Race['calls'] = [
+    {
+      name: 'Shop.place/1',
+      steps: [
+        { does: 'read', table: 'users', at: ['Repo.get!'], where: 't."id" = $1' },
+        { does: 'insert', at: ['Repo.insert'] },
+      ],
+    },
+    { name: 'Shop.remove/1', steps: [read('t."user_id" = $1', 'Repo.exists?'), { does: 'delete', table: 'users', at: ['Repo.delete'] }] },
+  ];
+  assert.deepEqual(
+    candidatesIn({ code, calls })
+      .slice(0, 2)
+      .map(({ title }) => title.replace(/.* in /, '')),
+    ['`Shop.remove/1`', '`Shop.place/1` and `Shop.remove/1`'],
+  );
+});
