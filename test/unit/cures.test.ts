@@ -768,7 +768,7 @@ test('neither the query nor the key of a row locks what it preloads', () => {
     code: `
       def charge(id) do
         order = Repo.get!(Order, id) |> Repo.preload(:user)
-        Repo.update(Ecto.Changeset.change(order.user, status: next(order.user.status)))
+        Repo.update(Ecto.Changeset.change(order.user, status: order.user.status <> "!"))
       end`,
     calls: [
       {
