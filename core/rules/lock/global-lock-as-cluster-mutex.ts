@@ -2,11 +2,11 @@ import { type CallSite, callSiteOf, callSitesIn, placeOf, stepAt } from '../../a
 import { lastingEffects } from '../../analysis/stores/backing';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf, precedes } from '../../analysis/values/data-flow';
-import { hasRealRequester } from '../../analysis/values/lock-arguments';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { sharesRequester } from './analysis/requesters';
 
 export default {
   id: 'global-lock-as-cluster-mutex',
@@ -19,7 +19,7 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
-      if (!hasRealRequester(file, call) || !asksAllVisible(file, call)) continue;
+      if (sharesRequester(file, call, project?.code) || !asksAllVisible(file, call)) continue;
       const at = findUnderLock(file, call, (site) => lastingEffects(code, site, 1));
       const effect = at && lastingEffects(code, at, 1);
       if (!effect) continue;

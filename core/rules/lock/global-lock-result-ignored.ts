@@ -1,12 +1,12 @@
 import { guardAt } from '../../analysis/stores/guards';
 import { numberOf } from '../../analysis/values/evaluation/evaluate';
-import { hasRealRequester } from '../../analysis/values/lock-arguments';
 import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { isStatement } from '../../analysis/values/result-branches';
 import { callsTo, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { type Call, statementsOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { sharesRequester } from './analysis/requesters';
 import { refusalSuggestions } from './edits/global-lock';
 
 export default {
@@ -20,7 +20,7 @@ export default {
 
   *check(file, { project }) {
     for (const call of callsTo(file, [':global.trans/4', ':global.set_lock/3'])) {
-      if (numberOf(file, call.args.at(-1)) === undefined || !hasRealRequester(file, call)) continue;
+      if (numberOf(file, call.args.at(-1)) === undefined || sharesRequester(file, call, project?.code)) continue;
       const lacks = unnoticed(file, call);
       if (lacks === undefined) continue;
       const isOptional = call.name === 'trans' && isStatement(file, call) && numberOf(file, call.args.at(-1)) === 0;

@@ -1,12 +1,12 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { hasRealRequester } from '../../analysis/values/lock-arguments';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, callsBelow } from '../../elixir/ir';
 import type { Fix, Rule } from '../../lint/rule';
 import { clusterNameOf } from '../../project/usage/cluster-names';
 import { contains } from '../../text/positions';
+import { sharesRequester } from './analysis/requesters';
 import { requesterFix, requesterSuggestions } from './edits/requester';
 
 export default {
@@ -24,7 +24,7 @@ export default {
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       const [id] = call.args;
       const pair = id && definitionOf(file, id);
-      if (!id || pair?.kind !== 'tuple' || hasRealRequester(file, call) || startsSingleton(file, call)) continue;
+      if (!id || pair?.kind !== 'tuple' || !sharesRequester(file, call, project?.code) || startsSingleton(file, call)) continue;
       const requester = pair.items[1];
       if (!requester) continue;
       const isHere = contains(id.range, pair.range);
