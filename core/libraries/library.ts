@@ -158,6 +158,8 @@ export interface LibraryFunction {
   readonly name?: number;
   readonly process?: number;
   readonly resolver?: number;
+  /** A `use` imports it, so its calls name no module. */
+  readonly isImported?: true;
   /** The answer where another process has the name, in Elixir. */
   readonly taken?: string;
   /** The library starts the process again on another node when its node goes away. */

@@ -11,6 +11,7 @@ export const functions: Functions = [
   ['Phoenix.Presence', 'writes store', 'track update', { value: 2, leaves: 'is replicated to other nodes' }],
   ['Phoenix.Component', 'sets field', 'assign'],
   ['Phoenix.LiveView', 'sets field', 'assign'],
+  ['Phoenix.LiveView', 'another process', 'start_async assign_async stream_async', { isImported: true }],
   ['Phoenix.Socket', 'sets field', 'assign'],
   ['Plug.Conn', 'reads request', 'read_body read_part_body get_req_header'],
 ];

@@ -1,13 +1,14 @@
 /** From the edits that a rule suggests to those that a person is offered: laid out, checked, in whole lines, with tab stops. */
 
 import { diffLines } from 'diff';
-import { groupBy } from '../elixir/facts';
+import { firstFound, groupBy } from '../elixir/facts';
 import type { Draft, Layout } from '../elixir/layout/layout';
 import { lowestVersion } from '../project/mix';
-import { labelOf } from '../text/labels';
+import { type Label, labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
 import type { Refusal } from './gate/change';
 import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
+import { mockCaveatOf } from './mocked-calls';
 import type { SuggestedEdit, Suggestion } from './rule';
 
 /** Unicode reserves these noncharacters for internal use. They stand in a rule's edits only, never in an offer. */
@@ -55,7 +56,18 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
-  return refusalOf(label, files, context) ?? { ...labelOf(label), edits: offered };
+  return refusalOf(label, files, context) ?? { ...labelOf(withMocks(label, files, context)), edits: offered };
+}
+
+function withMocks(label: Label, files: readonly EditedFile[], { options }: OfferContext): Label {
+  const sources = options.context.project?.sources;
+  if (!sources) return label;
+  const caveat = firstFound(
+    files.filter(({ isElixir }) => isElixir),
+    ({ path, before, after }) =>
+      mockCaveatOf({ before: sources.of(path, before).facts(), after: sources.of(path, after).facts() }, sources),
+  );
+  return caveat ? { ...label, caveat: label.caveat ? `${label.caveat} ${caveat}` : caveat } : label;
 }
 
 /** In code that the formatter has not seen, only the new lines are laid out. */

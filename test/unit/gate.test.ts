@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { refusalOf } from '../../core/lint/gate/gate';
+import { offerOf } from '../../core/lint/suggestion';
 import { offerContextOf } from '../support/suggestions';
 import { mixFile } from '../support/variations';
 
@@ -93,4 +94,24 @@ test('trying an edit leaves the project as it is', () => {
   const supposed = project?.supposing(new Map([['lib/shelf.ex', 'defmodule Shelf do\n  def added, do: 1\nend\n']]));
   assert.deepEqual([supposed?.code.mentions('added'), project?.code.mentions('added')], [true, false]);
   assert.deepEqual([project?.code.mentions('hidden'), supposed?.code.mentions('hidden')], [true, false]);
+});
+
+test('an edit names the test that mocks a call which it replaces', () => {
+  const [path, text] = ['lib/stock.ex', 'defmodule Stock do\n  def get(node), do: :rpc.call(node, Shelf, :get, [])\nend\n'];
+  const at = text.indexOf('[])') + 2;
+  const caveatBeside = (mock: string, newText = ', 5_000') => {
+    const project = { [path]: text, ...mixFile(), 'test/stock_test.exs': mock };
+    const offer = offerOf({ title: 'Edit', edits: [{ range: { start: at, end: at }, newText }] }, offerContextOf({ path, project }, text));
+    assert.ok('edits' in offer);
+    return offer.caveat;
+  };
+  const mocks = [
+    'with_mock :rpc, [:unstick], call: fake, do: 1',
+    'with_mocks([{:rpc, [], call: fake}])',
+    ':meck.expect(:rpc, :call, fake)',
+  ];
+  for (const mock of mocks) assert.equal(caveatBeside(mock), 'Update the mock of `:rpc.call/4` in `test/stock_test.exs`.', mock);
+  for (const other of [':rpc.call(node, Shelf, :call, [])', ':meck.expect(:erpc, :call, fake)', ':meck.expect(:rpc, :cast, fake)'])
+    assert.equal(caveatBeside(other), undefined, other);
+  assert.equal(caveatBeside(':meck.expect(:rpc, :call, fake)', ' ++ [1]'), undefined);
 });

@@ -3,7 +3,7 @@
 import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
 import { apart, OutOfSteps } from '../../elixir/step-budget';
-import { knownBehaviours, libraryModuleOf, splitName } from '../../libraries/functions';
+import { functionsWhere, knownBehaviours, libraryModuleOf, splitName } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Range } from '../../text/positions';
 import { bindingOf, boundTo, parameterOf } from '../values/bindings';
@@ -206,10 +206,12 @@ export const plain: ReadonlySet<string> = new Set([
   ...libraries.flatMap(({ pureModules = [] }) => pureModules),
 ]);
 
+const imported = new Map(functionsWhere(({ isImported }) => isImported).map((full) => [splitName(full).name, full]));
+
 /** `App.Store.get`; `repo.get` of a variable, `endpoint.subscribe` of `socket.endpoint`, and `?.get` of what has no name. */
 function nameOf({ module, receiver, name }: Call): string {
   if (module !== undefined) return `${module}.${name}`;
-  if (!receiver) return name;
+  if (!receiver) return imported.get(name) ?? name;
   const isNamed = receiver.kind === 'variable' || (receiver.kind === 'field' && libraryModuleOf(receiver.name) !== receiver.name);
   return `${isNamed ? receiver.name : '?'}.${name}`;
 }

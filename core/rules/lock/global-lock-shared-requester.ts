@@ -2,7 +2,8 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, callsBelow } from '../../elixir/ir';
+import { type Call, callsBelow, tupleItems } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
 import type { Fix, Rule } from '../../lint/rule';
 import { clusterNameOf } from '../../project/usage/cluster-names';
 import { contains } from '../../text/positions';
@@ -47,12 +48,14 @@ export default {
 
 /** Whether the lock is held to start a process under a name of the cluster, which only one can have, with a lock or without. */
 function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
-  const starts = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.name === 'start_link') : [];
+  const starts = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.name === 'start_link' || doesAny(e, 'starts child')) : [];
   return starts.length > 0 && starts.every((start) => hasClusterName(file, start));
 }
 
 function hasClusterName(file: FileFacts, { args }: Call): boolean {
-  const options = args.at(-1);
+  const last = args.at(-1);
+  // A child is `{module, options}`.
+  const options = last && (tupleItems(definitionOf(file, last), 2)[1] ?? last);
   const name = options && optionsIn(file, options).get('name');
   return name !== undefined && clusterNameOf(file, name) !== undefined;
 }

@@ -26,7 +26,7 @@ export default {
     const unbounded = endlessCalls(file).filter((call) => !isLocal(file, call) && !isWrapper(file, call, context));
     for (const call of unbounded) {
       const calls = unbounded.length > callLimit ? undefined : [call, ...runWith(file, call, unbounded)];
-      const fix = calls && timeoutFix(file, calls);
+      const fix = calls && timeoutFix(file, calls, context.project);
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
@@ -53,14 +53,17 @@ export default {
 /** A file with more calls gets no edits: finding those that run together takes quadratic time. */
 const callLimit = 40;
 
-/** The other calls that block the same caller: those of the function, of its callers in the file, and of all that these call. */
+/** The other calls that block the same caller: those of the function, of its callers in the file, and of all that these call. The clauses of a callback share their process. */
 function runWith(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
   const own = functionClauseOf(file, call);
   if (!own || all.length === 1) return [];
   const callers = reachedFrom([own], ({ def }) =>
     [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []),
   );
-  const run = reachedFrom(callers, (clause) => calleesOf(clause, file));
+  const run = reachedFrom(
+    [...callers].flatMap((clause) => (clause.def.callback ? clause.def.clauses : [clause])),
+    (clause) => calleesOf(clause, file),
+  );
   return all.filter((other) => other !== call && run.has(functionClauseOf(file, other) as FunctionClause));
 }
 

@@ -1,6 +1,18 @@
 /** What runs before the database has committed, and what others notice of it: caches that are cleared, messages that are sent. */
 
-import { type CallSite, findIn, isCall, libraryOf, type Search, searchFor, stepAt } from '../../../analysis/calls/call-graph';
+import {
+  type CallSite,
+  callSiteOf,
+  findIn,
+  isCall,
+  libraryOf,
+  type Search,
+  schemasIn,
+  schemasNamed,
+  schemasOf,
+  searchFor,
+  stepAt,
+} from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
@@ -209,8 +221,12 @@ function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): read
       const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
       const early = clearing.find(
         (each) =>
-          writing.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
-          !after.some((late) => clearsAgain(file, each, late)),
+          writing.some(
+            (write) =>
+              precedes(file, each.at, write) &&
+              ofOneThing(file, each.at, write) &&
+              mayHoldRowsOf(code, each.does, schemasChangedBy(code, file, write)),
+          ) && !after.some((late) => clearsAgain(file, each, late)),
       );
       return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
     }),
@@ -239,6 +255,22 @@ function clearsAgain(file: FileFacts, early: Clearing, late: Clearing): boolean 
     other !== undefined &&
     sameValue(file, cache, other)
   );
+}
+
+/** Those that the callee names, and the one that its first argument is built from: `Visit |> where(…) |> Repo.delete_all()`. */
+function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet<string> {
+  const site = callSiteOf(file, write);
+  const subjects = [...reachedFrom<Expr>([write], (e) => (e.kind === 'call' ? e.args.slice(0, 1) : []))];
+  const named = subjects.flatMap((e) => (e.kind === 'alias' ? e.name : []));
+  return new Set([...schemasNamed(code, named), ...(site ? schemasOf(code, stepAt(site), new Set(['changes rows'])) : [])]);
+}
+
+/** False if the schemas of the write and those that fill the cache are known, and differ. */
+function mayHoldRowsOf(code: Code, clearing: CallSite, written: ReadonlySet<string>): boolean {
+  const cache = written.size > 0 ? cacheChangedBy(code, clearing) : undefined;
+  const fillers = cache === undefined ? [] : contentsOf(code, cache).fillers;
+  const held = fillers.flatMap((fn) => [...schemasIn(code, fn, new Set(['reads rows']))]);
+  return held.length === 0 || held.some((schema) => written.has(schema));
 }
 
 /** Whether what both are given comes from the same variable. */

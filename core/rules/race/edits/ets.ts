@@ -53,7 +53,10 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
     ...(isUsed && !isLoop ? ['true'] : []),
   ];
   return suggest(
-    'Insert the new rows first, then delete the stale ones',
+    {
+      title: 'Insert the new rows first, then delete the stale ones',
+      caveat: 'Each refresh copies the table to the heap. If it is large, fill a second table and swap them instead.',
+    },
     removeStatement(file, cleared),
     replaceCode(file, filled.range, code.join('\n')),
   );

@@ -23,7 +23,7 @@ import { freshName } from '../../../lint/edits/names';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
-import type { ProjectFacts } from '../../../project/project';
+import { isBefore, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
@@ -39,6 +39,8 @@ export function upsertSuggestions(
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
   const [insert] = helper ? resultsOfFunction(helper) : [given];
   if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return [];
+  // Ecto 2 has no `{:replace, fields}`.
+  if (isBefore(project, 'ecto', '3')) return [];
   // Other callers of the helper may count on its error.
   if (helper && !onlyCallOf(file, helper)) return [];
   const options = insert.args[1];

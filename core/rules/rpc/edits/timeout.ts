@@ -1,5 +1,6 @@
 /** Adds a timeout to a remote call, and handles the failure that it brings where the code would mistake or lose it. */
 
+import type { Search } from '../../../analysis/calls/call-graph';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
 import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { isLogging } from '../../../analysis/values/logging';
@@ -7,7 +8,7 @@ import { hasWord } from '../../../analysis/values/name-words';
 import { clauseMatches, mayMatch, namesTag, type Shape } from '../../../analysis/values/pattern-matching';
 import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Case, type Clause, type Expr, isAlias, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
+import { type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, clauseOf, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
@@ -19,6 +20,7 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
+import { callsServer, callsServerWithTimeout, remoteWorkHas, waits } from '../analysis/remote-work';
 import { comparedWithTrue, isPredicate } from './badrpc';
 import { constantResultOf, failureIn, hasErpc } from './failure-flow';
 
@@ -48,9 +50,9 @@ export const isOpenEnded = (name: string): boolean =>
   );
 
 /** A timeout for the call; undefined where the code shows no bound for its work. */
-function limitFor(file: FileFacts, call: Call, project?: ProjectFacts): string | undefined {
+function limitFor(file: FileFacts, call: Call, project: ProjectFacts | undefined): string | undefined {
   const work = workOf(call);
-  const [module, name, last] = work.slice(-3);
+  const [, name, last] = work.slice(-3);
   const args = last?.kind === 'list' ? last.items : [];
   const isSlow = /start|stop|load(?!ed)|wait/.test(remoteFunctionOf(call));
   // A large number is as likely a size, unless the function waits.
@@ -58,12 +60,9 @@ function limitFor(file: FileFacts, call: Call, project?: ProjectFacts): string |
   if (own) return timeoutAbove(file, own);
   if (call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn') return undefined;
   if (isOpenEnded(remoteFunctionOf(call))) return undefined;
-  // A server that is called over there has five seconds itself, unless it is given more.
-  const steps =
-    module?.kind === 'alias' ? project?.code.functionsNamed(`${module.name}.${remoteFunctionOf(call)}`).flatMap((fn) => fn.steps) : [];
-  const asked = steps?.flatMap(({ calls, arity }) => (calls === 'GenServer.call' ? arity : [])) ?? [];
-  if (isAlias(module, 'GenServer') && isAtom(name, 'call')) asked.push(args.length);
-  return asked.includes(3) ? undefined : isSlow ? '60_000' : asked.length > 0 ? '10_000' : '5_000';
+  const runs = (search: Search) => remoteWorkHas(search, file, call, project);
+  if (runs(callsServerWithTimeout)) return undefined;
+  return isSlow || runs(waits) ? '60_000' : runs(callsServer) ? '10_000' : '5_000';
 }
 
 /** Whether the called function is told how long it may take. */
@@ -74,11 +73,11 @@ function isLimit(e: Expr): boolean {
 }
 
 /** A limit for calls of named functions, where a clause takes the failure that it brings. */
-export function timeoutFix(file: FileFacts, calls: readonly Call[]): Fix | undefined {
+export function timeoutFix(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): Fix | undefined {
   const title = 'Add a 5-second timeout';
   const edits = calls.map((call) => {
-    const isNamed = /^(?:alias|atom)$/.test(call.args.at(-3)?.kind ?? '') && !checksLiveness(call) && limitFor(file, call) === '5_000';
-    return isNamed && patternsMatching(file, call).some(takesEveryFailure)
+    const isNamed = /^(?:alias|atom)$/.test(call.args.at(-3)?.kind ?? '') && !checksLiveness(call);
+    return isNamed && patternsMatching(file, call).some(takesEveryFailure) && limitFor(file, call, project) === '5_000'
       ? appendArgument(file, call, '5_000', title)?.edits[0]
       : undefined;
   });
@@ -111,7 +110,14 @@ function boundedCall(file: FileFacts, call: Call, project: ProjectFacts | undefi
   if (!added) return [];
   const known = libraryFunctionOf(call);
   const logged = known?.failures === 'pair' ? logBadNodes(file, call, [added]) : [];
-  if (logged.length > 0) return suggest('Add a timeout and log the nodes that do not reply', ...logged);
+  if (logged.length > 0)
+    return suggest(
+      {
+        title: 'Add a timeout and log the nodes that do not reply',
+        caveat: 'A slow node now counts as down. Check what the code concludes without its reply.',
+      },
+      ...logged,
+    );
   if (call.module === ':erpc' && call.name === 'call') {
     const caught = catchTimeout(file, call);
     return caught ? suggest(handled, added, caught) : suggest({ title, caveat: 'The call raises after it.' }, added);

@@ -1,0 +1,32 @@
+/** A test that replaces a module's function breaks when an edit calls another function or arity in its place. */
+
+import { defineSearch } from '../analysis/sources/file-queries';
+import { lastPart } from '../analysis/sources/project-sources';
+import type { Sources } from '../analysis/sources/source-file';
+import type { FileFacts } from '../elixir/facts';
+import { calledName } from '../elixir/ir';
+import { added, type Change, type Fault } from './gate/change';
+
+/** With Mock, Mimic, Patch or `:meck`. */
+const mocking = defineSearch('tests that mock', (called: string) => {
+  const name = lastPart(called);
+  const module = lastPart(called.slice(0, -name.length - 1)).replace(/\W/g, '\\$&');
+  const mock = new RegExp(
+    String.raw`(?:_mocks?|\b(?:expect|stub|patch))[\s([{]{1,40}(?:"[^"\n]{0,200}",\s{1,40})?[\w.]{0,80}(?<!\w)${module},`,
+  );
+  return ({ role, has }) => role === 'test' && has(name) && has(mock) && (has(`${name}:`) || has(`:${name}`));
+});
+
+const remoteCallsIn = (file: FileFacts): readonly Fault[] =>
+  [...file.calls.values()]
+    .flat()
+    .flatMap((call) => (call.local || !call.module ? [] : { name: calledName(call), reason: `${calledName(call)}/${call.args.length}` }));
+
+/** The caveat for an edit that removes a call which a test mocks. */
+export function mockCaveatOf({ before, after }: Omit<Change, 'project'>, sources: Sources): string | undefined {
+  for (const { name = '', reason } of added({ before: after, after: before, project: undefined }, remoteCallsIn)) {
+    const [test] = sources.where(mocking, name);
+    if (test) return `Update the mock of \`${reason}\` in \`${test.path}\`.`;
+  }
+  return undefined;
+}
