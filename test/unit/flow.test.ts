@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { defineFlow } from '../../core/analysis/solver/flow';
 import { defineOnward } from '../../core/analysis/solver/flow-onward';
+import { traceBack } from '../../core/analysis/values/flow/backward';
+import { everything } from '../../core/analysis/values/flow/parts';
 import { createExtractor } from '../../core/elixir/extract';
 import type { Call, Expr } from '../../core/elixir/ir';
 import { parsedProject } from '../support/project';
@@ -103,3 +105,14 @@ for (const [name, verdict, ...modules] of onward) {
     assert.equal(sinks.length > 0 ? 'yes' : isOpen ? 'unknown' : 'no', verdict);
   });
 }
+
+test('a value that is fed back through many of its own parts is traced in few steps', () => {
+  const clauses = [...'abcdefgh'].map((key) => `def walk(tree, :${key}), do: walk(tree.${key}, next())`);
+  const start = 'def start, do: walk(%{h: %{g: %{f: %{e: %{d: %{c: %{b: source()}}}}}}}, next())';
+  const [file] = filesOf([[start, ...clauses, 'def walk(tree, _), do: sink(tree)'].join('\n')]);
+  const sink = file?.exprs.find((e) => isCall(e, 'sink'))?.args[0];
+  assert.ok(file && sink);
+  const { visits, sources } = traceBack(file, { ...marks, limit: Number.POSITIVE_INFINITY }, [[sink, [everything]]]);
+  assert.ok(sources.length > 0);
+  assert.ok(visits.length < 5000, `${visits.length} visits`);
+});

@@ -90,6 +90,8 @@ export interface Trace<Found> {
 /** A place or a parameter with more writers than this is not followed, unless the flow has no limit. */
 const writerLimit = 28;
 const pathLimit = 6;
+/** A value that is fed back into its own container has exponentially many paths. An expression is asked for this many deep ones. */
+const deepPathLimit = 16;
 
 export function traceBack<Found>(file: FileFacts, flow: Flow<Found>, start: readonly Part[], frames: readonly Frame[] = []): Trace<Found> {
   return new Tracer(file, flow).run(start, frames);
@@ -144,6 +146,7 @@ class Tracer<Found> {
   private readonly ends: End[] = [];
   private readonly visits: Visit[] = [];
   private readonly seen = new Set<string | number>();
+  private readonly deepPaths = new Map<Expr, Set<string>>();
   private readonly file: FileFacts;
   private readonly flow: Flow<Found>;
   private readonly limit: number;
@@ -163,6 +166,7 @@ class Tracer<Found> {
       step();
       const { e, path } = at;
       if (count > this.limit || path.length > pathLimit) this.end('unknown', at);
+      else if (this.hasTooManyPaths(at)) this.widen(at);
       else if (flow.stopAt?.(file, e, path)) this.end('barrier', at);
       else {
         const found = flow.from?.(file, e, path);
@@ -171,6 +175,19 @@ class Tracer<Found> {
       }
     }
     return { sources, ends, visits };
+  }
+
+  private hasTooManyPaths({ e, path }: Visit): boolean {
+    if (path.length < 3) return false;
+    const paths = (this.deepPaths.get(e) ?? new Set<string>()).add(path.join());
+    this.deepPaths.set(e, paths);
+    return paths.size > deepPathLimit;
+  }
+
+  /** All that the whole value contains includes all that one of its parts does. */
+  private widen(at: Visit): void {
+    if (at.path.at(-1) === everything) this.add([[at.e, [everything]]], at, at.frames);
+    else this.end('unknown', at);
   }
 
   private add(parts: readonly Part[], previous: Visit | undefined, frames: readonly Frame[]): readonly Part[] {
