@@ -10,7 +10,7 @@ export function qualityPage(): string {
   const [repositories, findings] = [current('repositories.tsv'), current('verdicts.tsv')];
   const lines = sum(repositories.map((one) => Number(one.lines)));
   const [incidents, audited, decisions] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv')];
-  const edits = table('edits.tsv').filter(({ sample }) => sample === '2');
+  const edits = table('edits.tsv').filter(({ sample }) => sample === '3');
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
   const heldBack = incidents.filter(({ half }) => half === 'held back');

@@ -117,7 +117,7 @@ describe('netsplit drill --from', { concurrency: 2 }, () => {
     );
     const { status, result } = await deploy(root);
     assert.deepEqual([result.failures, status, result.status], [[], 0, 'passed'], JSON.stringify(result.scenarios));
-    assert.match(result.scenarios[0].notes.join(), /one version alone has it too.*:tickets/);
+    assert.match(result.scenarios[0].notes.join(), /one version alone has it too.*:tickets/, JSON.stringify(result));
     assert.equal(result.watched.own.expressions.length, 6);
   });
 });
