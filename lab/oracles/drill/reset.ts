@@ -26,6 +26,17 @@ const digestOf = (fields: ProcessState | undefined, name: string) => fields?.fin
 const differing = (one: ProcessState, other: ProcessState): readonly string[] =>
   [...new Set([...one, ...other].map(({ field }) => field))].filter((field) => digestOf(one, field) !== digestOf(other, field));
 
+/**
+ * If a look missed the true first value, a successor starts at a value that the first process never showed, and later passes the first one that it
+ * did. That is no cycle.
+ */
+function hasCycled(samples: readonly Sample[], now: Sample, field: string): boolean {
+  const valueIn = (sample: Sample | undefined) => digestOf(sample?.fields, field);
+  if (valueIn(now) !== valueIn(samples[0])) return false;
+  const start = valueIn(samples.find(({ pid }) => pid === now.pid));
+  return samples.some((sample) => sample.pid === samples[0]?.pid && valueIn(sample) === start);
+}
+
 const beginsRemovals = (event: DrillEvent): boolean => event.type === 'step' && event.text === removalStep;
 
 const habitsOf = incremental<Habits>(
@@ -43,8 +54,7 @@ const habitsOf = incremental<Habits>(
       if (habits.isQuiet) habits.watched.add(now.module);
       for (const field of now === last ? [] : differing(last.fields, now.fields)) {
         if (habits.isQuiet) habits.restless.add(`${now.module} ${field}`);
-        const isFirst = digestOf(now.fields, field) === digestOf(samples[0]?.fields, field);
-        if (isFirst && now.pid === last.pid) habits.cyclic.add(`${now.module} ${field}`);
+        if (now.pid === last.pid && hasCycled(samples, now, field)) habits.cyclic.add(`${now.module} ${field}`);
       }
     }
   },
