@@ -160,6 +160,16 @@ test('names that come and go between two looks are not judged', () => {
   }
 });
 
+test('a name that a slow node sees before its own node does is not judged', () => {
+  const throughout = (look: Look, label: string, { at }: Cluster): Look => ({
+    ...look,
+    ...(label === 'c' && { names: [...look.names, { registry: 'global', name: `{:upload, ${at}}`, pid: `b/${at}` }] }),
+    ...(label === 'b' && { processes: { ...look.processes, [`b/${at}`]: processOf('Upload') } }),
+  });
+  const history = historyOf({ ...plain, scenarios: ['kill'] }, [{ throughout }]);
+  assert.equal(judge(history).status, 'passed', summaryOf(history));
+});
+
 test("an application's exit leads back to the first crash, however many follow", () => {
   const act = (cluster: Cluster) => {
     cluster.report('c', { kind: 'crash', module: 'Mailer', reason: 'no mail server', place: placeOf('Mailer') });

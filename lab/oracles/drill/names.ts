@@ -51,8 +51,11 @@ export const names: LookOracle = (moment) => {
       const earlier = state.earlierLooks.get(label);
       return earlier && holdersIn(earlier).get(key) === pid;
     };
+    // The holder's own node may answer before the registration ends, and another node after it.
     const isNew = ({ pid }: Holder) =>
-      !isRole(record) && saw(nodeOf(pid), pid) === false && holdersIn(state.looks.get(nodeOf(pid))).get(key) === pid;
+      !isRole(record) &&
+      saw(nodeOf(pid), pid) === false &&
+      (holdersIn(state.looks.get(nodeOf(pid))).get(key) === pid || [...state.looks.keys()].every((label) => saw(label, pid) === false));
     if (holders.length > 1) {
       const pids = holders.map(({ pid }) => pid).sort();
       return isLocal(moment, record) || holders.filter((each) => !isNew(each)).length < 2
