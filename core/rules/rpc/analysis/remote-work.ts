@@ -6,18 +6,18 @@ import { codeAround } from '../../../analysis/summaries/project-code';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
+import { schemaChanges } from '../../../libraries/mnesia';
 import type { ProjectFacts } from '../../../project/project';
 
 export const callsServer = searchFor(/GenServer/, (_, { calls }) => calls === 'GenServer.call');
 
 export const callsServerWithTimeout = searchFor(/GenServer/, (_, { calls, arity }) => calls === 'GenServer.call' && arity === 3);
 
-/** Sleeps, programs and changes of Mnesia's schema, which waits for all its nodes. */
-const waiting = /^(?:(?:Process|:timer)\.sleep|System\.(?:cmd|shell)|:mnesia\.(?:change|create|add|del|move)_\w+)$/;
+const waiting = /^(?:(?:Process|:timer)\.sleep|System\.(?:cmd|shell))$/;
 
 export const waits = searchFor(
   clientOr('sleep|System|mnesia'),
-  (code, step) => waiting.test(step.calls) || libraryOf(code, step)?.does === 'asks another system',
+  (code, step) => waiting.test(step.calls) || schemaChanges.test(step.calls) || libraryOf(code, step)?.does === 'asks another system',
 );
 
 /** A `multi_call` queues behind whatever else its server does, so all callbacks count. */
