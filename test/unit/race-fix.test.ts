@@ -8,9 +8,11 @@ import { filesOf, writeEdits } from '../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../lab/history/race';
 import { changeOfBehaviour } from '../../lab/race/proof/behaviour';
 import type { EditedFile, Fix } from '../../lab/race/proof/edit';
+import { type Round, withFewestEdits } from '../../lab/race/proof/fewest';
 import { isStuck, refusesNeedlessly, Sightings } from '../../lab/race/proof/sightings';
 import type { RunRequest, Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
+import { interrupted } from '../../lab/stop';
 import { writeProject } from '../support/lab';
 
 const item = { stock: '5', token: 'none', updated_at: '2026-01-01 10:00:00' };
@@ -76,12 +78,38 @@ test('a race at a line that the others run too is fixed first, unless its edit w
   );
 });
 
-const proven = (...files: EditedFile[]): Fix => ({ status: 'proven', edit: { title: '', caveats: [], files }, proof: '', tried: [] });
+const proven = (turn: number, ...files: EditedFile[]): Fix => ({
+  status: 'proven',
+  turn,
+  edit: { title: '', caveats: [], files },
+  proof: '',
+  tried: [],
+});
 const files = filesOf([
-  proven({ path: 'a.ex', before: 'a\r\n', after: 'a1\r\n' }, { path: '2_index.exs', before: undefined, after: 'new' }),
-  proven({ path: 'a.ex', before: 'a1\r\n', after: 'a2\r\n' }, { path: 'b.ex', before: 'b', after: 'b1' }),
+  proven(1, { path: 'a.ex', before: 'a1\r\n', after: 'a2\r\n' }, { path: 'b.ex', before: 'b', after: 'b1' }),
+  proven(0, { path: 'a.ex', before: 'a\r\n', after: 'a1\r\n' }, { path: '2_index.exs', before: undefined, after: 'new' }),
 ]);
 const textsIn = (root: string) => Object.fromEntries(readdirSync(root).map((name) => [name, readFileSync(path.join(root, name), 'utf8')]));
+
+test('an overtaken finding is tried again last, and that counts only if fewer edits fix as much', async () => {
+  const cured: Fix = { status: 'cured', by: 2, proof: '', tried: [] };
+  const first: Round = { fixes: [proven(0), cured, proven(1)], overtaken: [0] };
+  const fewer: Round = { fixes: [cured, cured, proven(0)], overtaken: [] };
+  const outcome = async (...rounds: Round[]) => {
+    const orders: string[] = [];
+    const { fixes, stop } = await withFewestEdits([0, 1, 2], async (order) => rounds[orders.push(order.join('')) - 1] ?? assert.fail());
+    return [orders.join(), fixes, stop];
+  };
+  assert.deepEqual(await outcome(fewer), ['012', fewer.fixes, undefined]);
+  assert.deepEqual(await outcome(first, fewer), ['012,201', fewer.fixes, undefined]);
+  assert.deepEqual(await outcome(first, { ...fewer, stop: interrupted }), ['012,201', first.fixes, interrupted]);
+  const worse: Partial<Round>[] = [
+    { fixes: [proven(1), cured, proven(0)] },
+    { fixes: [cured, { status: 'unproven', tried: [] }, proven(0)] },
+    { stop: { why: 'time-budget', message: '' } },
+  ];
+  for (const second of worse) assert.deepEqual(await outcome(first, { ...fewer, ...second }), ['012,201', first.fixes, undefined]);
+});
 
 test('edits on top of each other are written together', () => {
   const root = writeProject({ 'a.ex': 'a\r\n', 'b.ex': 'b' });

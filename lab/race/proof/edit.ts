@@ -23,9 +23,9 @@ export interface Rejected {
   readonly reason: string;
 }
 
-/** `proof` says what was run. Proven edits apply in the order of their findings, each to the text that the earlier ones leave. */
+/** `proof` says what was run. Proven edits apply in the order of their `turn`, from 0, each to the text that the earlier ones leave. */
 export type Fix = { readonly tried: readonly Rejected[] } & (
-  | { readonly status: 'proven'; readonly edit: Edit; readonly proof: string }
+  | { readonly status: 'proven'; readonly edit: Edit; readonly proof: string; readonly turn: number }
   /** `by` is the index of the finding whose edit fixes this one too, on top of the earlier edits. */
   | { readonly status: 'cured'; readonly by: number; readonly proof: string }
   /** `stopped` is why not every edit was tried. */

@@ -43,6 +43,10 @@ interface Examined extends Pick<Sighting, 'mishaps' | 'refused'> {
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
 const sourcesOf = ({ occurrences }: RaceTarget) => [...new Set(occurrences.map(({ source }) => source))];
 
+/** Source text may call anything. */
+const runsEdit = (call: Call, reach: Reach): boolean =>
+  call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
+
 const changesAmount = ({ evidence }: RaceFailure): boolean =>
   Object.values(evidence?.tables ?? {}).some(({ changed, references }) =>
     Object.entries(changed).some(([column, kind]) => kind === 'number' && !Object.hasOwn(references, column)),
@@ -52,7 +56,7 @@ export class RaceJudge implements Judge<RaceTarget> {
   /** By scenario: its calls without an overlap and without any edit, or why they could not run so. */
   readonly #behaviour = new Map<Scenario, History | string>();
   /** With the accepted edits. */
-  readonly #accepted: Map<Scenario, Examined>;
+  readonly #accepted = new Map<Scenario, Examined>();
   /** With the edit that is being tried. */
   #pending = new Map<Scenario, Examined>();
 
@@ -61,8 +65,12 @@ export class RaceJudge implements Judge<RaceTarget> {
     private readonly finished: Finished,
     private readonly options: Pick<RunOptions, 'signal' | 'crashes'> & { readonly deadline: number },
   ) {
-    const { results, sightings } = finished;
-    this.#accepted = new Map(results.map((result) => [result.scenario, { result, ...sightings.of(result.scenario) }]));
+    this.reset();
+  }
+
+  reset(): void {
+    const { results, sightings } = this.finished;
+    for (const result of results) this.#accepted.set(result.scenario, { result, ...sightings.of(result.scenario) });
   }
 
   async prepare(targets: readonly RaceTarget[]): Promise<void> {
@@ -123,14 +131,19 @@ export class RaceJudge implements Judge<RaceTarget> {
     return (await this.#changeOfBehaviour(target)) ? undefined : this.#describe(target, this.#accepted);
   }
 
+  liesWithin(target: RaceTarget, reaches: readonly Reach[]): boolean {
+    // The call graph errs on the side of reaching, above all through schemas.
+    const calls = target.occurrences.flatMap(({ failure }) => failure.evidence?.calls ?? []);
+    const files = new Set(calls.flatMap(({ steps }) => steps.flatMap(({ stack }) => stack.map(({ path }) => path))));
+    const near = reaches.filter(({ paths }) => paths.some((path) => files.has(path)));
+    return sourcesOf(target).every(({ scenario: { a, b } }) => [a, b].every((call) => near.some((reach) => runsEdit(call, reach))));
+  }
+
   #through(reach: Reach): readonly ScenarioResult[] {
     const { results, sightings } = this.finished;
-    // Source text may call anything.
-    const runsEdit = (call: Call) =>
-      call.kind === 'source' || reach.runs(`${call.module}.${call.function}`) || (call.after !== undefined && reach.runs(call.after));
     return results.filter(
       ({ scenario }) =>
-        [scenario.a, scenario.b].some(runsEdit) ||
+        [scenario.a, scenario.b].some((call) => runsEdit(call, reach)) ||
         scenario.functions?.some(reach.runs) ||
         [...sightings.of(scenario).tables].some(reach.migrates),
     );

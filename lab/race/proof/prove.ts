@@ -5,6 +5,7 @@
 import { LabError } from '../../error';
 import { OutOfTime, type Stop, stopOf } from '../../stop';
 import type { Edit, Fix, Rejected } from './edit';
+import { type Round, withFewestEdits } from './fewest';
 import { brief } from './rejection';
 import { deadlock } from './sightings';
 import { type Reach, Tests } from './tests';
@@ -26,6 +27,10 @@ export interface Judge<Target> {
   accept(): void;
   /** Undefined unless the accepted edits have removed this finding too. */
   isCured(target: Target): Promise<readonly string[] | undefined>;
+  /** Whether all code that the finding is about runs one of these edits. */
+  liesWithin(target: Target, reaches: readonly Reach[]): boolean;
+  /** No edit is accepted any more. */
+  reset(): void;
 }
 
 export interface ProofOptions {
@@ -38,16 +43,28 @@ export interface ProofOptions {
 const sentence = (clauses: readonly string[]) => `${clauses.join('; ').replace(/^./, (letter) => letter.toUpperCase())}.`;
 
 /** Returns a fix for each target. After an interruption or an error of the lab, the edits that are proven stay so. */
-export async function prove<Target extends { readonly name: string }>(
+export function prove<Target extends { readonly name: string }>(
   targets: readonly Target[],
   bench: Workbench,
   judge: Judge<Target>,
+  options: ProofOptions,
+): Promise<Pick<Round, 'fixes' | 'stop'>> {
+  return withFewestEdits([...targets.keys()], (order) => proveInOrder(targets, order, bench, judge, options));
+}
+
+/** Begins with the code as it is without any edit. */
+async function proveInOrder<Target extends { readonly name: string }>(
+  targets: readonly Target[],
+  order: readonly number[],
+  bench: Workbench,
+  judge: Judge<Target>,
   { signal, deadline, progress }: ProofOptions,
-): Promise<{ readonly fixes: readonly Fix[]; readonly stop?: Stop }> {
+): Promise<Round> {
+  const reaches: Reach[] = [];
   const tests = new Tests(bench, deadline);
   const entries = targets.map((target) => ({ target, tried: [] as Rejected[], isDone: false, fix: undefined as Fix | undefined }));
 
-  async function attempt(target: Target, edit: Edit): Promise<{ edit: Edit; proof: string } | Rejected> {
+  async function attempt(target: Target, edit: Edit): Promise<{ edit: Edit; proof: string; turn: number } | Rejected> {
     try {
       const warnings = await bench.apply(edit);
       const own = await judge.cures(target);
@@ -56,8 +73,9 @@ export async function prove<Target extends { readonly name: string }>(
       bench.accept(edit);
       tests.accept();
       judge.accept();
+      reaches.push(reach);
       const caveats = [...edit.caveats, ...warnings.map((text) => `The compiler warns: ${brief(text)}`)];
-      return { edit: { ...edit, caveats }, proof: sentence([...own, ran, ...others]) };
+      return { edit: { ...edit, caveats }, proof: sentence([...own, ran, ...others]), turn: reaches.length - 1 };
     } catch (error) {
       if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
       await bench.revert();
@@ -68,8 +86,13 @@ export async function prove<Target extends { readonly name: string }>(
   let stop: Stop | undefined;
   try {
     bench.lab.signal.throwIfAborted();
-    await judge.prepare(targets);
-    for (const [index, entry] of entries.entries()) {
+    if (bench.texts.size === 0) await judge.prepare(targets);
+    else {
+      progress?.('Trying whether fewer edits are enough');
+      await bench.reset();
+      judge.reset();
+    }
+    for (const [index, entry] of [...entries.entries()].sort(([x], [y]) => order.indexOf(x) - order.indexOf(y))) {
       const { target, tried } = entry;
       const edits = entry.fix ? [] : [...(await judge.editsFor(target, bench.texts))];
       for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
@@ -97,5 +120,8 @@ export async function prove<Target extends { readonly name: string }>(
   const fixes = entries.map(
     ({ fix, tried, isDone }): Fix => fix ?? { status: 'unproven', tried, ...(stop && !isDone && { stopped: stop.message }) },
   );
-  return { fixes, ...(stop && { stop }) };
+  const overtaken = entries.flatMap(({ target, fix }, index) =>
+    fix?.status === 'proven' && judge.liesWithin(target, reaches.slice(fix.turn + 1)) ? index : [],
+  );
+  return { fixes, overtaken, ...(stop && { stop }) };
 }

@@ -19,6 +19,8 @@ interface TestResult extends Place {
 
 /** What an edit can affect. */
 export interface Reach {
+  /** The edited modules' files. */
+  readonly paths: readonly string[];
   /** Whether a function can run edited code: `Shop.buy`. */
   runs(name: string): boolean;
   /** Whether a new migration names a table. */
@@ -48,6 +50,7 @@ export class Tests {
     let impact: Impact | undefined;
     const words = new Set(migrations.flatMap(({ after }) => after.match(/\w+/g) ?? []));
     const reach: Reach = {
+      paths: sources.map(({ path }) => path),
       runs: (name) => impact?.reaches(name) ?? true,
       migrates: (table) => words.has(table.replace(/^.*[.:]/, '')),
     };

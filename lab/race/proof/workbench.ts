@@ -42,7 +42,8 @@ export class Workbench {
   readonly #directory: string;
   #accepted: Version = new Map();
   #present: Version = new Map();
-  #reverts: (() => Promise<void>)[] = [];
+  readonly #reverts: (() => Promise<void>)[] = [];
+  readonly #acceptedReverts: (() => Promise<void>)[] = [];
   /** The modules that may differ from those of the build. */
   readonly #touched = new Set<string>();
 
@@ -78,7 +79,15 @@ export class Workbench {
   accept({ files }: Edit): void {
     for (const { path: file, after } of files) this.texts.set(file, after);
     this.#accepted = this.#present;
-    this.#reverts = [];
+    this.#acceptedReverts.push(...this.#reverts.splice(0));
+  }
+
+  /** Goes back to the code without any edit. */
+  reset(): Promise<void> {
+    this.texts.clear();
+    this.#accepted = new Map();
+    this.#reverts.unshift(...this.#acceptedReverts.splice(0));
+    return this.revert();
   }
 
   /** Goes back to the accepted edits. */

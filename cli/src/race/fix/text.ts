@@ -23,10 +23,11 @@ function hunkLines({ path, before = '', after }: EditedFile, shown: Shown, colou
 
 /** A paragraph for each proven edit. `verb` leads it: `Fixed`. */
 export function provenTexts(attempts: readonly Attempt[], verb: string, colours: Colours, hunksIn?: Shown): readonly string[] {
-  return attempts.flatMap(({ chosen, fix }, index) => {
-    if (fix.status !== 'proven') return [];
+  const proven = attempts.flatMap(({ chosen, fix }, index) => (fix.status === 'proven' ? { chosen, fix, index } : []));
+  proven.sort((x, y) => x.fix.turn - y.fix.turn);
+  return proven.flatMap(({ chosen, fix, index }) => {
     const cured = attempts.flatMap((other) => (other.fix.status === 'cured' && other.fix.by === index ? [other.chosen.name] : []));
-    const isFirst = attempts.findIndex((other) => other.fix.status === 'proven') === index;
+    const isFirst = fix.turn === 0;
     const hunks = hunksIn ? fix.edit.files.flatMap((file) => hunkLines(file, hunksIn, colours)) : [];
     const lines = [
       oneLine(chosen.finding.message),

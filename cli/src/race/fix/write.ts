@@ -8,7 +8,8 @@ import { checkWritable, writeFile } from '../../files/atomic-write';
 /** Each file once, from its text before the first edit to that after the last. */
 export function filesOf(fixes: readonly Fix[]): readonly EditedFile[] {
   const files = new Map<string, EditedFile>();
-  for (const file of fixes.flatMap((fix) => (fix.status === 'proven' ? fix.edit.files : [])))
+  const proven = fixes.filter((fix) => fix.status === 'proven').sort((x, y) => x.turn - y.turn);
+  for (const file of proven.flatMap(({ edit }) => edit.files))
     files.set(file.path, { ...(files.get(file.path) ?? file), after: file.after });
   return [...files.values()];
 }
