@@ -1,4 +1,4 @@
-/** Whether code may run in the transaction of a caller, which a nested rollback would abort. */
+/** What the callers of edited code do around it. */
 import { callersOfFunction, keyOf, stepAt, summaryAround } from '../analysis/calls/call-graph';
 import type { FileFacts } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
@@ -7,6 +7,16 @@ import { lastPartOf, type Scene } from './scene';
 
 const opens = (name: string): boolean => /(?:^repo|Repo)\.transact|^Ecto\.Multi\./.test(name) || isOwnTransaction(lastPartOf(name));
 
+/** Whether several functions call the one around `e`, and each goes on to update a row. A lock there serves them all, and delays no reader. */
+export function servesOnlyWriters({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
+  const own = summaryAround(file, e);
+  const sites = own ? callersOfFunction(code, own) : [];
+  const updatesLater = (site: (typeof sites)[number]) =>
+    site.function.steps.slice(site.function.steps.indexOf(stepAt(site))).some(({ calls }) => /(?:^repo|Repo|Multi)\.update/.test(calls));
+  return new Set(sites.map((site) => keyOf(site.function))).size > 1 && sites.every(updatesLater);
+}
+
+/** Whether code may run in the transaction of a caller, which a nested rollback would abort. */
 export function mayRunInTransaction({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
   const isWrapper = (name: string) => code.functionsNamed(name).some(({ steps }) => steps.some(({ calls }) => opens(calls)));
   const own = summaryAround(file, e);

@@ -8,6 +8,7 @@ import { isRepo } from '../rules/race/analysis/commits';
 import { refusesLock } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
 import type { SeenStep } from '../text/race-evidence';
+import { servesOnlyWriters } from './callers';
 import {
   isByKey,
   isRead,
@@ -20,6 +21,7 @@ import {
   stepsAfter,
   writesTo,
 } from './conflicts';
+import { locksAlready, readsUnderLock } from './earlier-locks';
 import { transactionAround } from './effects';
 import { type Link, type Path, partingOf } from './paths';
 import {
@@ -30,7 +32,6 @@ import {
   keyOf,
   mentionsOf,
   readsIn,
-  reloadFunctionOf,
   type Trace,
   tableOfBinding,
   tableOfParameter,
@@ -83,7 +84,7 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
   // A call that writes the row before it reads anything waits for the lock there.
   if (!first || (own[0] && !stale.some((read) => stepsAfter(read, call).includes(own[0] as SeenStep)))) return [];
   const isHeld = (step: SeenStep) => step.does === 'lock' && step.isInTransaction && step.tables[0] === table;
-  if (call.steps.slice(0, call.steps.indexOf(first) + 1).some(isHeld)) return [];
+  if (call.steps.slice(0, call.steps.indexOf(first) + 1).some(isHeld) || readsUnderLock(trace, first, table)) return [];
 
   const writes = own.length > 0 ? own : [later.find(isContended) ?? later.find(isWrite) ?? []].flat();
   const sites = new Map(
@@ -111,14 +112,6 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
 function isOwnRow({ call, evidence }: Trace, { tables: [first, ...joined] }: SeenStep, table: string): boolean {
   const { steps } = otherThan(call, evidence);
   return first === table && !joined.some((name) => steps.some((step) => writesTo(step, name)));
-}
-
-/** An earlier edit has put the lock there. */
-function locksAlready(trace: Trace, path: Path, at: number, table: string): boolean {
-  const link = path[at] as Link;
-  return exprsIn(link.file, link.clause).some(
-    (e) => e.kind === 'call' && e.local && e.name === reloadFunctionOf(trace.scene) && tableOfValue(trace, path, at, e.args[0]) === table,
-  );
 }
 
 interface Site {
@@ -268,7 +261,7 @@ function reloading(site: Site, { file, call }: Link, rows: readonly Binding[]): 
   return { lock: { by: 'reload', rows }, operations };
 }
 
-/** `isShared`: other code runs the query too, and would wait for the lock as well. */
+/** `isShared`: code that only reads may run the query too, and would wait for the lock as well. */
 function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): (Found & { readonly isShared: boolean }) | undefined {
   const ways = reads.map((read) => trace.pathTo(read).slice(at)).filter(([first]) => first?.call !== path[at]?.call);
   const [[first, ...callees] = []] = ways;
@@ -278,11 +271,11 @@ function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): 
   if (reads.every((step) => isPreload(trace, step))) return undefined;
   const isAggregate = (e: Expr) => e.kind === 'call' && /^(?:count|sum|max|min|avg)$/.test(e.name);
   if (ingredientsOf(file, read.args[0] as Expr).some((e) => refusesLock(e) || isAggregate(e))) return undefined;
-  const isShared = callees.some((each) => !onlyCallOf(each.file, each.clause.def));
+  const isShared = callees.some((each) => !onlyCallOf(each.file, each.clause.def) && !servesOnlyWriters(trace.scene, each.file, each.call));
   return { lock: { by: 'read', file, read }, operations: [first.call], isShared };
 }
 
-/** The row that another function has read for this one, or that was part of an argument. */
+/** The row that another function has read for this one, that was preloaded, or that was part of an argument. */
 function byVariable(site: Site, at: number): Found | undefined {
   const { trace, table, path, ownReads } = site;
   const link = path[at] as Link;
@@ -291,7 +284,8 @@ function byVariable(site: Site, at: number): Found | undefined {
     if (!row || !precedes(link.file, e, link.call) || tableOfBinding(trace, path, at, row) !== table) return [];
     const isMatched = changedIn(site, at).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
     if (isMatched || row.clause?.guard) return [];
-    if (row.source.from !== 'value' || /^(?:field|variable)$/.test(row.source.expr.kind)) return ownReads.length === 0 ? [row] : [];
+    if (row.source.from !== 'value' || /^(?:field|variable)$/.test(row.source.expr.kind))
+      return ownReads.every((read) => isPreload(trace, read)) ? [row] : [];
     const reads = readsIn(trace, link, row.source.expr).filter((read) => staleReadsOf(trace.call, trace.evidence).includes(read));
     const isReplaced = reads.length > 0 && reads.every((read) => ownReads.includes(read) && !filtersOnChanged(site, read));
     return isReplaced && reads.some((read) => isByKey(read, trace.evidence) || !isUsedAsList(link, row)) ? [row] : [];

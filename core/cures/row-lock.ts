@@ -1,5 +1,5 @@
 /** Locks one row with `FOR UPDATE` in both calls, in a transaction with what they read and write under it. */
-import { type Binding, bindingOf } from '../analysis/values/bindings';
+import { type Binding, bindingOf, usesOf } from '../analysis/values/bindings';
 import { statementOf } from '../analysis/values/result-branches';
 import { type FileFacts, groupBy, parentOf, stepsUpFrom, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
@@ -294,8 +294,12 @@ function placed(
   return { prelude: [], edits: [insertAt(step.range.end, prelude.map((code) => indented(`\n${code.trimEnd()}`, column)).join(''))] };
 }
 
-/** `row = get(id)`, where nothing has branched on it since. */
-function mayBeNil(file: FileFacts, { at, source }: Binding, [first]: readonly Expr[]): boolean {
+/** `row = get(id)`, where nothing has branched on it since, and its first use does not take a field. */
+function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): boolean {
+  const { at, source } = row;
+  const [use] = usesOf(file, row);
+  if (use && parentOf(file, use)?.kind === 'field' && first && parentOf(file, statementOf(file, use)) === parentOf(file, first))
+    return false;
   if (source.from !== 'value' || source.path.length > 0 || (source.expr.kind === 'call' && source.expr.name.endsWith('!'))) return false;
   const bound = parentOf(file, at);
   const isPlain = bound?.kind === 'match' && bound.value === source.expr;

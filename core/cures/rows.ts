@@ -7,7 +7,7 @@ import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable }
 import { isRepo } from '../rules/race/analysis/commits';
 import { contains } from '../text/positions';
 import type { Evidence, SeenCall, SeenStep } from '../text/race-evidence';
-import { isRead, type KeyCondition } from './conflicts';
+import { isByKey, isRead, type KeyCondition } from './conflicts';
 import { entryOf, type Link, type Path, pathOf } from './paths';
 import { isSqlite, type Scene, schemaNamed } from './scene';
 
@@ -32,6 +32,7 @@ export const callsLeadingTo = ({ pathTo }: Trace, { clause }: Link, steps: reado
 /** A stack has only lines, so a preload seems to come from the query before it. That query's lock and key are not its own. */
 export function isPreload({ call, pathTo }: Trace, read: SeenStep): boolean {
   const query = pathTo(read).at(-1)?.call;
+  if (query?.kind === 'call' && isRepo(query) && query.name === 'preload') return true;
   return call.steps.find((step) => pathTo(step).at(-1)?.call === query)?.tables[0] !== read.tables[0];
 }
 
@@ -69,9 +70,11 @@ export function tableOfParameter(trace: Trace, path: Path, at: number, index: nu
 const isNamedAfter = (field: string, table: string): boolean =>
   field.length > 3 && !field.endsWith('_id') && table.startsWith(field.replace(/^current_/, '').slice(0, -1));
 
-/** The table of a row that came in a field of an argument, as the user of a scope does. */
-const tableInField = ({ call }: Trace, field: string): string | undefined =>
-  call.steps.find(({ argument, tables: [table = ''] }) => argument && isNamedAfter(field, table))?.tables[0];
+/** The table of a row that came in a field of an argument, as the user of a scope does, or that was preloaded into it. */
+const tableInField = (trace: Trace, field: string): string | undefined =>
+  trace.call.steps.find((step) => isNamedAfter(field, step.tables[0] ?? '') && (step.argument || isToOne(trace, step)))?.tables[0];
+
+const isToOne = (trace: Trace, step: SeenStep): boolean => isRead(step) && isByKey(step, trace.evidence) && isPreload(trace, step);
 
 function holdsRows(file: FileFacts, use: Variable, table: string): boolean {
   const around = parentOf(file, use);

@@ -187,3 +187,67 @@ test('a call that only adds a child is first left to the lock of its foreign key
     ['`Shop.remove/1`', '`Shop.place/1` and `Shop.remove/1`'],
   );
 });
+
+test('a query that only writers share takes the lock for them all, but not one that a reader runs', () => {
+  const fixedWith = (more: string) => {
+    const code = `
+      def add(id, amount) do
+        Repo.transaction(fn ->
+          order = fetch!(id)
+          ${update}
+        end)
+      end
+
+      def clear(id) do
+        Repo.transaction(fn -> id |> fetch!() |> Order.changeset(%{total: 0}) |> Repo.update!() end)
+      end
+
+      def fetch!(id), do: Repo.get!(Order, id)
+      ${more}`;
+    const steps: Written[] = [read('t."id" = $1', 'Repo.get!', '= fetch!'), { does: 'update', at: ['Repo.update'] }];
+    return functionsOf(best({ code, calls: [{ name: 'Shop.add/2', steps }], orders: total })).match(/\w.*lock.*/g);
+  };
+  assert.deepEqual(fixedWith(''), ['def fetch!(id), do: Repo.get!(lock(Order, "FOR UPDATE"), id)']);
+  assert.deepEqual(fixedWith('def total(id), do: fetch!(id).total'), ['order = lock_row!(order)']);
+});
+
+test('a preloaded row is locked itself, not the row that it came with', () => {
+  const code = `
+      def charge(id) do
+        Repo.transaction(fn ->
+          order = Repo.get!(Order, id) |> Repo.preload(:user)
+          user = order.user
+          total = user.total - 1
+          Repo.update!(User.changeset(user, %{total: total}))
+        end)
+      end`;
+  const steps: Written[] = [
+    { does: 'read', at: ['Repo.get!'], where: 't."id" = $1' },
+    { ...read('t."id" = $1', 'Repo.get!'), table: 'users' },
+    { does: 'update', table: 'users', at: ['Repo.update'] },
+  ];
+  const fixed = functionsOf(best({ code, calls: [{ name: 'Shop.charge/1', steps }], users: total }));
+  assert.deepEqual(fixed.match(/\w.*lock.*/g), ['user = lock_row!(user)']);
+});
+
+test('a call that gets the lock from an earlier edit does not take it again', () => {
+  const code = `
+      def place(id) do
+        Repo.transaction(fn -> Repo.insert!(%Order{user_id: id, number: count(id)}) end)
+      end
+
+      def first(id) do
+        unless Repo.exists?(where(Order, user_id: ^id)), do: Repo.insert(%Order{user_id: id})
+      end
+
+      def count(id) do
+        Repo.get(lock(User, "FOR UPDATE"), id)
+        Repo.aggregate(where(Order, user_id: ^id), :count)
+      end`;
+  const counted: Written = { ...read('t."user_id" = $1', 'Repo.aggregate', 'Repo.insert!'), isInTransaction: true };
+  const calls: Race['calls'] = [
+    { name: 'Shop.place/1', steps: [counted, { does: 'insert', at: ['Repo.insert!'], isInTransaction: true }] },
+    { name: 'Shop.first/1', steps: [read('t."user_id" = $1', 'Repo.exists?'), { does: 'insert', at: ['Repo.insert('] }] },
+  ];
+  assert.equal(best({ code, calls }).title, 'Lock the `users` row with FOR UPDATE in `Shop.first/1`');
+});

@@ -1,0 +1,23 @@
+/** The locks that earlier edits have added. The evidence is from before those, so only the source shows them. */
+import { exprsIn } from '../elixir/facts';
+import type { Expr } from '../elixir/ir';
+import type { SeenStep } from '../text/race-evidence';
+import type { Link, Path } from './paths';
+import { reloadFunctionOf, type Trace, tableOfValue } from './rows';
+import { schemaNamed } from './scene';
+
+/** Whether the function at `at` reloads a row of the table with a lock. */
+export function locksAlready(trace: Trace, path: Path, at: number, table: string): boolean {
+  const link = path[at] as Link;
+  return exprsIn(link.file, link.clause).some(
+    (e) => e.kind === 'call' && e.local && e.name === reloadFunctionOf(trace.scene) && tableOfValue(trace, path, at, e.args[0]) === table,
+  );
+}
+
+/** Whether a row of the table is locked on the way to a read. The transaction that the run saw there keeps that lock. */
+export function readsUnderLock({ scene, pathTo }: Trace, read: SeenStep, table: string): boolean {
+  const isLock = (e: Expr) =>
+    e.kind === 'call' && e.name === 'lock' && e.args[0]?.kind === 'alias' && schemaNamed(scene, e.args[0].name)?.table === table;
+  const locksFirst = ({ file, clause, call }: Link) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
+  return read.isInTransaction && pathTo(read).some(locksFirst);
+}
