@@ -1,9 +1,9 @@
 /** What no rollback undoes, and what others notice before a commit: mail, requests, broadcasts and cleared caches. */
 import { libraryOf } from '../analysis/calls/call-graph';
 import { bodiesOf } from '../analysis/values/data-flow';
-import { ancestorsOf, type FileFacts, type FunctionDef, onceFor } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf } from '../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../elixir/ir';
-import { transactionOf } from '../rules/race/analysis/commits';
+import { isRepo, transactionOf } from '../rules/race/analysis/commits';
 import { actsOutside } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
 import type { SeenStep } from '../text/race-evidence';
@@ -21,6 +21,18 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
     if (body && contains(body.range, e.range)) return { call, body };
   }
   return undefined;
+}
+
+/** If all operations run in one `Ecto.Multi`: the first of them. A lock in its step lasts until the commit. */
+export function firstInMulti(file: FileFacts, operations: readonly Expr[]): Expr | undefined {
+  const isMulti = (e: Expr | undefined) => e?.kind === 'call' && e.module === 'Ecto.Multi';
+  const inSteps = operations.filter((e) =>
+    [...ancestorsOf(file, e)].some((above) => above.kind === 'fn' && isMulti(parentOf(file, above))),
+  );
+  const [run, ...more] = new Set(operations.filter((e) => !inSteps.includes(e)));
+  if (more.length > 0 || (run && !(run.kind === 'call' && isRepo(run) && /^transact/.test(run.name)))) return undefined;
+  const [first] = inSteps.sort((x, y) => x.range.start - y.range.start);
+  return first && transactionAround(file, first) ? first : undefined;
 }
 
 /** The private functions that an edit adds where `Repo.transact/1` does not fit. */

@@ -22,10 +22,11 @@ import {
   writesTo,
 } from './conflicts';
 import { locksAlready, readsUnderLock } from './earlier-locks';
-import { transactionAround } from './effects';
+import { firstInMulti, transactionAround } from './effects';
 import { type Link, type Path, partingOf } from './paths';
 import {
   callsLeadingTo,
+  comparesOnlyRanges,
   isLiteral,
   isPreload,
   type Key,
@@ -47,6 +48,8 @@ export type Lock =
   | { readonly by: 'read'; readonly file: FileFacts; readonly read: Call }
   /** The row is locked before what is read under it. */
   | { readonly by: 'key'; readonly column: string; readonly keys: readonly Key[]; readonly isList: boolean }
+  /** A function that this one calls takes the lock, in another guard. */
+  | { readonly by: 'callee' }
   /** No row stands for what is read. */
   | { readonly by: 'name'; readonly table: string; readonly key: Key | undefined };
 
@@ -95,7 +98,7 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
       write,
     ]),
   );
-  return [...sites.values()].flatMap((write) => {
+  return [...sites.values()].flatMap<Guard | undefined>((write) => {
     const path = pathTo(write);
     if (path.some((_, at) => locksAlready(trace, path, at, table))) return [];
     const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
@@ -104,7 +107,8 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
     const others = before.filter((read) => !isOwnRow(trace, read, table));
     const covered = isWide ? others : others.filter(isTied).slice(-1);
     const ends = [write, ...stepsAfter(write, call).filter(isContended)];
-    return [guardOf({ trace, table, path, write, ends, covered, ownReads: before.filter((read) => isOwnRow(trace, read, table)) })];
+    const site = { trace, table, path, write, ends, covered, ownReads: before.filter((read) => isOwnRow(trace, read, table)) };
+    return guardOf(site) ?? guardsInCheck(site);
   });
 }
 
@@ -147,6 +151,18 @@ function guardOf(site: Site): Guard | undefined {
   return undefined;
 }
 
+/** Only the function that checks has the key, as a validation takes it from its changeset. It locks, in a transaction of its caller. */
+function guardsInCheck(site: Site): readonly Guard[] | undefined {
+  const [read] = site.covered;
+  if (!read || site.ownReads.length > 0) return undefined;
+  const path = site.trace.pathTo(read);
+  const at = partingOf(path, site.path);
+  const check = { ...site, path, ends: [], covered: [read] };
+  const inner = path.map((_, below) => (below > at ? guardAt(check, below, true) : undefined)).find(Boolean);
+  const outer = inner && at >= 0 && guardAt(site, at, false, { lock: { by: 'callee' }, operations: [] });
+  return inner && outer ? [outer, inner] : undefined;
+}
+
 const isChanged =
   ({ trace, table }: Site) =>
   (column: string) =>
@@ -179,7 +195,7 @@ function decides(site: Site, at: number): boolean {
   return isFiltered || changedIn(site, at).some(isBefore) || exprsIn(link.file, link.clause).some((e) => isAsked(e) && isBefore(e));
 }
 
-function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | undefined {
+function guardAt(site: Site, at: number, isInTransaction: boolean, given?: Found): Guard | undefined {
   const { trace, table, path, ends, covered, ownReads } = site;
   const link = path[at] as Link;
   const here = (steps: readonly SeenStep[]) => steps.filter((step) => partingOf(trace.pathTo(step), path) >= at);
@@ -187,15 +203,18 @@ function guardAt(site: Site, at: number, isInTransaction: boolean): Guard | unde
   const reads = here(ownReads);
   const locking = byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
   const found =
-    table === noTable
+    given ??
+    (table === noTable
       ? byName(site, at)
       : (byParameter(site, at) ??
         (locking?.isShared ? undefined : locking) ??
         byVariable(site, at) ??
         byKey(site, at, [...reads, ...here(covered)]) ??
-        locking);
+        locking));
   if (!found) return undefined;
-  const operations = [...found.operations, ...work];
+  const all = [...found.operations, ...work];
+  const step = found.lock.by === 'reload' ? undefined : firstInMulti(link.file, all);
+  const operations = step ? [step] : all;
   const start = Math.min(...operations.map(({ range }) => range.start));
   const loopsOf = ({ file, call }: Link) => [...ancestorsOf(file, call)].filter(isEnumeration);
   const isLockOutside = (loop: Expr) => found.lock.by === 'heads' || start <= loop.range.start;
@@ -337,7 +356,7 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
   return { lock: { by: 'key', column: best.column, keys, isList: best.isList }, operations: [...top, ...operations] };
 }
 
-/** A lock without a key would put all writers of the table in order. SQLite does that anyway. */
+/** A lock without a key puts all writers of the table in order. SQLite does that anyway, and a check for overlaps in all rows needs it. */
 function byName({ trace, covered }: Site, at: number): Found | undefined {
   const read = covered.find(({ isBlamed }) => isBlamed) ?? covered.at(-1);
   const { scene, evidence } = trace;
@@ -351,7 +370,7 @@ function byName({ trace, covered }: Site, at: number): Found | undefined {
     .sort((x, y) => x.column.localeCompare(y.column))
     .flatMap((each) => keyOf(trace, trace.pathTo(read), each, at) ?? [])
     .find(({ root }) => !isLiteral(root));
-  return key || isSqlite(scene) ? { lock: { by: 'name', table, key }, operations: [] } : undefined;
+  return key || isSqlite(scene) || comparesOnlyRanges(trace, read) ? { lock: { by: 'name', table, key }, operations: [] } : undefined;
 }
 
 export const keyCode = ({ file }: Link, { root, fields }: Key): string => [textOf(file, root.range), ...fields].join('.');

@@ -1,6 +1,6 @@
 /** From the stack of a step to the calls in the source that lead to it, with those that a tail call has taken off the stack. */
 import { resultsOf } from '../analysis/values/data-flow';
-import { type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
+import { exprsIn, type FileFacts, type FunctionClause, type FunctionDef, firstFound, functionClauseOf, onceFor } from '../elixir/facts';
 import { type Call, type Capture, descendants, type Expr } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
 import { lineAt, lineStarts } from '../text/positions';
@@ -32,7 +32,10 @@ export function pathOf(scene: Scene, call: SeenCall, step: SeenStep): Path {
   const path = [...((entry && first && tailCalls(scene, entry, first.clause.def, mostTailCalls)) ?? [])];
   for (const [at, { file, clause, calls }] of frames.entries()) {
     const next = frames[at + 1]?.clause.def;
-    const onward = next && route(scene, file, [...calls, ...calls.flatMap((e) => [...descendants(e)])], next, mostTailCalls);
+    const inSteps = next && calls.some(isRepo) ? routesOfSteps(scene, file, clause, next) : [];
+    const onward =
+      inSteps[repeatOf(step, call) % inSteps.length] ??
+      (next && route(scene, file, [...calls, ...calls.flatMap((e) => [...descendants(e)])], next, mostTailCalls));
     const own = calls.find(isRepo) ?? calls.find((e) => !definitionCalled(scene, e)) ?? (calls[0] as Call);
     // A closure is on the stack as the function that it is written in.
     const earlier = path.findIndex((link) => link.clause === clause);
@@ -40,6 +43,20 @@ export function pathOf(scene: Scene, call: SeenCall, step: SeenStep): Path {
     path.push(...(onward ?? [{ file, clause, call: own }]));
   }
   return path;
+}
+
+/** The steps of an `Ecto.Multi` that end in a function. All have the stack of the transaction, so only their order tells them apart. */
+const routesOfSteps = (scene: Scene, file: FileFacts, clause: FunctionClause, to: FunctionDef): readonly Path[] =>
+  exprsIn(file, clause)
+    .filter((e) => e.kind === 'call' && e.module === 'Ecto.Multi')
+    .sort((x, y) => x.range.end - y.range.end)
+    .map((step) => route(scene, file, endsOf(step), to, mostTailCalls))
+    .filter((way) => way !== undefined);
+
+/** How many steps before this one look the same. */
+function repeatOf(step: SeenStep, { steps }: SeenCall): number {
+  const lookOf = ({ stack, tables }: SeenStep) => JSON.stringify([stack, tables]);
+  return steps.slice(0, steps.indexOf(step)).filter((other) => lookOf(other) === lookOf(step)).length;
 }
 
 const startsOf = onceFor(({ text }: FileFacts) => lineStarts(text));

@@ -99,6 +99,7 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
   const tables = [...new Set(guards.flatMap(({ table }) => (table === noTable ? [] : `\`${table}\``)))];
   const rows = `the ${enumerated(tables)} row${tables.length > 1 ? 's' : ''}`;
   const where = `in ${enumerated(built.flatMap((each) => each?.name ?? []))}`;
+  const isKeyless = !isSqlite(scene) && guards.some(({ lock }) => lock.by === 'name' && !lock.key);
   const verb = guards.some(({ lock }) => lock.by === 'heads' || lock.by === 'reload') ? 'Reload' : 'Lock';
   return {
     kind: 'row-lock',
@@ -108,11 +109,13 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
         ? `${verb} ${rows} with ${mode} ${where}`
         : `Check and write under an advisory lock ${where}`,
     tables: guards.map(({ table }) => table),
-    caveats: moved.map(movedEffect),
+    caveats: [...moved.map(movedEffect), ...(isKeyless ? [keyless] : [])],
     edits: built.flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
   };
 }
+
+const keyless = 'The check compares ranges across the whole table, so all these calls wait for one lock.';
 
 export const movedEffect = (name: string): string =>
   `A broadcast, mail or request in ${name} now runs before the commit. Move it behind the transaction if it can wait.`;
@@ -232,6 +235,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
   function within(statements: readonly Expr[]): Placed | undefined {
     const lock: Lock = guard.lock;
     if (lock.by === 'heads') return undefined;
+    if (lock.by === 'callee') return { prelude: [], edits: [] };
     if (lock.by === 'read') {
       if (isSqlite(scene)) return { prelude: [], edits: [] };
       const found = queryMacro(lock.file, lock.read, 'lock');
@@ -248,10 +252,10 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
       return placed(file, statements, lock.rows, code, code);
     }
     if (lock.by === 'name') {
-      if (isSqlite(scene) || !lock.key) return { prelude: [], edits: [] };
-      const name = `${lock.table}:#{${keyCode(link, lock.key)}}`;
+      if (isSqlite(scene)) return { prelude: [], edits: [] };
+      const name = lock.key ? `${lock.table}:#{${keyCode(link, lock.key)}}` : lock.table;
       const statement = `${repo}.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
-      const roots = [bindingOf(file, lock.key.root) ?? []].flat();
+      const roots = [bindingOf(file, lock.key?.root) ?? []].flat();
       return placed(file, statements, roots, [waits, `${statement}\n`], [`_locked = ${statement}`]);
     }
     if (!schema) return undefined;

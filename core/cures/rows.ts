@@ -7,7 +7,7 @@ import { type Alias, bothOrders, descendants, type Expr, isAtom, type Variable }
 import { isRepo } from '../rules/race/analysis/commits';
 import { contains } from '../text/positions';
 import type { Evidence, SeenCall, SeenStep } from '../text/race-evidence';
-import { isByKey, isRead, type KeyCondition } from './conflicts';
+import { isByKey, isRead, type KeyCondition, keyConditionsOf } from './conflicts';
 import { entryOf, type Link, type Path, pathOf } from './paths';
 import { isSqlite, type Scene, schemaNamed } from './scene';
 
@@ -87,6 +87,7 @@ export function tableOfValue(trace: Trace, path: Path, at: number, e: Expr | und
   const link = path[at] as Link;
   if (e?.kind === 'call' && (isRepo(e) ? e.name === 'preload' : e.name === reloadFunctionOf(trace.scene)))
     return tableOfValue(trace, path, at, e.args[0]);
+  if (e?.kind === 'call' && e.module === 'Ecto.Multi') return undefined;
   if (e?.kind === 'field') return tableInField(trace, e.name);
   const binding = bindingOf(link.file, e);
   if (binding) return tableOfBinding(trace, path, at, binding);
@@ -140,6 +141,14 @@ export function keyOf({ evidence }: Trace, path: Path, { table, column }: KeyCon
     if (compared) return lifted(path, from, at, { root: compared, fields: [] });
   }
   return undefined;
+}
+
+/** Whether a read bounds a range from both sides, and has no key that confines it to some of the rows. */
+export function comparesOnlyRanges(trace: Trace, read: SeenStep): boolean {
+  const path = trace.pathTo(read);
+  const bounds = read.conditions?.filter(({ test }) => test === 'other') ?? [];
+  const isFixed = (condition: KeyCondition) => path.flatMap((_, at) => keyOf(trace, path, condition, at)?.root ?? []).some(isLiteral);
+  return bounds.length > 1 && bounds.every(({ column }) => column !== undefined) && keyConditionsOf(read).every(isFixed);
 }
 
 function comparedIn({ file, clause, call }: Link, column: string, isKey: boolean): Expr | undefined {

@@ -91,9 +91,17 @@ function commented({ text, comments }: FileFacts, statements: readonly Expr[]): 
   return { start, end };
 }
 
-/** The body of `def f(x), do: …` becomes a block. */
+/** The body of `def f(x), do: …` becomes a block, and that of `fn x -> … end` gets lines of its own. */
 function replaceStatements(file: FileFacts, statements: readonly Expr[], code: string): TextEdit {
   const range = commented(file, statements);
+  const closing = /^ +(?=end\b)/.exec(file.text.slice(range.end))?.[0];
+  if (closing && file.text.endsWith('-> ', range.start) && code.includes('\n')) {
+    const lines = indented(`\n  ${indented(code, '  ')}\n`, indentationAt(file.text, range.start));
+    return replace(
+      { start: range.start - 1, end: range.end + closing.length },
+      `${lines.trimEnd()}\n${indentationAt(file.text, range.start)}`,
+    );
+  }
   const own = functionClauseOf(file, statements[0] as Expr);
   const head = own?.oneLine && own.clause.range.end === range.end ? file.text.slice(own.clause.range.start, range.start) : '';
   const keyword = /,\s*do:\s*$/.exec(head)?.[0];

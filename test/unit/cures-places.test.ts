@@ -1,0 +1,66 @@
+/** Where `race --fix` takes a lock when the read is not beside the write: in a step of an `Ecto.Multi`, or in a validation. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { candidatesIn, functionsOf, type Race, type Written } from '../support/cures';
+
+const best = (race: Race) => candidatesIn(race)[0] ?? assert.fail('no candidate');
+
+test('the rows that the steps of an Ecto.Multi read are locked in its first step, without another transaction', () => {
+  const code = `
+      def move(a, b) do
+        multi =
+          Ecto.Multi.new()
+          |> Ecto.Multi.run(:from, fn _, _ -> get(a) end)
+          |> Ecto.Multi.run(:to, fn _, _ -> get(b) end)
+          |> Ecto.Multi.update(:a, &Order.changeset(&1.from, %{total: &1.from.total - 1}))
+          |> Ecto.Multi.update(:b, &Order.changeset(&1.to, %{total: &1.to.total + 1}))
+
+        Repo.transaction(multi)
+      end
+
+      defp get(id), do: {:ok, Repo.get(Order, id)}`;
+  const read: Written = { does: 'read', at: ['Repo.get', 'Repo.transaction'], where: 't."id" = $1', isInTransaction: true };
+  const update: Written = { does: 'update', at: ['Repo.transaction'], isInTransaction: true };
+  const calls = [{ name: 'Shop.move/2', steps: [read, read, update, update] }];
+  const fixed = functionsOf(best({ code, calls, orders: { changed: { total: 'number' } } }));
+  assert.match(
+    fixed,
+    /:from, fn _, _ ->\n {6}#.*\n {6}Repo\.all\(.*o\.id in \^\[a, b\], order_by: o\.id, lock.*\n\n {6}get\(a\)\n {4}end\)/,
+  );
+  assert.deepEqual(fixed.match(/transact|atomically/g), ['transact']);
+});
+
+const validating = (filter: string, where: string): Race => ({
+  code: `
+      def book(attrs) do
+        %Order{} |> Order.changeset(attrs) |> free() |> Repo.insert()
+      end
+
+      defp free(changeset) do
+        new = Ecto.Changeset.apply_changes(changeset)
+        taken? = Repo.exists?(from o in Order, where: ${filter}o.from < ^new.to and o.to > ^new.from)
+        if taken?, do: Ecto.Changeset.add_error(changeset, :from, "is taken"), else: changeset
+      end`,
+  calls: [
+    {
+      name: 'Shop.book/1',
+      steps: [
+        { does: 'read', at: ['Repo.exists?', '|> free'], where: `${where}(t."from" < $1) AND (t."to" > $2)`, isBlamed: true },
+        { does: 'insert', at: ['Repo.insert'] },
+      ],
+    },
+  ],
+});
+
+test('a validation that alone has the key takes the lock, in a transaction of its caller', () => {
+  const fixed = functionsOf(best(validating('o.user_id == ^new.user_id and ', '(t."user_id" = $3) AND ')));
+  assert.match(fixed, /^def book\(attrs\) do\n {2}Repo\.transact\(fn ->\n {4}%Order/);
+  assert.match(fixed, /\n {2}Repo\.get\(lock\(Shop\.User, "FOR UPDATE"\), new\.user_id\)\n\n {2}taken\? =/);
+});
+
+test('only a check for overlaps in the whole table gets one lock for all, and says so', () => {
+  const lock = best(validating('', ''));
+  assert.match(functionsOf(lock), /pg_advisory_xact_lock.*\["orders"\]/);
+  assert.match(lock.caveats.join(), /all these calls wait for one lock/);
+  assert.deepEqual(candidatesIn(validating('o.room == ^hd(new.rooms) and ', '(t."room" = $3) AND ')), []);
+});
