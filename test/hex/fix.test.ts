@@ -5,6 +5,10 @@ import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { raceAnswer } from '../../cli/src/assistant/race-answer';
+import { filesOf } from '../../cli/src/race/fix/write';
+import { planFromTests, race as raceInLab } from '../../lab/index';
+import type { RaceReport } from '../../lab/race/result';
+import { labEnv } from '../support/lab';
 import { netsplit } from '../support/race';
 import { changesOf, treeOf } from './project';
 import { env, fromTests, project } from './run';
@@ -60,4 +64,33 @@ test('an index is proven on SQLite', async () => {
 test('an edit does not abort the transaction of a caller that ignores its error', async () => {
   const { text } = await fromTests(project('items', 'outer-transaction'), 1, 'test/gifts_test.exs', '--no-crashes', '--diff');
   assert.match(text, /^\+ {4}within_transaction\(fn ->[\s\S]*Proven: .*2 tests pass/m);
+});
+
+test('an edit is dropped if a later one cures its race too', async () => {
+  const root = project('items', 'shared-cause');
+  const file = 'lib/stock.ex';
+  const original = readFileSync(path.join(root, file), 'utf8');
+  const codes = { restock: 'add(id, 1)', sell: 'write(Repo.get!(Item, id), amount)' };
+  const locked = (text: string, code: string) => text.replace(code, 'locked(id, fn -> $& end)');
+  const toFix = async ({ results }: RaceReport) =>
+    Object.entries(codes).map(([name, code]) => ({
+      name,
+      occurrences: results
+        .filter(({ scenario }) => scenario.name === `Shop.Stock.${name}/1 with itself`)
+        .flatMap((source) => source.failures.map((failure) => ({ failure, source }))),
+      async editsFor(_: unknown, texts: ReadonlyMap<string, string>) {
+        const before = texts.get(file) ?? original;
+        return [{ title: name, caveats: [], files: [{ path: file, before, after: locked(before, code) }] }];
+      },
+    }));
+  const options = { cwd: root, env: { ...labEnv, ...env }, cache: path.join(env.XDG_CACHE_HOME, 'netsplit'), toFix };
+  const { fixes = [] } = await raceInLab(planFromTests([], root), options);
+  assert.deepEqual(
+    fixes.map(({ status, tried }) => [status, tried]),
+    [
+      ['cured', []],
+      ['proven', []],
+    ],
+  );
+  assert.deepEqual(filesOf(fixes), [{ path: file, before: original, after: locked(original, codes.sell) }]);
 });
