@@ -2,6 +2,9 @@
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
 import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf, noTable, sharesKeyFirst } from './conflicts';
+import { decidingCallerOf } from './deciding-caller';
+import { nameOf } from './row-lock';
+import type { Scene } from './scene';
 
 const quoted = (names: readonly string[]): string => enumerated([...new Set(names)].map((name) => `\`${name}\``));
 
@@ -37,4 +40,13 @@ function remedyOfCrash({ calls }: Evidence): string {
   if (together.length < 2 || !together.every(isWrite))
     return 'Record the work in the transaction that does it, and run what no rollback undoes from a job with an idempotency key.';
   return `Make the writes to ${quoted(together.flatMap(({ tables }) => tables.slice(0, 1)))} one transaction.`;
+}
+
+/** Undefined unless the fix belongs in a caller, so that no edit of the functions that race is right. */
+export function remedyInCaller(scene: Scene, failures: readonly Evidence[]): string | undefined {
+  const caller = decidingCallerOf(scene, failures);
+  return (
+    caller &&
+    `${nameOf(caller)} checks this row and commits a write before the call, so a lock here would refuse it halfway. Run its steps in one transaction, and lock the row before the check.`
+  );
 }

@@ -61,7 +61,7 @@ export interface Race {
   readonly lineEnd?: string;
 }
 
-export function candidatesIn({
+export function staged({
   code,
   calls,
   orders,
@@ -71,7 +71,7 @@ export function candidatesIn({
   adapter = 'postgrex',
   directive = 'import Ecto.Query',
   lineEnd = '\n',
-}: Race): readonly Candidate[] {
+}: Race) {
   const body = dedent(code).replace(/^(?=.)/gm, '  ');
   const aliases = ['Order', 'Repo', 'User'].filter((name) => body.includes(name)).join(', ');
   const lines = `defmodule Shop do\n  ${directive}\n  alias Shop.{${aliases}}\n\n${body.trimEnd()}\nend\n`.split('\n');
@@ -100,7 +100,12 @@ export function candidatesIn({
   const context = offerContextOf({ path, project: others }, lines.join(lineEnd));
   const project = context.options.context.project ?? assert.fail('no project');
   const scene = { project, paths: Object.keys(others), lineNow: (_: string, line: number) => line, now: new Date(0) };
-  return candidatesOf(scene, [{ calls: seen, tables, isCrash }], context, (refusal) => assert.fail(refusalText(refusal)));
+  return { scene, failures: [{ calls: seen, tables, isCrash }], context };
+}
+
+export function candidatesIn(race: Race): readonly Candidate[] {
+  const { scene, failures, context } = staged(race);
+  return candidatesOf(scene, failures, context, (refusal) => assert.fail(refusalText(refusal)));
 }
 
 /** The functions of `Shop` after the edit, without the private ones that it adds. */

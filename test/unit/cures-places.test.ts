@@ -1,7 +1,8 @@
-/** Where `race --fix` takes a lock when the read is not beside the write: in a step of an `Ecto.Multi`, or in a validation. */
+/** Where `race --fix` takes a lock when the read is not beside the write: in a step of an `Ecto.Multi`, in a validation, or in a caller. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { candidatesIn, functionsOf, type Race, type Written } from '../support/cures';
+import { remedyInCaller } from '../../core/cures/remedy';
+import { candidatesIn, functionsOf, type Race, staged, type Written } from '../support/cures';
 
 const best = (race: Race) => candidatesIn(race)[0] ?? assert.fail('no candidate');
 
@@ -63,4 +64,27 @@ test('only a check for overlaps in the whole table gets one lock for all, and sa
   assert.match(functionsOf(lock), /pg_advisory_xact_lock.*\["orders"\]/);
   assert.match(lock.caveats.join(), /all these calls wait for one lock/);
   assert.deepEqual(candidatesIn(validating('o.room == ^hd(new.rooms) and ', '(t."room" = $3) AND ')), []);
+});
+
+test('a caller that checks the row and commits a write before the call gets the remedy', () => {
+  const remedyAfter = (steps: readonly string[], more = '') => {
+    const code = `
+      def take(order), do: Repo.update(Order.changeset(order, %{total: order.total - 1}))
+
+      def buy(order) do
+        with ${steps.join(', ')}, {:ok, _} <- take(order), do: :ok
+      end
+      ${more}`;
+    const loaded: Written = { does: 'read', argument: { index: 0, fields: ['total'] }, isBlamed: true };
+    const { scene, failures } = staged({
+      code,
+      calls: [{ name: 'Shop.take/1', steps: [loaded, { does: 'update', at: ['Repo.update'] }] }],
+    });
+    return remedyInCaller(scene, failures);
+  };
+  const [check, write] = ['true <- order.total > 0', '{:ok, _} <- Repo.insert(%User{})'];
+  assert.match(remedyAfter([check, write]) ?? '', /^`Shop\.buy\/1` checks this row and commits a write/);
+  assert.equal(remedyAfter([check]), undefined);
+  assert.equal(remedyAfter(['true <- order.id > 0', write]), undefined);
+  assert.equal(remedyAfter([check, write], 'def all(order), do: Repo.transaction(fn -> buy(order) end)'), undefined);
 });

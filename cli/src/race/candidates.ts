@@ -2,7 +2,7 @@
 import { diffLines } from 'diff';
 import type { Cures } from '../../../core/cures/candidate';
 import { candidatesOf } from '../../../core/cures/cures';
-import { remedyOf } from '../../../core/cures/remedy';
+import { remedyInCaller, remedyOf } from '../../../core/cures/remedy';
 import { suggestedAt } from '../../../core/cures/suggested';
 import type { Refusal } from '../../../core/lint/gate/change';
 import { isElixir } from '../../../core/project/manifests';
@@ -48,6 +48,8 @@ export async function candidatesFor(
   );
   const suggested = suggestedAt(linted, lines, context).slice(0, mostSuggested);
   try {
+    const remedy = remedyInCaller(scene, evidence);
+    if (remedy) return { candidates: [], remedy };
     return { ...none, candidates: [...candidatesOf(scene, evidence, context, onRefusal), ...suggested] };
   } catch (error) {
     // A long run must not lose its report to one edit.

@@ -1,5 +1,6 @@
 /** The edits of a run and their proofs, for people and for programs. */
 import { structuredPatch } from 'diff';
+import { remedyOf } from '../../../../core/cures/remedy';
 import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
 import type { Shown } from '../../files/shown-paths';
 import { type Colours, oneLine, printable } from '../../terminal/text';
@@ -40,14 +41,16 @@ export function provenTexts(attempts: readonly Attempt[], verb: string, colours:
   });
 }
 
-/** A paragraph for each finding without a proven edit. Without `withRemedy` that is left to the report. */
+/** A paragraph for each finding without a proven edit. Without `withRemedy` the usual remedy is left to the report. */
 export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, withRemedy = false): readonly string[] {
   return attempts.flatMap(({ chosen, fix }) => {
     if (fix.status !== 'unproven') return [];
     const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : 'no edit passed.');
     const lines = [
       ...fix.tried.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
-      ...(withRemedy && chosen.remedy ? [`By hand: ${chosen.remedy}`] : []),
+      ...(chosen.remedy && (withRemedy || chosen.remedy !== remedyOf(chosen.finding.failure.evidence))
+        ? [`By hand: ${chosen.remedy}`]
+        : []),
     ];
     return [[colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)), ...lines.map((line) => `  ${oneLine(line)}`)].join('\n')];
   });

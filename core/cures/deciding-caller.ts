@@ -1,0 +1,64 @@
+/** A caller that the run did not race, and in which the fix belongs. */
+import { callersOfFunction, findIn, summaryAround } from '../analysis/calls/call-graph';
+import { bindingOf, usesOf } from '../analysis/values/bindings';
+import { type FileFacts, functionClauseOf, parentOf, stepsUpFrom } from '../elixir/facts';
+import type { Call } from '../elixir/ir';
+import { writes } from '../rules/race/analysis/commits';
+import { contains } from '../text/positions';
+import type { Evidence, SeenCall } from '../text/race-evidence';
+import { mayRunInTransaction } from './callers';
+import { allStaleReads } from './conflicts';
+import { transactionAround } from './effects';
+import { entryOf, type Link, pathOf } from './paths';
+import { definitionCalled, fileAt, type Scene } from './scene';
+
+/**
+ * It checks a row, commits a write, and then hands the row to the function that races. A lock in that function would leave the check stale, and
+ * refuse the loser with its work half done.
+ */
+export function decidingCallerOf(scene: Scene, failures: readonly Evidence[]): Link | undefined {
+  const isRaced = ({ clause }: Link) =>
+    failures.some(({ calls }) =>
+      calls.some((call) => call.steps.some((step) => pathOf(scene, call, step).some((link) => link.clause === clause))),
+    );
+  return failures
+    .filter(({ isCrash }) => !isCrash)
+    .flatMap(allStaleReads)
+    .flatMap(({ call, read: { argument, isBlamed } }) =>
+      argument && isBlamed
+        ? callersOf(scene, call).filter((link) => checksAndWritesFirst(scene, link.file, link.call, argument.index))
+        : [],
+    )
+    .find((link) => !isRaced(link));
+}
+
+function callersOf(scene: Scene, seen: SeenCall): readonly (Link & { readonly call: Call })[] {
+  const entry = entryOf(scene, seen);
+  const body = entry?.def.clauses[0]?.clause.body;
+  const own = entry && body && summaryAround(entry.file, body);
+  const paths = new Set(own ? callersOfFunction(scene.project.code, own).map((site) => site.function.path) : []);
+  return [...paths]
+    .flatMap((path) => fileAt(scene, path) ?? [])
+    .flatMap((file) =>
+      file.exprs.flatMap((call) => {
+        if (call.kind !== 'call' || call.name !== entry?.def.name || definitionCalled(scene, call)?.def !== entry.def) return [];
+        const clause = functionClauseOf(file, call);
+        return clause ? { file, clause, call } : [];
+      }),
+    );
+}
+
+/** Only steps of a `with` count: there an error of the call is known to skip the rest. */
+function checksAndWritesFirst(scene: Scene, file: FileFacts, call: Call, index: number): boolean {
+  const row = bindingOf(file, call.args[index]);
+  const [around, own] = [...stepsUpFrom(file, call)].find(([above]) => above.kind === 'with') ?? [];
+  if (!row || around?.kind !== 'with' || own?.kind !== 'arrow') return false;
+  const earlier = around.steps.slice(0, around.steps.indexOf(own));
+  const write = earlier.filter((step) => findIn(writes, scene.project.code, file, step)).at(-1);
+  const isChecked = usesOf(file, row).some((use) => {
+    const taker = parentOf(file, use);
+    const isKey = taker?.kind === 'field' && /(?:^|_)id$/.test(taker.name);
+    return !isKey && earlier.some((step) => write && step.range.end <= write.range.start && contains(step.range, use.range));
+  });
+  return isChecked && !transactionAround(file, call) && !mayRunInTransaction(scene, file, call);
+}
