@@ -15,7 +15,7 @@ import {
 } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
-import { type Code, codeAround } from '../../../analysis/summaries/project-code';
+import { type Code, codeAround, onceForName } from '../../../analysis/summaries/project-code';
 import { behaviourTaking, type Step } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
@@ -219,14 +219,14 @@ function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): read
       const writing = clearing.length > 0 ? calls.filter((call) => search.changes(call, 1) && !search.clears(call)) : [];
       const last = writing.at(-1);
       const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
+      const writesFor = onceByName((cache) => writing.filter((write) => mayHoldRowsOf(code, cache, schemasChangedBy(code, file, write))));
       const early = clearing.find(
         (each) =>
-          writing.some(
-            (write) =>
-              precedes(file, each.at, write) &&
-              ofOneThing(file, each.at, write) &&
-              mayHoldRowsOf(code, each.does, schemasChangedBy(code, file, write)),
-          ) && !after.some((late) => clearsAgain(file, each, late)),
+          last !== undefined &&
+          writesFor(cacheChangedBy(code, each.does) ?? '').some(
+            (write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write),
+          ) &&
+          !after.some((late) => clearsAgain(file, each, late)),
       );
       return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
     }),
@@ -265,11 +265,16 @@ function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet
   return new Set([...schemasNamed(code, named), ...(site ? schemasOf(code, stepAt(site), new Set(['changes rows'])) : [])]);
 }
 
+const schemasHeld = onceForName<readonly string[]>();
+
 /** False if the schemas of the write and those that fill the cache are known, and differ. */
-function mayHoldRowsOf(code: Code, clearing: CallSite, written: ReadonlySet<string>): boolean {
-  const cache = written.size > 0 ? cacheChangedBy(code, clearing) : undefined;
-  const fillers = cache === undefined ? [] : contentsOf(code, cache).fillers;
-  const held = fillers.flatMap((fn) => [...schemasIn(code, fn, new Set(['reads rows']))]);
+function mayHoldRowsOf(code: Code, cache: string, written: ReadonlySet<string>): boolean {
+  const held =
+    cache === '' || written.size === 0
+      ? []
+      : schemasHeld(code, cache, () => [
+          ...new Set(contentsOf(code, cache).fillers.flatMap((fn) => [...schemasIn(code, fn, new Set(['reads rows']))])),
+        ]);
   return held.length === 0 || held.some((schema) => written.has(schema));
 }
 
