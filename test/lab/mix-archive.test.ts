@@ -1,8 +1,11 @@
 /** `mix netsplit` from an archive does what the command line does. The newest Elixir builds it, which is the harder case for the oldest. */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import type { Duplex } from 'node:stream';
 import test, { before, describe } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { oldestTargetOtp, writeMixArchive } from '../../scripts/bundling/mix';
@@ -118,4 +121,13 @@ test('without Elixir the archive is left out, and no stale one stays', () => {
 test('its source is formatted and compiles without warnings', () => {
   const env = { ...oldest.env, MIX_HOME: temporaryDirectory(), MIX_BUILD_PATH: temporaryDirectory() };
   succeeds('mix do compile --warnings-as-errors + format --check-formatted', 'mix', env);
+});
+
+test('input that the command left is discarded to its end, although Node made the pipe non-blocking', async () => {
+  const command = [process.execPath, '-e', 'new net.Socket({ fd: 3, readable: true, writable: false }).unref()'];
+  const child = spawn('/bin/sh', ['mix/priv/run.sh', ...command], { stdio: ['ignore', 'ignore', 'ignore', 'pipe', 'pipe'] });
+  const [exited, input, packets] = [once(child, 'exit'), child.stdio[3] as Duplex, child.stdio[4] as Duplex];
+  await once(packets, 'data');
+  input.end(Buffer.alloc(4_000_000));
+  assert.deepEqual(await exited, [0, null]);
 });
