@@ -48,7 +48,8 @@ export default {
 
 /** Whether the lock is held to start a process under a name of the cluster, which only one can have, with a lock or without. */
 function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
-  const starts = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.name === 'start_link' || doesAny(e, 'starts child')) : [];
+  const calls = work?.kind === 'fn' ? callsBelow(work) : [];
+  const starts = calls.filter((e) => e.name === 'start_link' || (calls.length === 1 && doesAny(e, 'starts child')));
   return starts.length > 0 && starts.every((start) => hasClusterName(file, start));
 }
 

@@ -32,11 +32,9 @@ export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
 export function checksQuorum(file: FileFacts, e: Expr): boolean {
   const count = countsIn(file).get(e);
   if (count) return !ingredientsOf(file, count).some((part) => part.kind === 'call' && (clockOf(part) || doesAny(part, 'subtracts time')));
+  const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
   return sidesOf(e).some(([nodes, limit]) => isRequired(limit) && shrinkingSourceOf(file, nodes) !== undefined);
 }
-
-/** A node reaches a limit of 0 or 1 alone. */
-const isRequired = (limit: Expr): boolean => limit.kind !== 'integer' || limit.value > 1;
 
 const countsIn = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map(({ expr, count }) => [expr, count])));
 
@@ -44,8 +42,16 @@ const sidesOf = (e: Expr) => (e.kind === 'binary' && /^[<>]=?$/.test(e.operator)
 
 /** `length(votes) >= state.quorum`: where the size is configured, no arithmetic shows what it is. */
 const comparesWithQuorum = (file: FileFacts, e: Expr): boolean =>
-  sidesOf(e).some(([count, limit]) => isRequired(limit) && ingredientsOf(file, count).some((part) => counting.has(calledName(part)))) &&
-  ['quorum', 'majority', 'votes'].some((word) => wordsOf(e).has(word));
+  sidesOf(e).some(
+    ([count, limit]) => !takesOneVote(e, limit) && ingredientsOf(file, count).some((part) => counting.has(calledName(part))),
+  ) && ['quorum', 'majority', 'votes'].some((word) => wordsOf(e).has(word));
+
+/** `count > 0` or `count >= 1`, in either order or negated. `count > 1` is a majority of three. */
+function takesOneVote(e: Expr, limit: Expr): boolean {
+  if (e.kind !== 'binary' || limit.kind !== 'integer') return false;
+  const mustExceed = /^(?:>|<=)$/.test(e.operator) === (limit === e.right);
+  return limit.value + Number(mustExceed) <= 1;
+}
 
 /** `div(n, 2) + 1`, which may be compared in another module. */
 function isMajority(file: FileFacts, e: Expr): boolean {
