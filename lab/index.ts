@@ -13,3 +13,4 @@ export { findProjectRoot } from './nodes/project';
 export { planFromTests } from './race/from-tests/plan';
 export { race } from './race/race';
 export { findRaceFiles, planCalls, planFiles, raceFilesIn } from './race/written';
+export { drillFromTests } from './drill/from-tests/drill';

@@ -11,7 +11,7 @@ import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
 import { diskError } from './nodes/explain';
 import { Fence, plainBootTailMs } from './nodes/fence';
-import { LabNode, prepareVm } from './nodes/node';
+import { introduce, LabNode, prepareVm } from './nodes/node';
 import { watchLeftOut } from './nodes/notices';
 import { buildPrevious, type Previous } from './nodes/previous/previous';
 import { buildProject, findProjectRoot, mixCommand, mixEnvOf, type Project, resume } from './nodes/project';
@@ -171,6 +171,11 @@ export class Lab {
     return this.run.directory;
   }
 
+  /** A new `TMPDIR`. */
+  temporaryDirectory(): string {
+    return this.run.temporaryDirectory();
+  }
+
   /** What the nodes lack of the user's files, as sentences for the report. */
   get notices(): readonly string[] {
     return this.run.notices;
@@ -283,6 +288,27 @@ export class Lab {
     return Promise.all(booting).catch((error) => Promise.reject(diskError(error)));
   }
 
+  /** Boots node `b`, for a lab in which the VM of `mix test` is node `a`. What the tests write does not reach its files. */
+  async bootBesideTests(): Promise<LabNode> {
+    this.#booted = 1;
+    const [node] = await this.boot(1);
+    this.#workingCopies.length = 0;
+    return node as LabNode;
+  }
+
+  /** Connects the two. `distribute` makes the VM a node, and returns its port. */
+  async joinTests(vm: Vm, node: LabNode, distribute: (identity: { name: string; cookie: string }) => Promise<number>): Promise<void> {
+    const name = this.nameOf(0, 'a');
+    await node.introduce([{ name, port: await distribute({ name, cookie: this.#cookie }) }]);
+    await vm.call(introduce, { ports: new Map([[node.name, node.port]]) });
+    await node.connect();
+  }
+
+  /** Puts the VM of `mix test` behind the fence, if the lab is offline. */
+  async encloseTests(vm: Vm, temporary: string): Promise<void> {
+    await this.fence?.enclose(this.run, this.project, 'a', vm, { home: temporary, temporary, tree: this.project.layout.mirror });
+  }
+
   /** Makes exactly these nodes one cluster, and disconnects the lab's other nodes. */
   async connect(nodes: readonly LabNode[]): Promise<void> {
     await Promise.all(this.#nodes.map((node) => node.introduce(nodes.includes(node) ? nodes : [])));
@@ -293,6 +319,11 @@ export class Lab {
   async start(nodes: readonly LabNode[]): Promise<void> {
     await this.connect(nodes);
     for (const node of nodes) await node.startApplication(!this.#nodes.some((other) => other.isRunning));
+    await this.closeFence();
+  }
+
+  /** Call it when the application has first started. */
+  async closeFence(): Promise<void> {
     if (!this.fence || this.fence.isClosed) return;
     await delay(plainBootTailMs);
     await this.fence.close();

@@ -49,7 +49,7 @@ export class Fence {
   }
 
   /** Call it before the VM loads the configuration. */
-  async enclose(run: Run, project: Project, label: string, vm: Vm, copy: WorkingCopy): Promise<void> {
+  async enclose(run: Run, project: Project, label: string, vm: Vm, copy: Pick<WorkingCopy, 'home' | 'temporary' | 'tree'>): Promise<void> {
     vm.on(needed, ({ target, count }) => this.#needs.set(target, Math.max(count, this.#needs.get(target) ?? 0)));
     vm.on(passed, (target) => this.passes.add(target));
     vm.on(met, ({ target, isBoot }) => {
@@ -58,7 +58,7 @@ export class Fence {
       this.onMet(label, target, isBoot || this.#refusedAtBoot.has(target));
     });
     const installing = vm.call(install, {
-      writable: [run.directory, copy.temporary, project.cache, project.toolchain.agent],
+      writable: [run.directory, copy.tree, copy.temporary, project.cache, project.toolchain.agent],
       journal: path.join(copy.home, 'diverted'),
       needs: this.#isClosed ? this.#needs : null,
       passed: [...this.passes],

@@ -81,7 +81,7 @@ export function planFromTests(
   return Object.assign(plan, { runsTests: true, withoutLab: (root: string) => changes && planWithoutCode(changes, root) });
 }
 
-function resolveTestFile(argument: string, cwd: string): string {
+export function resolveTestFile(argument: string, cwd: string): string {
   const [name = '', ...lines] = argument.split(/:(?=\d+(?::|$))/);
   const file = path.resolve(cwd, name);
   if (!existsSync(file)) throw new LabError(`\`${name}\`: does not exist.`);

@@ -28,7 +28,7 @@ const compile = request<{ file: string; text: string }, { replaced: readonly str
   'Netsplit.Edit',
   'compile',
 );
-const load = request<{ directory: string; modules: readonly string[]; pauses: boolean }, null>('Netsplit.Edit', 'load');
+export const loadEdited = request<{ directory: string; modules: readonly string[]; pauses: boolean }, null>('Netsplit.Edit', 'load');
 
 /** By path. */
 type Version = ReadonlyMap<string, Compiled>;
@@ -104,7 +104,7 @@ export class Workbench {
   /** Gives another VM the present code, without pauses. */
   async loadInto(vm: Vm): Promise<void> {
     const modules = [...this.#present.values()].flatMap((compiled) => compiled.modules.map(({ name }) => name));
-    await vm.call(load, { directory: this.#directory, modules, pauses: false });
+    await vm.call(loadEdited, { directory: this.#directory, modules, pauses: false });
   }
 
   #check(file: EditedFile): void {
@@ -134,7 +134,7 @@ export class Workbench {
     }
     this.#present = version;
     const nodes = this.sites.flatMap((site) => site.nodes);
-    await Promise.all(nodes.map((node) => node.call(load, { directory, modules: [...this.#touched], pauses: true })));
+    await Promise.all(nodes.map((node) => node.call(loadEdited, { directory, modules: [...this.#touched], pauses: true })));
   }
 }
 

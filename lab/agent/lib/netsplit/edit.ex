@@ -21,6 +21,20 @@ defmodule Netsplit.Edit do
     end
   end
 
+  @doc "Compiles edited files into `directory`, for `load/1`. Call it before the application starts."
+  @spec compile_into(%{directory: Path.t(), files: [%{file: Path.t(), text: String.t()}]}) :: [
+          String.t()
+        ]
+  def compile_into(%{directory: directory, files: files}) do
+    Code.compiler_options(ignore_module_conflict: true, debug_info: true)
+    File.mkdir_p!(directory)
+
+    for %{file: file, text: text} <- files, {module, beam} <- Code.compile_string(text, file) do
+      File.write!(Path.join(directory, "#{module}.beam"), beam)
+      Atom.to_string(module)
+    end
+  end
+
   defp build(file, text) do
     Netsplit.Compiler.load()
     options = [ignore_module_conflict: true, ignore_already_consolidated: true, debug_info: true]

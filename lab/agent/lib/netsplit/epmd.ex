@@ -10,9 +10,11 @@ defmodule Netsplit.Epmd do
   @spec register_node(term, :inet.port_number(), term) :: {:ok, pos_integer}
   def register_node(_name, port, _family \\ :inet) do
     # The node accepts no connection yet. Its arguments and its environment are not secret.
-    {:ok, [[file]]} = :init.get_argument(:netsplit_cookie)
-    {:ok, cookie} = :prim_file.read_file(file)
-    :auth.set_cookie(:erlang.binary_to_atom(cookie))
+    with {:ok, [[file]]} <- :init.get_argument(:netsplit_cookie) do
+      {:ok, cookie} = :prim_file.read_file(file)
+      :auth.set_cookie(:erlang.binary_to_atom(cookie))
+    end
+
     :persistent_term.put({__MODULE__, :port}, port)
     {:ok, 4 + :rand.uniform(1_000_000_000)}
   end

@@ -52,7 +52,7 @@ defmodule Netsplit.Node do
 
   defp start_applications do
     Netsplit.Patch.verify()
-    :persistent_term.put(@baseline, state())
+    mark()
 
     for application <- project().applications do
       with {:error, {failed, reason}} <- Application.ensure_all_started(application) do
@@ -65,6 +65,10 @@ defmodule Netsplit.Node do
     Netsplit.TestHelper.start(Netsplit.Database.Guard.repos())
     nil
   end
+
+  @doc "Notes the state that `stop/1` returns to."
+  @spec mark() :: :ok
+  def mark, do: :persistent_term.put(@baseline, state())
 
   @doc "It stops growing while a boot waits."
   @spec loaded_modules(map) :: non_neg_integer
@@ -83,15 +87,16 @@ defmodule Netsplit.Node do
     end
   end
 
-  @doc "Stops what `start/1` started, and undoes what would make the next start differ."
+  @doc "Stops what `start/1` started, or `only` some of it, and undoes what would make the next start differ."
   @spec stop(map) :: nil
-  def stop(_) do
+  def stop(options) do
     before = :persistent_term.get(@baseline)
     %{level: level} = :logger.get_primary_config()
     :logger.set_primary_config(:level, :none)
     Netsplit.TestHelper.stop()
     # Applications are listed in reverse order of their start.
-    for name <- started() -- before.started, name not in @kept, do: Application.stop(name)
+    stopped = options[:only] || started() -- (before.started ++ @kept)
+    for name <- started(), name in stopped, do: Application.stop(name)
     :logger.set_primary_config(:level, level)
 
     now = state()

@@ -38,11 +38,16 @@ defmodule Netsplit.Rewrite do
   end
 
   @spec replace_calls(binary, (module, atom -> replacement)) :: result
-  def replace_calls(beam, replace) do
+  def replace_calls(beam, replace), do: replace_calls_in(beam, fn _, m, f -> replace.(m, f) end)
+
+  @doc "`replace` also gets the function that makes the call."
+  @spec replace_calls_in(binary, ({atom, arity}, module, atom -> replacement)) :: result
+  def replace_calls_in(beam, replace) do
     with {:ok, forms} <- forms(beam) do
       rewritten =
         Enum.map(forms, fn form ->
-          if elem(form, 0) == :function, do: walk(form, replace), else: form
+          with {:function, _, name, arity, _} <- form,
+               do: walk(form, &replace.({name, arity}, &1, &2))
         end)
 
       cond do

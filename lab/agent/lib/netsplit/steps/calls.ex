@@ -1,0 +1,105 @@
+defmodule Netsplit.Steps.Calls do
+  @moduledoc "Which calls of a test are steps, and how they read in a report."
+
+  alias Netsplit.Drill.Text
+  alias Netsplit.Steps.{Program, State, Stores}
+
+  @live Phoenix.LiveViewTest
+  @channel Phoenix.ChannelTest
+
+  @doc "A kind of step, `:start` for a process that the test starts, or `:patch` if it replaces code."
+  @spec kind(mfa) :: atom
+  def kind({Phoenix.ConnTest, :dispatch, _}), do: :request
+  def kind({Absinthe, f, _}) when f in [:run, :run!], do: :request
+  def kind({@live, f, _}) when f in [:__live__, :__isolated__], do: :mount
+
+  def kind({@channel, f, _}) when f in [:join, :subscribe_and_join, :subscribe_and_join!],
+    do: :mount
+
+  def kind({@channel, f, _}) when f in [:push, :leave, :close], do: :event
+  def kind({@live, f, _}) when f in [:render, :live_redirect, :has_element?], do: :event
+  def kind({@live, f, _}), do: if(String.starts_with?("#{f}", "render_"), do: :event)
+
+  def kind({m, f, _}) when {m, f} in [{Oban.Testing, :perform_job}, {Oban, :drain_queue}],
+    do: :job
+
+  def kind({Phoenix.PubSub, :subscribe, _}), do: :call
+  def kind({ExUnit.Callbacks, f, _}), do: if(String.starts_with?("#{f}", "start_"), do: :start)
+  def kind({m, _, _}) when m in [:meck, Mock, Mimic, Patch, Repatch, ExVCR.Mock], do: :patch
+
+  def kind({m, f, _})
+      when {m, f} in [{:sys, :get_state}, {:sys, :replace_state}, {Process, :info}],
+      do: :look
+
+  def kind({m, _, _}) when m in [Application, File, :file], do: nil
+
+  def kind({module, function, _}) do
+    cond do
+      Program.file(module) ->
+        own(module, function)
+
+      function == :start_link and
+          (module == Registry or Netsplit.Steps.Libraries.of(module) != nil) ->
+        :start
+
+      Stores.family(module, function) not in [nil, :start, :repo] ->
+        :look
+
+      true ->
+        nil
+    end
+  end
+
+  defp own(module, function) do
+    cond do
+      module in Netsplit.Database.Guard.repos() -> nil
+      function == :child_spec or String.starts_with?("#{function}", "__") -> nil
+      function == :start_link -> :start
+      function == :perform -> :job
+      State.get({:called, module, function}) || not State.get({:program, :web?}) -> :call
+      true -> :look
+    end
+  end
+
+  @spec describe(atom, module, atom, list) :: %{
+          :kind => atom,
+          :text => String.t(),
+          optional(:file) => term
+        }
+  def describe(:request, _, :dispatch, [_, _, method, path | _]), do: request(method, path)
+
+  def describe(_, _, :call, [%{__struct__: Plug.Conn} = conn, _]),
+    do: request(conn.method, conn.request_path)
+
+  def describe(:mount, @live, :__live__, [conn | _]),
+    do: %{kind: :mount, text: "the mount of #{conn.request_path}"}
+
+  def describe(:mount, @channel, _, arguments),
+    do: %{kind: :mount, text: "the join of #{Enum.find(arguments, &is_binary/1)}"}
+
+  def describe(:event, _, function, [first | rest]) do
+    name =
+      Enum.find(
+        [Map.get(first, :selector) | rest],
+        &(is_binary(&1) or (is_atom(&1) and &1 != nil))
+      )
+
+    %{kind: :event, text: Text.shorten(String.trim("#{function} #{name}"), 60)}
+  end
+
+  def describe(kind, module, function, arguments) do
+    text = Exception.format_mfa(module, function, length(arguments))
+    %{kind: kind, text: text, file: Program.file(module)}
+  end
+
+  defp request(method, path) do
+    [path | _] = String.split(to_string(path), "?")
+    %{kind: :request, text: "#{String.upcase(to_string(method))} #{Text.shorten(path, 60)}"}
+  end
+
+  @spec answer(atom, term) :: String.t() | nil
+  def answer(_, %{__struct__: Plug.Conn, status: status}), do: status && to_string(status)
+  def answer(kind, {:error, _} = error) when kind in [:mount, :event], do: answer(:call, error)
+  def answer(kind, _) when kind in [:mount, :event, :look], do: nil
+  def answer(_, value), do: Text.one_line(inspect(value, limit: 4, printable_limit: 60), 80)
+end

@@ -1,0 +1,155 @@
+defmodule Netsplit.Steps.Disk do
+  @moduledoc """
+  Files as stores. Each node has its own copy of the project, and a file that the application creates
+  elsewhere is hidden from the other node. What a test writes, and a shared folder, is on both.
+  """
+
+  alias Netsplit.Files
+  alias Netsplit.Record.Modules
+  alias Netsplit.Steps.{Journal, Program, Restart, Sharing, State}
+
+  @reads ~w(read_file read_file_info read_link_info read_file_type list_dir)a
+  @writes ~w(write_file delete make_dir)a
+
+  @spec clients() :: [module]
+  def clients,
+    do: [File, File.Stream, Collectable.File.Stream, Enumerable.File.Stream, Plug.Static]
+
+  @spec operation?(mfa) :: boolean
+  def operation?({module, function, _}),
+    do: module in [:file, :prim_file, :elixir_utils] and uses(function, [nil, []]) != []
+
+  defp uses(function, _) when function in @reads, do: [:read]
+  defp uses(function, _) when function in @writes, do: [:write]
+  defp uses(:copy, _), do: [:read, :write]
+  defp uses(:rename, _), do: [:read, :write]
+
+  defp uses(:open, [_, modes]),
+    do:
+      if(Enum.any?(List.wrap(modes), &(&1 in [:write, :append, :exclusive])),
+        do: [:write],
+        else: [:read]
+      )
+
+  defp uses(_function, _arguments), do: []
+
+  @spec call(module, atom, list) :: term
+  def call(module, function, arguments) do
+    uses = uses(function, arguments)
+    {paths, rest} = Enum.split(arguments, length(uses))
+    apply(module, function, Enum.zip_with(paths, uses, &lead(&1, &2, function)) ++ rest)
+  end
+
+  defp lead({name, modes}, use, function) when is_list(modes),
+    do: {lead(name, use, function), modes}
+
+  defp lead(name, use, function) when is_binary(name) or is_list(name) do
+    cond do
+      State.get(:tester) == nil and State.home?() ->
+        name
+
+      Program.whereabouts().place ->
+        by_application(name, Path.expand(name), use, function)
+
+      State.get(:tester) == self() and !State.get({:test, :busy?}) ->
+        by_test(name, Path.expand(name), use)
+
+      use == :read ->
+        by_application(name, Path.expand(name), use, function)
+
+      true ->
+        name
+    end
+  end
+
+  defp lead(device, _use, _function), do: device
+
+  defp by_test(name, path, :write), do: tap(name, fn _ -> copy_later(path) end)
+  defp by_test(name, path, :read), do: State.get({:test, {:written, Files.real(path)}}, name)
+
+  defp by_application(name, _path, _use, :make_dir), do: name
+
+  defp by_application(name, path, use, function) do
+    store = store(if function == :list_dir, do: path, else: Path.dirname(path))
+
+    {here, real, absent?} =
+      {node(), Files.real(path), match?({:error, _}, :file.read_file_info(path))}
+
+    Journal.touch(store, if(use == :read and absent?, do: :miss, else: use))
+    new? = use == :write and absent? and function != :delete and Journal.serving?()
+    if new?, do: Restart.undo({:file, :delete, [path]})
+    if use == :write and Sharing.shared?(store), do: copy_later(path)
+    own = in_tree(path)
+
+    creator =
+      State.at_home(fn ->
+        if use == :write, do: State.put({:test, {:written, real}}, own)
+        if new?, do: State.put_new({:test, {:creator, path}}, here)
+        State.get({:test, {:creator, path}}, here)
+      end)
+
+    if creator == here or Sharing.shared?(store), do: name, else: hidden(path)
+  end
+
+  defp in_tree(path),
+    do: if(Files.real(path) == path, do: path, else: Files.layout().tree <> Files.real(path))
+
+  defp hidden(path) do
+    name = Path.join(System.get_env("TMPDIR"), Netsplit.Drill.Text.digest(path))
+    tap(name, &Restart.undo({:file, :delete, [&1]}))
+  end
+
+  # Deeper folders, and those with a digit, are usually those of single records.
+  defp store(directory) do
+    temporary = Path.relative_to(directory, System.get_env("TMPDIR"))
+
+    parts =
+      cond do
+        temporary != directory -> ["$TMPDIR" | Path.split(temporary)]
+        String.starts_with?(relative(directory), "..") -> Path.split(Files.real(directory))
+        true -> with ["_build", _, "lib", _ | rest] <- Path.split(relative(directory)), do: rest
+      end
+
+    digits = Enum.map(0..9, &to_string/1)
+    depth = if match?(["priv", "static" | _], parts) or hd(parts ++ [""]) == "/", do: 3, else: 2
+
+    kept =
+      parts
+      |> Enum.take(depth)
+      |> Enum.take_while(&(&1 != "." and not String.contains?(&1, digits)))
+
+    %{
+      kind: :files,
+      name: "the folder #{if kept == [], do: "of the project", else: Path.join(kept)}"
+    }
+  end
+
+  defp relative(directory), do: Path.dirname(Modules.relative(Path.join(directory, " ")))
+
+  # The file may still be open.
+  defp copy_later(path) do
+    {here, real, own} = {node(), Files.real(path), in_tree(path)}
+
+    if State.paired?() and real != path,
+      do: State.at_home(fn -> State.put({:test, {:copy, real}}, {here, own, real}) end)
+  end
+
+  @doc "Makes the copies that are due. Call it at home, between steps."
+  @spec synchronize() :: term
+  def synchronize do
+    for {from, source, real} <- State.take({:test, {:copy, :_}}),
+        node <- State.nodes() -- [from] do
+      content = :prim_file.read_file(source)
+      State.on(node, fn -> put(Files.layout().tree <> real, content) end)
+    end
+  end
+
+  defp put(path, {:error, :eisdir}), do: :filelib.ensure_path(path)
+  defp put(path, {:error, _}), do: :file.delete(path)
+
+  defp put(path, {:ok, content}) do
+    if not :filelib.is_file(path), do: Restart.undo({:file, :delete, [path]})
+    :filelib.ensure_dir(path)
+    :file.write_file(path, content)
+  end
+end

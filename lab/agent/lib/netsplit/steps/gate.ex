@@ -1,0 +1,140 @@
+defmodule Netsplit.Steps.Gate do
+  @moduledoc "Makes a call of a store, and records whether it read or wrote."
+
+  alias Netsplit.Steps.{Declarations, Disk, Journal, Libraries, Program, Restart, Sandbox}
+  alias Netsplit.Steps.{Sharing, State, Stores}
+
+  @nothing [[], nil, false, :error, :miss, :not_found, :undefined, {:ok, nil}, {:ok, false}]
+  @state_timeout 100
+
+  @spec call(module, atom, list) :: term
+  def call(module, function, arguments),
+    do: pass(Stores.family(module, function), {module, function, arguments})
+
+  defp pass(:repo, {_, _, arguments}), do: Sandbox.start_repo(arguments)
+  defp pass(:file, {:file, function, arguments}), do: Disk.call(:file, function, arguments)
+
+  defp pass(:new, {module, function, [name | _] = arguments}) do
+    handle = apply(module, function, Sharing.public(module, arguments))
+
+    cond do
+      is_atom(handle) or module == :dets -> created(Stores.table(module, name))
+      not Journal.serving?() -> created(unnamed(module, name, handle))
+      true -> nil
+    end
+
+    handle
+  end
+
+  defp pass(:start, call) do
+    result = Sharing.start(call)
+
+    with {:ok, pid} when is_pid(pid) <- result, %{} = store <- Stores.server(pid) do
+      if store.kind != :registry, do: created(store)
+      if Journal.serving?(), do: Restart.undo({Process, :exit, [pid, :kill]})
+      record(store, :write, if(elem(call, 1) != :start_link, do: call))
+    end
+
+    with {:error, {:already_started, pid}} <- result,
+         %{} = store <- Stores.server(pid),
+         do: Journal.touch(store, :read)
+
+    result
+  end
+
+  defp pass(:pid, {module, function, arguments} = call) do
+    pid = List.last(arguments)
+    store = if function == :terminate_child and is_pid(pid), do: Stores.server(pid)
+    if store, do: record(store, :write, nil)
+
+    if Sharing.any?() and is_pid(pid),
+      do: Sharing.on(node(pid), call),
+      else: apply(module, function, arguments)
+  end
+
+  defp pass(family, {module, function, arguments} = call) do
+    store = Stores.of(family, module, function, arguments)
+
+    cond do
+      store == nil -> apply(module, function, arguments)
+      Sharing.tests_own?(store) -> Sharing.on(State.home(), call)
+      true -> observe(family, store, call)
+    end
+  end
+
+  # Whether a server or a library writes shows only afterwards. The `:miss` before it orders the
+  # queries that it makes meanwhile.
+  defp observe(family, store, {_, function, _} = call) do
+    opaque? = family in [:server, :library]
+    before = version(family, store, function)
+    if opaque?, do: Journal.touch(store, :miss)
+
+    result =
+      try do
+        Sharing.call(family, store, call)
+      catch
+        kind, reason ->
+          Journal.touch(store, :miss)
+          :erlang.raise(kind, reason, __STACKTRACE__)
+      end
+
+    now = version(family, store, function)
+
+    cond do
+      if(opaque?, do: now !== before, else: Stores.write?(function)) ->
+        record(store, :write, redo(store, call, now))
+
+      nothing?(call, result) ->
+        Journal.touch(store, :miss)
+
+      true ->
+        Journal.touch(store, :read)
+    end
+
+    result
+  end
+
+  defp nothing?({:persistent_term, :get, [_, default]}, result), do: result === default
+  defp nothing?(_call, result), do: result in @nothing or match?({:error, _}, result)
+
+  defp version(:library, _store, _function), do: Enum.sum(State.on_both(&Libraries.writes/0))
+
+  defp version(:server, store, function) when function != :whereis do
+    with pid when is_pid(pid) and pid != self() <- Sharing.whereis(store),
+         module when module != nil <- State.on(node(pid), fn -> Stores.module_of(pid) end),
+         do: State.attempt(fn -> {:state, :sys.get_state(pid, @state_timeout)} end, make_ref())
+  end
+
+  defp version(_family, _store, _function), do: nil
+
+  defp redo(store, _call, {:state, state}),
+    do: {:sys, :replace_state, [store.server, fn _ -> state end]}
+
+  defp redo(_store, call, _version), do: call
+
+  defp record(store, :write, call) do
+    Journal.touch(store, :write)
+    Restart.wrote(store, call)
+  end
+
+  defp created(store) do
+    Declarations.note(store)
+
+    if Journal.serving?(),
+      do: State.at_home(fn -> State.put({:test, {:made, store.name}}, true) end)
+  end
+
+  defp unnamed(module, name, handle) do
+    name =
+      case {module, Program.whereabouts().place} do
+        {:ets, _} ->
+          Stores.table(:ets, name || :unnamed).name
+
+        {_, place} ->
+          "the #{inspect(module)} array of #{Path.basename(place[:path] || "a macro")}"
+      end
+
+    State.put({:handle_of, name}, handle)
+    tap(%{kind: :table, name: name}, &State.put({:handle, handle}, &1))
+  end
+end

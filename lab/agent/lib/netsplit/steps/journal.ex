@@ -1,0 +1,89 @@
+defmodule Netsplit.Steps.Journal do
+  @moduledoc "The history of the running test, which home keeps. A touch belongs to the latest step."
+
+  alias Netsplit.Steps.{Program, State}
+
+  @type store :: %{:name => String.t(), :kind => atom, optional(atom) => term}
+
+  # After so many in one step, a touch that repeats is left out.
+  @ordered_touches 100
+
+  @spec open() :: true
+  def open do
+    State.take({:test, :_})
+    State.put({:test, :index}, -1)
+  end
+
+  @spec close() :: map
+  def close do
+    steps =
+      for {step, index} <- Enum.with_index(State.all({:test, {:step, :_}})),
+          do: Map.put(step, :touches, Enum.dedup(State.all({:test, {:touch, index, :_}})))
+
+    stateful? = Enum.any?(steps, fn step -> Enum.any?(step.touches, & &1.store) end)
+    repeats = State.all({:test, {:repeat, :_}})
+    spoiled = State.get({:test, :spoiled})
+    State.take({:test, :_})
+    %{steps: if(stateful?, do: steps, else: []), repeats: repeats, spoiled: spoiled}
+  end
+
+  @doc "Of the latest step: -1 before the first, and nil outside a test."
+  @spec index() :: integer | nil
+  def index, do: State.get({:test, :index})
+
+  @spec step(integer | nil) :: map | nil
+  def step(index), do: State.get({:test, {:step, index}})
+
+  @spec put_step(non_neg_integer, map) :: true
+  def put_step(index, step) do
+    State.put({:test, {:step, index}}, step)
+    State.put({:test, :index}, index)
+  end
+
+  @doc "Whether the application is serving a step, rather than booting or being set up by the test."
+  @spec serving?() :: boolean
+  def serving?,
+    do: match?(%{kind: kind} when kind != :look, State.at_home(fn -> step(index()) end))
+
+  @spec spoil(String.t()) :: boolean
+  def spoil(reason), do: State.put_new({:test, :spoiled}, reason)
+
+  @doc "Runs a function without recording what it touches."
+  @spec aside((() -> result)) :: result when result: term
+  def aside(function) do
+    index = index()
+    State.put({:test, :index}, nil)
+
+    try do
+      function.()
+    after
+      State.put({:test, :index}, index)
+    end
+  end
+
+  @doc "Without a store, it is the database or a mock."
+  @spec touch(store | nil, :read | :miss | :write) :: term
+  def touch(store, does) do
+    touch = %{store: store[:name], does: does, node: State.label(node())}
+    touch = if store, do: Map.merge(touch, Program.whereabouts()), else: touch
+    kind = store[:kind]
+    State.at_home(fn -> add(index(), touch, kind) end)
+  end
+
+  defp add(index, _touch, _kind) when index in [nil, -1], do: nil
+
+  defp add(index, touch, kind) do
+    count = State.count({:test, {:touches, index}})
+
+    State.put(
+      {:test, {:touch, index, if(count > @ordered_touches, do: touch, else: count)}},
+      touch
+    )
+
+    if touch.store do
+      State.put_new({:store, touch.store}, %{name: touch.store, kind: kind})
+      if touch.does == :write, do: State.put({:test, :unsettled}, index)
+      if touch.does == :write, do: State.put({:test, :last_write}, index)
+    end
+  end
+end

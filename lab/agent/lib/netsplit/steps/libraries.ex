@@ -1,0 +1,68 @@
+defmodule Netsplit.Steps.Libraries do
+  @moduledoc """
+  Finds the dependencies that keep state for the application, such as a cache or a rate limiter: those
+  that can write to a table or a counter. A call of one is a write if it did.
+  """
+
+  alias Netsplit.{Cache, Rewrite}
+  alias Netsplit.Steps.{State, Stores}
+
+  # Their tables are their own business, or they replicate them. So do their extensions.
+  @others ~w(phoenix ecto db_connection postgrex myxql exqlite telemetry opentelemetry prom_ex peep
+             oban ash spark reactor absinthe gettext ex_cldr tzdata tz timex sentry appsignal swoosh
+             bamboo req finch mint hackney httpoison tesla ex_aws bandit thousand_island cowboy ranch
+             plug_cowboy plug_crypto websock nimble mox meck mimic jose joken guardian cloak redix credo
+             horde delta_crdt syn swarm libcluster libring ra khepri memento logger)
+
+  @doc "Notes the modules of those dependencies, and returns the ones that write."
+  @spec install() :: [module]
+  def install do
+    names = Mix.Project.deps_apps() -- [:plug | Netsplit.Node.project().applications]
+
+    libraries =
+      for name <- names, not String.starts_with?("#{name}_", Enum.map(@others, &"#{&1}_")) do
+        Application.load(name)
+        {name, writers(name)}
+      end
+
+    for {name, _} <- libraries,
+        needed = [name | Application.spec(name, :applications) || []],
+        keeper = Enum.find(needed, &(libraries[&1] not in [nil, []])),
+        module <- modules(name),
+        do: State.put({:program, {:library, module}}, keeper)
+
+    Enum.concat(Keyword.values(libraries))
+  end
+
+  defp modules(name), do: Application.spec(name, :modules) || []
+
+  defp writers(name) do
+    file = &Path.join([Mix.Project.build_path(), "lib/#{name}/ebin/#{&1}.beam"])
+    stamp = {Cache.stamp(Enum.map(modules(name), file)), Stores.module_info(:md5)}
+
+    Cache.fetch("#{name}.writers", stamp, fn ->
+      for module <- modules(name),
+          {:ok, beam} <- [File.read(file.(module))],
+          imports = Rewrite.imports(beam),
+          Enum.any?(imports, &write?/1) and {:erlang, :load_nif, 2} not in imports,
+          do: module
+    end)
+  end
+
+  @doc "The dependency that keeps the state behind a module."
+  @spec of(module) :: atom
+  def of(module), do: State.get({:program, {:library, module}})
+
+  @spec write?(mfa) :: boolean
+  def write?({module, function, _}),
+    do: module in [:ets, :dets, :atomics, :counters] and Stores.write?(function)
+
+  @spec writes() :: non_neg_integer
+  def writes, do: State.get(:library_writes, 0)
+
+  @spec call(module, atom, list) :: term
+  def call(module, function, arguments) do
+    State.count(:library_writes)
+    apply(module, function, arguments)
+  end
+end

@@ -1,0 +1,200 @@
+defmodule Netsplit.Steps.Program do
+  @moduledoc """
+  Leads calls through the lab, in memory: the application's calls of stores through `Gate`, and the
+  calls of tests and their fakes through `Router`.
+
+  The application is compiled again, because a tail call leaves no line on the stack. Other modules
+  only get a new import table.
+  """
+
+  alias Netsplit.{Cache, Rewrite}
+  alias Netsplit.Record.{Arguments, Modules}
+  alias Netsplit.Record.Fakes.TestOnly
+  alias Netsplit.Steps.{Calls, Disk, Gate, Libraries, Router, Sandbox, Sockets, State, Stores}
+
+  @site {__MODULE__, :site}
+
+  @doc "Returns whether the application serves requests, and the modules that cannot be followed."
+  @spec install() :: %{hasWeb: boolean, unfollowed: [String.t()]}
+  def install do
+    all = Modules.own()
+    configured = Arguments.atoms(:ets.select(:ac_tab, [{{{:env, :_, :_}, :"$1"}, [], [:"$1"]}]))
+    own = Enum.reject(all, &fake?(&1, all, configured))
+    web? = Enum.any?(own, &(Modules.web?(&1) or List.keymember?(&1.imports, Plug.Conn, 0)))
+    State.put({:program, :web?}, web?)
+
+    for %{module: module, path: path, imports: imports} <- own do
+      State.put({:program, {:own, module}}, Modules.relative(path))
+      for {m, f, _} <- imports, do: State.put({:called, m, f}, true)
+    end
+
+    for module <- Libraries.install(), do: relink(module, Libraries, &Libraries.write?/1)
+    for module <- Disk.clients(), do: relink(module, Disk, &Disk.operation?/1)
+    for module <- Sockets.clients(), do: relink(module, Sockets, &Sockets.start?/1)
+    unfollowed = add_gates(own)
+
+    for module <- Netsplit.Node.modules(),
+        file(module) == nil,
+        do: relink(module, Router, &Calls.kind/1)
+
+    Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
+    # A test runs a few times, so optimising it takes longer than it saves.
+    System.put_env("ERL_COMPILER_OPTIONS", System.get_env("ERL_COMPILER_OPTIONS", "no_ssa_opt"))
+    %{hasWeb: web?, unfollowed: unfollowed}
+  end
+
+  defp fake?(%{module: module, exports: exports}, all, configured),
+    do: {:__mock_for__, 0} in exports or (module in configured and TestOnly.only?(module, all))
+
+  @doc "The source of a module of the application. Tests and fakes have none."
+  @spec file(module) :: Path.t() | nil
+  def file(module), do: State.get({:program, {:own, module}})
+
+  # A function that a macro wrote, such as `Endpoint.local_broadcast/3`, gets the line of its caller.
+  defp add_gates(own) do
+    calls = fn info, wanted -> for {m, f, _} <- info.imports, wanted.(m, f), do: {m, f} end
+    direct = for info <- own, do: {info.module, calls.(info, &Stores.gate?/2)}
+    first = rewrite_all(direct)
+    generated = for {module, {_, names}} <- first, name <- names, do: {module, name}
+
+    callers =
+      for info <- own,
+          [_ | _] = more <- [calls.(info, &({&1, &2} in generated))],
+          do: {info.module, direct[info.module] ++ more}
+
+    results = Map.merge(first, rewrite_all(callers))
+    for {module, {{:ok, code}, _}} <- results, do: load(module, code)
+    for {module, {{:error, why}, _}} <- results, do: "#{inspect(module)}: #{why}"
+  end
+
+  defp rewrite_all(modules) do
+    for({_, [_ | _]} = entry <- modules, do: entry)
+    |> Task.async_stream(fn {m, calls} -> {m, cached(m, Enum.sort(calls))} end, timeout: :infinity)
+    |> Map.new(fn {:ok, entry} -> entry end)
+  end
+
+  defp cached(module, calls) do
+    {_, beam, _} = :code.get_object_code(module)
+    key = {:erlang.md5(beam), calls, __MODULE__.module_info(:md5)}
+    Cache.fetch("#{module}.gates-#{length(calls)}", key, fn -> rewrite(module, beam, calls) end)
+  end
+
+  defp rewrite(module, beam, calls) do
+    generated = generated(beam)
+
+    result =
+      Rewrite.replace_calls_in(beam, fn function, m, f ->
+        if {m, f} in calls do
+          if function in generated, do: send(self(), {:generated, elem(function, 0)})
+          {:calls_and_captures, &gate(m, f, &1, &2, function not in generated && module)}
+        end
+      end)
+
+    {:messages, messages} = Process.info(self(), :messages)
+    {result, for({:generated, name} <- messages, name != :start_link, uniq: true, do: name)}
+  end
+
+  defp gate(m, f, arguments, at, module) do
+    site = :erl_parse.abstract(if module, do: {module, :erl_anno.line(at)})
+    call = [{:atom, at, m}, {:atom, at, f}, Rewrite.list(arguments, at), site]
+    Rewrite.remote_call(__MODULE__, :at_site, call, at)
+  end
+
+  defp generated(beam) do
+    case :beam_lib.chunks(beam, [:debug_info]) do
+      {:ok, {_, [debug_info: {_, _, {:elixir_v1, %{definitions: all}, _}}]}} ->
+        for {function, _, meta, _} <- all, meta[:context] || meta[:file], do: function
+
+      _ ->
+        []
+    end
+  end
+
+  @doc false
+  @spec at_site(module, atom, list, {module, pos_integer} | nil) :: term
+  def at_site(module, function, arguments, site) do
+    outer = Process.put(@site, site || Process.get(@site))
+
+    try do
+      Gate.call(module, function, arguments)
+    after
+      if outer, do: Process.put(@site, outer), else: Process.delete(@site)
+    end
+  end
+
+  @doc "The line of the application that this process is at, and whether telemetry has called it."
+  @spec whereabouts() :: %{place: map | nil, measures: boolean}
+  def whereabouts do
+    {_, stack} = Process.info(self(), :current_stacktrace)
+
+    frames =
+      for {module, _, _, at} <- stack,
+          path = file(module),
+          at[:line] && String.ends_with?(path, to_string(at[:file])),
+          do: {module, at[:line]}
+
+    place =
+      with {module, line} <- Process.get(@site) || List.first(frames),
+           do: %{path: file(module), line: max(line, 1)}
+
+    measures? = Enum.any?(stack, &(elem(&1, 0) == :telemetry and elem(&1, 1) != :span))
+    %{place: place, measures: measures?}
+  end
+
+  @doc "A compiler tracer: the modules of test files exist only in memory."
+  @spec trace(term, Macro.Env.t()) :: :ok
+  def trace(event, env) do
+    with {:on_module, beam, _} <- event,
+         do: State.put({:compiled, env.module}, {env.module, beam})
+
+    :ok
+  end
+
+  @spec relink_tests() :: term
+  def relink_tests do
+    for {module, beam} <- State.take({:compiled, :_}),
+        do: load(module, relinked(beam, Router, &Calls.kind/1))
+  end
+
+  defp relink(module, handler, chosen?) do
+    with {_, beam, _} <- :code.get_object_code(module),
+         code when code != beam <- relinked(beam, handler, chosen?),
+         do: load(module, code)
+  end
+
+  defp relinked(beam, handler, chosen?) do
+    targets =
+      for {m, f, _} = call <- Rewrite.imports(beam), chosen?.(call), into: %{} do
+        link = :"link_#{Netsplit.Drill.Text.digest("#{handler} #{m} #{f}")}"
+        State.put({:program, {:link, link}}, {handler, m, f})
+        {call, {__MODULE__, link}}
+      end
+
+    if targets == %{}, do: beam, else: Rewrite.relink(beam, targets)
+  end
+
+  @doc false
+  @spec unquote(:"$handle_undefined_function")(atom, list) :: term
+  def unquote(:"$handle_undefined_function")(link, arguments) do
+    {handler, module, function} = State.get({:program, {:link, link}})
+    handler.call(module, function, arguments)
+  end
+
+  defp load(module, code) do
+    State.put({:program, {:code, module}}, {module, code})
+
+    file =
+      with {:file, file} <- :code.is_loaded(module), do: file, else: (_ -> :code.which(module))
+
+    {:module, _} = :code.load_binary(module, if(is_list(file), do: file, else: []), code)
+  end
+
+  @spec export() :: [tuple]
+  def export, do: :ets.match_object(State, {{:program, :_}, :_}) ++ Sandbox.mocks()
+
+  @spec adopt([tuple]) :: :ok
+  def adopt(entries) do
+    :ets.insert(State, entries)
+    Enum.each(State.all({:program, {:code, :_}}), fn {module, code} -> load(module, code) end)
+  end
+end

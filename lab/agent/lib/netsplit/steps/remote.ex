@@ -1,0 +1,129 @@
+defmodule Netsplit.Steps.Remote do
+  @moduledoc """
+  Calls between a test's process and its deputy on node b. Whoever waits for an answer takes calls
+  meanwhile, so a query of the deputy runs in the test's process, which owns the sandbox and the mocks.
+  """
+
+  alias Netsplit.Steps.State
+
+  @caller {__MODULE__, :caller}
+  @deputy {__MODULE__, :deputy}
+
+  @doc "Runs a function in a process that waits for the calling one."
+  @spec run_in(pid, (() -> result)) :: result when result: term
+  def run_in(pid, function) do
+    monitor = Process.monitor(pid)
+    send(pid, {__MODULE__, self(), monitor, function})
+    await(monitor)
+  end
+
+  defp await(monitor) do
+    receive do
+      {__MODULE__, from, tag, function} ->
+        send(from, {tag, outcome(from, function)})
+        await(monitor)
+
+      {^monitor, outcome} ->
+        Process.demonitor(monitor, [:flush])
+        outcome.()
+
+      {:DOWN, ^monitor, _, _, reason} ->
+        exit(reason)
+    end
+  end
+
+  defp outcome(from, function) do
+    outer = Process.put(@caller, from)
+
+    try do
+      value = function.()
+      fn -> value end
+    catch
+      kind, reason ->
+        stack = __STACKTRACE__
+        fn -> :erlang.raise(kind, reason, stack) end
+    after
+      Process.put(@caller, outer)
+    end
+  end
+
+  @doc "A process that no test waits for, such as a LiveView, gets a helper that acts for the test."
+  @spec at_home((() -> result)) :: result when result: term
+  def at_home(function) do
+    if State.home?(),
+      do: function.(),
+      else: run_in(Process.get(@caller) || Node.spawn(State.home(), &help/0), function)
+  end
+
+  defp help do
+    Process.put(:"$callers", [State.get(:tester)])
+    receive do: ({__MODULE__, from, tag, function} -> send(from, {tag, outcome(from, function)}))
+  end
+
+  @doc "Runs a function of the test on a node, with the test's process dictionary."
+  @spec on(node, (() -> result)) :: result when result: term
+  def on(node, function) when node == node(), do: function.()
+
+  def on(node, function) do
+    entries = dictionary()
+
+    {value, entries} =
+      run_in(deputy(node), fn ->
+        put_dictionary(entries)
+        value = function.()
+        {value, dictionary()}
+      end)
+
+    put_dictionary(entries)
+    value
+  end
+
+  defp dictionary do
+    Enum.reject(Process.get(), fn
+      {{owner, _}, _} -> owner in [__MODULE__, Ecto.Adapters.SQL]
+      {key, _} -> key in [:"$callers", :"$ancestors", :"$initial_call"]
+    end)
+  end
+
+  defp put_dictionary(entries) do
+    for {key, _} <- dictionary(), do: Process.delete(key)
+    for {key, value} <- entries, do: Process.put(key, value)
+  end
+
+  defp deputy(node) do
+    with nil <- Process.get(@deputy) do
+      test = self()
+
+      tap(
+        Node.spawn(node, fn -> stand_in(test, Process.monitor(test)) end),
+        &Process.put(@deputy, &1)
+      )
+    end
+  end
+
+  # An answer queues behind what the step has sent to `self()`, so `assert_received` finds that.
+  @spec stand_in(pid, reference) :: no_return
+  defp stand_in(test, monitor) do
+    receive do
+      {__MODULE__, from, tag, function} -> send(self(), {tag, outcome(from, function)})
+      {:DOWN, ^monitor, _, _, _} -> exit(:shutdown)
+      message -> send(test, message)
+    end
+
+    stand_in(test, monitor)
+  end
+
+  @doc "Starts a linked process on a node, which lives as long as `owner`."
+  @spec start(node, pid, {module, atom, list}) :: term
+  def start(node, owner, {module, function, arguments}) do
+    parent =
+      Node.spawn(node, fn ->
+        Process.flag(:trap_exit, true)
+        monitor = Process.monitor(owner)
+        receive do: ({__MODULE__, from, tag, start} -> send(from, {tag, outcome(from, start)}))
+        receive do: ({:DOWN, ^monitor, _, _, _} -> exit(:shutdown))
+      end)
+
+    run_in(parent, fn -> apply(module, function, arguments) end)
+  end
+end

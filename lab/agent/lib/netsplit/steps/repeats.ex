@@ -1,0 +1,52 @@
+defmodule Netsplit.Steps.Repeats do
+  @moduledoc "Makes a test's reads again on both nodes. `lab/oracles/steps/same-answers.ts` compares them."
+
+  alias Netsplit.Drill.Text
+  alias Netsplit.Steps.{Journal, Remote, State}
+
+  @longest 100_000
+
+  @doc "A read is also repeated at once, so that node b caches what node a does."
+  @spec after_step(
+          integer,
+          {module, atom, list},
+          %{reads: [integer], writes: [integer]},
+          function
+        ) :: term
+  def after_step(index, call, %{reads: reads, writes: writes}, settle) do
+    if index in reads, do: State.put({:test, {:read, index}}, {index, call})
+
+    for {read, call} <- State.all({:test, {:read, if(index in writes, do: :_, else: index)}}) do
+      settle.()
+
+      answers =
+        Journal.aside(fn -> for node <- State.nodes() ++ [node()], do: answer(node, call) end)
+
+      with [here, there, _] when here != there <- answers,
+           do:
+             State.put({:test, {:repeat, {index, read}}}, %{
+               read: read,
+               after: index,
+               answers: answers
+             })
+    end
+  end
+
+  defp answer(node, {module, function, arguments}) do
+    case Remote.on(node, fn -> apply(module, function, arguments) end) do
+      %{__struct__: Plug.Conn} = conn ->
+        body = IO.iodata_to_binary(conn.resp_body || "")
+        targets = for {"location", target} <- conn.resp_headers, do: target
+
+        Text.shorten(
+          "#{conn.status} #{targets} #{if String.valid?(body), do: body, else: Text.digest(body)}",
+          @longest
+        )
+
+      value ->
+        Text.shorten(Text.value(value), @longest)
+    end
+  catch
+    kind, reason -> Text.failure(kind, reason, __STACKTRACE__)
+  end
+end

@@ -1,0 +1,89 @@
+defmodule Netsplit.Steps.Restart do
+  @moduledoc """
+  Empties the application's memory by restarting it, with the libraries that it has written to. The
+  VMs, the Repos and what `test_helper.exs` has started stay.
+  """
+
+  alias Netsplit.Steps.{Journal, Settings, Sharing, State}
+
+  @spec mark() :: true
+  def mark do
+    :erlang.system_flag(:backtrace_depth, 24)
+    Netsplit.Node.mark()
+    Settings.mark()
+  end
+
+  @doc "Notes a call that undoes something which would outlive the application."
+  @spec undo(Sharing.call()) :: true
+  def undo({module, _, _} = call), do: State.put({:undo, module == :file, call}, call)
+
+  @doc "`call` makes the write again, for a store that is to survive a restart."
+  @spec wrote(Journal.store(), Sharing.call() | nil) :: term
+  def wrote(store, call) do
+    if store[:library], do: State.put({:library, store.library}, store.library)
+    with {:persistent_term, :put, [key, _]} <- call, do: undo({:persistent_term, :erase, [key]})
+
+    with {Application, _, [app, key | _]} <- call,
+         do: State.put({:own_setting, {:env, app, key}}, true)
+
+    if call && Sharing.shared?(store),
+      do: State.at_home(fn -> State.put({:test, {:redo, State.count(:redo)}}, call) end)
+  end
+
+  @spec afresh() :: true
+  def afresh do
+    Settings.synchronize()
+    State.take({:test, :_})
+    for node <- Enum.reverse(State.nodes()), do: State.on(node, &stop/0)
+    State.on_both(fn -> replay(State.take({:undo, true, :_})) end)
+    State.on_both(&start/0)
+    Settings.restore()
+  end
+
+  @doc "In the middle of a test. Files stay, as on a host that keeps its disk."
+  @spec rolling(non_neg_integer) :: term
+  def rolling(pause) do
+    Settings.synchronize()
+    shared = State.get(:shared)
+    State.on_both(fn -> State.put(:shared, []) end)
+
+    for node <- State.nodes() do
+      Process.sleep(pause)
+      State.on(node, fn -> with :ok <- stop(), do: start() end)
+    end
+
+    Process.sleep(pause)
+    Settings.restore()
+    replay(State.take({:test, {:redo, :_}}))
+    State.on_both(fn -> State.put(:shared, shared) end)
+  rescue
+    error ->
+      Journal.spoil(
+        "the application did not restart: #{Netsplit.Drill.Text.one_line(Exception.message(error))}"
+      )
+  end
+
+  @spec stop() :: :ok
+  def stop do
+    Netsplit.Node.stop(%{only: applications() ++ State.all({:library, :_})})
+    replay(State.take({:undo, false, :_}))
+  end
+
+  defp start do
+    State.put(:booting?, true)
+    Netsplit.Node.start(%{})
+    State.put(:booting?, false)
+  end
+
+  defp replay(calls),
+    do: Enum.each(calls, fn {m, f, a} -> State.attempt(fn -> apply(m, f, a) end) end)
+
+  @doc "The top process of each application on each node."
+  @spec masters() :: [pid | :undefined]
+  def masters do
+    names = Enum.filter(applications(), &(Application.spec(&1, :mod) != []))
+    Enum.concat(State.on_both(fn -> Enum.map(names, &:application_controller.get_master/1) end))
+  end
+
+  defp applications, do: Netsplit.Node.project().applications
+end

@@ -1,0 +1,161 @@
+defmodule Netsplit.Steps.Router do
+  @moduledoc "Runs each step of a test on the node that the trial's placement names."
+
+  alias Netsplit.Steps.{Calls, Disk, Gate, Journal, Remote, Repeats, Restart, Settings, Sharing}
+  alias Netsplit.Steps.{Sockets, Starts, State, Stores}
+
+  # A property test makes far more.
+  @most_steps 1000
+
+  @spec call(module, atom, list) :: term
+  def call(module, function, arguments) do
+    call = {module, function, arguments}
+
+    cond do
+      Stores.family(module, function) == :new ->
+        apply(module, function, Sharing.public(module, arguments))
+
+      self() != State.get(:tester) or State.get({:test, :busy?}, false) ->
+        from_fake(call)
+
+      true ->
+        route(Calls.kind({module, function, length(arguments)}), call, Journal.index())
+    end
+  end
+
+  # The state of a fake stands for something outside the cluster, so it exists once.
+  defp from_fake({module, function, arguments} = call) do
+    family = Stores.family(module, function)
+    target = List.first(arguments)
+
+    named? =
+      is_atom(target) or family == :term or (is_reference(target) and node(target) != node())
+
+    if family, do: Journal.touch(nil, :read)
+    Sharing.on(if(family && named?, do: State.home(), else: node()), call)
+  end
+
+  # Node b would run the real code, with its real effects.
+  defp route(:patch, {module, function, arguments}, index) do
+    if index, do: Journal.spoil("#{inspect(module)} replaces code on one node only")
+    apply(module, function, arguments)
+  end
+
+  defp route(:start, call, _index), do: Journal.aside(fn -> Starts.on_both(call) end)
+
+  defp route(kind, {module, function, arguments} = call, latest) do
+    socket = if kind == :event, do: Sockets.opened_at(List.first(arguments))
+
+    if latest == nil or latest >= @most_steps or (kind == :event and socket == nil) do
+      apply(module, function, arguments)
+    else
+      step =
+        Map.merge(Calls.describe(kind, module, function, arguments), %{
+          socket: socket,
+          place: place()
+        })
+
+      State.put({:test, :busy?}, true)
+
+      try do
+        take(step, latest + 1, call, State.get(:placement, %{}))
+      after
+        State.put({:test, :busy?}, false)
+      end
+    end
+  end
+
+  defp take(step, index, {module, function, arguments} = call, placement) do
+    label = label(step, index, arguments, placement)
+    step = Map.put(step, :node, label)
+    node = if label == :a, do: node(), else: State.get(:other)
+
+    if placement[:restartAt] == index,
+      do: Journal.aside(fn -> Restart.rolling(placement.pauseMs) end)
+
+    if State.paired?(), do: hand_over(label, placement.pauseMs)
+    Journal.put_step(index, step)
+
+    if step.kind == :mount or function == :subscribe,
+      do: Journal.touch(Stores.of(:broadcast, module, function, []), :read)
+
+    run = fn -> Gate.call(module, function, arguments) end
+
+    try do
+      if step.kind in [:mount, :event], do: run.(), else: Remote.on(node, run)
+    catch
+      kind, reason ->
+        text = Netsplit.Drill.Text.failure(kind, reason, __STACKTRACE__)
+        Journal.put_step(index, Map.put(step, :answer, Netsplit.Drill.Text.shorten(text, 80)))
+        :erlang.raise(kind, reason, __STACKTRACE__)
+    else
+      value ->
+        if module == Phoenix.ChannelTest, do: State.on(node, &await_idle/0)
+        Journal.put_step(index, Map.put(step, :answer, Calls.answer(step.kind, value)))
+
+        if index in Map.get(placement, :everywhere, []) and step.kind == :look and
+             not is_pid(List.first(arguments)),
+           do: for(other <- State.nodes() -- [node], do: again(other, run))
+
+        if placement[:repeats],
+          do:
+            Repeats.after_step(index, call, placement.repeats, fn ->
+              hand_over(:b, placement.pauseMs)
+            end)
+
+        value
+    end
+  end
+
+  # A shared store has had the write already.
+  defp again(node, run) do
+    shared = State.get(:shared)
+
+    written =
+      for %{does: :write, store: name} <- State.all({:test, {:touch, Journal.index(), :_}}),
+          do: name
+
+    if written -- shared == written,
+      do: Journal.aside(fn -> State.attempt(fn -> Remote.on(node, run) end) end)
+  end
+
+  defp label(%{kind: :event, socket: socket}, _, _, _), do: Journal.step(socket)[:node] || :a
+  defp label(%{kind: :look}, _, [pid | _], _) when is_pid(pid), do: State.label(node(pid))
+
+  defp label(%{kind: :look}, _, [handle | _], _) when is_reference(handle),
+    do: State.label(node(handle))
+
+  defp label(%{kind: :look}, _, _, _),
+    do: Journal.step(State.get({:test, :last_write}))[:node] || :a
+
+  defp label(_, index, _, %{onB: [first, last]}) when index >= first and index <= last, do: :b
+  defp label(_, _, _, _), do: :a
+
+  defp hand_over(label, pause) do
+    Settings.synchronize()
+
+    with %{node: writer} when writer != label <- Journal.step(State.get({:test, :unsettled})) do
+      Process.sleep(pause)
+      State.on_both(&await_idle/0)
+      State.take({:test, :unsettled})
+    end
+
+    Disk.synchronize()
+  end
+
+  defp await_idle(tries \\ 20) do
+    if tries > 0 and :erlang.statistics(:total_active_tasks) > 1 do
+      Process.sleep(1)
+      await_idle(tries - 1)
+    end
+  end
+
+  defp place do
+    {_, stack} = Process.info(self(), :current_stacktrace)
+
+    Enum.find_value(stack, fn {_, _, _, at} ->
+      if String.ends_with?(to_string(at[:file]), ".exs") and at[:line],
+        do: %{path: Netsplit.Record.Modules.relative(Path.expand(at[:file])), line: at[:line]}
+    end)
+  end
+end

@@ -1,0 +1,136 @@
+defmodule Netsplit.Steps.Sandbox do
+  @moduledoc "What a test owns stays at home: its database transaction, and its mocks."
+
+  alias Netsplit.Patch
+  alias Netsplit.Steps.{Journal, Remote, State}
+
+  @compile {:no_warn_undefined, [Ecto.Adapter, Ecto.Adapters.SQL.Sandbox, Ecto.Repo.Supervisor]}
+
+  @sql [
+    sql_call: 5,
+    checkout_or_transaction: 4,
+    in_transaction?: 1,
+    checked_out?: 1,
+    rollback: 2,
+    reduce: 6
+  ]
+
+  @spec install() :: term
+  def install do
+    for {module, functions, hook} <- [
+          {Ecto.Adapters.SQL, @sql, :sql},
+          {Mox, [__dispatch__: 4], :mock},
+          {Req.Test, [call: 2, __fetch_plug__: 1], :mock}
+        ],
+        Patch.exists?(module),
+        do: Patch.wrap(module, functions, {__MODULE__, hook})
+  end
+
+  @doc false
+  @spec mock(atom, list, function) :: term
+  def mock(_name, arguments, original) do
+    Remote.at_home(fn ->
+      Journal.touch(nil, :read)
+      apply(original, arguments)
+    end)
+  end
+
+  @doc false
+  @spec sql(atom, list, function) :: term
+  def sql(name, arguments, original) do
+    if State.home?() do
+      with [_, _, [_ | _] = query | _] when name == :sql_call <- arguments,
+           do: Journal.touch(nil, effect(List.last(query)))
+
+      with_owner(arguments, original)
+    else
+      caller = self()
+      Remote.at_home(fn -> sql(name, Enum.map(arguments, &at_home(&1, caller)), original) end)
+    end
+  end
+
+  defp effect(%{statement: text}), do: effect(text)
+
+  defp effect(text) do
+    start =
+      State.attempt(
+        fn -> text |> IO.iodata_to_binary() |> String.trim_leading() |> binary_part(0, 6) end,
+        ""
+      )
+
+    if String.upcase(start, :ascii) in ~w(INSERT UPDATE DELETE), do: :write, else: :read
+  end
+
+  defp at_home(%{repo: repo, pid: _}, _caller), do: Ecto.Adapter.lookup_meta(repo)
+  defp at_home(body, caller) when is_function(body, 0), do: fn -> Remote.run_in(caller, body) end
+  defp at_home(argument, _caller), do: argument
+
+  # After `test_helper.exs` a boot's queries have no owner, and would end the application.
+  defp with_owner(arguments, original) do
+    apply(original, arguments)
+  rescue
+    error ->
+      unless is_struct(error, DBConnection.OwnershipError) and State.paired?(),
+        do: reraise(error, __STACKTRACE__)
+
+      repo = Enum.find(arguments, &is_map/1).repo
+
+      if Ecto.Adapters.SQL.Sandbox.allow(repo, State.get(:tester), self()) == :ok do
+        apply(original, arguments)
+      else
+        Ecto.Adapters.SQL.Sandbox.checkout(repo)
+        tap(apply(original, arguments), fn _ -> Ecto.Adapters.SQL.Sandbox.checkin(repo) end)
+      end
+  end
+
+  @doc "A Repo of the supervision tree outlives the application, and with it the test's transaction."
+  @spec start_repo(list) :: term
+  def start_repo([repo, application, adapter, options] = arguments) do
+    supervised? = match?({:supervisor, _, _}, Process.get(:"$initial_call"))
+
+    if supervised? and :application.get_application() != :undefined and
+         Keyword.get(options, :name, repo) == repo do
+      options = if State.home?(), do: options, else: Keyword.put(options, :pool_size, 1)
+      start = fn _ -> Ecto.Repo.Supervisor.start_link(repo, application, adapter, options) end
+
+      if Process.whereis(repo) == nil,
+        do: {:ok, _} = Agent.get(:ets.info(State, :owner), start, :infinity)
+
+      Agent.start_link(fn -> repo end)
+    else
+      apply(Ecto.Repo.Supervisor, :start_link, arguments)
+    end
+  end
+
+  @doc "For node b, a module in the place of each mock that `test_helper.exs` has defined."
+  @spec mocks() :: [tuple]
+  def mocks do
+    for {module, file} <- :code.all_loaded(),
+        file == [],
+        function_exported?(module, :__mock_for__, 0) do
+      functions =
+        for {name, arity} <- module.module_info(:exports), name != :module_info do
+          variables = for index <- 1..arity//1, do: {:var, 1, :"V#{index}"}
+
+          call =
+            {:tuple, 1,
+             [{:atom, 1, module}, {:atom, 1, name}, Netsplit.Rewrite.list(variables, 1)]}
+
+          body =
+            Netsplit.Rewrite.remote_call(
+              Netsplit.Steps.Sharing,
+              :on,
+              [{:atom, 1, node()}, call],
+              1
+            )
+
+          {:function, 1, name, arity, [{:clause, 1, variables, [], [body]}]}
+        end
+
+      {:ok, _, code} =
+        :compile.forms([{:attribute, 1, :module, module} | functions], [:export_all])
+
+      {{:program, {:code, module}}, {module, code}}
+    end
+  end
+end

@@ -1,0 +1,74 @@
+defmodule Netsplit.Steps.Settings do
+  @moduledoc """
+  What tests and their helper configure holds for both nodes: the application environment, the
+  variables and the handlers of telemetry. What the application sets stays on its node.
+  """
+
+  alias Netsplit.Steps.State
+
+  @local [:kernel, :stdlib, :mix, :hex, :logger, :ex_unit]
+
+  @doc "Changes are counted from here."
+  @spec mark() :: true
+  def mark, do: State.put(:settings, current())
+
+  @doc "Notes what `test_helper.exs` has set."
+  @spec keep() :: true
+  def keep do
+    kept = for {key, _} = change <- changes(), elem(key, 0) != :handler, do: change
+    State.put(:kept_settings, kept)
+  end
+
+  @doc "After a restart, sets that again on both nodes, and during a test what the test has set."
+  @spec restore() :: true
+  def restore do
+    changes = State.get(:kept_settings, []) ++ State.get({:test, :settings}, [])
+    State.on_both(fn -> Enum.each(changes, &put/1) end)
+    mark()
+  end
+
+  @spec synchronize() :: term
+  def synchronize do
+    with [_ | _] = changes <- changes() do
+      State.put({:test, :settings}, State.get({:test, :settings}, []) ++ changes)
+      State.on_other(fn -> Enum.each(changes, &put/1) end)
+      mark()
+    end
+  end
+
+  defp changes do
+    {before, now} = {State.get(:settings), current()}
+
+    for key <- Map.keys(Map.merge(before, now)),
+        Map.fetch(before, key) != Map.fetch(now, key) and !State.get({:own_setting, key}),
+        do: {key, Map.fetch(now, key)}
+  end
+
+  defp current do
+    env =
+      for {{:env, app, _}, _} = entry <- :ets.match_object(:ac_tab, {{:env, :_, :_}, :_}),
+          app not in @local,
+          do: entry
+
+    variables = for entry <- :os.env(), do: {{:variable, elem(entry, 0)}, elem(entry, 1)}
+
+    handlers =
+      if :erlang.module_loaded(:telemetry),
+        do: State.attempt(fn -> telemetry(:list_handlers, [[]]) end, []),
+        else: []
+
+    Map.merge(Map.new(env ++ variables), Enum.group_by(handlers, &{:handler, &1.id}))
+  end
+
+  defp put({{:env, app, key}, {:ok, value}}), do: Application.put_env(app, key, value)
+  defp put({{:env, app, key}, :error}), do: Application.delete_env(app, key)
+  defp put({{:variable, name}, {:ok, value}}), do: :os.putenv(name, value)
+  defp put({{:variable, name}, :error}), do: :os.unsetenv(name)
+  defp put({{:handler, id}, :error}), do: telemetry(:detach, [id])
+
+  defp put({{:handler, id}, {:ok, [first | _] = all}}),
+    do:
+      telemetry(:attach_many, [id, Enum.map(all, & &1.event_name), first.function, first.config])
+
+  defp telemetry(function, arguments), do: apply(:telemetry, function, arguments)
+end

@@ -1,0 +1,104 @@
+defmodule Netsplit.Steps.Sharing do
+  @moduledoc """
+  The experiment that confirms a cause: both nodes use one copy of a store. That is the copy of the
+  first node that has one. Registries are joined instead, since a member must be a local process.
+  """
+
+  alias Netsplit.Steps.{Journal, Remote, State, Stores}
+
+  @type call :: {module, atom, list}
+
+  @spec install() :: :ok
+  def install do
+    functions = [whereis_name: 1, lookup: 2, match: 4, select: 2, count: 1, dispatch: 4]
+    Netsplit.Patch.replace(Registry, functions, {__MODULE__, :registry})
+  end
+
+  @spec any?() :: boolean
+  def any?, do: State.get(:shared, []) != []
+
+  @spec shared?(Journal.store()) :: boolean
+  def shared?(store), do: store.name in State.get(:shared, [])
+
+  @doc "Whether node b lacks a store only because a test or its helper has created it."
+  @spec tests_own?(Journal.store()) :: boolean
+  def tests_own?(%{target: target, name: name}) do
+    not State.home?() and not Stores.exists?(target) and not State.get(:booting?, false) and
+      State.at_home(fn -> Stores.exists?(target) and !State.get({:test, {:made, name}}) end) and
+      State.at_home(fn -> :application.get_application(owner(target)) == :undefined end)
+  end
+
+  def tests_own?(_store), do: false
+
+  defp owner(name), do: Process.whereis(name) || :ets.info(name, :owner)
+
+  @doc "The arguments of `:ets.new/2` for a table that the other node can write to."
+  @spec public(module, list) :: list
+  def public(:ets, [name, options]),
+    do: [name, if(State.paired?(), do: options ++ [:public], else: options)]
+
+  def public(_module, arguments), do: arguments
+
+  @spec call(atom, Journal.store(), call) :: term
+  def call(family, store, {module, function, arguments} = call),
+    do:
+      if(shared?(store), do: share(family, store, call), else: apply(module, function, arguments))
+
+  defp share(:registry, _store, call), do: on(node(), call)
+  defp share(:broadcast, _store, call), do: hd(Enum.map(State.nodes(), &on(&1, call)))
+  defp share(:server, store, {_, :whereis, _}), do: whereis(store)
+
+  defp share(:server, store, {module, function, [server | rest]}),
+    do: apply(module, function, [whereis(store) || server | rest])
+
+  defp share(:table, %{target: name}, call) do
+    result = on(holder(name), call)
+    if elem(call, 1) == :whereis and result != :undefined, do: name, else: result
+  end
+
+  defp share(:table, store, {module, function, arguments}) do
+    State.at_home(fn ->
+      own = List.update_at(arguments, store.at, &State.get({:handle_of, store.name}, &1))
+      apply(module, function, own)
+    end)
+  end
+
+  defp share(_family, _store, call), do: on(State.home(), call)
+
+  @spec on(node, call) :: term
+  def on(node, {module, function, arguments}) do
+    run = fn -> apply(module, function, arguments) end
+    if node == State.home(), do: Remote.at_home(run), else: State.on(node, run)
+  end
+
+  defp holder(name),
+    do: Enum.find(State.nodes(), node(), &State.on(&1, fn -> Stores.exists?(name) end))
+
+  @spec whereis(Journal.store()) :: pid | nil
+  def whereis(%{server: server} = store) do
+    node = if is_atom(server) and shared?(store), do: holder(server), else: node()
+    State.on(node, fn -> State.attempt(fn -> GenServer.whereis(server) end) end)
+  end
+
+  @spec start(call) :: term
+  def start({module, function, arguments}) do
+    with true <- any?() and Keyword.keyword?(List.last(arguments)),
+         %{kind: :process} = store <- Stores.server(List.last(arguments)[:name]),
+         pid when is_pid(pid) <- whereis(store),
+         do: {:error, {:already_started, pid}},
+         else: (_ -> apply(module, function, arguments))
+  end
+
+  @doc false
+  @spec registry(atom, list, function) :: term
+  def registry(_function, [name | _] = arguments, original) do
+    if any?() and shared?(Stores.registry(name)),
+      do: Enum.reduce(State.on_both(fn -> apply(original, arguments) end), &join/2),
+      else: apply(original, arguments)
+  end
+
+  defp join(second, first) when is_list(first), do: first ++ second
+  defp join(second, first) when is_integer(first), do: first + second
+  defp join(second, :undefined), do: second
+  defp join(_second, first), do: first
+end

@@ -1,0 +1,160 @@
+defmodule Netsplit.Steps.Stores do
+  @moduledoc "Says which store a call addresses. A store has the same name on each node and in each run."
+
+  alias Netsplit.Steps.{Journal, Libraries, State}
+
+  @servers [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
+  @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
+  @messages ~w(call cast get update get_and_update stop whereis)a
+  @pubsub [Phoenix.PubSub, Phoenix.Channel.Server]
+  @writes ~w(insert insert_new delete delete_object delete_all_objects match_delete select_delete
+             select_replace take update_counter update_element put erase add add_get sub sub_get exchange
+             compare_exchange put_env delete_env register unregister update_value dispatch
+             local_broadcast local_broadcast_from)a
+
+  @spec write?(atom) :: boolean
+  def write?(function), do: function in @writes
+
+  @spec gate?(module, atom) :: boolean
+  def gate?(module, function), do: family(module, function) != nil
+
+  @spec family(module, atom) :: atom
+  def family(m, f) when m in [:ets, :counters, :atomics] and f == :new, do: :new
+  def family(:dets, :open_file), do: :new
+  def family(m, f) when m in [:ets, :dets, :counters, :atomics] and f != :fun2ms, do: :table
+  def family(:persistent_term, f) when f in [:get, :put, :erase], do: :term
+  def family(m, f) when m in @servers and f in [:start, :start_link], do: :start
+  def family(m, :start_child) when m in @supervisors, do: :start
+  def family(DynamicSupervisor, :terminate_child), do: :pid
+  def family(:erlang, :is_process_alive), do: :pid
+  def family(m, f) when m in @servers and f in @messages, do: :server
+  def family(Process, :whereis), do: :server
+  def family(Ecto.Repo.Supervisor, :start_link), do: :repo
+  def family(_, f) when f in [:start_link, :child_spec, :__struct__], do: nil
+  def family(Registry, _), do: :registry
+  def family(m, _) when m in [File, :file], do: :file
+
+  def family(m, f) when m in @pubsub and f in [:local_broadcast, :local_broadcast_from],
+    do: :broadcast
+
+  # Most modules read their configuration, and few applications change it.
+  def family(Application, f) when f in ~w(put_env delete_env get_env fetch_env fetch_env!)a,
+    do: if(State.get({:called, Application, :put_env}) || not State.home?(), do: :term)
+
+  def family(module, _), do: if(Libraries.of(module), do: :library)
+
+  @doc "`target` is the name under which a node has the store, and `at` the argument that gives it."
+  @spec of(atom, module, atom, list) :: Journal.store() | nil
+  def of(:table, module, function, arguments) do
+    at = if function in [:foldl, :foldr], do: 2, else: 0
+    with %{} = store <- table(module, Enum.at(arguments, at)), do: Map.put(store, :at, at)
+  end
+
+  def of(:term, :persistent_term, _, [key | _]), do: store(:term, "the persistent term", key)
+  def of(:term, Application, _, [_, key | _]), do: store(:term, "the application setting", key)
+  def of(:server, _, _, [server | _]), do: server(server)
+  def of(:registry, _, _, [name | _]), do: Map.put(registry(name), :target, name)
+  def of(:broadcast, _, _, _), do: %{kind: :broadcast, name: "the local broadcast"}
+
+  def of(:library, module, _, arguments) do
+    library = Libraries.of(module)
+    title = "the #{Macro.camelize(to_string(library))} store"
+    name = List.first(arguments)
+
+    if is_atom(name) and State.on_both(fn -> exists?(name) end) |> Enum.any?(),
+      do: Map.merge(store(:library, title, name), %{target: name, library: library}),
+      else: %{kind: :library, name: title, library: library}
+  end
+
+  def of(_family, _module, _function, _arguments), do: nil
+
+  @spec table(module, term) :: Journal.store() | nil
+  def table(:dets, name), do: store(:table, "the DETS table", name)
+
+  def table(:ets, name) when is_atom(name) and name != nil,
+    do: Map.put(store(:table, "the ETS table", name), :target, name)
+
+  def table(_module, handle), do: State.get({:handle, handle})
+
+  @doc "Its `server` addresses the process on any node that has it."
+  @spec server(term) :: Journal.store() | nil
+  def server(pid) when is_pid(pid), do: server(State.on(node(pid), fn -> name_of(pid) end))
+  def server(nil), do: nil
+  def server(name), do: with(%{} = store <- named(name), do: Map.put(store, :server, name))
+
+  defp named({:global, name}), do: store(:cluster, "the global process", name)
+  defp named({:via, :global, name}), do: named({:global, name})
+  defp named({:via, Registry, key}), do: Map.put(registry(key), :target, elem(key, 0))
+  defp named({:via, _, key}), do: store(:cluster, "the registry", key)
+  defp named({name, node}) when node == node(), do: named(name)
+
+  # A name such as `:"room_#{code}"` differs from run to run, and its module does not.
+  defp named(name) when is_atom(name) do
+    module = fn node -> State.on(node, fn -> module_of(Process.whereis(name)) end) end
+    own = if not :erlang.module_loaded(name), do: Enum.find_value(State.nodes(), module)
+    shown = if Netsplit.Steps.Program.file(own), do: own, else: name
+    Map.put(store(:process, "the process", shown), :target, name)
+  end
+
+  defp named(_other), do: nil
+
+  defp name_of(pid) do
+    with [registered_name: name, links: links] <- Process.info(pid, [:registered_name, :links]) do
+      global = Enum.find(:global.registered_names(), &(:global.whereis_name(&1) == pid))
+
+      cond do
+        global -> {:global, global}
+        name != [] -> name
+        true -> Enum.find_value(links, &State.attempt(fn -> via(&1, pid) end))
+      end
+    end
+  end
+
+  # A registry links to its members.
+  defp via(link, pid) do
+    {:registered_name, name} = Process.info(link, :registered_name)
+
+    {module, registry} =
+      case module_of(link) do
+        Registry.Partition -> {Registry, registry_of_partition(name)}
+        Horde.RegistryImpl -> {Horde.Registry, name}
+      end
+
+    if module.meta(registry, :pubsub) == :error,
+      do: {:via, module, {registry, hd(module.keys(registry, pid))}}
+  end
+
+  defp registry_of_partition(name) do
+    {_, dictionary} = Process.info(Process.whereis(name), :dictionary)
+    hd(dictionary[:"$ancestors"])
+  end
+
+  @doc "The callback module of a process of this node."
+  @spec module_of(term) :: module | nil
+  def module_of(pid) do
+    with true <- is_pid(pid),
+         {_, dictionary} <- Process.info(pid, :dictionary),
+         {_, {module, _, _}} <- List.keyfind(dictionary, :"$initial_call", 0),
+         do: module,
+         else: (_ -> nil)
+  end
+
+  @spec exists?(term) :: boolean
+  def exists?(name),
+    do: is_atom(name) and (Process.whereis(name) != nil or :ets.whereis(name) != :undefined)
+
+  @spec registry(term) :: Journal.store()
+  def registry(name), do: store(:registry, "the Registry", name)
+
+  defp store(kind, title, key), do: %{kind: kind, name: title <> head(key)}
+
+  defp head(key) when is_tuple(key) and key != {}, do: head(elem(key, 0))
+  defp head(key) when is_atom(key), do: " " <> without_serial(inspect(key))
+  defp head(_key), do: ""
+
+  defp without_serial(name) do
+    if :binary.last(name) in ?0..?9 or :binary.last(name) == ?",
+      do: String.replace(name, ~r/\d{2,}|(?<=[_-])\d/, "N"),
+      else: name
+  end
+end

@@ -1,0 +1,107 @@
+defmodule Netsplit.Steps.Suite do
+  @moduledoc "Follows ExUnit from test to test, and runs one test again."
+
+  alias Netsplit.{Control, Patch}
+  alias Netsplit.Drill.Text
+  alias Netsplit.Record.Modules
+  alias Netsplit.Steps.{Journal, Program, Settings, State}
+
+  @compile {:no_warn_undefined, ExUnit}
+
+  # A message from the other node takes longer than ExUnit's default allows on a busy machine.
+  @receive_timeout 300
+
+  @spec install() :: :ok
+  def install do
+    Application.load(:ex_unit)
+    hook = {__MODULE__, :hook}
+    Patch.replace(ExUnit, [async_run: 0, await_run: 1], hook)
+    Patch.replace(ExUnit.EventManager, [test_started: 2, test_finished: 2], hook)
+    Patch.replace(ExUnit.OnExitHandler, [register: 1], hook)
+  end
+
+  # No test starts until all files are compiled and relinked.
+  @doc false
+  @spec hook(atom, list, function) :: term
+  def hook(:async_run, [], _original), do: Task.async(fn -> :ok end)
+
+  def hook(:await_run, [task], _original) do
+    Task.await(task, :infinity)
+    Program.relink_tests()
+    Settings.keep()
+    # These clean up what the trials still need.
+    callbacks = Application.get_env(:ex_unit, :after_suite, [])
+    Application.put_env(:ex_unit, :after_suite, [])
+    Control.pause(:suite_ready, nil)
+    # In an umbrella Mix goes on to the next child, and takes its lock over TCP.
+    Netsplit.Fence.exempt_process()
+    tap(ExUnit.run(), &State.put({:after_suite, File.cwd!()}, {callbacks, &1}))
+  end
+
+  def hook(name, arguments, original) do
+    note(name, List.last(arguments))
+    apply(original, arguments)
+  end
+
+  defp note(:register, pid), do: State.put(:tester, pid)
+  defp note(:test_started, _test), do: Journal.open()
+
+  defp note(:test_finished, %{state: state, tags: tags} = test) do
+    journal = Journal.close()
+
+    if state == nil or elem(state, 0) in [:failed, :invalid] do
+      id = "#{inspect(test.module)} #{test.name}"
+      name = String.replace_prefix(Atom.to_string(test.name), "test ", "")
+      about = %{id: id, name: name, path: Modules.relative(tags.file), line: tags.line}
+      run = Map.merge(journal, %{test: about, failure: failure(state, test.module)})
+      State.put_new({:known, id}, {test.module, test.name, File.cwd!()})
+      if State.paired?(), do: State.put(:run, run), else: Control.emit(:test_ran, run)
+    end
+  end
+
+  defp failure(nil, _module), do: nil
+  defp failure({:invalid, %{state: state}}, module), do: failure(state, module)
+
+  defp failure({:failed, [{kind, reason, stack} | _]}, module) do
+    lines = for {^module, _, _, location} <- stack, do: location[:line]
+    %{message: message(kind, reason, stack), line: List.first(lines)}
+  end
+
+  defp message(_, %{__struct__: ExUnit.AssertionError} = error, _),
+    do: Text.one_line(Exception.message(error))
+
+  defp message({:EXIT, _}, reason, _), do: Text.exit_reason(reason)
+  defp message(kind, reason, stack), do: Text.failure(kind, reason, stack)
+
+  @spec again(String.t(), map) :: map
+  def again(id, placement) do
+    {module, name, directory} = State.get({:known, id})
+    State.put_new(:receive_timeout, Application.get_env(:ex_unit, :assert_receive_timeout))
+    State.put(:placement, placement)
+    real = Netsplit.Files.real(directory)
+    State.on_both(fn -> File.cd!(Netsplit.Files.layout().tree <> real) end)
+
+    ExUnit.configure(
+      only_test_ids: MapSet.new([{module, name}]),
+      include: [],
+      exclude: [],
+      formatters: [],
+      failures_manifest_file: nil,
+      failures_manifest_path: nil,
+      assert_receive_timeout:
+        Enum.max([State.get(:receive_timeout), @receive_timeout, placement.pauseMs])
+    )
+
+    ExUnit.run([module])
+    List.last(State.take(:run)) || raise("ExUnit did not run #{id} again.")
+  end
+
+  @spec finish() :: nil
+  def finish do
+    for {callbacks, result} <- State.take({:after_suite, :_}),
+        callback <- callbacks,
+        do: State.attempt(fn -> callback.(result) end)
+
+    nil
+  end
+end

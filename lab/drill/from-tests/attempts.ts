@@ -1,0 +1,76 @@
+/** From the first run of a test: the ways to put a write and a read of one store apart. */
+import type { Placement, Step, TestRun } from '../../history/steps';
+import { awaits, type Crossing, isReader } from '../../oracles/steps/crossings';
+import { changesRows, isGet, isServed, siteOf, type Usage } from '../../oracles/steps/usage';
+
+export interface Attempt {
+  readonly placement: Placement;
+  /** What it is expected to put apart. */
+  readonly crossings: readonly Crossing[];
+}
+
+type Layout = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
+
+const end = 2 ** 30;
+const mostRepeated = 4;
+
+/** Without the ids in its path. */
+const routeOf = ({ text }: Step): string => text.replace(/(?<=[/:])[^/\s]*\d[^/\s]*/g, '');
+
+/** Of 2 steps, how many are no plain calls. */
+export const strengthOf = ({ write, read }: Crossing): number => Number(isServed(write.step)) + Number(isServed(read.step));
+
+export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): readonly Attempt[] {
+  const accesses = usage.accessesIn(run);
+  const readers = accesses.filter(isReader);
+  const changes = accesses.filter((access) => usage.isChange(access));
+  const everywhere = accesses.flatMap(({ step, does, index }) => (step.kind === 'look' && does === 'write' && !changesRows(step) ? [index] : []));
+  const attempts = new Map<string, { placement: Placement; crossings: Crossing[] }>();
+  const seen = new Set<string>();
+  const add = (way: string, layout: Layout, crossing: Crossing) => {
+    // A loop makes the same pair many times.
+    const pair = [way, siteOf(crossing.write), routeOf(crossing.write.step), routeOf(crossing.read.step)].join();
+    if (seen.has(pair)) return;
+    seen.add(pair);
+    const key = JSON.stringify(layout);
+    const attempt = attempts.get(key) ?? { placement: { ...layout, everywhere, shared: [], pauseMs: 0 }, crossings: [] };
+    attempts.set(key, attempt);
+    attempt.crossings.push(crossing);
+  };
+  // The events of a socket stay on the node of its mount.
+  const visitOf = ({ step, index }: Crossing['read']) => step.socket ?? index;
+  const isOpenAt = (at: number) => run.steps.some(({ socket }, index) => index >= at && (socket ?? at) < at);
+  const isLocal = ({ store }: Crossing['write']) => usage.stores.get(store)?.kind !== 'cluster';
+
+  const changing = new Set(changes.map(({ index }) => index));
+  const reads = readers.filter(
+    (read) =>
+      !changesRows(read.step) &&
+      !awaits(read, usage) &&
+      (isGet(read.step) || (read.step.kind === 'call' && !changing.has(read.index))) &&
+      changes.some((write) => write.store === read.store && write.index !== read.index && isLocal(write)),
+  );
+  const repeats = {
+    reads: [...new Set(reads.map(({ index }) => index))].slice(0, mostRepeated),
+    writes: [...changing].slice(-mostRepeated),
+  };
+
+  for (const write of changes) {
+    const others = readers.filter(({ store, index }) => store === write.store && index !== write.index);
+    const isMessage = usage.stores.get(write.store)?.kind === 'broadcast';
+    const later = isMessage ? [] : others.filter(({ index }) => index > write.index);
+    const next = later.find((read) => visitOf(read) > visitOf(write));
+    const earlier = others.find((read) => visitOf(read) < visitOf(write) && (!isMessage || awaits(read, usage)));
+    const witness = isMessage ? earlier : later.find((read) => visitOf(read) !== visitOf(write));
+    const repeated = reads.find(({ store, index }) => store === write.store && repeats.reads.includes(index));
+    if (isLocal(write)) {
+      if (next) add('cut', { onB: [visitOf(next), end] }, { write, read: next });
+      if (earlier && witness) add('aside', { onB: [visitOf(write), visitOf(write)] }, { write, read: witness });
+      if (repeated) add('repeat', { repeats }, { write, read: repeated });
+    }
+    const afterwards = later.find(({ index }) => !isOpenAt(index));
+    if (rolling && afterwards && usage.stores.get(write.store)?.kind !== 'files')
+      add('restart', { restartAt: afterwards.index }, { write, read: afterwards });
+  }
+  return [...attempts.values()];
+}

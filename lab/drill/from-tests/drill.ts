@@ -1,0 +1,64 @@
+/** `netsplit drill --from-tests`: serves the steps of the project's tests from two nodes. Start here. */
+import path from 'node:path';
+import { mask } from '../../../core/text/mask';
+import { LabError } from '../../error';
+import { openLab } from '../../lab';
+import { findProjectRoot, mixEnvOf } from '../../nodes/project';
+import { ChangeSelection, planWithoutCode } from '../../race/from-tests/changed/selection';
+import { resolveTestFile } from '../../race/from-tests/plan';
+import { interrupted } from '../../stop';
+import { failureOf } from './failure';
+import { Prover } from './proof';
+import type { StoreFailure, TestDrillOptions, TestDrillReport } from './result';
+import { runSession } from './session';
+
+/** An abort during the trials ends the run with the results so far. Before them it rejects. */
+export async function drillFromTests(options: TestDrillOptions): Promise<TestDrillReport> {
+  const { changes, editsFor } = options;
+  const root = findProjectRoot(options.cwd);
+  let files: readonly string[] = options.testFiles.map((file) => path.relative(root, resolveTestFile(file, options.cwd)) || '.');
+  const mixEnv = mixEnvOf(options.env, 'test');
+  if (mixEnv !== 'test') throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
+  const empty = { root, failures: [], stores: [], tests: { ran: 0, onTwoNodes: 0, failing: [], inconclusive: [], notRun: 0 }, notes: [] };
+  if (changes && planWithoutCode(changes, root)) return empty;
+
+  const lab = await openLab(options, { mixEnv, inGroups: false, runsTests: true });
+  try {
+    const session = await runSession(lab, options, {
+      choose: async (vm) => {
+        if (changes) files = (await ChangeSelection.of(vm, changes, lab.project, files)).args;
+        return changes && files.length === 0 ? undefined : files;
+      },
+    });
+    if (!session) return empty;
+    const { survey } = session;
+    const prover = new Prover(lab, options, files, survey);
+    const failures: StoreFailure[] = [];
+    for (const cause of [...survey.causes.values()].sort((one, other) => survey.rankOf(one) - survey.rankOf(other))) {
+      const failure = masked(failureOf(cause, survey.usage));
+      const edits = session.stopped ? undefined : await editsFor?.(failure, root, prover.texts);
+      failures.push(edits ? { ...failure, fix: masked(await prover.fix(cause, edits)) } : failure);
+    }
+    const stopped = session.stopped ?? (options.signal?.aborted ? interrupted : undefined);
+    const failing = survey.runs.flatMap(({ test, failure, spoiled }) => (failure ? [{ ...test, reason: spoiled ?? failure.message }] : []));
+    return {
+      root,
+      failures,
+      ...masked({
+        stores: survey.stores(),
+        tests: { ran: survey.runs.length, onTwoNodes: survey.tried.size, failing, inconclusive: [...survey.inconclusive.values()], notRun: survey.left },
+        notes: [...session.unfollowed.map((reason) => `The lab cannot see the stores of ${reason}.`), ...lab.notices],
+        ...(stopped && { stopped }),
+      }),
+    };
+  } finally {
+    await lab.close();
+  }
+}
+
+/** These fields identify something, or are the user's own source. */
+const verbatim = new Set(['id', 'path', 'before', 'after']);
+
+function masked<Data>(data: Data): Data {
+  return JSON.parse(JSON.stringify(data), (key, value) => (typeof value === 'string' && !verbatim.has(key) ? mask(value) : value));
+}

@@ -1,0 +1,66 @@
+/** A confirmed cause as it is reported. */
+import { capital, enumerated, seconds } from '../../../core/text/words';
+import type { Step } from '../../history/steps';
+import type { Usage } from '../../oracles/steps/usage';
+import { type Cause, replicationMs } from './examine';
+import type { ShownStep, StoreFailure } from './result';
+
+const mostSteps = 8;
+
+export function failureOf(cause: Cause, usage: Usage): StoreFailure {
+  const { write, read, trial, symptom } = cause;
+  const store = usage.stores.get(write.store) ?? { name: write.store, kind: 'table' };
+  const { restartAt, shared } = trial.placement;
+  const severity = usage.severityOf(write, read);
+  const isLimit = !symptom.repeated && write.step.text === read.step.text && write.step.answer === read.step.answer;
+  const beside = shared.length > 0 ? `, as well as ${enumerated(shared)}` : '';
+  const experiment = restartAt === undefined ? `both nodes share ${store.name}` : `${store.name} is kept over the restart`;
+  return {
+    rule: restartAt === undefined ? 'drill-state-on-one-node' : 'drill-state-lost-at-deploy',
+    severity,
+    message: messageOf(cause, store.kind === 'broadcast') + (severity === 'info' ? ' No tested request uses this store.' : ''),
+    place: write.place ?? trial.test,
+    ...(read.place && { read: read.place }),
+    store,
+    use: isLimit ? 'limit' : usage.isCache(store.name) ? 'cache' : 'state',
+    oracle: symptom.oracle,
+    test: trial.test,
+    steps: stepsOf(cause, store.kind === 'broadcast'),
+    details: [
+      symptom.text,
+      `Waiting ${seconds(replicationMs)} does not help. ${symptom.repeated ? 'The answers agree' : 'The test passes'} when ${experiment}${beside}.`,
+    ],
+  };
+}
+
+function messageOf({ write, read, trial, symptom }: Cause, isMessage: boolean): string {
+  if (isMessage) return `${capital(write.step.text)} broadcasts on node ${write.node} only, so a subscriber on node ${read.node} gets nothing.`;
+  if (trial.placement.restartAt !== undefined)
+    return `A deploy loses what ${write.step.text} writes to ${write.store}: afterwards ${read.step.text} does not see it.`;
+  const reader = symptom.repeated ? 'b' : read.node;
+  return `${capital(write.store)} is local to each node: ${write.step.text} changes it on node ${write.node}, and ${read.step.text} on node ${reader} does not see that.`;
+}
+
+function stepsOf({ write, read, trial, symptom }: Cause, isMessage: boolean): readonly ShownStep[] {
+  const { repeated, after } = symptom;
+  const shown = (step: Step, index: number): ShownStep[] => {
+    const touches = step.touches.filter(({ store }) => store === write.store);
+    if (touches.length === 0 || step.kind === 'look' || index > after) return [];
+    const role = index === write.index ? 'write' : index === read.index && !repeated ? 'read' : undefined;
+    const written = role === 'read' ? undefined : touches.find(({ does }) => does === 'write');
+    const verb = isMessage ? (written ? 'broadcasts' : 'subscribes') : `${written ? 'writes' : 'reads'} ${write.store}`;
+    const place = (role ? { write, read }[role] : (written ?? touches[0]))?.place ?? step.place;
+    const text = `${step.text} ${verb}${step.answer ? `, and ${step.kind === 'call' ? 'returns' : 'answers'} ${step.answer}` : ''}`;
+    return [{ node: step.node, text, ...(place && { place }), ...(role && { role }) }];
+  };
+  const steps = trial.steps.flatMap((step, index): ShownStep[] => [
+    ...(index === trial.placement.restartAt ? [{ text: 'both nodes restart, one after the other' }] : []),
+    ...shown(step, index),
+  ]);
+  if (repeated) {
+    const at = read.place && { place: read.place };
+    steps.push({ node: 'a', text: `${read.step.text} again answers ${repeated.a}`, ...at });
+    steps.push({ node: 'b', text: `${read.step.text} answers ${repeated.b}`, role: 'read', ...at });
+  }
+  return steps.filter(({ role, node }, index) => role || !node || index >= steps.length - mostSteps);
+}

@@ -1,0 +1,89 @@
+/** Proves an edit by running the tests again with it, on one node and on two. */
+import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { counted } from '../../../core/text/words';
+import { LabError } from '../../error';
+import type { Lab } from '../../lab';
+import { request } from '../../nodes/protocol';
+import type { Vm } from '../../nodes/vm';
+import { failedAssertion } from '../../oracles/steps/assertions';
+import { differentAnswers } from '../../oracles/steps/same-answers';
+import type { Edit, Fix, Rejected } from '../../race/proof/edit';
+import { Rejection } from '../../race/proof/rejection';
+import { loadEdited } from '../../race/proof/workbench';
+import type { Cause } from './examine';
+import type { TestDrillOptions } from './result';
+import { runSession } from './session';
+import type { Survey } from './survey';
+
+const compile = request<{ directory: string; files: readonly { file: string; text: string }[] }, readonly string[]>('Netsplit.Edit', 'compile_into');
+
+export class Prover {
+  /** By path: what the proven edits have made of the files. */
+  readonly texts = new Map<string, string>();
+  #turn = 0;
+
+  constructor(
+    private readonly lab: Lab,
+    private readonly options: TestDrillOptions,
+    private readonly testFiles: readonly string[],
+    private readonly before: Survey,
+  ) {}
+
+  async fix(cause: Cause, edits: readonly Edit[]): Promise<Fix> {
+    const tried: Rejected[] = [];
+    for (const edit of edits) {
+      this.options.progress?.(`Trying the edit: ${edit.title}`);
+      try {
+        const proof = await this.#prove(cause, edit);
+        for (const { path: file, after } of edit.files) this.texts.set(file, after);
+        return { status: 'proven', edit, proof, turn: this.#turn++, tried };
+      } catch (error) {
+        if (this.lab.signal.aborted) return { status: 'unproven', tried, stopped: 'the run was interrupted.' };
+        if (!(error instanceof Rejection || error instanceof LabError)) throw error;
+        tried.push({ title: edit.title, reason: error.message.split('\n')[0] ?? '' });
+      }
+    }
+    return { status: 'unproven', tried };
+  }
+
+  /** Returns what was run, or throws why the edit is no fix. */
+  async #prove({ trial: failed }: Cause, edit: Edit): Promise<string> {
+    const { lab, before } = this;
+    const inMirror = (file: string) => path.resolve(lab.project.compiledIn, file);
+    for (const { path: file, before: text } of edit.files) {
+      if (!file.endsWith('.ex')) throw new Rejection(`the lab cannot try an edit of ${file}, which is no compiled module.`);
+      const running = this.texts.get(file) ?? (existsSync(inMirror(file)) ? readFileSync(inMirror(file), 'utf8') : undefined);
+      if (running !== text) throw new Rejection(`${file} has changed since the run began. Run again.`);
+    }
+    const texts = new Map([...this.texts, ...edit.files.map(({ path: file, after }) => [file, after] as const)]);
+    const files = [...texts].map(([file, text]) => ({ file: inMirror(file), text }));
+    const directory = mkdtempSync(path.join(lab.directory, 'edited-'));
+    let modules: readonly string[] | undefined;
+    let problem: string | undefined;
+    await lab.haltNodes();
+    await lab.database?.restore(lab.database.initial);
+    const session = await runSession(lab, this.options, {
+      choose: async () => this.testFiles,
+      edit: async (vm: Vm) => {
+        modules ??= await vm.call(compile, { directory, files });
+        await vm.call(loadEdited, { directory, modules, pauses: false });
+      },
+      afterwards: async (run) => {
+        const trial = await run(failed.test, failed.placement);
+        problem = trial.spoiled ?? (trial.placement.repeats ? differentAnswers(trial) : failedAssertion(trial))?.text;
+      },
+    });
+    if (!session || session.stopped) throw new Rejection(session?.stopped?.message ?? 'no test ran.');
+    const { runs, causes, inconclusive } = session.survey;
+    const passing = new Set(runs.flatMap(({ test, failure }) => (failure ? [] : [test.id])));
+    const broken = before.runs.find(({ test, failure }) => !failure && !passing.has(test.id))?.test;
+    if (broken) throw new Rejection(`the test at ${broken.path}:${broken.line} starts to fail.`);
+    if (problem) throw new Rejection(`the nodes still differ. ${problem}`);
+    const known = [...before.causes.values()].map(({ write }) => write.store);
+    const left = [...causes.values()].find(({ write }) => causes.size >= known.length - this.#turn || !known.includes(write.store));
+    const other = left?.trial.test ?? [...inconclusive.values()].find(({ id }) => !before.inconclusive.has(id));
+    if (other) throw new Rejection(`the test at ${other.path}:${other.line} does not pass on two nodes.`);
+    return `The test at ${failed.test.path}:${failed.test.line} passes on two nodes, and ${counted(passing.size, 'test')} on one as before.`;
+  }
+}

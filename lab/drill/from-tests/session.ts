@@ -1,0 +1,127 @@
+/** One `mix test`: the first run on its own VM, and then trials with a second node. */
+import path from 'node:path';
+import { excerpt, LabError } from '../../error';
+import { metText } from '../../history/fence';
+import type { Placement, Store, Test, TestRun, Trial } from '../../history/steps';
+import type { Lab } from '../../lab';
+import { startError } from '../../nodes/explain';
+import type { LabNode } from '../../nodes/node';
+import { resume } from '../../nodes/project';
+import { event, type NoArgument, request } from '../../nodes/protocol';
+import { AgentError, type Vm } from '../../nodes/vm';
+import { Usage } from '../../oracles/steps/usage';
+import { OutOfTime, type Stop, stopOf } from '../../stop';
+import type { TestDrillOptions } from './result';
+import { Survey } from './survey';
+
+const install = request<{ directory: string; temporary: string }, { hasWeb: boolean; unfollowed: readonly string[] }>('Netsplit.Steps', 'install');
+const serve = request<{ home: string; temporary: string }, null>('Netsplit.Steps', 'serve');
+const distribute = request<{ name: string; cookie: string }, number>('Netsplit.Steps', 'distribute');
+const adopt = request<{ name: string }, null>('Netsplit.Steps', 'adopt');
+const runTrial = request<{ id: string; placement: Placement }, TestRun>('Netsplit.Steps', 'trial');
+const stores = request<NoArgument, readonly Store[]>('Netsplit.Steps', 'stores');
+const finish = request<NoArgument, null>('Netsplit.Steps', 'finish');
+const suiteReady = event<null>('suite_ready');
+const testRan = event<TestRun>('test_ran');
+
+/** Far more than ExUnit's own timeout of a test, which a project may have turned off. */
+const trialTimeoutMs = 300_000;
+
+export interface SessionPlan {
+  /** Returns the arguments of `mix test`, or `undefined` to run none. */
+  choose(vm: Vm): Promise<readonly string[] | undefined>;
+  /** Changes the code of a VM. */
+  edit?(vm: Vm): Promise<unknown>;
+  /** Runs after the survey, unless that has stopped. */
+  afterwards?(trial: (test: Test, placement: Placement) => Promise<Trial>): Promise<void>;
+}
+
+export interface Session {
+  readonly survey: Survey;
+  readonly unfollowed: readonly string[];
+  readonly stopped?: Stop | undefined;
+}
+
+export async function runSession(lab: Lab, options: TestDrillOptions, plan: SessionPlan): Promise<Session | undefined> {
+  const runs: TestRun[] = [];
+  const met: string[] = [];
+  const fenced = <Run extends TestRun>(run: Run): Run => (met.length > 0 ? { ...run, spoiled: metText(met.splice(0)) } : run);
+  if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => isBoot || met.push(target);
+  const temporary = lab.temporaryDirectory();
+  let files: readonly string[] | undefined;
+  let found = { hasWeb: false, unfollowed: [] as readonly string[] };
+  let booting: Promise<LabNode> | undefined;
+  let session: Session | undefined;
+
+  const survey = async (vm: Vm) => {
+    const survey = new Survey(runs, new Usage(runs, await vm.call(stores, {}), found.hasWeb), options);
+    const deadline = performance.now() + (options.budgetMs ?? Number.POSITIVE_INFINITY);
+    let pairing: Promise<unknown> | undefined;
+    const trial = async (test: Test, placement: Placement): Promise<Trial> => {
+      if (performance.now() > deadline) throw new OutOfTime();
+      pairing ??= booting?.then(async (node) => {
+        await lab.joinTests(vm, node, (identity) => vm.call(distribute, identity));
+        await vm.call(adopt, { name: node.name });
+      });
+      await pairing;
+      const run = await vm.call(runTrial, { id: test.id, placement }, trialTimeoutMs);
+      if (process.env.NS_DEBUG) console.error(Math.round(performance.now()), `${test.path}:${test.line}`, JSON.stringify(placement), run.failure?.message.slice(0,200), run.spoiled, run.repeats.length, process.env.NS_DEBUG === '2' ? JSON.stringify(run.steps) : '');
+      return { ...fenced(run), placement };
+    };
+    session = { survey, unfollowed: found.unfollowed };
+    try {
+      await survey.run(trial);
+      await plan.afterwards?.(trial);
+    } catch (error) {
+      if (process.env.NS_DEBUG) console.error(error, vm.output().slice(-3000));
+      const stopped = stopOf(error, options.signal);
+      if (!stopped && !(error instanceof LabError)) throw error;
+      session = { ...session, stopped: stopped ?? { why: 'error', message: explained(error as LabError) } };
+    }
+    await vm.call(finish, {}).catch(() => {});
+  };
+
+  let surveying: Promise<void> | undefined;
+  const testing = lab.mixTest({
+    // One test at a time, so that each touch has one step.
+    args: () => files && ['--seed', '0', '--max-cases', '1', ...files],
+    beforeGuard: async (vm) => {
+      files = await plan.choose(vm);
+      if (!files) return;
+      await plan.edit?.(vm);
+      await lab.encloseTests(vm, temporary);
+      booting = lab.bootBesideTests().then(async (node) => {
+        await plan.edit?.(node.vm);
+        await node.call(serve, { home: lab.nameOf(0, 'a'), temporary });
+        return node;
+      });
+      // Its error counts only if a test goes on.
+      booting.catch(() => {});
+    },
+    beforeStart: async (vm) => {
+      if (!files) return;
+      options.progress?.('Running the tests on one node');
+      vm.on(testRan, (run) => runs.push(fenced(run)));
+      vm.on(suiteReady, async () => {
+        await lab.closeFence();
+        vm.call(resume, {}).catch(() => {});
+      });
+      found = await vm.call(install, { directory: path.join(lab.directory, 'recording'), temporary });
+    },
+    afterTests: (vm) => (surveying = survey(vm)),
+  });
+  // The VM may end in the middle of a trial, and the results until then still count.
+  await Promise.allSettled([testing]);
+  await surveying;
+  if (session?.stopped) return session;
+  const { output } = await testing;
+  if (!files) return undefined;
+  if (!session) throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
+  if (runs.length === 0 && !options.changes) throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
+  return session;
+}
+
+function explained(error: LabError): string {
+  const isStart = error instanceof AgentError && error.message.startsWith('Could not start application');
+  return isStart ? startError(error.withFrames, '', 'b', false, 'test').message : error.message;
+}

@@ -1,0 +1,118 @@
+/** Takes the tests that share a store to two nodes, and says what became of each store. */
+import type { Placement, Test, TestRun, Trial } from '../../history/steps';
+import type { Crossing } from '../../oracles/steps/crossings';
+import { isServed, siteOf, type Usage } from '../../oracles/steps/usage';
+import { isInShard } from '../../shard';
+import { type Attempt, attemptsFor, strengthOf } from './attempts';
+import { type Cause, examine } from './examine';
+import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
+
+const severities = ['error', 'warning', 'info'];
+
+/** Tests that prove nothing about one pair of sites, after which the others like them are left out. */
+const patience = 3;
+
+export class Survey {
+  /** By `keyOf`. */
+  readonly causes = new Map<string, Cause>();
+  readonly inconclusive = new Map<string, TestWithReason>();
+  readonly tried = new Set<string>();
+  /** Tests that are still to run. */
+  left: number;
+  readonly #plan: readonly { readonly run: TestRun; readonly attempts: readonly Attempt[] }[];
+  readonly #crossed = new Set<string>();
+  /** By store. */
+  readonly #doubts = new Map<string, string>();
+  readonly #vain = new Map<string, number>();
+
+  constructor(
+    readonly runs: readonly TestRun[],
+    readonly usage: Usage,
+    private readonly options: Pick<TestDrillOptions, 'rolling' | 'shard' | 'onTest'>,
+  ) {
+    const strongest = (attempts: readonly Attempt[]) => Math.max(...attempts.flatMap(({ crossings }) => crossings.map(strengthOf)));
+    this.#plan = runs
+      .filter(({ failure }) => !failure)
+      .map((run) => ({
+        run,
+        attempts: attemptsFor(run, usage, options.rolling ?? false)
+          .filter(({ crossings }) => crossings.some(({ write }) => isInShard(write.store, options.shard)))
+          .sort((one, other) => strongest([other]) - strongest([one])),
+      }))
+      .filter(({ attempts }) => attempts.length > 0)
+      .sort((one, other) => strongest(other.attempts) - strongest(one.attempts) || one.run.steps.length - other.run.steps.length);
+    this.left = this.#plan.length;
+  }
+
+  /** Each write to a cache needs its own cure. Any other store has one. */
+  keyOf({ write }: Crossing): string {
+    return this.usage.isCache(write.store) || this.usage.stores.get(write.store)?.kind === 'broadcast' ? siteOf(write) : write.store;
+  }
+
+  rankOf({ write, read }: Crossing): number {
+    return severities.indexOf(this.usage.severityOf(write, read));
+  }
+
+  #isKnown(crossing: Crossing): boolean {
+    const known = this.causes.get(this.keyOf(crossing));
+    return !isInShard(crossing.write.store, this.options.shard) || (known !== undefined && this.rankOf(known) <= this.rankOf(crossing));
+  }
+
+  async run(trial: (test: Test, placement: Placement) => Promise<Trial>): Promise<void> {
+    const pairOf = ({ write, read }: Crossing) => `${siteOf(write)} ${siteOf(read)}`;
+    for (const { run, attempts } of this.#plan) {
+      const { test, spoiled } = run;
+      this.options.onTest?.(test, this.#plan.length - this.left, this.#plan.length);
+      for (const { placement, crossings } of attempts) {
+        const open = crossings.filter((crossing) => !this.#isKnown(crossing));
+        if (open.length === 0) continue;
+        const isVain = open.every((crossing) => (this.#vain.get(pairOf(crossing)) ?? 0) >= patience);
+        const obstacle = spoiled ?? (isVain ? `${patience} tests like it proved nothing` : undefined);
+        if (!obstacle) this.tried.add(test.id);
+        const outcome = obstacle
+          ? { inconclusive: obstacle }
+          : await examine(
+              (wanted) => trial(test, wanted),
+              placement,
+              this.usage,
+              (crossing) => this.#isKnown(crossing),
+            );
+        if ('inconclusive' in outcome) {
+          this.inconclusive.set(test.id, { ...test, reason: outcome.inconclusive });
+          for (const crossing of open) {
+            if (!isVain) this.#doubts.set(crossing.write.store, `${test.path}:${test.line} proves nothing: ${outcome.inconclusive}`);
+            if (!obstacle) this.#vain.set(pairOf(crossing), (this.#vain.get(pairOf(crossing)) ?? 0) + 1);
+          }
+          break;
+        }
+        for (const store of outcome.crossed) this.#crossed.add(store);
+        for (const cause of outcome.causes) if (!this.#isKnown(cause)) this.causes.set(this.keyOf(cause), cause);
+      }
+      this.left--;
+    }
+  }
+
+  stores(): readonly StoreResult[] {
+    const { usage } = this;
+    const writes = this.runs.flatMap((run) => usage.accessesIn(run).filter(({ does, step, place }) => does === 'write' && step.kind !== 'look' && place));
+    const storesOf = (from: number) =>
+      new Set(this.#plan.slice(from).flatMap(({ attempts }) => attempts.flatMap(({ crossings }) => crossings.map(({ write }) => write.store))));
+    const [planned, waiting] = [storesOf(0), storesOf(this.#plan.length - this.left)];
+    return [...usage.stores.values()].flatMap((store): StoreResult[] => {
+      const own = writes.filter((write) => write.store === store.name);
+      const changes = own.filter((write) => usage.isChange(write));
+      const first = changes.find(({ step }) => isServed(step)) ?? changes[0] ?? own[0];
+      if (!first?.place || !isInShard(store.name, this.options.shard)) return [];
+      const result = { ...store, written: first.place };
+      const doubt = waiting.has(store.name) ? 'the run stopped before its tests' : this.#doubts.get(store.name);
+      if ([...this.causes.values()].some(({ write }) => write.store === store.name)) return [{ ...result, status: 'failed' }];
+      if (doubt) return [{ ...result, status: 'inconclusive', reason: doubt }];
+      if (this.#crossed.has(store.name)) return [{ ...result, status: 'passed' }];
+      if (planned.has(store.name)) return [{ ...result, status: 'inconclusive', reason: 'the tests set it up on one node only' }];
+      if (store.kind === 'cluster' && !this.options.rolling) return [];
+      const purpose = usage.purposeOf(first);
+      if (purpose) return [{ ...result, status: 'local', reason: purpose }];
+      return isServed(first.step) || !usage.hasWeb ? [{ ...result, status: 'not-crossed' }] : [];
+    });
+  }
+}

@@ -1,0 +1,106 @@
+/** What the first run shows of how each store is used, and so which writes are local on purpose. */
+import type { Step, Store, TestRun, Touch } from '../../history/steps';
+
+/** A touch of a store, and the index of its step. */
+export interface Access extends Touch {
+  readonly store: string;
+  readonly step: Step;
+  readonly index: number;
+  /** It stores what the step has loaded after a miss. */
+  readonly loads: boolean;
+}
+
+export const isServed = ({ kind }: Step): boolean => kind !== 'call' && kind !== 'look';
+export const isGet = ({ kind, text }: Step): boolean => kind === 'request' && /^(?:GET|HEAD) /.test(text);
+export const changesRows = ({ touches }: Step): boolean => touches.some(({ store, does }) => store === null && does === 'write');
+export const siteOf = ({ store, place }: Touch): string => `${store} ${place?.path}:${place?.line}`;
+
+/** A scraper or a load balancer asks each node for these. */
+export const asksOneNode = ({ text }: Step): boolean => /^GET \S*\/(?:metrics|healthz?|livez|readyz)$/.test(text);
+
+const mayOnlyRead = (step: Step): boolean => isGet(step) || ['call', 'look', 'mount'].includes(step.kind);
+
+/** The test calls the very module that holds the store. */
+const isInside = ({ step, place }: Access): boolean => step.kind === 'call' && step.file === place?.path;
+
+export class Usage {
+  readonly stores: ReadonlyMap<string, Store>;
+  readonly #fills = new Set<string>();
+  /** Sites that fill from a source which the lab does not see. */
+  readonly #memos = new Set<string>();
+  readonly #caches = new Set<string>();
+  readonly #served = new Set<string>();
+
+  constructor(
+    runs: readonly TestRun[],
+    stores: readonly Store[],
+    readonly hasWeb: boolean,
+  ) {
+    this.stores = new Map(stores.map((store) => [store.name, store]));
+    for (const run of runs) {
+      const accesses = this.accessesIn(run);
+      for (const access of accesses) {
+        if (isServed(access.step)) this.#served.add(access.store);
+        if (access.does !== 'write' || !mayOnlyRead(access.step) || this.#memos.has(siteOf(access))) continue;
+        if (access.loads) this.#fills.add(siteOf(access));
+        else if (this.#holdsData(access) && isMemo(access, run.steps)) this.#memos.add(siteOf(access));
+        else continue;
+        this.#caches.add(access.store);
+      }
+    }
+  }
+
+  /** The writes to a server share one site, or few. */
+  #holdsData({ store }: Pick<Access, 'store'>): boolean {
+    return !['process', 'registry', 'cluster'].includes(this.stores.get(store)?.kind ?? '');
+  }
+
+  accessesIn({ steps }: Pick<TestRun, 'steps'>): readonly Access[] {
+    return steps.flatMap((step, index) => {
+      const stages = new Map<string, 'missed' | 'loaded'>();
+      return step.touches.flatMap((touch): Access[] => {
+        const { store, does } = touch;
+        if (store === null) {
+          if (does === 'write') stages.clear();
+          for (const name of stages.keys()) stages.set(name, 'loaded');
+          return [];
+        }
+        const loads = does === 'write' && stages.get(store) === 'loaded';
+        if (does === 'miss') stages.set(store, stages.get(store) ?? 'missed');
+        else if (!(loads && this.#holdsData({ store }))) stages.delete(store);
+        return [{ ...touch, store, step, index, loads }];
+      });
+    });
+  }
+
+  isCache(store: string): boolean {
+    return this.#caches.has(store) && this.#holdsData({ store });
+  }
+
+  /** Why the other node need not see a write. */
+  purposeOf(write: Access): string | undefined {
+    if (write.measures) return 'a telemetry handler writes it';
+    const site = siteOf(write);
+    const fills = this.#memos.has(site) ? mayOnlyRead(write.step) : this.#fills.has(site) && (write.loads || isInside(write));
+    return fills && !(changesRows(write.step) && !write.loads) ? 'each node fills this cache by itself' : undefined;
+  }
+
+  /** Whether the application changes something that the other node should see. */
+  isChange(access: Access): boolean {
+    return access.does === 'write' && access.step.kind !== 'look' && Boolean(access.place) && this.purposeOf(access) === undefined;
+  }
+
+  /** A unit test shows that a store is local. Only a request shows that this matters. */
+  severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
+    if (!this.hasWeb || isServed(write.step) || isServed(read.step)) return 'error';
+    return this.#served.has(write.store) || !(isInside(write) && isInside(read)) ? 'warning' : 'info';
+  }
+}
+
+/** The step missed, and the next one like it gets the same answer from the store alone. */
+function isMemo({ store, step, index }: Access, steps: readonly Step[]): boolean {
+  const doings = ({ touches }: Step) => touches.flatMap((touch) => (touch.store === store ? [touch.does] : []));
+  const next = steps.slice(index + 1).find(({ text }) => text === step.text);
+  if (!next || next.answer !== step.answer || changesRows(step) || doings(step)[0] !== 'miss') return false;
+  return doings(next).includes('read') && !doings(next).includes('write');
+}
