@@ -22,6 +22,8 @@ export interface Touch {
   readonly store: string | null;
   /** A `miss` is a read that found nothing. */
   readonly does: 'read' | 'miss' | 'write';
+  /** A hash of the entry, if it addresses one. */
+  readonly key?: number | null;
   readonly node: Server;
   readonly place?: Place | null;
   /** A telemetry handler made it. */

@@ -1,6 +1,6 @@
 /** From the first run of a test: the ways to put a write and a read of one store apart. */
 import type { Placement, Step, TestRun } from '../../history/steps';
-import { awaits, type Crossing, isReader } from '../../oracles/steps/crossings';
+import { awaits, type Crossing, isReader, overlap } from '../../oracles/steps/crossings';
 import { changesRows, isGet, isServed, siteOf, type Usage } from '../../oracles/steps/usage';
 
 export interface Attempt {
@@ -14,8 +14,9 @@ type Layout = Pick<Placement, 'onB' | 'restartAt' | 'repeats'>;
 const end = 2 ** 30;
 const mostRepeated = 4;
 
-/** Without the ids in its path. */
-const routeOf = ({ text }: Step): string => text.replace(/(?<=[/:])[^/\s]*\d[^/\s]*/g, '');
+/** Without the ids, which differ from run to run. */
+export const routeOf = ({ kind, text }: Step): string =>
+  kind === 'call' || kind === 'job' ? text : text.replace(/(?<=[/:#])(?!v\d\b)(?:[\w.-]*\d[\w.-]*|[\w.-]{22,})/g, '…');
 
 /** Of 2 steps, how many are no plain calls. */
 export const strengthOf = ({ write, read }: Crossing): number => Number(isServed(write.step)) + Number(isServed(read.step));
@@ -24,7 +25,9 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
   const accesses = usage.accessesIn(run);
   const readers = accesses.filter(isReader);
   const changes = accesses.filter((access) => usage.isChange(access));
-  const everywhere = accesses.flatMap(({ step, does, index }) => (step.kind === 'look' && does === 'write' && !changesRows(step) ? [index] : []));
+  const everywhere = accesses.flatMap(({ step, does, index }) =>
+    step.kind === 'look' && does === 'write' && !changesRows(step) ? [index] : [],
+  );
   const attempts = new Map<string, { placement: Placement; crossings: Crossing[] }>();
   const seen = new Set<string>();
   const add = (way: string, layout: Layout, crossing: Crossing) => {
@@ -48,7 +51,7 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
       !changesRows(read.step) &&
       !awaits(read, usage) &&
       (isGet(read.step) || (read.step.kind === 'call' && !changing.has(read.index))) &&
-      changes.some((write) => write.store === read.store && write.index !== read.index && isLocal(write)),
+      changes.some((write) => overlap(write, read) && write.index !== read.index && isLocal(write)),
   );
   const repeats = {
     reads: [...new Set(reads.map(({ index }) => index))].slice(0, mostRepeated),
@@ -56,13 +59,13 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
   };
 
   for (const write of changes) {
-    const others = readers.filter(({ store, index }) => store === write.store && index !== write.index);
+    const others = readers.filter((read) => overlap(write, read) && read.index !== write.index);
     const isMessage = usage.stores.get(write.store)?.kind === 'broadcast';
     const later = isMessage ? [] : others.filter(({ index }) => index > write.index);
     const next = later.find((read) => visitOf(read) > visitOf(write));
     const earlier = others.find((read) => visitOf(read) < visitOf(write) && (!isMessage || awaits(read, usage)));
     const witness = isMessage ? earlier : later.find((read) => visitOf(read) !== visitOf(write));
-    const repeated = reads.find(({ store, index }) => store === write.store && repeats.reads.includes(index));
+    const repeated = reads.find((read) => overlap(write, read) && repeats.reads.includes(read.index));
     if (isLocal(write)) {
       if (next) add('cut', { onB: [visitOf(next), end] }, { write, read: next });
       if (earlier && witness) add('aside', { onB: [visitOf(write), visitOf(write)] }, { write, read: witness });
@@ -72,5 +75,6 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
     if (rolling && afterwards && usage.stores.get(write.store)?.kind !== 'files')
       add('restart', { restartAt: afterwards.index }, { write, read: afterwards });
   }
-  return [...attempts.values()];
+  // The test's own assertion is the clearer evidence.
+  return [...attempts.values()].sort((one, other) => Number(!one.placement.onB) - Number(!other.placement.onB));
 }

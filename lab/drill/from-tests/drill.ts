@@ -46,7 +46,13 @@ export async function drillFromTests(options: TestDrillOptions): Promise<TestDri
       failures,
       ...masked({
         stores: survey.stores(),
-        tests: { ran: survey.runs.length, onTwoNodes: survey.tried.size, failing, inconclusive: [...survey.inconclusive.values()], notRun: survey.left },
+        tests: {
+          ran: survey.runs.length,
+          onTwoNodes: survey.tried.size,
+          failing,
+          inconclusive: [...survey.inconclusive.values()],
+          notRun: survey.left,
+        },
         notes: [...session.unfollowed.map((reason) => `The lab cannot see the stores of ${reason}.`), ...lab.notices],
         ...(stopped && { stopped }),
       }),

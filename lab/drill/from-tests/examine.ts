@@ -14,8 +14,7 @@ export interface Cause extends Crossing {
 
 export type Outcome =
   /** `crossed` names the stores that were crossed without a symptom. */
-  | { readonly causes: readonly Cause[]; readonly crossed: readonly string[] }
-  | { readonly inconclusive: string };
+  { readonly causes: readonly Cause[]; readonly crossed: readonly string[] } | { readonly inconclusive: string };
 
 export const replicationMs = 1200;
 

@@ -2,6 +2,7 @@
 import { capital, enumerated, seconds } from '../../../core/text/words';
 import type { Step } from '../../history/steps';
 import type { Usage } from '../../oracles/steps/usage';
+import { routeOf } from './attempts';
 import { type Cause, replicationMs } from './examine';
 import type { ShownStep, StoreFailure } from './result';
 
@@ -34,11 +35,12 @@ export function failureOf(cause: Cause, usage: Usage): StoreFailure {
 }
 
 function messageOf({ write, read, trial, symptom }: Cause, isMessage: boolean): string {
-  if (isMessage) return `${capital(write.step.text)} broadcasts on node ${write.node} only, so a subscriber on node ${read.node} gets nothing.`;
+  if (isMessage)
+    return `${capital(routeOf(write.step))} broadcasts on node ${write.node} only, so a subscriber on node ${read.node} gets nothing.`;
   if (trial.placement.restartAt !== undefined)
-    return `A deploy loses what ${write.step.text} writes to ${write.store}: afterwards ${read.step.text} does not see it.`;
+    return `A deploy loses what ${routeOf(write.step)} writes to ${write.store}: afterwards ${routeOf(read.step)} does not see it.`;
   const reader = symptom.repeated ? 'b' : read.node;
-  return `${capital(write.store)} is local to each node: ${write.step.text} changes it on node ${write.node}, and ${read.step.text} on node ${reader} does not see that.`;
+  return `${capital(write.store)} is local to each node: ${routeOf(write.step)} changes it on node ${write.node}, and ${routeOf(read.step)} on node ${reader} does not see that.`;
 }
 
 function stepsOf({ write, read, trial, symptom }: Cause, isMessage: boolean): readonly ShownStep[] {

@@ -16,7 +16,10 @@ import type { TestDrillOptions } from './result';
 import { runSession } from './session';
 import type { Survey } from './survey';
 
-const compile = request<{ directory: string; files: readonly { file: string; text: string }[] }, readonly string[]>('Netsplit.Edit', 'compile_into');
+const compile = request<{ directory: string; files: readonly { file: string; text: string }[] }, readonly string[]>(
+  'Netsplit.Edit',
+  'compile_into',
+);
 
 export class Prover {
   /** By path: what the proven edits have made of the files. */

@@ -14,7 +14,10 @@ import { OutOfTime, type Stop, stopOf } from '../../stop';
 import type { TestDrillOptions } from './result';
 import { Survey } from './survey';
 
-const install = request<{ directory: string; temporary: string }, { hasWeb: boolean; unfollowed: readonly string[] }>('Netsplit.Steps', 'install');
+const install = request<{ directory: string; temporary: string }, { hasWeb: boolean; unfollowed: readonly string[] }>(
+  'Netsplit.Steps',
+  'install',
+);
 const serve = request<{ home: string; temporary: string }, null>('Netsplit.Steps', 'serve');
 const distribute = request<{ name: string; cookie: string }, number>('Netsplit.Steps', 'distribute');
 const adopt = request<{ name: string }, null>('Netsplit.Steps', 'adopt');
@@ -65,7 +68,16 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
       });
       await pairing;
       const run = await vm.call(runTrial, { id: test.id, placement }, trialTimeoutMs);
-      if (process.env.NS_DEBUG) console.error(Math.round(performance.now()), `${test.path}:${test.line}`, JSON.stringify(placement), run.failure?.message.slice(0,200), run.spoiled, run.repeats.length, process.env.NS_DEBUG === '2' ? JSON.stringify(run.steps) : '');
+      if (process.env.NS_DEBUG)
+        console.error(
+          Math.round(performance.now()),
+          `${test.path}:${test.line}`,
+          JSON.stringify(placement),
+          run.failure?.message.slice(0, 200),
+          run.spoiled,
+          run.repeats.length,
+          process.env.NS_DEBUG === '2' ? JSON.stringify(run.steps) : '',
+        );
       return { ...fenced(run), placement };
     };
     session = { survey, unfollowed: found.unfollowed };
@@ -116,8 +128,10 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
   if (session?.stopped) return session;
   const { output } = await testing;
   if (!files) return undefined;
-  if (!session) throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
-  if (runs.length === 0 && !options.changes) throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
+  if (!session)
+    throw new LabError(`mix test stopped before the end of the tests. Fix it so that \`mix test\` runs them.${excerpt(output)}`);
+  if (runs.length === 0 && !options.changes)
+    throw new LabError(`mix test ran no tests. Check the arguments and the tags.${excerpt(output)}`);
   return session;
 }
 

@@ -94,9 +94,13 @@ export class Survey {
 
   stores(): readonly StoreResult[] {
     const { usage } = this;
-    const writes = this.runs.flatMap((run) => usage.accessesIn(run).filter(({ does, step, place }) => does === 'write' && step.kind !== 'look' && place));
+    const writes = this.runs.flatMap((run) =>
+      usage.accessesIn(run).filter(({ does, step, place }) => does === 'write' && step.kind !== 'look' && place),
+    );
     const storesOf = (from: number) =>
-      new Set(this.#plan.slice(from).flatMap(({ attempts }) => attempts.flatMap(({ crossings }) => crossings.map(({ write }) => write.store))));
+      new Set(
+        this.#plan.slice(from).flatMap(({ attempts }) => attempts.flatMap(({ crossings }) => crossings.map(({ write }) => write.store))),
+      );
     const [planned, waiting] = [storesOf(0), storesOf(this.#plan.length - this.left)];
     return [...usage.stores.values()].flatMap((store): StoreResult[] => {
       const own = writes.filter((write) => write.store === store.name);
@@ -108,7 +112,10 @@ export class Survey {
       if ([...this.causes.values()].some(({ write }) => write.store === store.name)) return [{ ...result, status: 'failed' }];
       if (doubt) return [{ ...result, status: 'inconclusive', reason: doubt }];
       if (this.#crossed.has(store.name)) return [{ ...result, status: 'passed' }];
-      if (planned.has(store.name)) return [{ ...result, status: 'inconclusive', reason: 'the tests set it up on one node only' }];
+      if (planned.has(store.name))
+        return [
+          { ...result, status: 'inconclusive', reason: 'its tests set it up by themselves, so no trial shows what the application does' },
+        ];
       if (store.kind === 'cluster' && !this.options.rolling) return [];
       const purpose = usage.purposeOf(first);
       if (purpose) return [{ ...result, status: 'local', reason: purpose }];

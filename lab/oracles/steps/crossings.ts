@@ -13,7 +13,10 @@ export const isReader = ({ step }: Access): boolean => step.kind !== 'look' && !
 /** A subscriber comes before the message. */
 export const awaits = (read: Access, usage: Usage): boolean => usage.stores.get(read.store)?.kind === 'broadcast' && read.does === 'read';
 
-/** By store: the last read that is apart from a write, since the test got past the earlier ones, and the first such write. */
+export const overlap = (one: Access, other: Access): boolean =>
+  one.store === other.store && (typeof one.key !== 'number' || typeof other.key !== 'number' || one.key === other.key);
+
+/** By store: the crossing that is likeliest to have caused the symptom. */
 export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): ReadonlyMap<string, Crossing> {
   const { restartAt, repeats } = trial.placement;
   const accesses = usage.accessesIn(trial).filter(({ index }) => index <= (symptom?.after ?? index));
@@ -27,9 +30,16 @@ export function crossingsIn(trial: Trial, usage: Usage, symptom?: Symptom): Read
   };
   // The answers were the same until the latest write.
   if (repeated) writes.sort((one, other) => other.index - one.index);
+  const readers = accesses.filter(isReader);
+  const alsoWrites = (read: Access) => writes.some(({ store, index }) => store === read.store && index === read.index);
+  // The test got past its earlier reads. Of steps that also write, the first one begins the divergence.
+  const reads = [
+    ...readers.filter((read) => !alsoWrites(read)).sort((one, other) => other.index - one.index),
+    ...readers.filter(alsoWrites),
+  ];
   const found = new Map<string, Crossing>();
-  for (const read of accesses.filter(isReader).sort((one, other) => other.index - one.index)) {
-    const write = found.has(read.store) ? undefined : writes.find((each) => each.store === read.store && isApart(each, read));
+  for (const read of reads) {
+    const write = found.has(read.store) ? undefined : writes.find((each) => overlap(each, read) && isApart(each, read));
     if (write) found.set(read.store, { write, read });
   }
   return found;

@@ -14,7 +14,7 @@ defmodule Netsplit.Steps.Declarations do
     lines =
       for path <- Enum.uniq(State.all({:program, {:own, :_}})),
           {:ok, text} <- [File.read(Path.join(Netsplit.Node.project().root, path))],
-          String.contains?(text, ["Supervisor.start_link", "Supervisor.init"]),
+          String.contains?(text, [".start_link", "Supervisor.init"]),
           {line, number} <- Enum.with_index(String.split(text, "\n"), 1),
           not String.starts_with?(String.trim_leading(line), ["#", "alias ", "defmodule "]),
           do:

@@ -75,7 +75,8 @@ defmodule Netsplit.Steps.Disk do
     {here, real, absent?} =
       {node(), Files.real(path), match?({:error, _}, :file.read_file_info(path))}
 
-    Journal.touch(store, if(use == :read and absent?, do: :miss, else: use))
+    key = if function != :list_dir, do: :erlang.phash2(Path.basename(path))
+    Journal.touch(Map.put(store, :key, key), if(use == :read and absent?, do: :miss, else: use))
     new? = use == :write and absent? and function != :delete and Journal.serving?()
     if new?, do: Restart.undo({:file, :delete, [path]})
     if use == :write and Sharing.shared?(store), do: copy_later(path)

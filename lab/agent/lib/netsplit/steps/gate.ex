@@ -58,16 +58,23 @@ defmodule Netsplit.Steps.Gate do
     cond do
       store == nil -> apply(module, function, arguments)
       Sharing.tests_own?(store) -> Sharing.on(State.home(), call)
-      true -> observe(family, store, call)
+      true -> observe(family, Map.put(store, :key, Stores.key(store, call)), call)
     end
   end
 
   # Whether a server or a library writes shows only afterwards. The `:miss` before it orders the
   # queries that it makes meanwhile.
-  defp observe(family, store, {_, function, _} = call) do
+  defp observe(family, store, {_, function, arguments} = call) do
+    State.put({:inside, self()}, true)
     opaque? = family in [:server, :library]
     before = version(family, store, function)
-    if opaque?, do: Journal.touch(store, :miss)
+
+    may_load? =
+      if family == :library,
+        do: Enum.any?(arguments, &is_function/1),
+        else: function in [:call, :get_and_update]
+
+    if may_load?, do: Journal.touch(store, :miss)
 
     result =
       try do
@@ -92,6 +99,8 @@ defmodule Netsplit.Steps.Gate do
     end
 
     result
+  after
+    State.take({:inside, self()})
   end
 
   defp nothing?({:persistent_term, :get, [_, default]}, result), do: result === default

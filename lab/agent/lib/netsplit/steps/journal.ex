@@ -64,7 +64,7 @@ defmodule Netsplit.Steps.Journal do
   @doc "Without a store, it is the database or a mock."
   @spec touch(store | nil, :read | :miss | :write) :: term
   def touch(store, does) do
-    touch = %{store: store[:name], does: does, node: State.label(node())}
+    touch = %{store: store[:name], key: store[:key], does: does, node: State.label(node())}
     touch = if store, do: Map.merge(touch, Program.whereabouts()), else: touch
     kind = store[:kind]
     State.at_home(fn -> add(index(), touch, kind) end)
@@ -74,6 +74,8 @@ defmodule Netsplit.Steps.Journal do
 
   defp add(index, touch, kind) do
     count = State.count({:test, {:touches, index}})
+
+    touch = if count > @ordered_touches, do: %{touch | key: nil}, else: touch
 
     State.put(
       {:test, {:touch, index, if(count > @ordered_touches, do: touch, else: count)}},

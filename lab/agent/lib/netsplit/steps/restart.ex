@@ -66,6 +66,7 @@ defmodule Netsplit.Steps.Restart do
   @spec stop() :: :ok
   def stop do
     Netsplit.Node.stop(%{only: applications() ++ State.all({:library, :_})})
+    State.take({:inside, :_})
     replay(State.take({:undo, false, :_}))
   end
 

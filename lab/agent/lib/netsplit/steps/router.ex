@@ -143,8 +143,9 @@ defmodule Netsplit.Steps.Router do
     Disk.synchronize()
   end
 
-  defp await_idle(tries \\ 20) do
-    if tries > 0 and :erlang.statistics(:total_active_tasks) > 1 do
+  defp await_idle(tries \\ 50) do
+    if tries > 0 and
+         (:erlang.statistics(:total_active_tasks_all) > 1 or State.all({:inside, :_}) != []) do
       Process.sleep(1)
       await_idle(tries - 1)
     end

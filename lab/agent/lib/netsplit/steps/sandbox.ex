@@ -70,17 +70,26 @@ defmodule Netsplit.Steps.Sandbox do
     apply(original, arguments)
   rescue
     error ->
-      unless is_struct(error, DBConnection.OwnershipError) and State.paired?(),
-        do: reraise(error, __STACKTRACE__)
+      if ownerless?(error), do: borrow(arguments, original), else: reraise(error, __STACKTRACE__)
+  else
+    {:error, error} ->
+      if ownerless?(error), do: borrow(arguments, original), else: {:error, error}
 
-      repo = Enum.find(arguments, &is_map/1).repo
+    result ->
+      result
+  end
 
-      if Ecto.Adapters.SQL.Sandbox.allow(repo, State.get(:tester), self()) == :ok do
-        apply(original, arguments)
-      else
-        Ecto.Adapters.SQL.Sandbox.checkout(repo)
-        tap(apply(original, arguments), fn _ -> Ecto.Adapters.SQL.Sandbox.checkin(repo) end)
-      end
+  defp ownerless?(error), do: is_struct(error, DBConnection.OwnershipError) and State.paired?()
+
+  defp borrow(arguments, original) do
+    repo = Enum.find(arguments, &is_map/1).repo
+
+    if Ecto.Adapters.SQL.Sandbox.allow(repo, State.get(:tester), self()) == :ok do
+      apply(original, arguments)
+    else
+      Ecto.Adapters.SQL.Sandbox.checkout(repo)
+      tap(apply(original, arguments), fn _ -> Ecto.Adapters.SQL.Sandbox.checkin(repo) end)
+    end
   end
 
   @doc "A Repo of the supervision tree outlives the application, and with it the test's transaction."

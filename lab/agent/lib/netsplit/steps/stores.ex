@@ -6,6 +6,7 @@ defmodule Netsplit.Steps.Stores do
   @servers [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
   @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
   @messages ~w(call cast get update get_and_update stop whereis)a
+  @keyed ~w(lookup lookup_element member delete take update_counter update_element)a
   @pubsub [Phoenix.PubSub, Phoenix.Channel.Server]
   @writes ~w(insert insert_new delete delete_object delete_all_objects match_delete select_delete
              select_replace take update_counter update_element put erase add add_get sub sub_get exchange
@@ -67,6 +68,20 @@ defmodule Netsplit.Steps.Stores do
   end
 
   def of(_family, _module, _function, _arguments), do: nil
+
+  @doc "A hash of the one entry that a call addresses, if it does."
+  @spec key(Journal.store(), {module, atom, list}) :: integer | nil
+  def key(_, {:persistent_term, _, [key | _]}), do: :erlang.phash2(key)
+  def key(_, {:ets, f, [_, key | _]}) when f in @keyed, do: :erlang.phash2(key)
+
+  def key(_, {:ets, f, [table, row]}) when f in [:insert, :insert_new],
+    do: State.attempt(fn -> :erlang.phash2(elem(row, :ets.info(table, :keypos) - 1)) end)
+
+  def key(%{kind: :library, target: _}, {_, _, [_, key | _]})
+      when is_binary(key) or is_tuple(key) or is_integer(key),
+      do: :erlang.phash2(key)
+
+  def key(_store, _call), do: nil
 
   @spec table(module, term) :: Journal.store() | nil
   def table(:dets, name), do: store(:table, "the DETS table", name)
