@@ -111,6 +111,18 @@ const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [
     severity: 'error',
   },
   {
+    id: 'drill-state-lost-at-deploy',
+    summary: 'A test fails when the nodes restart between its steps, because its state is only in memory or on the local disk.',
+    category: 'consistency',
+    severity: 'warning',
+  },
+  {
+    id: 'drill-state-on-one-node',
+    summary: 'What one step of a test writes is missing or stale when another node serves the next step.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
     id: 'drill-state-reset',
     summary: 'A cluster-wide process is back at its first state after a fault.',
     category: 'consistency',

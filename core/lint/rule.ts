@@ -14,7 +14,18 @@ export type Category = 'consistency' | 'availability' | 'partition-tolerance' | 
 export type Safety = 'safe' | 'unsafe';
 
 /** A use case of the CAP design wizard, as `netsplit decide --kind` names it. */
-export type DesignKind = 'leader' | 'entity' | 'job' | 'lock' | 'session' | 'files' | 'cache';
+export type DesignKind =
+  | 'leader'
+  | 'entity'
+  | 'job'
+  | 'lock'
+  | 'session'
+  | 'files'
+  | 'cache'
+  | 'state'
+  | 'rate-limit'
+  | 'configuration'
+  | 'messaging';
 
 /** Its rationale and examples are its page, `docs/rules/ID.md`. */
 export interface Rule {

@@ -1,8 +1,9 @@
 /** What *Design this…* opens the CAP design wizard with. The wizard reads what the project runs by itself. */
+import type { FileFacts } from '../elixir/facts';
 import type { LintFinding } from '../lint/linter';
 import type { DesignKind } from '../lint/rule';
 import { appAt } from '../project/project';
-import { contains } from '../text/positions';
+import { contains, type Range } from '../text/positions';
 import type { Linted } from './linting';
 
 export interface DesignSubject {
@@ -17,11 +18,15 @@ export const designKindOf = ({ designKind, rule }: LintFinding): DesignKind | un
 /** The wizard takes a name of one line and at most 100 characters. An atom may hold anything. */
 const usableName = /^\P{C}{1,100}$/u;
 
-export function designSubjectOf({ range }: LintFinding, { facts, project, settings }: Linted): DesignSubject {
-  const around = facts().modules.filter((module) => contains(module.range, range));
+export function designNameAt({ modules }: FileFacts, range: Range): Pick<DesignSubject, 'name'> {
+  const around = modules.filter((module) => contains(module.range, range));
   const { name = '' } = around.sort((a, b) => b.range.start - a.range.start)[0] ?? {};
+  return usableName.test(name) ? { name } : {};
+}
+
+export function designSubjectOf({ range }: LintFinding, { facts, project, settings }: Linted): DesignSubject {
   return {
-    ...(usableName.test(name) && { name }),
+    ...designNameAt(facts(), range),
     ...(settings.root !== undefined && { project: appAt(project?.apps ?? [], settings.path)?.root ?? '' }),
   };
 }

@@ -8,9 +8,10 @@ import type { Survey } from '../../../lab/history/traffic';
 import { askToExplore, surveyText } from '../drill/consent';
 import { cachePicture, historyText, readHistory, writeAsked } from '../drill/files';
 import { explained, judged, occurrencesOf, problemsOf, stopOf } from '../drill/findings';
+import { runFromTests } from '../drill/from-tests/run';
 import { jsonDrills } from '../drill/json';
 import { sourceLinks } from '../drill/links';
-import { checkRenderFlags, drillFilesOf, ownFlags, readExplore, readExpressions, readOverrides } from '../drill/options';
+import { checkRenderFlags, checkTestFlags, drillFilesOf, ownFlags, readExplore, readExpressions, readOverrides } from '../drill/options';
 import { type Candidate, findCandidates } from '../drill/possible-causes';
 import { drillNarration } from '../drill/progress';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
@@ -25,8 +26,10 @@ import { flagsAndStatus } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
 
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
+Or run your tests with their steps on two nodes, and report state that only one node has (docs/two-nodes.md).
 
-Usage: netsplit drill [FLAG…] [FILE[:LINE]…]
+Usage: netsplit drill [FLAG…] --from-tests [TEST_FILE[:LINE]…]
+       netsplit drill [FLAG…] [FILE[:LINE]…]
        netsplit drill [FLAG…] [--setup EXPR] [--observe EXPR] [--write EXPR] [--at-most-one EXPR]… [--eventually EXPR]…
        netsplit drill [FLAG…] [--explore] [--from REF]
        netsplit drill [FLAG…] --render HISTORY
@@ -35,8 +38,9 @@ FILE is a drill file or a directory of them (default: test/netsplit/**/*.drill.e
 Without drill files, it watches the applications, cluster-wide names and membership through all scenarios.
 Flags override what a drill file says.
 
-This runs your code, with MIX_ENV=dev unless MIX_ENV is set. Ecto Repos use a scratch database; mail, HTTP calls and
-other stores are real without --offline. Ctrl-C stops it and reports the results so far. docs/drill.md is the manual.
+This runs your code, with MIX_ENV=dev unless MIX_ENV is set, and with MIX_ENV=test for --from-tests. Ecto Repos use a
+scratch database; mail, HTTP calls and other stores are real without --offline. Ctrl-C stops it and reports the results
+so far. docs/drill.md is the manual.
 
 Scenarios:
 ${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, string>))}
@@ -44,6 +48,8 @@ ${describeRows(Object.entries(drillScenarios satisfies Record<ScenarioName, stri
 ${flagsAndStatus(ownFlags, sharedLabFlags)}
 
 Examples:
+  netsplit drill --from-tests
+  netsplit drill --from-tests --scenario rolling test/shop_web
   netsplit drill
   netsplit drill --explore --save
   netsplit drill --from origin/main --explore
@@ -64,6 +70,8 @@ export const drill = labCommand({
 });
 
 async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+  checkTestFlags(parsed);
+  if (parsed.has('from-tests')) return runFromTests(parsed, host, labRun);
   const { lab, project } = labRun;
   const { cwd } = host;
   const saved = parsed.value('render');

@@ -9,9 +9,22 @@ import type { FileArgument } from '../../../lab/written';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
-import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../options/arguments';
+import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+
+const testFlags: Flags = {
+  'from-tests': {
+    help: 'serve the steps of your tests from two nodes, and report state that only one has;\nFILE is then a test file, and --scenario rolling also restarts the nodes',
+  },
+  'changed-since': {
+    value: 'REF',
+    help: 'with --from-tests: only the tests that can reach what has changed\nsince the merge base with REF',
+  },
+};
+
+const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the tests'), ...bootFlags };
 
 const runFlags: Flags = {
+  ...testFlags,
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
   nodes: {
     value: 'N',
@@ -41,8 +54,7 @@ const runFlags: Flags = {
   'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
   save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
-  ...budgetFlags('drills and scenarios'),
-  ...bootFlags,
+  ...limitFlags,
 };
 
 export const ownFlags: Flags = {
@@ -55,6 +67,23 @@ export function checkRenderFlags(parsed: Parsed): void {
   const flag = Object.keys(runFlags).find((name) => parsed.has(name));
   const stray = flag === undefined ? parsed.positionals[0] : `--${flag}`;
   if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
+}
+
+export function checkTestFlags(parsed: Parsed): void {
+  for (const flag of Object.keys(testFlags)) requireWith(parsed, flag, ['from-tests']);
+}
+
+export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
+  refuseTogether(
+    parsed,
+    'from-tests',
+    Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario')),
+  );
+  const other = parsed.values('scenario').find((name) => name !== 'rolling');
+  if (other !== undefined) throw new Failure(`with \`--from-tests\`, \`--scenario\` must be rolling; got \`${other}\`.`);
+  const file = parsed.positionals.find((name) => /\.drill\.exs(?::\d+)?$/.test(name));
+  if (file !== undefined) throw new Failure(`\`${file}\` is a drill file. Run it without \`--from-tests\`.`);
+  return { rolling: parsed.has('scenario') };
 }
 
 const mostNodes = limits.drillNodes.most;
@@ -169,5 +198,6 @@ export function drillFilesOf(parsed: Parsed, { lab, project, noteMisnamed }: Lab
 
 function adviceFor(file: string): string {
   if (file.endsWith('.race.exs')) return ' Run it with `netsplit race`.';
+  if (file.endsWith('_test.exs')) return ' For a test file, add `--from-tests`.';
   return file.endsWith('.json') ? ' For a saved history, use `--render`.' : '';
 }

@@ -31,10 +31,10 @@ export interface Outcome extends Occurrences {
   readonly done?: string;
   /** The command prints something else in the place of the report. Output files are still written. */
   readonly isReplaced?: boolean;
-  /** What ran, as a sentence that follows the number of findings. */
-  readonly ran: string;
+  /** What ran, as a sentence that follows the number of findings. A function returns a verdict that stands without that number. */
+  readonly ran: string | ((report: Report) => string);
   /** What was and was not covered, for stderr, where the format has no room for it. */
-  coverage(shown: Shown): readonly string[];
+  coverage(shown: Shown, report: Report): readonly string[];
   pretty(report: Report, shown: Shown, colours: Colours): string;
   json(report: Report, shown: Shown): object;
 }
@@ -103,14 +103,15 @@ async function openLabReporter(
         problems,
         hasStopped: outcome.hasStopped,
         fold: outcome.fold,
-        conclusion: (summary) => {
+        conclusion: (summary, counted) => {
+          if (typeof outcome.ran !== 'string') return `${outcome.done ?? ''} ${outcome.ran(counted)}`.trim();
           const found = describeFindings(summary);
           if (outcome.done)
             return `${outcome.done} ${found.replace(/^No findings/, 'None').replace(/(?: \([^()]*\))?\.$/, ' left$&')} ${outcome.ran}`;
           // A run that could not tell must not open like a pass.
           return problems.length > 0 && found === 'No findings.' ? outcome.ran : `${found} ${outcome.ran}`;
         },
-        remarks: outcome.coverage(shown),
+        remarks: (report) => outcome.coverage(shown, report),
         pretty: (report, colours) => outcome.pretty(report, shown, colours),
         json: (report) => `${JSON.stringify(outcome.json(report, shown), null, 2)}\n`,
       },

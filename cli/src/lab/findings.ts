@@ -4,9 +4,12 @@ import path from 'node:path';
 import type { Asked } from '../../../core/lint/configuration';
 import { labRule } from '../../../core/lint/lab-rules';
 import type { LintFinding } from '../../../core/lint/linter';
-import type { Severity } from '../../../core/lint/rule';
+import type { DesignKind, Severity } from '../../../core/lint/rule';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
+import { appAt } from '../../../core/project/project';
 import type { Range } from '../../../core/text/positions';
+import { designNameAt } from '../../../core/workspace/design';
+import { slashed } from '../../../host/disk';
 import { isWithin } from '../../../host/paths';
 import type { Place } from '../../../lab/history/place';
 import { type Shown, shownFrom } from '../files/shown-paths';
@@ -14,7 +17,7 @@ import { byPath } from '../lint/collect-results';
 import { targetOf } from '../lint/find-targets';
 import type { RunWorkspace } from '../lint/open-workspace';
 import type { Findings } from '../output/report';
-import { type Document, documentOf, findingsOf, lineRange, type Report, type Suppressed } from '../output/report';
+import { type Document, documentOf, findingsOf, lineRange, type Report, type ReportedFinding, type Suppressed } from '../output/report';
 
 export interface LabFailure {
   readonly rule: string;
@@ -31,9 +34,12 @@ export interface Occurrence<F extends LabFailure = LabFailure, S = unknown> {
   readonly related: readonly { readonly message: string; readonly place: Place }[];
   /** Where it used to be reported. Suppression comments and baselines apply there too. */
   readonly formerPlace?: Place | undefined;
+  /** The declaration of its store, which is one of `related`. Suppression comments apply there too. */
+  readonly declared?: Place | undefined;
+  readonly designKind?: DesignKind;
 }
 
-export interface LabFinding<F extends LabFailure, S> extends LintFinding {
+export interface LabFinding<F extends LabFailure, S> extends ReportedFinding {
   /** The clearest of the failures at this line. */
   readonly failure: F;
   /** All of them, that one first. */
@@ -67,23 +73,31 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
   const settingsOf = async (file: string) =>
     (await targetOf({ file: path.resolve(root, file), shown: shown(file), named: true }, workspace, asked, cwd)).settings;
 
-  const directiveAt = async (place: Place, rule: string) => {
+  const factsAt = async (place: Place) => {
     const settings = await settingsOf(place.path);
-    const facts = workspace.projects.sourceOf(settings.root, settings.path, documentAt(place.path).text).facts();
-    return parseDirectives(facts).find(({ rules, covers }) => covers(rangeOf(place).start) && rules.some(({ id }) => id === rule));
+    return workspace.projects.sourceOf(settings.root, settings.path, documentAt(place.path).text).facts();
+  };
+  const directiveAt = async (place: Place | undefined, rule: string) =>
+    place &&
+    parseDirectives(await factsAt(place)).find(({ rules, covers }) => covers(rangeOf(place).start) && rules.some(({ id }) => id === rule));
+  const subjectAt = async (place: Place) => {
+    const { apps = [] } = (await workspace.projects.factsOf(slashed(root))) ?? {};
+    return { ...designNameAt(await factsAt(place), rangeOf(place)), project: shown(appAt(apps, place.path)?.root || '.') || '.' };
   };
   const directives = new Map<Occurrence, Directive | undefined>();
   for (const occurrence of occurrences) {
-    const { failure, formerPlace } = occurrence;
+    const { failure, formerPlace, declared } = occurrence;
     directives.set(
       occurrence,
-      (await directiveAt(failure.place, failure.rule)) ?? (formerPlace && (await directiveAt(formerPlace, failure.rule))),
+      (await directiveAt(failure.place, failure.rule)) ??
+        (await directiveAt(formerPlace, failure.rule)) ??
+        (await directiveAt(declared, failure.rule)),
     );
   }
 
   const files = new Map<string, { path: string; findings: LintFinding[]; suppressed: Suppressed[] }>();
   for (const group of grouped(occurrences, (occurrence) => directives.get(occurrence) !== undefined)) {
-    const [{ failure, related: steps }] = group;
+    const [{ failure, related: steps, designKind }] = group;
     const { place, message } = failure;
     const rule = labRule(failure.rule);
     const own = await settingsOf(place.path);
@@ -103,6 +117,7 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
       formerPlaces,
       failure,
       occurrences: group,
+      ...(designKind && { designKind, designSubject: await subjectAt(place) }),
     };
     const directive = directives.get(group[0]);
     const file = files.get(place.path) ?? { path: shown(place.path), findings: [], suppressed: [] };

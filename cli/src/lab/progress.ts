@@ -13,6 +13,8 @@ export type LabEvent =
 export interface Narration<Event extends LabEvent> {
   /** Progress comes many times a second, so most of it can be dropped. */
   readonly isFrequent: boolean;
+  /** What progress counts. The default is `Scenario`. */
+  readonly unit?: string;
   /** The fields of an event in `--format events`, besides `type`. */
   json(event: Event, shown: Shown): object;
   /** Is given every event. For `progress` it returns the end of the status line. */
@@ -73,7 +75,7 @@ export function shownProgress<Event extends LabEvent>(host: Host, narration: Nar
       const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
       // The details come last, because a narrow terminal cuts the line off.
       const parts = [
-        `Scenario ${Math.min(finished + 1, total)} of ${total}`,
+        `${narration.unit ?? 'Scenario'} ${Math.min(finished + 1, total)} of ${total}`,
         ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
         ...details,
       ];

@@ -26,9 +26,9 @@ export interface Outcome {
   /** Joins the findings of one cause, after the baseline has applied to each. */
   readonly fold?: ((findings: Findings) => Findings) | undefined;
   /** The summary line. */
-  conclusion(summary: Summary): string;
+  conclusion(summary: Summary, report: Report): string;
   /** What follows that line on stderr, where the format has no room for it. */
-  readonly remarks?: readonly string[];
+  readonly remarks?: (report: Report) => readonly string[];
   pretty(report: Report, colours: Colours): string;
   json(report: Report): string;
 }
@@ -61,15 +61,15 @@ export function openReporter(
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },
     preview,
-    write({ findings, problems = [], hasStopped, fold, conclusion, remarks = [], pretty, json }, format) {
+    write({ findings, problems = [], hasStopped, fold, conclusion, remarks = () => [], pretty, json }, format) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
       const counted = preview(findings, fold, problems);
-      const report = { ...counted, conclusion: conclusion(counted.summary) };
+      const report = { ...counted, conclusion: conclusion(counted.summary, counted) };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 
       for (const { path: file, position, message } of problems) host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
-      if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks].join('\n'));
+      if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
       writeOutputs(reporting, host, (name) => textOf(name, plain));
       // A failure that was shown stands, whatever else could not run.
       return { report, status: statusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };

@@ -1,0 +1,51 @@
+/** What `netsplit drill --from-tests` reports: its failures, what became of each store, and why it could not tell. */
+import type { LintFinding } from '../../../../core/lint/linter';
+import type { StoreFailure, StoreResult, TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { Problem } from '../../lab/command';
+import { type LabFinding, labFindingsOf, type Occurrence } from '../../lab/findings';
+import type { Report } from '../../output/report';
+import { designKindFor } from './remedy';
+
+export type StoreFinding = LabFinding<StoreFailure, undefined>;
+
+export const storeFindingsOf = labFindingsOf<StoreFailure, undefined>;
+
+export function occurrencesOf({ failures }: TestDrillReport): readonly Occurrence<StoreFailure, undefined>[] {
+  return failures.map((failure) => {
+    const { read, store, test } = failure;
+    const related = [
+      ...(read
+        ? [{ message: `The read ${failure.rule === 'drill-state-lost-at-deploy' ? 'after the deploy' : 'on the other node'}`, place: read }]
+        : []),
+      ...(store.declared ? [{ message: `The declaration of ${store.name}`, place: store.declared }] : []),
+      { message: `The test: ${test.name}`, place: test },
+    ];
+    return { failure, source: undefined, related, declared: store.declared ?? undefined, designKind: designKindFor(failure) };
+  });
+}
+
+/** `known`: its failures are in the baseline, or their rule is off. `fixed`: `--fix` has removed them. */
+export interface ShownStore extends Omit<StoreResult, 'status'> {
+  readonly status: StoreResult['status'] | 'known' | 'fixed';
+}
+
+const order: readonly ShownStore['status'][] = ['failed', 'fixed', 'known', 'inconclusive', 'passed', 'local', 'not-crossed'];
+
+/** The stores after comments, the configuration and the baseline have applied, the worst first. */
+export function storesOf({ results }: Report, { stores, failures }: TestDrillReport): readonly ShownStore[] {
+  const judged = stores.map((store): ShownStore => {
+    const isOwn = (finding: LintFinding) => (finding as StoreFinding).occurrences.some(({ failure }) => failure.store.name === store.name);
+    if (store.status !== 'failed' || results.some(({ findings }) => findings.some(isOwn))) return store;
+    const comment = results.flatMap(({ suppressed }) => suppressed).find(isOwn);
+    if (comment) return { ...store, status: 'local', reason: comment.reason ?? 'a comment says so' };
+    if (failures.some(({ store: { name }, fix }) => name === store.name && fix?.status === 'proven')) return { ...store, status: 'fixed' };
+    return { ...store, status: 'known', reason: 'it fails, but the baseline or the configuration hides that' };
+  });
+  return judged.sort((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
+}
+
+/** As in a race, the end of the time budget is a problem only if nothing was judged by then. */
+export function problemsOf({ stopped, stores }: TestDrillReport): readonly Problem[] {
+  const isJudged = stores.some(({ status }) => status === 'passed' || status === 'failed');
+  return stopped && (stopped.why !== 'time-budget' || !isJudged) ? [{ message: `not all tests ran: ${stopped.message}` }] : [];
+}

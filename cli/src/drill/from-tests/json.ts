@@ -1,0 +1,43 @@
+/** A run of `netsplit drill --from-tests` for programs: the JSON of `check` with the stores and tests added. See docs/lab-json.md. */
+import type { StoreFailure, TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { Store, Test } from '../../../../lab/history/steps';
+import type { Shown } from '../../files/shown-paths';
+import { jsonReport } from '../../format/json';
+import { jsonPlace } from '../../lab/findings';
+import type { Report } from '../../output/report';
+import { storeFindingsOf, storesOf } from './findings';
+import { remedyFor } from './remedy';
+import { coverageOf } from './text';
+
+export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown) {
+  const { findings, summary, ...rest } = jsonReport(report);
+  const { tests, notes, stopped } = run;
+  const jsonTest = (test: Test) => ({ ...test, ...jsonPlace(test, shown) });
+  const jsonStore = ({ declared, ...store }: Store) => ({ ...store, ...(declared && { declared: jsonPlace(declared, shown) }) });
+  const jsonFailure = (failure: StoreFailure) => {
+    const { place, read, store, test, steps, fix: _, ...own } = failure;
+    return {
+      ...own,
+      ...jsonPlace(place, shown),
+      ...(read && { read: jsonPlace(read, shown) }),
+      store: jsonStore(store),
+      test: jsonTest(test),
+      steps: steps.map(({ place: at, ...step }) => ({ ...step, ...jsonPlace(at, shown) })),
+      remedy: remedyFor(failure),
+    };
+  };
+  return {
+    ...rest,
+    findings: storeFindingsOf(report).map(({ finding }, index) => ({ ...findings[index], twoNodes: jsonFailure(finding.failure) })),
+    stores: storesOf(report, run).map(({ written, ...store }) => ({
+      ...jsonStore(store),
+      ...(written && { written: jsonPlace(written, shown) }),
+    })),
+    tests: { ...tests, failing: tests.failing.map(jsonTest), inconclusive: tests.inconclusive.map(jsonTest) },
+    notes,
+    coverage: coverageOf(report, run, shown),
+    verdict: report.conclusion,
+    ...(stopped && { stopped: stopped.why }),
+    summary,
+  };
+}

@@ -1,0 +1,140 @@
+/** A run of `netsplit drill --from-tests` for people: each failure with its steps by node, a line for each store, the verdict, and what to do next. */
+import { groupBy } from '../../../../core/elixir/facts';
+import { counted, shortened } from '../../../../core/text/words';
+import type { TestDrillReport, TestWithReason } from '../../../../lab/drill/from-tests/result';
+import type { Place } from '../../../../lab/history/place';
+import type { Shown } from '../../files/shown-paths';
+import { findingHead } from '../../lab/text';
+import { designCommandOf } from '../../output/design-command';
+import type { Report } from '../../output/report';
+import { stepLines } from '../../race/failure';
+import { type Colours, oneLine, plain, quoted } from '../../terminal/text';
+import { type ShownStore, type StoreFinding, storeFindingsOf, storesOf } from './findings';
+import { remedyFor } from './remedy';
+
+/** What of the command line the summary repeats. */
+export interface Asked {
+  readonly rolling?: boolean;
+  readonly since?: string | undefined;
+  readonly project?: string | undefined;
+  readonly isShard?: boolean;
+}
+
+const mostReasons = 3;
+
+const at = ({ path, line }: Place, shown: Shown) => `${shown(path)}:${line}`;
+
+export function formatTestDrill(report: Report, run: TestDrillReport, asked: Asked, shown: Shown, colours: Colours, width: number): string {
+  const rank = ({ failure }: StoreFinding) => run.failures.indexOf(failure);
+  const findings = [...storeFindingsOf(report)].sort((a, b) => rank(a.finding) - rank(b.finding));
+  const blocks = [
+    ...findings.flatMap(({ path, finding }) => [findingHead(report, path, finding, colours), ...story(finding, shown, colours, width)]),
+    storeLines(storesOf(report, run), shown, colours),
+    gapLines(run, shown),
+    [colours.bold(report.conclusion ?? ''), oneLine(nextStep(report, run, asked, shown))],
+  ];
+  return `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
+}
+
+function story(finding: StoreFinding, shown: Shown, colours: Colours, width: number): readonly (readonly string[])[] {
+  const { failure } = finding;
+  const { store, test, details } = failure;
+  const steps = failure.steps.map(({ node = 'a', text, place }) => ({ side: node, node, label: text, ...(place && { place }) }));
+  const design = designCommandOf(finding);
+  const lines = [...details, `remedy: ${remedyFor(failure)}`, ...(design ? [`design: ${design.command}`] : [])];
+  const places = [
+    ...(store.declared ? [`store: ${store.name} (${at(store.declared, shown)})`] : []),
+    `test: ${test.name} (${at(test, shown)})`,
+  ];
+  return [
+    stepLines({ steps, nodes: 2 }, shown, colours, width),
+    [...lines.map((text) => `  ${oneLine(text)}`), ...places.map((text) => colours.dim(`  ${oneLine(text)}`))],
+  ];
+}
+
+function storeLines(stores: readonly ShownStore[], shown: Shown, colours: Colours): readonly string[] {
+  const paints: Partial<Record<ShownStore['status'], Colours['dim']>> = {
+    failed: colours.red,
+    passed: colours.green,
+    inconclusive: colours.yellow,
+  };
+  const width = Math.max(0, ...stores.map(({ status }) => status.length));
+  return stores.map(({ status, name, reason, written, declared }) => {
+    const place = written ?? declared;
+    const why = status === 'not-crossed' ? 'a request writes it, and no test reads it in a later step' : reason;
+    const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(width));
+    return `  ${word}  ${oneLine(`${name}${place ? ` (${at(place, shown)})` : ''}${why ? `: ${why}` : ''}`)}`;
+  });
+}
+
+/** The tests that showed nothing, and the notes of the run. */
+function gapLines({ tests: { ran, failing, inconclusive, notRun }, notes, stopped }: TestDrillReport, shown: Shown): readonly string[] {
+  const byReason = (title: string, tests: readonly TestWithReason[]) => {
+    const groups = [...groupBy(tests, ({ reason }) => shortened(reason.trim().split('\n')[0] ?? '', 200))].sort(
+      ([, a], [, b]) => b.length - a.length,
+    );
+    const more = groups.slice(mostReasons).flatMap(([, own]) => own).length;
+    return [
+      ...(tests.length > 0 ? [title] : []),
+      ...groups
+        .slice(0, mostReasons)
+        .map(
+          ([reason, [first, ...others]]) =>
+            `  ${oneLine(`${first && at(first, shown)}${others.length > 0 ? ` and ${others.length} more` : ''}: ${reason}`)}`,
+        ),
+      ...(more > 0 ? [`  … and ${more} more, which --format json lists.`] : []),
+    ];
+  };
+  return [
+    ...byReason(
+      `Left out: ${failing.length} of ${counted(ran, 'test')}, which already ${failing.length === 1 ? 'fails' : 'fail'} on one node.`,
+      failing,
+    ),
+    ...byReason(`Inconclusive on two nodes: ${counted(inconclusive.length, 'test')}.`, inconclusive),
+    ...(notRun > 0 ? [oneLine(`Not run on two nodes: ${counted(notRun, 'test')}${stopped ? `, because ${stopped.message}` : '.'}`)] : []),
+    ...notes.map(oneLine),
+  ];
+}
+
+/** The summary without its verdict. */
+export function coverageOf(report: Report, run: TestDrillReport, shown: Shown): readonly string[] {
+  return [...storeLines(storesOf(report, run), shown, plain), ...gapLines(run, shown)];
+}
+
+export function verdictOf(report: Report, run: TestDrillReport, asked: Asked): string {
+  const stores = storesOf(report, run);
+  const amount = (...statuses: ShownStore['status'][]) => stores.filter(({ status }) => statuses.includes(status)).length;
+  const [failed, passed, crossed] = [amount('failed'), amount('passed'), amount('failed', 'passed', 'known', 'fixed')];
+  const { ran, onTwoNodes } = run.tests;
+  const where = (word: string) => `on two nodes${asked.rolling ? ` ${word} across a deploy` : ''}`;
+  const share = onTwoNodes > 0 ? ` ${onTwoNodes} of ${counted(ran, 'test')} ran there${asked.isShard ? ' in this shard' : ''}.` : '';
+  if (failed > 0) return `${failed < crossed ? `${failed} of ` : ''}${counted(crossed, 'store')} failed ${where('or')}.${share}`;
+  if (passed < crossed) return `No ${amount('fixed') > 0 ? 'other' : 'new'} failure ${where('or')}.${share}`;
+  if (passed > 0) return `${counted(passed, 'store')} passed ${where('and')}${run.stopped ? ' before the run stopped' : ''}.${share}`;
+  return `Nothing was checked on two nodes: ${whyUnchecked(run, stores, asked)}.`;
+}
+
+function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly ShownStore[], { since, isShard }: Asked): string {
+  const has = (wanted: ShownStore['status']) => stores.some(({ status }) => status === wanted);
+  if (stopped) return 'the run stopped early';
+  if (tests.ran === 0) return since === undefined ? 'no test ran' : `no test reaches what has changed since ${since}`;
+  if (tests.failing.length === tests.ran) return 'every test already fails on one node';
+  if (has('inconclusive') || tests.inconclusive.length > 0) return 'the tests that cross a store were inconclusive';
+  if (has('local')) return 'the tests cross only stores that are local on purpose';
+  return `no test${isShard ? ' of this shard' : ''} writes to memory or to the disk in one step, and reads that in another`;
+}
+
+function nextStep(report: Report, run: TestDrillReport, { rolling, project }: Asked, shown: Shown): string {
+  const netsplit = (...words: string[]) => `\`netsplit ${[...words, ...(project ? ['--project', project] : [])].map(quoted).join(' ')}\``;
+  const again = (...words: string[]) => netsplit('drill', '--from-tests', ...(rolling ? ['--scenario', 'rolling'] : []), ...words);
+  const failures = storeFindingsOf(report).map(({ finding }) => finding.failure);
+  const files = [...new Set(failures.map(({ test }) => shown(test.path)))];
+  const { stores, tests, stopped } = run;
+  if (failures.length > 0) return `After your fix, run ${again(...(files.length > 3 ? [] : files))}.`;
+  if (stopped || tests.ran === 0) return `${again()} runs all tests.`;
+  if (tests.failing.length === tests.ran) return `See that \`mix test\` passes, then run ${again()}.`;
+  const missed = stores.find(({ status }) => status === 'not-crossed');
+  if (missed) return `Add a test that writes ${missed.name} in one request and reads it in the next, then run ${again()}.`;
+  if (!rolling && stores.some(({ status }) => status === 'passed')) return `${again('--scenario', 'rolling')} shows what a deploy loses.`;
+  return `${netsplit('race', '--from-tests')} runs the calls of your tests at the same time.`;
+}
