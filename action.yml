@@ -23,7 +23,7 @@ inputs:
   race-args:
     description: Arguments of `netsplit race`
   drill-args:
-    description: Arguments of `netsplit drill`
+    description: Arguments of `netsplit drill`, such as `--from-tests`
   shard:
     description: The part of the races and drills to run, such as `2/4`
   changed-since:

@@ -21,7 +21,7 @@ const inBoth: Readonly<Record<string, Way>> = {
 
 const keywords = (...flags: string[]) => Object.fromEntries(flags.map((flag) => [flag, { keyword: flag.replaceAll('-', '_') }]));
 
-export const ways: Readonly<Record<'race' | 'drill', Readonly<Record<string, Way>>>> = {
+export const ways: Readonly<Record<'race' | 'drill' | 'twoNodes', Readonly<Record<string, Way>>>> = {
   race: {
     ...inBoth,
     ...keywords('setup', 'observe', 'nodes', 'switches'),
@@ -42,6 +42,8 @@ export const ways: Readonly<Record<'race' | 'drill', Readonly<Record<string, Way
     ...inBoth,
     ...keywords('nodes', 'split', 'repeat', 'settle', 'setup', 'observe', 'write', 'at-most-one', 'eventually', 'console-name'),
     scenario: { keyword: 'scenarios' },
+    'from-tests': { words: '“Run the tests on two nodes”' },
+    fix: { words: '“Find a fix”' },
     'no-files': { words: '“Drill the application”' },
     explore: { words: '“Explore the application”' },
     'explore-with': { setting: 'drill.exploreWith' },
@@ -50,6 +52,7 @@ export const ways: Readonly<Record<'race' | 'drill', Readonly<Record<string, Way
     from: { words: '“Drill a deploy”' },
     serial: { setting: 'drill.serial' },
   },
+  twoNodes: inBoth,
 };
 
 /** Whole commands, and the clauses in which a flag cannot just be exchanged. */
@@ -57,6 +60,9 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/`netsplit doctor --probe`/g, '“Copy the probe”'],
   [/`netsplit decide --kind (\w+) --option ([\w-]+)`/g, 'in the wizard, the option “$2” for $1'],
   [/`netsplit decide --kind (\w+)`/g, 'ask the wizard about the $1'],
+  [/`netsplit drill --from-tests`/g, '“Run the tests on two nodes”'],
+  [/`netsplit drill --from-tests --fix`/g, '“Find a fix”'],
+  [/`netsplit drill --from-tests --scenario rolling`/g, 'A run of the tests on two nodes with restarts'],
   [/`netsplit race --save`/g, '“Save as a race file”'],
   [/`netsplit drill --history PATH`/g, 'A drill on the command line'],
   [/ (?:In a clustered project, )?`netsplit (?:drill (?:--explore |--from \S+ )*--save|check --[a-z-]+)`[^.]*\./g, ''],

@@ -1,6 +1,7 @@
 /** What `check` suggests for a line that a race went through: an atomic increment, `:ets.update_counter`, one request to a server. */
 import { groupBy } from '../elixir/facts';
 import { shapes } from '../lint/race-shapes';
+import type { Rule } from '../lint/rule';
 import type { Offer, OfferContext } from '../lint/suggestion';
 import { applyEdits, lineAt, lineStarts } from '../text/positions';
 import type { Linted } from '../workspace/linting';
@@ -8,11 +9,16 @@ import { offersWith } from '../workspace/suggestions';
 import type { Candidate, CandidateFile } from './candidate';
 
 /** `lines` count from 1. An edit with a tab stop needs a person. */
-export function suggestedAt(linted: Linted, lines: readonly number[], context: OfferContext): readonly Candidate[] {
+export function suggestedAt(
+  linted: Linted,
+  lines: readonly number[],
+  context: OfferContext,
+  isWanted = ({ id }: Rule) => id in shapes,
+): readonly Candidate[] {
   const starts = lineStarts(linted.text);
   const findings = linted.result.findings.filter(
     ({ rule, range }) =>
-      rule.id in shapes && lines.some((line) => lineAt(starts, range.start) < line && line <= lineAt(starts, range.end) + 1),
+      isWanted(rule) && lines.some((line) => lineAt(starts, range.start) < line && line <= lineAt(starts, range.end) + 1),
   );
   return findings
     .flatMap((finding) => offersWith(context, finding, linted, () => {}))

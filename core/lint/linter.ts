@@ -13,6 +13,7 @@ import { makesLineTooLong } from './edits/basic';
 import { withoutOrphans } from './edits/orphans';
 import type { Refusal } from './gate/change';
 import { labRule } from './lab-rules';
+import { purposeOf } from './local-on-purpose';
 import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
 import { type Weighed, weigh } from './severity';
@@ -208,7 +209,9 @@ function judged(
       for (const { name } of covering) used.add(name);
       if (level === 'off') continue;
       const weighed = { ...weigh(finding, rule, { ...circumstances, level, isConfigured }), rule };
-      const first = covering[0];
+      const first =
+        covering[0] ??
+        (rule.isAboutLocalStore && purposeOf(context.project?.code, { path: file.path, range: finding.range }, finding.store, file));
       if (finding.strict && !options.strict) continue;
       said.set(rule.id, [...(said.get(rule.id) ?? []), finding]);
       if (!first) findings.push(weighed);

@@ -41,6 +41,8 @@ export interface Rule {
   readonly strict?: true;
   /** It only matters where nodes talk to each other: in a project without a sign of that it speaks as `info`, and says what would raise it. */
   readonly onlyInCluster?: true;
+  /** It reports that a store is on one node only, so the comment of `local-on-purpose.ts` turns it off too. */
+  readonly isAboutLocalStore?: true;
   /** Rules that say more where they speak: this one is silent there. */
   readonly yieldsTo?: readonly string[];
   /** The safety of this rule's fixes unless a fix says otherwise; absent when there is never one. */
@@ -146,6 +148,8 @@ export interface Finding {
   readonly silencedBy?: Related | undefined;
   /** What it is about: of several findings of a rule about one thing only the first in the file is reported. */
   readonly about?: string;
+  /** With `isAboutLocalStore`: the store, where the code names it. */
+  readonly store?: string;
   /** Findings of a rule with the same cause in one file are shown as one. The others are its related places, and keep their edits. */
   readonly cause?: string;
   /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */

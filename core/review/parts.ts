@@ -3,6 +3,7 @@
 import { groupBy } from '../elixir/facts';
 import { declaredKinds, partKinds } from '../libraries/kinds';
 import { type PartKind, purposes } from '../libraries/part';
+import { purposeOf } from '../lint/local-on-purpose';
 import { definerOf, filled, findParts, holds, type Part } from '../project/parts';
 import { contains, type Place } from '../text/positions';
 import { continued } from '../text/words';
@@ -29,6 +30,7 @@ interface Component {
   /** The place does not prove the heading of its kind. */
   readonly isUnproven?: boolean | undefined;
   readonly isPerNode?: true | undefined;
+  readonly isLocalOnPurpose?: boolean;
   readonly isSetup?: true | undefined;
   readonly unused?: Unused | undefined;
   /** Another end of the partition than that of its kind. */
@@ -76,11 +78,14 @@ export function componentsOf(
 function componentOf(part: Part, { project, spotOf }: Reading): Component {
   const own = part.kind.cases?.find(({ when }) => holds(when, part, { project }));
   const definer = (own && 'defines' in own.when && definerOf(own.when.defines, project.code)) || '';
+  const purpose = purposeOf(project.code, part, part.name);
+  const intent = purpose && `Local on purpose${purpose.reason ? `: ${purpose.reason}` : ''}`;
   return {
     kind: part.kind,
     name: part.name,
     at: spotOf(part),
-    note: filled(own?.note ?? '', part) || undefined,
+    note: filled(own?.note ?? '', part) || intent,
+    isLocalOnPurpose: purpose !== undefined,
     isCaveat: own?.isCaveat,
     isPerNode: own?.isPerNode,
     isSetup: part.trace.isSetup,
@@ -130,7 +135,7 @@ export function partOf(kind: PartKind, components: readonly Component[], finding
     ...(unused && { unused, glance: [unusedTexts[unused], unusedTexts[unused], 'No effect unless it is used'] }),
     sides: unused ? ['not concerned', 'not concerned'] : sidesOf({ id: kind.id, ...(consistency && { consistency }) }),
     ...(consistency && { consistency }),
-    needs: kind.needs,
+    needs: used.length > 0 && used.every(({ isLocalOnPurpose }) => isLocalOnPurpose) ? [] : kind.needs,
     alternatives: kind.alternatives?.map(({ name }) => name) ?? [],
     findings: bySeverity(findings),
   };

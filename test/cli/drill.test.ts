@@ -142,7 +142,10 @@ test('with no names and no workload it does not say "passed", and names the flag
     assert.equal(status, 0, stderr);
     assert.doesNotMatch(stdout + stderr, /passed/);
     assert.match(stdout + stderr, /survived.+--setup.+--observe/s);
+    assert.doesNotMatch(stdout + stderr, /--from-tests/);
   }
+  const phoenix = directory(t, { 'history-1.json': idle, 'mix.exs': '[{:phoenix, "~> 1.8"}]' });
+  assert.match((await run(phoenix, render)).stdout, /`netsplit drill --from-tests` serves/);
 });
 
 test('on a terminal a failure gets its picture in the cache, unless --html names a file', async (t) => {

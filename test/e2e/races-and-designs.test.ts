@@ -5,3 +5,4 @@ import './stories/four-bugs';
 import './stories/new-project';
 import './stories/design';
 import './stories/offers';
+import './stories/two-nodes';

@@ -185,3 +185,19 @@ for (const theme of themeNames) {
     await opened.picture(`race-passed-${theme}`);
   });
 }
+
+test('a test on two nodes has a column for each node, and offers a fix only if there is an edit', async () => {
+  const steps = [
+    { side: 'a', node: 'a', label: 'POST /codes writes the ETS table :codes', role: 'write' },
+    { side: 'a', node: 'a', label: 'both nodes restart', isRestart: true },
+    { side: 'b', node: 'b', label: 'POST /sessions answers 401', role: 'read' },
+  ];
+  const store = { name: 'the ETS table :codes', declared: { path: 'lib/shop.ex', line: 3 }, hasEdit: false, design: { kind: 'state' } };
+  const { page, asked } = await open({ ...shown, isSaved: true, isTwoNodes: true, failure: { ...failure, steps, store } });
+  await page.getByRole('button', { name: 'Design this…' }).click();
+  await asked('design-store');
+  assert.deepEqual(await page.getByRole('columnheader').allTextContents(), ['Step', 'Node a', 'Node b']);
+  assert.deepEqual(await page.locator('tbody strong').allTextContents(), ['✕ The write', 'Both nodes restart', '✕ The read']);
+  assert.equal(await page.getByRole('button', { name: /Find a fix|Save/ }).count(), 0);
+  assert.deepEqual(await violations(page), []);
+});

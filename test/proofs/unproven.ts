@@ -14,6 +14,7 @@ export const unproven: Readonly<Record<string, string>> = {
   'overlapping-partitions-disabled': 'A drill cuts whole sides apart, never a single link.',
   'ra-timeout-as-failure': 'No scenario is sure to commit a command after its caller has timed out.',
   'remote-anonymous-function': 'It fails only between two versions, and a proof runs one.',
+  'session-on-one-node': 'Its edits are for the session stores of libraries, which the proofs do not have.',
   'swarm-message-unhandled': swarm,
   'swarm-static-quorum-misconfigured': swarm,
 };

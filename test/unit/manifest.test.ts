@@ -81,11 +81,11 @@ test('every setting says what it is and what it belongs to', () => {
   }
 });
 
-test('the palette has at most twelve entries, and the manual says where each command is', () => {
+test('the palette has at most thirteen entries, and the manual says where each command is', () => {
   const { commands, menus } = manifest.contributes;
   const hidden = commands.filter(({ command }) => menus.commandPalette?.some((entry) => entry.command === command));
   const shown = commands.filter((command) => !hidden.includes(command));
-  assert.ok(shown.length <= 12);
+  assert.ok(shown.length <= 13);
   const manual = readFileSync('docs/vscode.md', 'utf8');
   for (const { title } of shown) assert.ok(manual.includes(`| *${title.replace(/ \(.*/, '')}* |`), title);
   for (const { command } of hidden) assert.ok(manual.includes(`\`${command}\``), command);

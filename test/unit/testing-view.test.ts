@@ -14,7 +14,7 @@ const drills = ['application', 'explore', 'deploy'];
 
 const cases: readonly (readonly [name: string, signs: Partial<ProjectSigns>, hidden: readonly string[]])[] = [
   ['an application with everything', {}, []],
-  ['no tests', { hasTests: false }, ['tests']],
+  ['no tests', { hasTests: false }, ['tests', 'twoNodes']],
   ['no git', { isInRepository: false }, ['deploy']],
   ['no Repo', { configuration: ['config :shop, ecto_repos: []\n# config :shop, Shop.Repo'] }, ['tests']],
   ['a Repo that is not listed', { configuration: ['config :shop, Shop.Repo, database: "shop"'] }, []],

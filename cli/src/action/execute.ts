@@ -28,7 +28,9 @@ export async function execute(command: Planned, { cwd, reports }: Plan, cancelle
   const outputs = [
     '--format=pretty',
     ...Object.entries(extensions).map(([format, extension]) => `--output-file=${format}:${fileOf(extension)}`),
-    ...(name === 'drill' ? [`--html=${pictureIn(reports)}`, `--history=${fileOf('history.json')}`] : []),
+    ...(name === 'drill' && !command.args.includes('--from-tests')
+      ? [`--html=${pictureIn(reports)}`, `--history=${fileOf('history.json')}`]
+      : []),
   ];
   console.log(['$ netsplit', name, ...asked.map(quoted)].join(' '));
   const child = spawn(process.execPath, [path.join(__dirname, 'cli.js'), name, ...outputs, ...asked], {

@@ -49,7 +49,7 @@ export function writePlan(): void {
   const commands = inputs.commands.map((command): Planned => {
     const { name, parsed } = command;
     const shard = name === 'check' ? '' : inputs.shard;
-    const parts = ['netsplit', folder, parsed.has('from-tests') ? 'race-from-tests' : name, shard.replace('/', '-of-')];
+    const parts = ['netsplit', folder, parsed.has('from-tests') ? `${name}-from-tests` : name, shard.replace('/', '-of-')];
     const category = `${parts.filter(Boolean).join('/')}/`;
     return {
       name,

@@ -23,9 +23,10 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
     shard && `Shard ${shard}.`,
     since && `Compared with ${codeSpan(since.slice(0, 12))}.`,
   ].filter(Boolean);
+  const isUnchecked = status === 0 && name === 'drill' && JSON.parse(report('json') || '{}').summary?.crossed === 0;
   const details = shortened(report('pretty'));
   return [
-    `## Netsplit ${name}: ${verdicts[status]}`,
+    `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : verdicts[status]}`,
     '',
     ...(scope.length > 0 ? [scope.join(' '), ''] : []),
     ...(problem ? fenced('text', problem) : []),

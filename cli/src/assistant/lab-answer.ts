@@ -7,14 +7,16 @@ import { oneLine } from '../terminal/text';
 
 export interface JsonLab<Finding> {
   readonly findings: readonly (Finding & { readonly rule: string; readonly severity: string })[];
-  readonly summary: { readonly suppressed: number; readonly scenarios: Readonly<Record<string, number>> };
+  readonly summary: { readonly suppressed: number; readonly scenarios?: Readonly<Record<string, number>> };
+  /** Of a run without scenarios. */
+  readonly verdict?: string;
 }
 
 export const most = { findings: 15, withSteps: 3, steps: 16, lines: 8 };
 
 /** Errors come first. `notes` is what the command wrote to stderr: why it could not tell. */
 export function findingsAndSummary<Finding>(
-  { findings, summary }: JsonLab<Finding>,
+  { findings, summary, verdict }: JsonLab<Finding>,
   notes: string,
   failureOf: (finding: Finding) => Place & { readonly message: string; readonly details: readonly string[] },
 ): readonly string[] {
@@ -28,7 +30,7 @@ export function findingsAndSummary<Finding>(
   const suppressed = summary.suppressed > 0 ? ` (${summary.suppressed} suppressed)` : '';
   return [
     ...capped(texts, most.findings),
-    `${found}${suppressed}. Scenarios: ${describeAmounts(summary.scenarios) || 'none'}.`,
+    verdict ?? `${found}${suppressed}. Scenarios: ${describeAmounts(summary.scenarios ?? {}) || 'none'}.`,
     ...(notes === '' ? [] : capped(notes.split('\n'), most.lines)),
   ];
 }

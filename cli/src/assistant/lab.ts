@@ -25,7 +25,14 @@ export interface Call {
 type Event =
   | { readonly type: 'message'; readonly text: string }
   | { readonly type: 'planned' | 'started' | 'finished' }
-  | { readonly type: 'progress'; readonly finished: number; readonly total: number; readonly schedules?: number; readonly text?: string }
+  | {
+      readonly type: 'progress';
+      readonly finished: number;
+      readonly total: number;
+      readonly schedules?: number;
+      readonly text?: string;
+      readonly test?: string;
+    }
   | { readonly type: 'report' }
   | { readonly type: 'error'; readonly message: string };
 
@@ -87,7 +94,9 @@ async function readEvents(input: Readable, progress: (message: string) => void):
     last = JSON.parse(line) as Event;
     if (last.type === 'message') progress(last.text);
     if (last.type === 'progress')
-      progress(`Scenario ${Math.min(last.finished + 1, last.total)} of ${last.total}, ${last.text ?? `run ${last.schedules}`}`);
+      progress(
+        `${last.test ? 'Test' : 'Scenario'} ${Math.min(last.finished + 1, last.total)} of ${last.total}, ${last.test ?? last.text ?? `run ${last.schedules}`}`,
+      );
   }
   return last;
 }

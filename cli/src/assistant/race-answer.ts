@@ -21,7 +21,7 @@ interface JsonWrites extends Partial<Place> {
   readonly tables: readonly string[];
 }
 
-interface JsonFix {
+export interface JsonFix {
   readonly title?: string;
   readonly proof?: string;
   readonly caveats?: readonly string[];
@@ -31,8 +31,11 @@ interface JsonFix {
   readonly remedy?: string;
 }
 
-interface JsonRace extends JsonLab<{ readonly race: JsonFailure & { readonly fix?: JsonFix } }> {
+export interface JsonEdits {
   readonly edits?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
+}
+
+interface JsonRace extends JsonLab<{ readonly race: JsonFailure & { readonly fix?: JsonFix } }>, JsonEdits {
   readonly unexercised: readonly { readonly name: string }[];
   readonly coverage: readonly string[];
   readonly checked: { readonly nothing?: string };
@@ -57,7 +60,7 @@ export function raceAnswer(report: JsonRace, notes: string): string {
   );
 }
 
-function fixLine({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
+export function fixLine({ path, line }: Place, { title, proof, caveats = [], curedBy, tried, stopped, remedy }: JsonFix): string {
   if (curedBy) return `${path}:${line}: the fix for ${curedBy.path}:${curedBy.line} cures this too.`;
   if (title) return [`${path}:${line}: proven fix: ${title}.`, proof, ...caveats].join(' ');
   const rejected = tried.map((each) => `Tried "${each.title}": ${each.reason}`);
@@ -66,7 +69,7 @@ function fixLine({ path, line }: Place, { title, proof, caveats = [], curedBy, t
   );
 }
 
-function patchLines({ edits = [] }: JsonRace): readonly string[] {
+export function patchLines({ edits = [] }: JsonEdits): readonly string[] {
   const patches = edits.map(({ path, before, after }) =>
     unifiedDiff({ target: { file: path, shown: path }, before: before ?? undefined, after, encoding: undefined }),
   );

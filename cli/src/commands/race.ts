@@ -82,17 +82,16 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
       // A report with `fixes` does not advise looking for them.
       const outcome = await outcomeOf({ ...ran, fixes: [] });
       const found = await labRun.preview(outcome);
-      tried = { fixing, outcome, found, chosen: chooseFindings(found, fixing, ran.root, host.note) };
-      return tried.chosen;
+      const chosen = chooseFindings(found, fixing, ran.root, host.note);
+      tried = { fixing, outcome, found, field: 'race', chosen };
+      return chosen;
     });
   const ran = await runInLab(parsed, host, project.requireRoot(), raceNarration(), (options) =>
     lab.race(planner, { ...asked, ...options, toFix }),
   );
   // A run without scenarios ends before it asks.
   if (!tried) await toFix?.(ran);
-  const { report, status } = tried
-    ? await reportFixes({ ...ran, areCrashesOff: asked.crashes === false }, tried, labRun, host)
-    : await labRun.report(await outcomeOf(ran));
+  const { report, status } = tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran));
   if (parsed.has('save')) save(tried?.found ?? report, ran.root, host);
   return status;
 }

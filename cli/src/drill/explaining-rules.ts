@@ -46,6 +46,8 @@ export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
     'bootstrap-by-sleep',
   ],
   'drill-state-lost': [...discardedCopy, 'rows-wiped-at-start', 'ra-config-durability', 'hash-ring-by-modulo'],
+  'drill-state-lost-at-deploy': [],
+  'drill-state-on-one-node': ['cache-cleared-on-one-node', 'session-on-one-node', 'upload-on-one-node', ...unsynced],
   'drill-state-reset': discardedCopy,
   'drill-stop-hangs': ['rpc-infinite-timeout'],
   'drill-versions-clash': ['remote-anonymous-function'],

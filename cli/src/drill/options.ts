@@ -19,6 +19,11 @@ const testFlags: Flags = {
     value: 'REF',
     help: 'with --from-tests: only the tests that can reach what has changed\nsince the merge base with REF',
   },
+  fix: {
+    help: 'with --from-tests: try the edits that `netsplit check` has for each finding,\napply those that are proven, and report what remains',
+  },
+  diff: { help: 'with --from-tests: print the edits that --fix would apply, and change nothing' },
+  finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the findings with their write, read, store or test at this line' },
 };
 
 const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the tests'), ...bootFlags };
@@ -80,9 +85,9 @@ export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
     Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario')),
   );
   const other = parsed.values('scenario').find((name) => name !== 'rolling');
-  if (other !== undefined) throw new Failure(`with \`--from-tests\`, \`--scenario\` must be rolling; got \`${other}\`.`);
+  if (other !== undefined) throw new Failure(`\`--scenario\` must be rolling with \`--from-tests\`; got \`${other}\`.`);
   const file = parsed.positionals.find((name) => /\.drill\.exs(?::\d+)?$/.test(name));
-  if (file !== undefined) throw new Failure(`\`${file}\` is a drill file. Run it without \`--from-tests\`.`);
+  if (file !== undefined) throw new Failure(`\`--from-tests\` takes test files, and \`${file}\` is a drill file.`);
   return { rolling: parsed.has('scenario') };
 }
 

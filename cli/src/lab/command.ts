@@ -46,7 +46,7 @@ export interface LabRun {
   /** Says that a file among the race and drill files does not run. */
   noteMisnamed(file: string): void;
   /** The findings that `report` would show. It writes nothing. */
-  preview(outcome: Outcome): Promise<Report>;
+  preview(outcome: Occurrences & Pick<Outcome, 'fold'>): Promise<Report>;
   /** Writes the report to stdout and to the files that the flags name. */
   report(outcome: Outcome): Promise<{ readonly report: Report; readonly status: ExitStatus }>;
 }

@@ -27,24 +27,12 @@ export async function candidatesFor(
   const none = { candidates: [], remedy: remedyOf(evidence[0]) };
   const [first] = failures;
   if (!first) return none;
-  const folder = slashed(root);
-  const { workspace } = await openWorkspace(root, []);
-  const saved = await workspace.projects.factsOf(folder);
-  if (!saved) return none;
-  const project = edited.size > 0 ? saved.supposing(edited) : saved;
-  const textOf = (path: string) => edited.get(path) ?? saved.textOf(path);
-  const settings = await workspace.settingsOf(placeIn(folder, first.place.path));
-  const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
-  const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
-  const moves = new Map([...edited].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
-  const scene = {
-    project,
-    paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],
-    lineNow: (path: string, line: number) => moves.get(path)?.[line - 1] ?? line,
-    now: new Date(),
-  };
+  const opened = await openEdited(root, edited);
+  if (!opened) return none;
+  const { scene } = opened;
+  const { linted, context } = await opened.lint(first.place.path);
   const lines = [first.place, first.write, ...first.steps.map(({ place }) => place)].flatMap((place) =>
-    place?.path === settings.path ? scene.lineNow(place.path, place.line) : [],
+    place?.path === context.path ? scene.lineNow(place.path, place.line) : [],
   );
   const suggested = suggestedAt(linted, lines, context).slice(0, mostSuggested);
   try {
@@ -55,6 +43,30 @@ export async function candidatesFor(
     // A long run must not lose its report to one edit.
     return { candidates: suggested, remedy: `${none.remedy} Netsplit failed to build that edit, which is a bug: ${error}` };
   }
+}
+
+/** The project with the `edited` texts, and the findings of `check` in one of its files. */
+export async function openEdited(root: string, edited: ReadonlyMap<string, string>) {
+  const folder = slashed(root);
+  const { workspace } = await openWorkspace(root, []);
+  const saved = await workspace.projects.factsOf(folder);
+  if (!saved) return undefined;
+  const project = edited.size > 0 ? saved.supposing(edited) : saved;
+  const textOf = (path: string) => edited.get(path) ?? saved.textOf(path);
+  const lint = async (file: string) => {
+    const settings = await workspace.settingsOf(placeIn(folder, file));
+    const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
+    const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
+    return { linted, context };
+  };
+  const moves = new Map([...edited].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
+  const scene = {
+    project,
+    paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],
+    lineNow: (path: string, line: number) => moves.get(path)?.[line - 1] ?? line,
+    now: new Date(),
+  };
+  return { scene, lint };
 }
 
 /** For each old line, its number in the new text. A line that was changed or moved is the next new one with its first call. */

@@ -12,7 +12,7 @@ export type DrillPanel = RunPanel<ShownDrill>;
 export function createDrillPanel(context: ExtensionContext, run: RunAgain): DrillPanel {
   return createRunPanel(context, {
     tool: 'drill',
-    title: 'Drill',
+    title: () => 'Drill',
     isShown: isShownDrill,
     async receive(message, shown, column) {
       if (!isDrillRequest(message)) return;

@@ -44,6 +44,8 @@ export interface Report {
 export interface Progress extends Readonly<Record<'finished' | 'total' | 'remainingMs', number>> {
   /** What a drill is doing. */
   readonly text?: string;
+  /** The test that runs on two nodes. */
+  readonly test?: string;
 }
 
 export type LabEvent<Result extends ScenarioResult, Whole extends Report> =

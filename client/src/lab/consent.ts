@@ -2,10 +2,10 @@
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
 import type { Invocation, LabCli } from './cli';
 import { settingsOf } from './settings';
-import { type ToolName, tools } from './tools';
+import { type RunKind, tools } from './tools';
 
 /** Whether the tool, or else both, can run in this window. If not, a message says why. */
-export function canRun(cli: LabCli | undefined, tool?: ToolName): boolean {
+export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
   const subject = tool ? tools[tool].plural : 'Races and drills';
   const folders = workspace.workspaceFolders ?? [];
   const refuse = (why: string): false => {
@@ -28,12 +28,15 @@ export function canRun(cli: LabCli | undefined, tool?: ToolName): boolean {
 export async function confirm(
   { workspaceState }: ExtensionContext,
   cli: LabCli,
-  tool: ToolName,
+  tool: RunKind,
   root: Uri,
 ): Promise<Invocation | undefined> {
   const settings = workspace.getConfiguration('netsplit', root);
   const { args, described } = settingsOf(tool, (setting) => settings.get(setting));
-  const env = Object.fromEntries(Object.entries(settings.get<object>(`${tool}.env`) ?? {}).map(([name, value]) => [name, String(value)]));
+  // The tests need the same variables as in a race.
+  const env = Object.fromEntries(
+    Object.entries(settings.get<object>(tool === 'drill' ? 'drill.env' : 'race.env') ?? {}).map(([name, value]) => [name, String(value)]),
+  );
   const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || tools[tool].mixEnv;
   const key = `${tool}.confirmed:${root}`;
   // The values may be secrets, so only their hash is stored.
@@ -52,5 +55,5 @@ export async function confirm(
     if (!(await window.showWarningMessage(tools[tool].question, { modal: true, detail }, 'Run'))) return undefined;
     await workspaceState.update(key, terms);
   }
-  return { tool, cwd: root.fsPath, args, env };
+  return { tool: tool === 'race' ? tool : 'drill', cwd: root.fsPath, args, env };
 }

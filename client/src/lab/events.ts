@@ -7,7 +7,7 @@ export function inEditorWords<Result extends ScenarioResult, Whole extends Repor
   event: LabEvent<Result, Whole>,
   { tool, args }: Pick<Invocation, 'tool' | 'args'>,
 ): LabEvent<Result, Whole> {
-  const run = args.includes(tools.race.unwritten.argument) ? 'tests' : tool;
+  const run = tool === 'race' && args.includes(tools.race.unwritten.argument) ? 'tests' : tool;
   if (event.type === 'message') return { ...event, text: inEditor(event.text, run) };
   if (event.type !== 'error') return withEditorWording(event, run);
   // A flag that the user wrote in the setting `arguments` is wrong. The flags of other settings have their value after a `=`.

@@ -1,7 +1,7 @@
 /** From the items that the user asked for to the runs of the CLI. */
 import type { TestItem } from 'vscode';
 import type { Deploy } from '../drill/deploy';
-import { exploreFlag, type ToolName, toolNames, unwrittenItems } from './tools';
+import { exploreFlag, type RunKind, type ToolName, toolNames, unwrittenItems } from './tools';
 import { childrenOf, isWritten, kindOf, projectOf, toolOf } from './tree';
 
 /** One run of the CLI. */
@@ -51,6 +51,8 @@ function jobsIn(project: TestItem, tool: ToolName, items: readonly TestItem[]): 
   }
   return jobs;
 }
+
+export const runKindOf = ({ tool, unwritten }: Job): RunKind => (unwritten && kindOf(unwritten) === 'twoNodes' ? 'twoNodes' : tool);
 
 export const isDeploy = ({ unwritten }: Job): boolean => unwritten !== undefined && kindOf(unwritten) === 'deploy';
 

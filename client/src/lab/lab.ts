@@ -8,6 +8,7 @@ import type { Deploy } from '../drill/deploy';
 import { createExploreConsent } from '../drill/explore-consent';
 import { createDrillPresenter, showDrillCommand } from '../drill/presenter';
 import { openHistory, openHistoryCommand } from '../drill/saved-history';
+import { createTwoNodesPresenter, showTwoNodesCommand } from '../drill/two-nodes';
 import { findFix, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
 import type { LabCli } from './cli';
@@ -17,13 +18,14 @@ import { createRunner, type Runner } from './runner';
 import { createRuns } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
-import { type ToolName, toolNames, tools } from './tools';
+import { type RunKind, runKinds, type ToolName, toolNames, tools } from './tools';
 import { childrenOf, createTree, isWritten, toolOf, unwrittenId, withDescendants } from './tree';
 
-const commandsOf: Readonly<Record<ToolName, Readonly<Record<'files' | 'unwritten' | 'show', string>>>> = {
+const commandsOf = {
   race: { files: 'netsplit.race', unwritten: 'netsplit.raceFromTests', show: showRaceCommand },
   drill: { files: 'netsplit.drill', unwritten: 'netsplit.drillApplication', show: showDrillCommand },
-};
+  twoNodes: { unwritten: 'netsplit.drillFromTests', show: showTwoNodesCommand },
+} as const;
 
 const showResult = (tool: ToolName): Command => ({ title: `Show the result of this ${tool}`, command: commandsOf[tool].show });
 
@@ -40,9 +42,7 @@ export function registerLab(
 /** In a browser, files are still written. */
 function registerRefusals(): readonly Disposable[] {
   return [
-    ...toolNames.flatMap((tool) =>
-      Object.values(commandsOf[tool]).map((id) => commands.registerCommand(id, () => canRun(undefined, tool))),
-    ),
+    ...runKinds.flatMap((tool) => Object.values(commandsOf[tool]).map((id) => commands.registerCommand(id, () => canRun(undefined, tool)))),
     commands.registerCommand(
       drillFindingCommand,
       async (file: ReproduceArguments) => (await saveForFinding(file)) && canRun(undefined, 'drill'),
@@ -61,8 +61,8 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
   const entriesOf = (tool: ToolName) => projects().flatMap(({ children }) => childrenOf(children).filter((item) => toolOf(item) === tool));
   const tree = createTree(controller, client, cli, () => {
     const ids = new Set(allItems().map(({ id }) => id));
+    for (const runner of Object.values(runners)) runner.keepOnly(ids);
     for (const tool of toolNames) {
-      runners[tool].keepOnly(ids);
       // For the menu of the Testing view.
       void commands.executeCommand('setContext', `netsplit.${tool}.isOffered`, entriesOf(tool).length > 0);
       void commands.executeCommand('setContext', `netsplit.${tool}.hasFiles`, entriesOf(tool).some(isWritten));
@@ -75,7 +75,14 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     commandsOf: ({ failure }) => [...(failure?.severity === 'info' ? [] : [findFix]), showResult('race')],
     confirmed,
   });
-  const runners: Readonly<Record<ToolName, Runner>> = {
+  const storeSquiggles = createSquiggles<ShownRace>('twoNodes', {
+    commandsOf: ({ failure }) => [
+      ...(failure?.store?.hasEdit ? [findFix] : []),
+      { title: 'Show the steps on two nodes', command: showTwoNodesCommand },
+    ],
+  });
+  const runners: Readonly<Record<RunKind, Runner>> = {
+    twoNodes: createRunner(createTwoNodesPresenter(races), storeSquiggles, cli, tree, confirmCalls),
     race: createRunner(races, raceSquiggles, cli, tree, confirmCalls),
     drill: createRunner(drills, createSquiggles('drill', { commandsOf: () => [showResult('drill')] }), cli, tree, confirmCalls),
   };
@@ -103,7 +110,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     return undefined;
   }
 
-  async function chooseUnwritten(tool: ToolName): Promise<readonly TestItem[] | undefined> {
+  async function chooseUnwritten(tool: RunKind): Promise<readonly TestItem[] | undefined> {
     const { kind, label } = tools[tool].unwritten;
     const choices = tree.mixProjects().map((project) => ({ label: project.label, description: project.obstacles[kind] ?? '', project }));
     const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { title: label, placeHolder: 'Which project?' });
@@ -135,14 +142,12 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
       context,
       cli,
       pages: races,
-      squiggles: raceSquiggles,
+      squigglesOf: ({ isTwoNodes }) => (isTwoNodes ? storeSquiggles : raceSquiggles),
       inTurn,
       itemWith: (id) => tree.settled().then(() => itemWith(id)),
     }),
-    ...toolNames.flatMap((tool) => [
-      commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool))),
-      commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseUnwritten(tool))),
-    ]),
+    ...toolNames.map((tool) => commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool)))),
+    ...runKinds.map((tool) => commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseUnwritten(tool)))),
     commands.registerCommand(drillFindingCommand, drillFinding),
     commands.registerCommand(openHistoryCommand, async (file?: unknown) => {
       await tree.settled();

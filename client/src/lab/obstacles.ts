@@ -20,6 +20,7 @@ export function obstaclesOf({ manifests, configuration, hasTests, isInRepository
   const application = /\bmod:|:mod\b/.test(mix) ? undefined : 'starts no application: its mix.exs has no “mod:”';
   return {
     tests: repoObstacle(mix, codeOf(configuration)) ?? (hasTests ? undefined : 'has no tests'),
+    twoNodes: application ?? (hasTests ? undefined : 'has no tests'),
     application,
     explore: application,
     deploy: application ?? (isInRepository ? undefined : 'is not in a git repository'),

@@ -9,9 +9,9 @@ export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
 
 export function createRunPanel<Shown>(
   context: ExtensionContext,
-  { tool, title, ...page }: Pick<ResultPage<Shown>, 'isShown' | 'receive'> & { readonly tool: ToolName; readonly title: string },
+  { tool, title, ...page }: Pick<ResultPage<Shown>, 'isShown' | 'receive'> & { readonly tool: ToolName; title(shown: Shown): string },
 ): RunPanel<Shown> {
-  const panel = createResultPanel<Shown>(context, { ...page, kind: tool, type: tool, titleOf: () => title });
+  const panel = createResultPanel<Shown>(context, { ...page, kind: tool, type: tool, titleOf: title });
   return {
     show: (shown, options) =>
       panel.show(shown, { ...options, viewColumn: window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active }),

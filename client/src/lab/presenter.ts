@@ -2,7 +2,7 @@
 import type { Place } from '../../../core/picture/types';
 import type { Deploy } from '../drill/deploy';
 import type { Finding, Report, ScenarioResult } from './cli';
-import type { ToolName } from './tools';
+import type { RunKind } from './tools';
 
 /** Where a result comes from. */
 export interface Origin {
@@ -18,10 +18,12 @@ export type FailureOf<Result extends ScenarioResult> = Result['failures'][number
 
 /** `Shown` is what the page shows. It is plain data, since it is also the argument of `showCommand`. */
 export interface Presenter<Result extends ScenarioResult, Whole extends Report, Shown extends Origin> {
-  readonly tool: ToolName;
+  readonly tool: RunKind;
   readonly showCommand: string;
   readonly nothingToShow: string;
 
+  /** For a run that has no scenarios: its report as one result. */
+  resultOf?(report: Whole): Result;
   /** Why it is inconclusive, or did not run. */
   reasonOf(result: Result): string | undefined;
   durationOf(result: Result): number;

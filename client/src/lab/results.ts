@@ -70,7 +70,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   function messageOf(item: TestItem, result: Result, failure: FailureOf<Result>): TestMessage {
     const message = new TestMessage([failure.message, '', ...presenter.detailsOf(failure)].join('\n'));
     message.location = locationOf(failure);
-    message.contextValue = `netsplit.${job.tool}:${item.id} ${result.failures.indexOf(failure)} ${failure.rule} ${failure.path}:${failure.line}`;
+    message.contextValue = `netsplit.${presenter.tool}:${item.id} ${result.failures.indexOf(failure)} ${failure.rule} ${failure.path}:${failure.line}`;
     messages.set(message.contextValue, presenter.pageOfFailure(originOf(item), result, failure));
     return message;
   }
@@ -134,6 +134,11 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
 
   /** Only the report has findings, to which the configuration and suppression comments have been applied. */
   function report(whole: Whole): void {
+    const only = presenter.resultOf?.(whole);
+    if (only) {
+      plan([only]);
+      finish(only);
+    }
     const failed = new Set([...results.values()].flatMap(({ id, status }) => (status === 'failed' ? (items.get(id)?.id ?? []) : [])));
     squiggles.clear((id) => failed.has(id));
     for (const finding of whole.findings) {
@@ -224,7 +229,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   };
 }
 
-export function progressText({ finished, total, remainingMs, text }: Progress): string {
+export function progressText({ finished, total, remainingMs, test, text = test }: Progress): string {
   const left = remainingMs < 90_000 ? `${Math.ceil(remainingMs / 1000)} s` : `${Math.round(remainingMs / 60_000)} min`;
-  return `Scenario ${Math.min(finished + 1, total)} of ${total}${remainingMs > 0 ? `, about ${left} left` : ''}${text ? `: ${text}` : ''}`;
+  return `${test ? 'Test' : 'Scenario'} ${Math.min(finished + 1, total)} of ${total}${remainingMs > 0 ? `, about ${left} left` : ''}${text ? `: ${text}` : ''}`;
 }

@@ -39,12 +39,17 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     const { message, id } = Object(argument);
     const given = presenter.isShown(argument) ? argument : (views.messages.get(message?.contextValue) ?? views.pages.get(id));
     if (given) return presenter.show(given);
-    if (typeof id === 'string') return void window.showInformationMessage('It has not run in this window.');
+    if (typeof id === 'string' && presenter.pageOfResult) return void window.showInformationMessage('It has not run in this window.');
     const all = presenter.pageOfResult ? [...views.pages.values()] : squiggles.failures();
     const choices = all.map((shown) => ({ ...presenter.choiceOf(shown), shown }));
     if (choices.length === 0) return void window.showInformationMessage(nothingToShow);
     const chosen =
-      choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { placeHolder: `Show which ${tool}?`, matchOnDetail: true });
+      choices.length === 1
+        ? choices[0]
+        : await window.showQuickPick(choices, {
+            placeHolder: `Show which ${tool === 'twoNodes' ? 'finding' : tool}?`,
+            matchOnDetail: true,
+          });
     if (chosen) presenter.show(chosen.shown);
   }
 
@@ -53,7 +58,7 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
     dispose: () => parts.dispose(),
     async run(job, settings, run, progress) {
       const { handle, outcome } = createResults(presenter, job, run, views, progress);
-      const invocation = { ...settings, args: argumentsOf(tool, job.args, settings.args) };
+      const invocation = { ...settings, args: argumentsOf(job.tool, job.args, settings.args) };
       const explores = job.args.includes(exploreFlag);
       if (explores) progress('Finding the functions to call');
       const consent = !explores || (await confirmCalls(invocation, run.token));

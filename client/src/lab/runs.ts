@@ -13,9 +13,9 @@ import {
 import { askForDeploy, type Deploy } from '../drill/deploy';
 import type { Invocation, LabCli } from './cli';
 import { canRun, confirm } from './consent';
-import { isDeploy, type Job, jobsOf, withDeploy } from './jobs';
+import { isDeploy, type Job, jobsOf, runKindOf, withDeploy } from './jobs';
 import type { Ending, Runner } from './runner';
-import { type ToolName, toolNames, tools } from './tools';
+import { type RunKind, runKinds, tools } from './tools';
 import { childrenOf, markSurvived, rootOf, type Tree } from './tree';
 
 interface Parts {
@@ -23,11 +23,11 @@ interface Parts {
   readonly cli: LabCli;
   readonly controller: TestController;
   readonly tree: Tree;
-  readonly runners: Readonly<Record<ToolName, Runner>>;
+  readonly runners: Readonly<Record<RunKind, Runner>>;
 }
 
 /** Starts a run from a command. `choose` is called once the items are up to date. With `deploy`, the user is not asked for one. */
-export type RunChosen = (tool: ToolName, choose: () => Promise<readonly TestItem[] | undefined>, deploy?: Deploy) => Promise<void>;
+export type RunChosen = (tool: RunKind, choose: () => Promise<readonly TestItem[] | undefined>, deploy?: Deploy) => Promise<void>;
 
 export interface Runs {
   readonly runChosen: RunChosen;
@@ -55,10 +55,10 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
       void window.showInformationMessage(
         'There are no race files or drill files in test/netsplit. Expand the project, and run one of its entries.',
       );
-    const keyOf = ({ tool, project }: Job) => `${tool} ${project.id}`;
+    const keyOf = (job: Job) => `${runKindOf(job)} ${job.project.id}`;
     const invocations = new Map<string, Invocation>();
-    for (const [key, { tool, project }] of new Map(jobsNow().map((job) => [keyOf(job), job]))) {
-      const invocation = await confirm(context, cli, tool, rootOf(project));
+    for (const [key, job] of new Map(jobsNow().map((job) => [keyOf(job), job]))) {
+      const invocation = await confirm(context, cli, runKindOf(job), rootOf(job.project));
       if (!invocation) return;
       invocations.set(key, invocation);
     }
@@ -75,21 +75,23 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
       markSurvived(item, false);
       run.enqueued(item);
     }
-    const endings: Record<ToolName, Ending[]> = { race: [], drill: [] };
+    const endings: Record<RunKind, Ending[]> = { race: [], drill: [], twoNodes: [] };
     const running = inTurn(async () => {
       for (const job of jobsNow()) {
         const invocation = invocations.get(keyOf(job));
         if (!invocation || run.token.isCancellationRequested) continue;
         // Recording takes as long as the tests, before there is any scenario.
         if (job.unwritten) for (const item of job.targets) run.started(item);
-        const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[job.tool].plural }, (progress) =>
-          runners[job.tool].run(withDeploy(job, deploys.get(job.project)), invocation, run, (message) => progress.report({ message })),
+        const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[runKindOf(job)].plural }, (progress) =>
+          runners[runKindOf(job)].run(withDeploy(job, deploys.get(job.project)), invocation, run, (message) =>
+            progress.report({ message }),
+          ),
         );
-        endings[job.tool].push(ending);
+        endings[runKindOf(job)].push(ending);
       }
     });
     await running.finally(() => run.end());
-    for (const tool of toolNames) conclude(tool, endings[tool]);
+    for (const tool of runKinds) conclude(tool, endings[tool]);
   }
 
   /** As the Testing view does before it starts a run, this saves the open files. */
@@ -106,11 +108,11 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
   return { runChosen, inTurn };
 }
 
-function conclude(tool: ToolName, endings: readonly Ending[]): void {
+function conclude(tool: RunKind, endings: readonly Ending[]): void {
   (endings.find(({ hasFinding }) => hasFinding) ?? endings.find(({ showPage }) => showPage))?.showPage?.();
   const [error] = endings.flatMap((ending) => ending.error ?? []);
   if (error !== undefined)
     void window
-      .showErrorMessage(`The ${tool}s could not run: ${error.split('\n')[0]}`, 'Show Output')
+      .showErrorMessage(`The ${tools[tool].plural.toLowerCase()} could not run: ${error.split('\n')[0]}`, 'Show Output')
       .then((choice) => choice && commands.executeCommand('testing.showMostRecentOutput'));
 }

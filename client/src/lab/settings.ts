@@ -1,6 +1,6 @@
 /** The settings of the editor as flags of `netsplit race` and `netsplit drill`. */
 import { ways } from '../../webview/wording';
-import { exploreFlag, type ToolName, tools } from './tools';
+import { exploreFlag, type RunKind, type ToolName, tools } from './tools';
 
 export interface Settings {
   readonly args: readonly string[];
@@ -13,7 +13,7 @@ function namesFlag(args: readonly string[], flag: string): boolean {
 }
 
 /** `read` returns the value of a setting after `netsplit.`. A flag in `arguments` wins over the setting for it, unless that is a list. */
-export function settingsOf(tool: ToolName, read: (setting: string) => unknown): Settings {
+export function settingsOf(tool: RunKind, read: (setting: string) => unknown): Settings {
   const valuesOf = (setting: string) => [read(setting) ?? []].flat().map(String);
   const own = valuesOf(`${tool}.arguments`);
   const set = Object.entries(ways[tool]).flatMap(([name, { setting }]) => {

@@ -20,7 +20,7 @@ import { explainCommand } from '../../../core/workspace/protocol';
 import type { Confirmed } from '../confirmed';
 import type { Finding, Region } from './cli';
 import type { Origin } from './presenter';
-import type { ToolName } from './tools';
+import type { RunKind } from './tools';
 
 const severities: Readonly<Record<Finding['severity'], DiagnosticSeverity>> = {
   error: DiagnosticSeverity.Error,
@@ -60,9 +60,9 @@ export interface Squiggles<Shown> extends Disposable {
   failures(): readonly Shown[];
 }
 
-export function createSquiggles<Shown extends Origin>(tool: ToolName, { commandsOf, confirmed }: SquiggleOptions<Shown>): Squiggles<Shown> {
-  const source = `netsplit ${tool}`;
-  const collection = languages.createDiagnosticCollection(source);
+export function createSquiggles<Shown extends Origin>(tool: RunKind, { commandsOf, confirmed }: SquiggleOptions<Shown>): Squiggles<Shown> {
+  const source = `netsplit ${tool === 'race' ? tool : 'drill'}`;
+  const collection = languages.createDiagnosticCollection(`netsplit ${tool}`);
   let squiggles: readonly Squiggle<Shown>[] = [];
 
   function distinct(): readonly Squiggle<Shown>[] {

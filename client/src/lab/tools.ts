@@ -2,9 +2,12 @@
 
 export type ToolName = 'race' | 'drill';
 
+/** The tests on two nodes are a drill with its own confirmation, settings and results. */
+export type RunKind = ToolName | 'twoNodes';
+
 /** An item that needs no file. It takes long, so it runs only when it is chosen itself. */
 export interface Unwritten {
-  readonly kind: 'tests' | 'application' | 'explore' | 'deploy';
+  readonly kind: 'tests' | 'twoNodes' | 'application' | 'explore' | 'deploy';
   readonly label: string;
   readonly argument: string;
 }
@@ -27,7 +30,7 @@ export interface Tool {
   readonly instead: string;
 }
 
-export const tools: Readonly<Record<ToolName, Tool>> = {
+export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'withoutFiles' | 'args'> }> = {
   race: {
     plural: 'Races',
     mixEnv: 'test',
@@ -49,6 +52,14 @@ export const tools: Readonly<Record<ToolName, Tool>> = {
     withoutFiles: 'Run “Drill the application”, or use “Run this on real nodes” on a finding.',
     instead: 'Start its processes in the setup of a drill file in test/netsplit.',
   },
+  twoNodes: {
+    plural: 'Tests on two nodes',
+    mixEnv: 'test',
+    question: 'Run your tests on two real nodes?',
+    effect: 'run its tests, and run some of them several times more with their steps on two local nodes.',
+    unwritten: { kind: 'twoNodes', label: 'Run the tests on two nodes', argument: '--from-tests' },
+    instead: 'It needs tests that call a running application.',
+  },
 };
 
 export const exploreFlag = '--explore';
@@ -56,9 +67,12 @@ export const exploreFlag = '--explore';
 /** In the order of the Testing view. */
 export const unwrittenItems: readonly Unwritten[] = [
   tools.race.unwritten,
+  tools.twoNodes.unwritten,
   tools.drill.unwritten,
   { kind: 'explore', label: 'Explore the application', argument: exploreFlag },
   { kind: 'deploy', label: 'Drill a deploy…', argument: '--no-files' },
 ];
 
-export const toolNames = Object.keys(tools) as readonly ToolName[];
+export const toolNames: readonly ToolName[] = ['race', 'drill'];
+
+export const runKinds = Object.keys(tools) as readonly RunKind[];

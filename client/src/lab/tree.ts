@@ -17,7 +17,7 @@ export const kindOf = ({ id }: Pick<TestItem, 'id'>): Kind => id.slice(0, id.ind
 /** A file, or what it declares. */
 export const isWritten = (item: TestItem): boolean => ['file', ...toolNames].includes(kindOf(item));
 
-export const isUnwrittenDrill = (item: TestItem): boolean => ['application', 'explore', 'deploy'].includes(kindOf(item));
+export const isUnwrittenDrill = (item: TestItem): boolean => ['twoNodes', 'application', 'explore', 'deploy'].includes(kindOf(item));
 
 /** Of any item but a project. */
 export const toolOf = (item: TestItem): ToolName => (isUnwrittenDrill(item) || item.uri?.path.endsWith('.drill.exs') ? 'drill' : 'race');

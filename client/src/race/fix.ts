@@ -18,38 +18,40 @@ interface Parts extends Pick<Runs, 'inTurn'> {
   readonly context: ExtensionContext;
   readonly cli: LabCli;
   readonly pages: RacePanel;
-  readonly squiggles: Squiggles<ShownRace>;
+  squigglesOf(shown: ShownRace): Squiggles<ShownRace>;
   /** In the Testing view. */
   itemWith(id: string): Promise<TestItem | undefined>;
 }
 
 /** Both commands take a page with a failure. */
 export function registerFixes(parts: Parts): Disposable {
-  const { context, cli, pages, squiggles } = parts;
+  const { context, cli, pages, squigglesOf } = parts;
   const searching = new Set<string>();
 
   async function find(shown: ShownRace): Promise<void> {
     const { failure, scenario } = shown;
-    if (!failure || !canRun(cli, 'race')) return;
+    const kind = shown.isTwoNodes ? 'twoNodes' : 'race';
+    if (!failure || !canRun(cli, kind)) return;
     const root = Uri.parse(shown.root, true);
     const item = await parts.itemWith(shown.item);
     // A fix must not break another scenario, and a derived one needs several tests, so the whole entry runs.
     const [job] = item ? jobsOf([kindOf(item) === 'scenario' && item.parent ? item.parent : item]) : [];
-    if (!job) return void window.showErrorMessage(`“${scenario.name}” is no longer in the Testing view. Run the race again from there.`);
-    const invocation = await confirm(context, cli, 'race', root);
+    if (!job) return void window.showErrorMessage(`“${scenario.name}” is no longer in the Testing view. Run it again from there.`);
+    const invocation = await confirm(context, cli, kind, root);
     if (!invocation || !(await isSaved(root))) return;
-    const place = `${failure.path}:${squiggles.lineOf(shown.root, failure)}`;
+    const place = `${failure.path}:${squigglesOf(shown).lineOf(shown.root, failure)}`;
     const key = `${shown.root} ${place}`;
     if (searching.has(key)) return void window.showInformationMessage(`Netsplit is already looking for a fix for ${place}.`);
     searching.add(key);
-    const args = argumentsOf('race', job.args, invocation.args);
+    const args = argumentsOf(job.tool, job.args, invocation.args);
     const fix = await Promise.resolve(search(parts, { ...invocation, args }, place)).finally(() => searching.delete(key));
     if (!fix) return;
     pages.show({ ...shown, fix }, { preserveFocus: true });
     await preview({ ...shown, fix });
   }
 
-  async function preview({ root, failure, fix }: ShownRace): Promise<void> {
+  async function preview(shown: ShownRace): Promise<void> {
+    const { root, failure, fix } = shown;
     if (!failure || !fix?.files) return;
     // The diffs open in the active group, and must not cover the page.
     await commands.executeCommand('workbench.action.focusFirstEditorGroup');
@@ -63,7 +65,7 @@ export function registerFixes(parts: Parts): Disposable {
       opensDiffs: true,
       onApplied() {
         // The race has passed with this very text.
-        squiggles.remove(root, failure);
+        squigglesOf(shown).remove(root, failure);
         pages.update((open) => (open.fix?.files === fix.files ? { ...open, fix: { ...fix, applied: true } } : undefined));
       },
     });
@@ -96,7 +98,7 @@ async function isSaved(root: Uri): Promise<boolean> {
 }
 
 interface FixReport extends Report {
-  readonly findings: readonly (Report['findings'][number] & { readonly race: { readonly fix?: Fix } })[];
+  readonly findings: readonly (Report['findings'][number] & Partial<Record<'race' | 'twoNodes', { readonly fix?: Fix }>>)[];
 }
 
 /** Undefined if it was cancelled or has no result, which a message then explains. */
@@ -105,7 +107,8 @@ function search({ cli, inTurn }: Parts, invocation: Invocation, place: string): 
   const options = { location: ProgressLocation.Notification, title: `Finding a fix for ${place}`, cancellable: true };
   return window.withProgress(options, async (progress, token) => {
     let fix: Fix | undefined;
-    let why = `${place} no longer fails in a race, so there is nothing to fix. Run the race again to update its findings.`;
+    const [where, what] = invocation.tool === 'race' ? ['in a race', 'the race'] : ['on two nodes', 'the tests'];
+    let why = `${place} no longer fails ${where}, so there is nothing to fix. Run ${what} again to update its findings.`;
     const tell = (message: string) => progress.report({ message });
     tell('Waiting for the other run');
     await inTurn(async () => {
@@ -118,7 +121,7 @@ function search({ cli, inTurn }: Parts, invocation: Invocation, place: string): 
           if (event.type === 'progress') tell(progressText(event));
           if (event.type === 'error') why = `Could not look for a fix: ${event.message}`;
           if (event.type !== 'report') return;
-          fix = event.findings.find(({ race }) => race.fix)?.race.fix;
+          fix = event.findings.map(({ race, twoNodes }) => (race ?? twoNodes)?.fix).find(Boolean);
           if (event.problems?.[0]) why = `Could not look for a fix: ${event.problems[0]}`;
         },
         token,

@@ -1,6 +1,6 @@
 /** The one panel that shows a race, and does what its links and buttons ask. */
 import { commands, type ExtensionContext, Uri } from 'vscode';
-import { explainCommand } from '../../../core/workspace/protocol';
+import { designCommand, explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
 import { createRunPanel, type RunPanel } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
@@ -14,7 +14,7 @@ export type RacePanel = RunPanel<ShownRace>;
 export function createRacePanel(context: ExtensionContext, runAgain: (shown: ShownRace) => Promise<void>): RacePanel {
   return createRunPanel(context, {
     tool: 'race',
-    title: 'Race',
+    title: ({ isTwoNodes }) => (isTwoNodes ? 'Two nodes' : 'Race'),
     isShown: isShownRace,
     async receive(message, shown, column) {
       if (!isRaceRequest(message)) return;
@@ -31,6 +31,13 @@ export function createRacePanel(context: ExtensionContext, runAgain: (shown: Sho
           return commands.executeCommand(findFixCommand, shown);
         case 'preview-fix':
           return commands.executeCommand(previewFixCommand, shown);
+        case 'design-store': {
+          const { kind, name, project = '.' } = shown.failure?.store?.design ?? {};
+          return commands.executeCommand(designCommand, {
+            answers: { kind, ...(name && { name }) },
+            project: Uri.joinPath(root, project).toString(),
+          });
+        }
         case 'explain-race':
           return commands.executeCommand(explainCommand, shown.failure?.rule);
       }

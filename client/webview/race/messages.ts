@@ -10,6 +10,9 @@ export interface Step extends Partial<Place> {
   readonly process?: string;
   /** No operation: the process of the first run dies here. */
   readonly dies?: true;
+  /** Of a test on two nodes: what the step does to the store, or that both nodes restart here. */
+  readonly role?: 'write' | 'read';
+  readonly isRestart?: boolean;
 }
 
 /** A failure of `--format json`, at the read that went stale, or else at the write. See docs/lab-json.md. */
@@ -30,6 +33,13 @@ export interface Failure extends Place {
   /** Of a finding: those of the linter that it confirms, and the other places at which its cause fails. */
   readonly confirms?: readonly (Place & { readonly rule: string })[];
   readonly sameCause?: readonly Place[];
+  /** Of a test on two nodes. */
+  readonly store?: {
+    readonly name: string;
+    readonly declared?: Place;
+    readonly hasEdit: boolean;
+    readonly design?: { readonly kind: string; readonly name?: string; readonly project?: string };
+  };
 }
 
 /** What *Find a fix* has found. See docs/lab-json.md. */
@@ -52,6 +62,8 @@ export interface Fix {
 export interface Outcome {
   readonly status: 'passed' | 'survived' | 'skipped' | 'inconclusive' | 'not-run';
   readonly reason?: string;
+  /** In place of the usual sentence for the status. */
+  readonly verdict?: string;
   /** What was tried in this scenario, and what the whole run did and did not cover. */
   readonly tried: readonly string[];
   readonly coverage: readonly string[];
@@ -71,6 +83,8 @@ export interface ShownRace {
   readonly fix?: Fix;
   /** The scenario is a whole race of a race file, so there is nothing to save. */
   readonly isSaved: boolean;
+  /** It is no race: the scenario is a test with its steps on two nodes. */
+  readonly isTwoNodes?: true;
   /** Why this is not the result of the scenario's last run. */
   readonly outdated?: string;
 }
@@ -78,7 +92,7 @@ export interface ShownRace {
 /** Raise it when `ShownRace` changes: a page that was kept in another format is closed. */
 export const shownFormat = 2;
 
-const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix'] as const;
+const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix', 'design-store'] as const;
 
 export type RaceRequest = OpenPlace | { readonly type: (typeof buttons)[number] };
 

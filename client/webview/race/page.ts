@@ -29,15 +29,15 @@ const verdicts: Readonly<Record<Outcome['status'], string>> = {
   'not-run': 'Not run.',
 };
 
-function outcomeView(page: Page, { status, reason, tried, coverage }: Outcome): TemplateResult {
+function outcomeView(page: Page, { status, verdict = verdicts[status], reason, tried, coverage }: Outcome): TemplateResult {
   const { scenario, outdated, ask } = page;
   const tone = status === 'passed' && !outdated ? 'good' : 'caution';
   const [cause = '', ...output] = reason?.split('\n') ?? [];
   return html`<main class="page race">
     <header>
-      ${eyebrow('Prove', html`Race${whereOf(page)}`)}
+      ${eyebrow('Prove', html`${page.isTwoNodes ? 'Drill' : 'Race'}${whereOf(page)}`)}
       ${title(scenario.name, tone)}
-      <div class="callout ${tone}" role="status"><p><strong>${verdicts[status]}</strong></p>${[capital(cause), ...tried].map((line) => (line ? html`<p>${prose(line)}</p>` : nothing))}</div>
+      <div class="callout ${tone}" role="status"><p><strong>${verdict}</strong></p>${[capital(cause), ...tried].map((line) => (line ? html`<p>${prose(line)}</p>` : nothing))}</div>
       ${output.length > 0 ? listing('the output', output.join('\n').replace(/^\n+/, '')) : nothing}
       <div class="actions"><vscode-button @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button></div>
       ${outdatedNotice(outdated)}
@@ -59,24 +59,27 @@ function failureView(page: Page, failure: Failure): TemplateResult {
   const { scenario, isSaved, outdated, ask } = page;
   const isInformation = failure.severity === 'info';
   const canSave = !isSaved && failure.raceFile !== undefined;
-  const canFix = !isInformation && !page.fix?.applied;
+  const { store } = failure;
+  const canFix = !isInformation && store?.hasEdit !== false && !page.fix?.applied;
   return html`<main class="page race">
     <header>
-      ${eyebrow('Prove', html`${failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
+      ${eyebrow('Prove', html`${store ? 'Test' : failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
       ${title(prose(failure.message), isInformation ? 'neutral' : 'bad')}
       <p>${isInformation ? 'Information, not a failure · ' : ''}${placeLink(page, failure)}${failure.write ? html`, ${failure.isRetry ? 'through' : 'then'} the write at ${placeLink(page, failure.write)}` : nothing} · ${linkButton(page, `Explain ${failure.rule}`, { type: 'explain-race' })}</p>
+      ${store?.declared ? html`<p>The store is ${store.name}, declared at ${placeLink(page, store.declared)}</p>` : nothing}
       ${placesLine(page, 'Confirms', failure.confirms ?? [], ({ rule }) => html`<code>${rule}</code> at `)}
       ${placesLine(page, 'The same cause fails at', failure.sameCause ?? [], () => nothing)}
       <div class="actions">
         ${canFix ? html`<vscode-button ?secondary=${page.fix !== undefined} @click=${() => ask({ type: 'find-fix' })}>Find a fix</vscode-button>` : nothing}
         ${canSave ? html`<vscode-button secondary @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
+        ${store?.design ? html`<vscode-button secondary @click=${() => ask({ type: 'design-store' })}>Design this…</vscode-button>` : nothing}
         <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>
       </div>
       ${isSaved || canSave || isInformation ? nothing : html`<p class="note">It cannot be saved as a race file: the arguments cannot be written as Elixir source.</p>`}
       ${outdatedNotice(outdated)}
     </header>
     ${fixView(page, failure)}
-    ${listSection('Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution"><samp>${text}</samp></li>`)}</ul>`)}
+    ${listSection(store ? 'Evidence' : 'Differences', failure.differences, (lines) => html`<ul class="plain evidence">${lines.map((text) => html`<li class="callout caution">${store ? prose(text) : html`<samp>${text}</samp>`}</li>`)}</ul>`)}
     ${section('Steps', stepsView(page, failure))}
     ${listSection('Notes', scenario.notes, bullets)}
   </main>`;
@@ -111,26 +114,29 @@ function fixView({ fix, ask }: Page, failure: Failure): TemplateResult | typeof 
 }
 
 function stepsView(page: Page, failure: Failure): TemplateResult {
-  const { steps, calls, nodes, isRetry } = failure;
+  const { steps, calls, nodes, isRetry, store } = failure;
   const sides = ['a', 'b'] as const;
   const marks = marksOf(failure);
+  const headOf = (side: Step['side']) =>
+    store ? `Node ${side}` : html`${capital(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp>`;
   return html`<table class="race-steps">
-    <caption class="quiet-caption">The steps of ${isRetry ? 'the call and of its retry' : 'both calls'}, in the order in which they ran</caption>
+    <caption class="quiet-caption">The steps of ${store ? 'the test' : isRetry ? 'the call and of its retry' : 'both calls'}, in the order in which they ran</caption>
     <thead><tr>
       <th scope="col">Step</th>
-      ${sides.map((side) => html`<th scope="col" class=${side}>${capital(callName(side, isRetry))}${nodes === 2 ? ` on node ${side}` : ''}<samp>${calls[side]}</samp></th>`)}
+      ${sides.map((side) => html`<th scope="col" class=${side}>${headOf(side)}</th>`)}
     </tr></thead>
     <tbody>${steps.map(
       (step, index) => html`<tr>
         <th scope="row">${index + 1}</th>
-        ${sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
+        ${step.isRestart ? html`<td colspan="2" class="step callout dies"><strong>${capital(step.label)}</strong></td>` : sides.map((side) => (side === step.side ? stepView(page, step, marks.get(index)) : html`<td></td>`))}
       </tr>`,
     )}${isRetry && !steps.some(({ side }) => side === 'b') ? html`<tr><th scope="row">${steps.length + 1}</th><td></td><td class="step callout b">${capital(idleRetry)}</td></tr>` : nothing}</tbody>
   </table>`;
 }
 
 /** By the index of a step. The stale read is that of the call which writes last. */
-function marksOf({ steps, write, isRetry, ...place }: Failure): ReadonlyMap<number, string> {
+function marksOf({ steps, write, isRetry, store, ...place }: Failure): ReadonlyMap<number, string> {
+  if (store) return new Map(steps.flatMap(({ role }, index) => (role ? [[index, `The ${role}`]] : [])));
   const lastAt = ({ path, line }: Place, fits: (step: Step, index: number) => boolean = () => true) =>
     steps.map((step, index) => step.path === path && step.line === line && fits(step, index)).lastIndexOf(true);
   if (isRetry) return new Map([[lastAt(write ?? place, ({ side, dies }) => side === 'a' && !dies), write ? 'The write' : 'Reported here']]);

@@ -20,6 +20,7 @@ export default {
   summary: 'A session or login code is stored on one node, but the next request may reach another.',
   category: 'availability',
   designKind: 'session',
+  isAboutLocalStore: true,
   severity: 'warning',
   hasSuggestions: true,
   readsSummaries: true,
@@ -61,6 +62,7 @@ function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Findi
       yield {
         range: placeOf(change).range,
         about: cache,
+        store: cache,
         ...(!(runsSeveral(project) && isDrawn(code, change)) && { severity: 'info' as const }),
         message:
           'Node-local state shared between requests: the next request may reach another node and miss this entry. Keep it in the database or another shared store.',

@@ -14,6 +14,7 @@ export default {
   summary: "An upload is stored in one node's static files.",
   category: 'availability',
   designKind: 'files',
+  isAboutLocalStore: true,
   severity: 'info',
   strict: true,
   triggers: { calls: copying, pattern: /["/]static["/]/ },

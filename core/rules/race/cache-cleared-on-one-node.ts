@@ -8,6 +8,7 @@ export default {
   summary: 'A row is written and evicted from the local cache, but other nodes keep their stale copy.',
   category: 'consistency',
   designKind: 'cache',
+  isAboutLocalStore: true,
   severity: 'warning',
   onlyInCluster: true,
   hasSuggestions: true,
@@ -23,6 +24,7 @@ export default {
         if (cache === undefined || !range) continue;
         yield {
           range,
+          store: cache,
           ...(!project.replicas.some(({ count }) => count > 1) && { severity: 'info' as const }),
           message:
             'Stale cache on other nodes: this changes only the local cache, so they keep serving the old value. Broadcast the change and apply it on every node.',

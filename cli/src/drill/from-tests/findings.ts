@@ -6,11 +6,24 @@ import { type LabFinding, labFindingsOf, type Occurrence } from '../../lab/findi
 import type { Report } from '../../output/report';
 import { designKindFor } from './remedy';
 
-export type StoreFinding = LabFinding<StoreFailure, undefined>;
+/** What of the command line the summary repeats. */
+export interface Asked {
+  readonly rolling?: boolean;
+  readonly since?: string | undefined;
+  readonly project?: string | undefined;
+  readonly isShard?: boolean;
+}
 
-export const storeFindingsOf = labFindingsOf<StoreFailure, undefined>;
+export interface ShownFailure extends StoreFailure {
+  /** Whether `--fix` has an edit to try. Absent with `--fix` and `--diff`. */
+  readonly hasEdit?: boolean;
+}
 
-export function occurrencesOf({ failures }: TestDrillReport): readonly Occurrence<StoreFailure, undefined>[] {
+export type StoreFinding = LabFinding<ShownFailure, undefined>;
+
+export const storeFindingsOf = labFindingsOf<ShownFailure, undefined>;
+
+export function occurrencesOf({ failures }: Pick<TestDrillReport, 'failures'>): readonly Occurrence<StoreFailure, undefined>[] {
   return failures.map((failure) => {
     const { read, store, test } = failure;
     const related = [
@@ -38,14 +51,19 @@ export function storesOf({ results }: Report, { stores, failures }: TestDrillRep
     if (store.status !== 'failed' || results.some(({ findings }) => findings.some(isOwn))) return store;
     const comment = results.flatMap(({ suppressed }) => suppressed).find(isOwn);
     if (comment) return { ...store, status: 'local', reason: comment.reason ?? 'a comment says so' };
-    if (failures.some(({ store: { name }, fix }) => name === store.name && fix?.status === 'proven')) return { ...store, status: 'fixed' };
+    if (failures.some(({ store: { name }, fix }) => name === store.name && fix && fix.status !== 'unproven'))
+      return { ...store, status: 'fixed' };
     return { ...store, status: 'known', reason: 'it fails, but the baseline or the configuration hides that' };
   });
   return judged.sort((a, b) => order.indexOf(a.status) - order.indexOf(b.status));
 }
 
+/** Whether a run on two nodes has judged it. A run without such a store is no pass. */
+export const isCrossed = ({ status }: ShownStore): boolean => ['failed', 'fixed', 'known', 'passed'].includes(status);
+
 /** As in a race, the end of the time budget is a problem only if nothing was judged by then. */
 export function problemsOf({ stopped, stores }: TestDrillReport): readonly Problem[] {
-  const isJudged = stores.some(({ status }) => status === 'passed' || status === 'failed');
-  return stopped && (stopped.why !== 'time-budget' || !isJudged) ? [{ message: `not all tests ran: ${stopped.message}` }] : [];
+  return stopped && (stopped.why !== 'time-budget' || !stores.some(isCrossed))
+    ? [{ message: `not all tests ran: ${stopped.message}` }]
+    : [];
 }

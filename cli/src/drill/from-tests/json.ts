@@ -5,13 +5,14 @@ import type { Shown } from '../../files/shown-paths';
 import { jsonReport } from '../../format/json';
 import { jsonPlace } from '../../lab/findings';
 import type { Report } from '../../output/report';
-import { storeFindingsOf, storesOf } from './findings';
+import { isCrossed, storeFindingsOf, storesOf } from './findings';
 import { remedyFor } from './remedy';
 import { coverageOf } from './text';
 
 export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown) {
   const { findings, summary, ...rest } = jsonReport(report);
   const { tests, notes, stopped } = run;
+  const stores = storesOf(report, run);
   const jsonTest = (test: Test) => ({ ...test, ...jsonPlace(test, shown) });
   const jsonStore = ({ declared, ...store }: Store) => ({ ...store, ...(declared && { declared: jsonPlace(declared, shown) }) });
   const jsonFailure = (failure: StoreFailure) => {
@@ -29,7 +30,7 @@ export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown
   return {
     ...rest,
     findings: storeFindingsOf(report).map(({ finding }, index) => ({ ...findings[index], twoNodes: jsonFailure(finding.failure) })),
-    stores: storesOf(report, run).map(({ written, ...store }) => ({
+    stores: stores.map(({ written, ...store }) => ({
       ...jsonStore(store),
       ...(written && { written: jsonPlace(written, shown) }),
     })),
@@ -38,6 +39,6 @@ export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown
     coverage: coverageOf(report, run, shown),
     verdict: report.conclusion,
     ...(stopped && { stopped: stopped.why }),
-    summary,
+    summary: { ...summary, crossed: stores.filter(isCrossed).length },
   };
 }

@@ -1,17 +1,17 @@
 /** `netsplit drill --from-tests`: serve the steps of the project's tests from two nodes, and report state that only one of them has. */
 import path from 'node:path';
-import type { TestDrillReport } from '../../../../lab/drill/from-tests/result';
 import { readChanges } from '../../git/changed-files';
-import type { LabRun, Outcome } from '../../lab/command';
+import type { LabRun } from '../../lab/command';
 import { readRunOptions } from '../../lab/flags';
 import type { LabEvent, Narration } from '../../lab/progress';
 import { runInLab } from '../../lab/run';
 import type { Parsed } from '../../options/arguments';
+import { readFixing } from '../../race/fix/flags';
 import type { ExitStatus, Host } from '../../terminal/host';
 import { readFromTests } from '../options';
-import { occurrencesOf, problemsOf } from './findings';
-import { jsonTestDrill } from './json';
-import { type Asked, coverageOf, formatTestDrill, verdictOf } from './text';
+import { occurrencesOf } from './findings';
+import { chosenIn, editsFor } from './fix';
+import { reportTestDrill } from './report';
 
 const narration: Narration<LabEvent & { readonly test: string }> = {
   isFrequent: false,
@@ -22,6 +22,7 @@ const narration: Narration<LabEvent & { readonly test: string }> = {
 
 export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
   const { rolling } = readFromTests(parsed);
+  const fixing = readFixing(parsed, host.cwd);
   const limits = readRunOptions(parsed);
   const root = labRun.project.requireRoot();
   const since = parsed.value('changed-since');
@@ -35,6 +36,13 @@ export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): 
       testFiles,
       rolling,
       changes,
+      editsFor:
+        fixing &&
+        (async (failure, _, texts) => {
+          // What a comment, the configuration or the baseline hides gets no edit.
+          const found = await labRun.preview({ root, occurrences: occurrencesOf({ failures: [failure] }) });
+          return chosenIn(found, fixing).length > 0 ? editsFor(failure, root, texts, host.note) : [];
+        }),
       onTest({ name }, finished, total) {
         start ??= performance.now();
         const remainingMs = finished && Math.round(((performance.now() - start) / finished) * (total - finished));
@@ -42,19 +50,5 @@ export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): 
       },
     });
   });
-  const asked = { rolling, since, project: parsed.value('project'), isShard: parsed.has('shard') };
-  return (await labRun.report(outcomeOf(ran, asked, host.stdout.columns || 140))).status;
-}
-
-export function outcomeOf(run: TestDrillReport, asked: Asked, width: number): Outcome {
-  return {
-    root: run.root,
-    occurrences: occurrencesOf(run),
-    problems: problemsOf(run),
-    hasStopped: run.stopped !== undefined,
-    ran: (report) => verdictOf(report, run, asked),
-    coverage: (shown, report) => coverageOf(report, run, shown),
-    pretty: (report, shown, colours) => formatTestDrill(report, run, asked, shown, colours, width),
-    json: (report, shown) => jsonTestDrill(report, run, shown),
-  };
+  return reportTestDrill(ran, parsed, host, labRun);
 }

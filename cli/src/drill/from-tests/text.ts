@@ -8,17 +8,10 @@ import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';
 import type { Report } from '../../output/report';
 import { stepLines } from '../../race/failure';
-import { type Colours, oneLine, plain, quoted } from '../../terminal/text';
-import { type ShownStore, type StoreFinding, storeFindingsOf, storesOf } from './findings';
+import { type Colours, oneLine, plain } from '../../terminal/text';
+import { type Asked, isCrossed, type ShownStore, type StoreFinding, storeFindingsOf, storesOf } from './findings';
+import { nextStep } from './next-command';
 import { remedyFor } from './remedy';
-
-/** What of the command line the summary repeats. */
-export interface Asked {
-  readonly rolling?: boolean;
-  readonly since?: string | undefined;
-  readonly project?: string | undefined;
-  readonly isShard?: boolean;
-}
 
 const mostReasons = 3;
 
@@ -103,8 +96,8 @@ export function coverageOf(report: Report, run: TestDrillReport, shown: Shown): 
 
 export function verdictOf(report: Report, run: TestDrillReport, asked: Asked): string {
   const stores = storesOf(report, run);
-  const amount = (...statuses: ShownStore['status'][]) => stores.filter(({ status }) => statuses.includes(status)).length;
-  const [failed, passed, crossed] = [amount('failed'), amount('passed'), amount('failed', 'passed', 'known', 'fixed')];
+  const amount = (wanted: ShownStore['status']) => stores.filter(({ status }) => status === wanted).length;
+  const [failed, passed, crossed] = [amount('failed'), amount('passed'), stores.filter(isCrossed).length];
   const { ran, onTwoNodes } = run.tests;
   const where = (word: string) => `on two nodes${asked.rolling ? ` ${word} across a deploy` : ''}`;
   const share = onTwoNodes > 0 ? ` ${onTwoNodes} of ${counted(ran, 'test')} ran there${asked.isShard ? ' in this shard' : ''}.` : '';
@@ -122,19 +115,4 @@ function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly Show
   if (has('inconclusive') || tests.inconclusive.length > 0) return 'the tests that cross a store were inconclusive';
   if (has('local')) return 'the tests cross only stores that are local on purpose';
   return `no test${isShard ? ' of this shard' : ''} writes to memory or to the disk in one step, and reads that in another`;
-}
-
-function nextStep(report: Report, run: TestDrillReport, { rolling, project }: Asked, shown: Shown): string {
-  const netsplit = (...words: string[]) => `\`netsplit ${[...words, ...(project ? ['--project', project] : [])].map(quoted).join(' ')}\``;
-  const again = (...words: string[]) => netsplit('drill', '--from-tests', ...(rolling ? ['--scenario', 'rolling'] : []), ...words);
-  const failures = storeFindingsOf(report).map(({ finding }) => finding.failure);
-  const files = [...new Set(failures.map(({ test }) => shown(test.path)))];
-  const { stores, tests, stopped } = run;
-  if (failures.length > 0) return `After your fix, run ${again(...(files.length > 3 ? [] : files))}.`;
-  if (stopped || tests.ran === 0) return `${again()} runs all tests.`;
-  if (tests.failing.length === tests.ran) return `See that \`mix test\` passes, then run ${again()}.`;
-  const missed = stores.find(({ status }) => status === 'not-crossed');
-  if (missed) return `Add a test that writes ${missed.name} in one request and reads it in the next, then run ${again()}.`;
-  if (!rolling && stores.some(({ status }) => status === 'passed')) return `${again('--scenario', 'rolling')} shows what a deploy loses.`;
-  return `${netsplit('race', '--from-tests')} runs the calls of your tests at the same time.`;
 }

@@ -1,6 +1,8 @@
 /** Which findings get edits. */
+import { remedyOf } from '../../../../core/cures/remedy';
 import type { RaceTarget } from '../../../../lab/race/proof/judge';
 import type { RaceFailure } from '../../../../lab/race/result';
+import type { LabFailure, LabFinding } from '../../lab/findings';
 import { type Report, regionOf, severities } from '../../output/report';
 import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
@@ -9,17 +11,26 @@ import type { Fixing } from './flags';
 
 type Raced = Pick<RaceFailure, 'place' | 'calls' | 'steps'>;
 
-export interface Chosen extends RaceTarget {
+/** A finding of the lab for which edits are tried. */
+export interface Target {
   readonly path: string;
   readonly line: number;
-  readonly finding: RaceFinding;
+  readonly name: string;
+  readonly finding: LabFinding<LabFailure, unknown>;
   /** In words. It is known once edits have been asked for. */
   remedy?: string;
+  /** The one that the report shows anyway. */
+  readonly usualRemedy: string;
 }
+
+export interface Chosen extends RaceTarget, Target {
+  readonly finding: RaceFinding;
+}
+
+const lineOf = (report: Report, file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
 
 /** The errors and warnings of a report, in the order in which to fix them. `root` is that of the Mix project. */
 export function chooseFindings(report: Report, { only }: Fixing, root: string, note: (message: string) => void): readonly Chosen[] {
-  const lineOf = (file: string, { range }: Pick<RaceFinding, 'range'>) => regionOf(report, file, range).start.line;
   const all = raceFindingsOf(report)
     .filter(({ finding: { severity, failure } }) => (severity === 'error' || severity === 'warning') && failure.severity !== 'info')
     .sort(
@@ -27,12 +38,13 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
         severities.indexOf(a.severity) - severities.indexOf(b.severity) || a.failure.rank - b.failure.rank,
     )
     .map(({ path: file, finding }): Chosen => {
-      const line = lineOf(file, finding);
+      const line = lineOf(report, file, finding);
       const chosen: Chosen = {
         path: file,
         line,
         finding,
         name: `${file}:${line}`,
+        usualRemedy: remedyOf(finding.failure.evidence),
         occurrences: finding.occurrences.filter(({ failure }) => failure.severity !== 'info'),
         async editsFor(failures, texts) {
           try {
@@ -48,11 +60,15 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
       };
       return chosen;
     });
-  if (!only) return rootsFirst(all);
+  return only ? askedOf(all, report, only) : rootsFirst(all);
+}
+
+/** Those at the line of `--finding`, or else the first with a related place there. */
+export function askedOf<Each extends Target>(all: readonly Each[], report: Report, only: NonNullable<Fixing['only']>): readonly Each[] {
   const isAsked = (file: string, line: number) => file === only.path && line === only.line;
   const exact = all.filter(({ path: file, line }) => isAsked(file, line));
-  const isNear = ({ path: own, finding }: Chosen) =>
-    finding.related?.some(({ path: file = own, range }) => isAsked(file, lineOf(file, { range })));
+  const isNear = ({ path: own, finding }: Target) =>
+    finding.related?.some(({ path: file = own, range }) => isAsked(file, lineOf(report, file, { range })));
   return exact.length > 0 ? exact : all.filter(isNear).slice(0, 1);
 }
 

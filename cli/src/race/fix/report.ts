@@ -5,12 +5,11 @@ import type { RaceReport } from '../../../../lab/race/result';
 import { patchOf } from '../../check/patch';
 import { shownFrom } from '../../files/shown-paths';
 import type { LabRun, Outcome } from '../../lab/command';
+import { labFindingsOf } from '../../lab/findings';
 import type { Findings, Report } from '../../output/report';
 import type { Host } from '../../terminal/host';
 import { oneLine, plain } from '../../terminal/text';
-import { type RaceFinding, raceFindingsOf } from '../findings';
-import { jsonRace } from '../json';
-import type { Chosen } from './choice';
+import type { Target } from './choice';
 import type { Fixing } from './flags';
 import { toApply } from './next-command';
 import { type Attempt, jsonFiles, jsonFix, provenTexts, unprovenTexts } from './text';
@@ -21,13 +20,17 @@ export interface Tried {
   readonly outcome: Outcome;
   /** With all findings. */
   readonly found: Report;
-  readonly chosen: readonly Chosen[];
+  readonly chosen: readonly Target[];
+  /** The field of a finding in JSON that gets its `fix`. */
+  readonly field: 'race' | 'twoNodes';
 }
+
+type Finding = Target['finding'];
 
 /** As in `check`, the report and the exit status are about what remains after `--fix`. */
 export async function reportFixes(
-  race: RaceReport,
-  { fixing, outcome, found, chosen }: Tried,
+  race: Pick<RaceReport, 'root' | 'fixes' | 'stopped' | 'proofMs'>,
+  { fixing, outcome, found, chosen, field }: Tried,
   labRun: LabRun,
   host: Host,
 ): ReturnType<LabRun['report']> {
@@ -38,22 +41,22 @@ export async function reportFixes(
   const isInterrupted = race.stopped === 'interrupted';
   const obstacle = fixing.writes && !isInterrupted ? writeEdits(files, root) : undefined;
   const isApplied = fixing.writes && !isInterrupted && !obstacle && files.length > 0;
-  const attemptAt = ({ failure }: RaceFinding) => attempts.find((each) => each.chosen.finding.failure === failure);
-  const isFixed = (finding: RaceFinding) => isApplied && (attemptAt(finding)?.fix.status ?? 'unproven') !== 'unproven';
+  const attemptAt = ({ failure }: Finding) => attempts.find((each) => each.chosen.finding.failure === failure);
+  const isFixed = (finding: Finding) => isApplied && (attemptAt(finding)?.fix.status ?? 'unproven') !== 'unproven';
   const amount = attempts.filter(({ fix }) => fix.status !== 'unproven').length;
   const size = `${counted(amount, 'finding')} in ${counted(files.length, 'file')}`;
 
   const withFixes = (report: Report) => {
-    const json = jsonRace(report, race, shown);
-    const findings = raceFindingsOf(report).map(({ finding }, index) => {
+    const json = outcome.json(report, shown) as { readonly findings: readonly Readonly<Record<string, object>>[] };
+    const findings = labFindingsOf(report).map(({ finding }, index) => {
       const [own, attempt] = [json.findings[index], attemptAt(finding)];
-      return { finding, json: attempt ? { ...own, race: { ...own?.race, fix: jsonFix(attempt, attempts, shown) } } : own };
+      return { finding, json: attempt ? { ...own, [field]: { ...own?.[field], fix: jsonFix(attempt, attempts, shown) } } : own };
     });
     return { json, findings };
   };
   const { report, status } = await labRun.report({
     ...outcome,
-    ...(isApplied && { done: `Fixed ${size}.`, ran: `Before the edits: ${outcome.ran}` }),
+    ...(isApplied && { done: `Fixed ${size}.`, ran: typeof outcome.ran === 'string' ? `Before the edits: ${outcome.ran}` : outcome.ran }),
     isReplaced: fixing.printsPatch,
     fold: (all) => without(outcome.fold?.(all) ?? all, isFixed),
     pretty(remaining, _, colours) {
@@ -93,10 +96,10 @@ export async function reportFixes(
   return { report, status: obstacle ? 2 : status };
 }
 
-function without(all: Findings, isFixed: (finding: RaceFinding) => boolean): Findings {
+function without(all: Findings, isFixed: (finding: Finding) => boolean): Findings {
   const results = all.results.map((result) => ({
     ...result,
-    findings: result.findings.filter((finding) => !isFixed(finding as RaceFinding)),
+    findings: result.findings.filter((finding) => !isFixed(finding as Finding)),
   }));
   return { ...all, results: results.filter(({ findings, suppressed }) => findings.length + suppressed.length > 0) };
 }

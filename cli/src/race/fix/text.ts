@@ -1,14 +1,13 @@
 /** The edits of a run and their proofs, for people and for programs. */
 import { structuredPatch } from 'diff';
-import { remedyOf } from '../../../../core/cures/remedy';
 import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
 import type { Shown } from '../../files/shown-paths';
 import { type Colours, oneLine, printable } from '../../terminal/text';
-import type { Chosen } from './choice';
+import type { Target } from './choice';
 
 /** A finding, and what trying its edits showed. */
 export interface Attempt {
-  readonly chosen: Chosen;
+  readonly chosen: Target;
   readonly fix: Fix;
 }
 
@@ -48,9 +47,7 @@ export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, wi
     const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : 'no edit passed.');
     const lines = [
       ...fix.tried.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
-      ...(chosen.remedy && (withRemedy || chosen.remedy !== remedyOf(chosen.finding.failure.evidence))
-        ? [`By hand: ${chosen.remedy}`]
-        : []),
+      ...(chosen.remedy && (withRemedy || chosen.remedy !== chosen.usualRemedy) ? [`By hand: ${chosen.remedy}`] : []),
     ];
     return [[colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)), ...lines.map((line) => `  ${oneLine(line)}`)].join('\n')];
   });

@@ -1,0 +1,41 @@
+/** What the tool `drill` answers with `fromTests`, from the JSON of `netsplit drill --from-tests`. */
+import type { ShownStep, StoreFailure } from '../../../lab/drill/from-tests/result';
+import type { Place } from '../../../lab/history/place';
+import { withoutMiddle } from '../lab/text';
+import { oneLine, printableLines } from '../terminal/text';
+import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';
+import { fixLine, type JsonEdits, type JsonFix, patchLines } from './race-answer';
+
+interface JsonFailure extends Place, Pick<StoreFailure, 'message' | 'details' | 'test'> {
+  readonly steps: readonly (Omit<ShownStep, 'place'> & Partial<Place>)[];
+  readonly remedy: string;
+  readonly hasEdit?: boolean;
+  readonly fix?: JsonFix;
+}
+
+interface JsonTestDrill extends JsonLab<{ readonly twoNodes: JsonFailure }>, JsonEdits {
+  readonly coverage: readonly string[];
+}
+
+export function twoNodesAnswer(report: JsonTestDrill, notes: string): string {
+  return printableLines(
+    [
+      ...findingsAndSummary(report, notes, ({ twoNodes }) => ({ ...twoNodes, details: detailsOf(twoNodes) })),
+      ...capped(report.coverage, 4 * most.lines),
+      ...report.findings.flatMap(({ twoNodes }) => (twoNodes.fix ? oneLine(fixLine(twoNodes, twoNodes.fix)) : [])),
+      ...patchLines(report),
+    ].join('\n'),
+  );
+}
+
+function detailsOf({ test, steps, details, remedy, hasEdit }: JsonFailure): readonly string[] {
+  const lines = steps.map(
+    ({ node, text, path, line }, index) => `${index + 1}. ${node ? `node ${node}: ` : ''}${text}${path ? ` ${path}:${line}` : ''}`,
+  );
+  return [
+    `In "${test.name}" (${test.path}:${test.line}):`,
+    ...withoutMiddle(lines, most.steps, String),
+    ...capped(details, most.lines),
+    `Remedy: ${remedy}${hasEdit ? ' `findFixes` tries an edit.' : ''}`,
+  ];
+}

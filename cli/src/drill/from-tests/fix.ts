@@ -1,0 +1,58 @@
+/** `--diff` and `--fix`: hands the lab the edits that `check` has for a store, and reports those that it has proven. */
+import { suggestedAt } from '../../../../core/cures/suggested';
+import type { StoreFailure, TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { Edit, Fix } from '../../../../lab/race/proof/edit';
+import type { Report } from '../../output/report';
+import { openEdited } from '../../race/candidates';
+import { askedOf } from '../../race/fix/choice';
+import type { Fixing } from '../../race/fix/flags';
+import type { Attempt } from '../../race/fix/text';
+import { oneLine } from '../../terminal/text';
+import { possibleCauseRules } from '../explaining-rules';
+import { storeFindingsOf } from './findings';
+import { remedyFor } from './remedy';
+
+/** The gated edits at the write, the read and the declaration. It never throws: a finding stands without them. */
+export async function editsFor(
+  { rule, place, read, store }: StoreFailure,
+  root: string,
+  texts: ReadonlyMap<string, string>,
+  note: (message: string) => void,
+): Promise<readonly Edit[]> {
+  const explaining = possibleCauseRules[rule] ?? [];
+  if (explaining.length === 0) return [];
+  const places = [place, read, store.declared].flatMap((each) => each ?? []);
+  const edits: Edit[] = [];
+  try {
+    const opened = await openEdited(root, texts);
+    if (!opened) return [];
+    for (const file of new Set(places.map(({ path }) => path))) {
+      const { linted, context } = await opened.lint(file);
+      const lines = places.flatMap(({ path, line }) => (path === file ? opened.scene.lineNow(path, line) : []));
+      edits.push(...suggestedAt(linted, lines, context, ({ id }) => explaining.includes(id)));
+    }
+  } catch (error) {
+    note(oneLine(`could not build an edit for ${store.name}: ${error instanceof Error ? error.message : error}`));
+  }
+  return edits;
+}
+
+/** The errors and warnings of a report that are to be fixed. */
+export function chosenIn(report: Report, { only }: Fixing) {
+  const all = storeFindingsOf(report).flatMap(({ path, finding }) => {
+    const [{ line }, remedy] = [finding.failure.place, remedyFor(finding.failure)];
+    const isGrave = finding.severity === 'error' || finding.severity === 'warning';
+    return isGrave ? { path, line, name: `${path}:${line}`, finding, remedy, usualRemedy: remedy } : [];
+  });
+  return only ? all.filter((one) => askedOf([one], report, only).length > 0) : all;
+}
+
+/** What the lab has found for them, with `by` as an index into this list. */
+export function attemptsOf(report: Report, { failures, stopped }: TestDrillReport, fixing: Fixing): readonly Attempt[] {
+  const all = chosenIn(report, fixing).flatMap((chosen) => chosen.finding.occurrences.map(({ failure }) => ({ chosen, failure })));
+  const untried: Fix = { status: 'unproven', tried: [], ...(stopped && { stopped: stopped.message }) };
+  return all.map(({ chosen, failure: { fix = untried } }) => ({
+    chosen,
+    fix: fix.status === 'cured' ? { ...fix, by: all.findIndex(({ failure }) => failure === failures[fix.by]) } : fix,
+  }));
+}

@@ -1,0 +1,23 @@
+/** What a terminal advises next. No event has this line, so an editor never shows it. */
+import type { TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { Shown } from '../../files/shown-paths';
+import type { Report } from '../../output/report';
+import { quoted } from '../../terminal/text';
+import { type Asked, storeFindingsOf } from './findings';
+
+export function nextStep(report: Report, run: TestDrillReport, { rolling, project }: Asked, shown: Shown): string {
+  const netsplit = (...words: string[]) => `\`netsplit ${[...words, ...(project ? ['--project', project] : [])].map(quoted).join(' ')}\``;
+  const again = (...words: string[]) => netsplit('drill', '--from-tests', ...(rolling ? ['--scenario', 'rolling'] : []), ...words);
+  const failures = storeFindingsOf(report).map(({ finding }) => finding.failure);
+  const files = [...new Set(failures.map(({ test }) => shown(test.path)))];
+  const { stores, tests, stopped } = run;
+  const editable = failures.find(({ hasEdit }) => hasEdit);
+  if (editable) return `${again('--fix')} tries an edit for ${editable.store.name}, and applies it if it is proven.`;
+  if (failures.length > 0) return `After your fix, run ${again(...(files.length > 3 ? [] : files))}.`;
+  if (stopped || tests.ran === 0) return `${again()} runs all tests.`;
+  if (tests.failing.length === tests.ran) return `See that \`mix test\` passes, then run ${again()}.`;
+  const missed = stores.find(({ status }) => status === 'not-crossed');
+  if (missed) return `Add a test that writes ${missed.name} in one request and reads it in the next, then run ${again()}.`;
+  if (!rolling && stores.some(({ status }) => status === 'passed')) return `${again('--scenario', 'rolling')} shows what a deploy loses.`;
+  return `${netsplit('race', '--from-tests')} runs the calls of your tests at the same time.`;
+}

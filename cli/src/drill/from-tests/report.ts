@@ -1,0 +1,47 @@
+import type { TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { LabRun, Outcome } from '../../lab/command';
+import type { Parsed } from '../../options/arguments';
+import { readFixing } from '../../race/fix/flags';
+import { reportFixes } from '../../race/fix/report';
+import type { ExitStatus, Host } from '../../terminal/host';
+import { readFromTests } from '../options';
+import { type Asked, occurrencesOf, problemsOf, type ShownFailure } from './findings';
+import { attemptsOf, editsFor } from './fix';
+import { jsonTestDrill } from './json';
+import { coverageOf, formatTestDrill, verdictOf } from './text';
+
+export async function reportTestDrill(ran: TestDrillReport, parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+  const fixing = readFixing(parsed, host.cwd);
+  const asked = {
+    ...readFromTests(parsed),
+    since: parsed.value('changed-since'),
+    project: parsed.value('project'),
+    isShard: parsed.has('shard'),
+  };
+  const width = host.stdout.columns || 140;
+  if (fixing) {
+    const outcome = outcomeOf(ran, asked, width);
+    const found = await labRun.preview(outcome);
+    const attempts = attemptsOf(found, ran, fixing);
+    const proofs = { root: ran.root, fixes: attempts.map(({ fix }) => fix), ...(ran.stopped && { stopped: ran.stopped.why }) };
+    const chosen = attempts.map((attempt) => attempt.chosen);
+    return (await reportFixes(proofs, { fixing, outcome, found, chosen, field: 'twoNodes' }, labRun, host)).status;
+  }
+  const failures: ShownFailure[] = [];
+  for (const failure of ran.failures)
+    failures.push({ ...failure, hasEdit: (await editsFor(failure, ran.root, new Map(), host.note)).length > 0 });
+  return (await labRun.report(outcomeOf({ ...ran, failures }, asked, width))).status;
+}
+
+function outcomeOf(run: TestDrillReport, asked: Asked, width: number): Outcome {
+  return {
+    root: run.root,
+    occurrences: occurrencesOf(run),
+    problems: problemsOf(run),
+    hasStopped: run.stopped !== undefined,
+    ran: (report) => verdictOf(report, run, asked),
+    coverage: (shown, report) => coverageOf(report, run, shown),
+    pretty: (report, shown, colours) => formatTestDrill(report, run, asked, shown, colours, width),
+    json: (report, shown) => jsonTestDrill(report, run, shown),
+  };
+}

@@ -1,0 +1,65 @@
+/** A comment that turns `drill-state-on-one-node` off says that a store is local on purpose. `check` and the review take its word. */
+import type { Code } from '../analysis/summaries/project-code';
+import { constantOf } from '../analysis/values/evaluation/evaluate';
+import type { FileFacts } from '../elixir/facts';
+import { calledName, type Expr, keywordValue } from '../elixir/ir';
+import { libraryFunctions } from '../libraries/functions';
+import { childrenIn } from '../project/children';
+import { contains, type Place } from '../text/positions';
+import { parseDirectives } from './suppression';
+
+const rule = 'drill-state-on-one-node';
+
+interface Purpose {
+  readonly path: string;
+  readonly reason: string | undefined;
+  /** Where the code that the comment covers starts, expression by expression. */
+  readonly starts: readonly number[];
+  /** The names of the stores that this code declares: `:plans`, `Shop.Cache`. */
+  readonly stores: readonly string[];
+}
+
+/** The comment at a place, or at the declaration of a store such as `Cachex :plans`. `file` has the current text of the place. */
+export function purposeOf(
+  code: Code | undefined,
+  { path, range }: Place,
+  store = '',
+  file?: FileFacts,
+): Pick<Purpose, 'reason'> | undefined {
+  const saved = code?.gather([new RegExp(rule)], purposesIn) ?? [];
+  const all = file ? [...purposesIn(file), ...saved.filter((each) => each.path !== file.path)] : saved;
+  const name = store.slice(store.indexOf(' ') + 1);
+  return all.find((each) => (each.path === path && each.starts.includes(range.start)) || each.stores.includes(name));
+}
+
+function purposesIn(file: FileFacts): readonly Purpose[] {
+  const startOf = (e: Expr) => (e.kind === 'call' ? e.callee : e.range).start;
+  return parseDirectives(file)
+    .filter(({ rules }) => rules.some(({ id }) => id === rule))
+    .map(({ covers, reason }) => {
+      const covered = file.exprs.filter((e) => covers(startOf(e)));
+      // A process is declared by its module, or where it starts.
+      const starting = [...file.modules, ...covered.filter((e) => e.kind === 'call' && e.name === 'start_link')].filter(({ range }) =>
+        covers(range.start),
+      );
+      const modules = starting.flatMap(({ range }) => file.modules.filter((module) => contains(module.range, range)).at(-1)?.name ?? []);
+      const children = childrenIn(file).filter(({ range }) => covers(range.start));
+      const named = file.exprs
+        .flatMap((e) => namesIn(e).filter((name) => name && [e, name].map(startOf).some(covers)))
+        .flatMap((e) => constantOf(file, e) ?? []);
+      return {
+        path: file.path,
+        reason,
+        starts: covered.map(startOf),
+        stores: [...modules, ...children.map(({ module }) => module), ...named],
+      };
+    });
+}
+
+/** Of `:ets.new(:plans, [])`, `{Cachex, name: :plans}` or `{Cachex, [:plans]}`. */
+function namesIn(e: Expr): readonly (Expr | undefined)[] {
+  const isChild = e.kind === 'tuple' && e.items[0]?.kind === 'alias';
+  const isStarted = e.kind === 'call' && (e.name === 'start_link' || libraryFunctions.get(calledName(e))?.does === 'starts cache');
+  const args = isChild ? e.items.slice(1) : isStarted ? e.args : [];
+  return [args[0]?.kind === 'list' ? args[0].items[0] : args[0], keywordValue(args.at(-1), 'name')];
+}

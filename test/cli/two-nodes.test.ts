@@ -1,0 +1,171 @@
+/** What `netsplit drill --from-tests` makes of a result of the lab, and what `check` and the review make of its comment. */
+import assert from 'node:assert/strict';
+import test, { type TestContext } from 'node:test';
+import { twoNodesAnswer } from '../../cli/src/assistant/two-nodes-answer';
+import { drill } from '../../cli/src/commands/drill';
+import { editsFor } from '../../cli/src/drill/from-tests/fix';
+import { reportTestDrill } from '../../cli/src/drill/from-tests/report';
+import { formatNames } from '../../cli/src/format/formats';
+import { labCommand } from '../../cli/src/lab/command';
+import type { StoreFailure, TestDrillReport } from '../../lab/drill/from-tests/result';
+import { twoNodesProject as files } from '../support/two-nodes-project';
+import { directory, inProcess, netsplit, read } from './netsplit';
+
+const at = (name: string, line: number) => ({ path: `lib/${name}.ex`, line });
+
+const codes: StoreFailure = {
+  rule: 'drill-state-on-one-node',
+  severity: 'error',
+  message: 'Node-local state.',
+  place: at('codes', 2),
+  read: at('codes', 3),
+  store: { name: 'the ETS table :codes', kind: 'table', declared: at('shop', 3) },
+  use: 'state',
+  oracle: 'test',
+  test: { id: '1', name: 'redeems a code', path: 'test/codes_test.exs', line: 4 },
+  steps: [
+    { node: 'a', text: 'issue writes', place: at('codes', 2), role: 'write' },
+    { node: 'b', text: 'redeem? misses', place: at('codes', 3), role: 'read' },
+  ],
+  details: ['It passes with the table shared.'],
+};
+
+const plans: StoreFailure = {
+  ...codes,
+  place: at('plans', 18),
+  read: at('plans', 5),
+  store: { name: 'the ETS table :plans', kind: 'table', declared: at('plans', 2) },
+  use: 'cache',
+};
+
+const tests = { ran: 9, onTwoNodes: 2, failing: [], inconclusive: [], notRun: 0 };
+const passed = { ...plans.store, status: 'passed' } as const;
+
+function report(root: string, { failures = [], stores = [], ...rest }: Partial<TestDrillReport>, ...args: string[]) {
+  const failed = failures.map(({ store }) => ({ ...store, status: 'failed' as const }));
+  const ran = { root, failures, stores: [...stores, ...failed], tests, notes: [], ...rest };
+  const command = labCommand({ ...drill, name: 'drill', run: (...given) => reportTestDrill(ran, ...given) });
+  return inProcess(command, ['--from-tests', ...args], root);
+}
+
+const comment = '# netsplit:disable-for-next-line drill-state-on-one-node -- sticky sessions\n';
+const commented = (t: TestContext, file: keyof typeof files, code: string, more = {}) =>
+  directory(t, { ...files, [file]: files[file].replace(code, comment + code), ...more });
+
+test('a failure has its steps by node, its remedy, a line for each store, the verdict and the next command', async (t) => {
+  const { status, stdout } = await report(directory(t, files), { failures: [codes], stores: [passed] });
+  assert.equal(status, 1);
+  assert.equal(
+    stdout.slice(stdout.indexOf('\n\n') + 2),
+    `     node a                         node b
+  1  issue writes  lib/codes.ex:2
+  2                                 redeem? misses  lib/codes.ex:3
+
+  It passes with the table shared.
+  remedy: Keep the state in a store that all nodes share, such as the database or Redis.
+  design: netsplit decide --kind state --name Shop.Codes
+  store: the ETS table :codes (lib/shop.ex:3)
+  test: redeems a code (test/codes_test.exs:4)
+
+  failed  the ETS table :codes (lib/shop.ex:3)
+  passed  the ETS table :plans (lib/plans.ex:2)
+
+1 of 2 stores failed on two nodes. 2 of 9 tests ran there.
+After your fix, run \`netsplit drill --from-tests test/codes_test.exs\`.
+`,
+  );
+});
+
+test('every format has the finding, and a baseline hides it without calling that a pass', async (t) => {
+  const root = directory(t, files);
+  await report(root, { failures: [codes] }, ...formatNames.map((name) => `--output-file=${name}:out.${name}`));
+  for (const name of formatNames) assert.match(read(root, `out.${name}`), /drill-state-on-one-node/, name);
+  const json = JSON.parse(read(root, 'out.json'));
+  assert.deepEqual(
+    json.findings[0].related.map(({ path }: { path: string }) => path),
+    ['lib/codes.ex', 'lib/shop.ex', 'test/codes_test.exs'],
+  );
+  assert.match(twoNodesAnswer(json, ''), /^lib\/codes\.ex:2: error.*2\. node b: redeem\? misses.*Remedy: .*1 store failed/s);
+  await report(root, { failures: [codes] }, '--write-baseline=known.json');
+  const { status, stdout } = await report(root, { failures: [codes] }, '--baseline=known.json');
+  assert.equal(status, 0);
+  assert.match(stdout, /known {2}the ETS table :codes.*\nNo new failure/s);
+});
+
+test('a run that crossed nothing is no pass, and groups the tests that showed nothing', async (t) => {
+  const failing = ['no Redis\nstack', 'no Redis', 'a', 'b', 'c'].map((reason) => ({ ...codes.test, reason }));
+  const inconclusive = [{ ...codes.test, reason: 'it exits' }];
+  const stores = [{ ...codes.store, status: 'not-crossed' as const }];
+  const { status, stdout } = await report(directory(t, files), { stores, tests: { ...tests, failing, inconclusive } });
+  assert.equal(status, 0);
+  assert.match(
+    stdout,
+    /not crossed {2}the ETS.*5 of 9 tests.*:4 and 1 more: no Redis\n.*and 1 more, which.*it exits\n\nNothing was checked/s,
+  );
+  assert.doesNotMatch(stdout, /pass|\b0\b/);
+});
+
+test('a stopped run cannot tell, unless it has a finding or its time ran out after a pass', async (t) => {
+  const root = directory(t, files);
+  for (const [why, result, expected] of [
+    ['time-budget', { stores: [passed] }, 0],
+    ['time-budget', {}, 2],
+    ['interrupted', { stores: [passed] }, 2],
+    ['error', { failures: [codes] }, 1],
+  ] as const)
+    assert.equal((await report(root, { ...result, stopped: { why, message: 'it stopped.' } })).status, expected, why);
+});
+
+test('flags that do not apply are refused before anything runs', async (t) => {
+  const root = directory(t, files);
+  for (const [args, expected] of [
+    ['--from-tests --nodes 3', /cannot be combined with `--nodes`/],
+    ['--from-tests --html a.html', /cannot be combined with `--html`/],
+    ['--from-tests --scenario cut', /must be rolling/],
+    ['--from-tests --fix --shard 1/2', /cannot be combined with `--shard`/],
+    ['--from-tests a.drill.exs', /takes test files/],
+    ['--fix', /requires `--from-tests`/],
+    ['test/codes_test.exs', /add `--from-tests`/],
+  ] as const)
+    assert.match(await inProcess(drill, args.split(' '), root).then(({ stderr }) => stderr, String), expected);
+});
+
+test('the edit of check is offered, and once it is proven, printed or written', async (t) => {
+  const root = directory(t, files);
+  assert.match((await report(root, { failures: [codes, plans] })).stdout, /--fix` tries an edit for the ETS table :plans/);
+  const [edit = assert.fail()] = await editsFor(plans, root, new Map(), assert.fail);
+  const failures = [codes, { ...plans, fix: { status: 'proven', edit, proof: 'It passes.', turn: 0, tried: [] } as const }];
+  assert.match((await report(root, { failures }, '--diff')).stdout, /^\+ +:erpc\.multicast/m);
+  assert.equal(read(root, 'lib/plans.ex'), files['lib/plans.ex']);
+  const { status, stdout } = await report(root, { failures }, '--fix', '--output-file=json:out.json');
+  assert.equal(status, 1);
+  assert.match(stdout, /^Fixed lib\/plans\.ex:18.*No proven fix for lib\/codes\.ex:2.*fixed +the ETS table :plans/s);
+  assert.equal(read(root, 'lib/plans.ex'), edit.files[0]?.after);
+  assert.equal(JSON.parse(read(root, 'out.json')).fixed[0].twoNodes.fix.status, 'proven');
+});
+
+test('a comment at the write or at the declaration says that a store is local on purpose', async (t) => {
+  for (const [root, failure] of [
+    [commented(t, 'lib/codes.ex', 'def issue'), { ...codes, place: at('codes', 3) }],
+    [commented(t, 'lib/shop.ex', ':ets.new'), { ...codes, store: { ...codes.store, declared: at('shop', 4) } }],
+  ] as const) {
+    const { status, stdout } = await report(root, { failures: [failure] });
+    assert.equal(status, 0);
+    assert.match(stdout, /local {2}the ETS table :codes .*: sticky sessions/);
+  }
+});
+
+test('check and the review honour it, for that store only', async (t) => {
+  const check = async (cwd: string) => (await netsplit(['check', '--format=concise'], { cwd })).stdout;
+  assert.match(await check(commented(t, 'lib/shop.ex', ':ets.new')), /cache-cleared-on-one-node/);
+  const declared = commented(t, 'lib/plans.ex', 'def setup', { '.netsplit.json': '{ "cluster": true }' });
+  const child = directory(t, {
+    ...files,
+    'lib/plans.ex': files['lib/plans.ex'].replace(/ {2}def setup.*/, ''),
+    'lib/shop.ex': files['lib/shop.ex'].replace('[],', `[{Shop.Table,\n${comment}name: :plans}],`),
+  });
+  for (const cwd of [declared, child, commented(t, 'lib/plans.ex', ':ets.delete')])
+    assert.doesNotMatch(await check(cwd), /on-one-node|suppression/);
+  const { stdout } = await netsplit(['review', '--format=json'], { cwd: declared });
+  assert.deepEqual(stdout.match(/Local on purpose[^"]*|cache-cleared/g), ['Local on purpose: sticky sessions']);
+});

@@ -1,0 +1,45 @@
+/** The tests on two nodes in VS Code's window: from the palette to a squiggle, its page and a proven fix. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import { labEnv, writeProject } from '../../support/lab';
+import { twoNodesProject } from '../../support/two-nodes-project';
+import { design as shown } from '../design-window';
+import { dialog, expand, row, slow } from '../testing-view';
+import { folder, story, workbench } from '../window';
+
+const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
+
+const step = story('two nodes', {
+  settings: {
+    'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
+    'netsplit.twoNodes.arguments': ['test/plans_test.exs'],
+    // The command would refuse it.
+    'netsplit.drill.serial': true,
+  },
+  viewport: { width: 1500, height: 900 },
+  empty: true,
+  prepare: () => void writeProject(twoNodesProject, folder),
+});
+
+step('a run underlines the write, and opens its steps by node', async () => {
+  await workbench.open('plans.ex');
+  await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
+  await expand('inventory');
+  await workbench.run('Netsplit: Run the Tests on Two Nodes');
+  await dialog().getByText('MIX_ENV=test').waitFor();
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await row(/Run the tests on two nodes.*Failed/).waitFor(slow);
+  await shown().getByRole('columnheader', { name: 'Node b' }).waitFor();
+  await shown().getByRole('button', { name: 'Find a fix' }).waitFor();
+  await workbench.underlined('error').waitFor();
+  await workbench.picture('two-nodes');
+});
+
+step('Find a fix previews a proven edit', async () => {
+  await shown().getByRole('button', { name: 'Find a fix' }).click();
+  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
+  await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
+  await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
+  assert.match(readFileSync(path.join(folder, 'lib/plans.ex'), 'utf8'), /:erpc\.multicast/);
+});
