@@ -18,7 +18,7 @@ const cases: readonly (readonly [name: string, signs: Partial<ProjectSigns>, hid
   ['no git', { isInRepository: false }, ['deploy']],
   ['no Repo', { configuration: ['config :shop, ecto_repos: []\n# config :shop, Shop.Repo'] }, ['tests']],
   ['a Repo that is not listed', { configuration: ['config :shop, Shop.Repo, database: "shop"'] }, []],
-  ['a library', { manifests: ['[\n  # mod: {Shop, []}\n]'] }, drills],
+  ['a library', { manifests: ['[\n  # mod: {Shop, []}\n]'] }, ['twoNodes', ...drills]],
   ['an umbrella', { manifests: ['[apps_path: "apps"]', ...shop.manifests] }, []],
   ['only MySQL', { manifests: [...shop.manifests, '{:myxql, "~> 0.7"}'] }, ['tests']],
 ];
