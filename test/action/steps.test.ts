@@ -170,6 +170,12 @@ test('a race shows its steps; an empty shard and an empty change pass', async ()
   assert.match(empty.summary, /nothing has changed since/);
   assert.equal(empty.outputs.picture, '');
   assert.equal(sarifOf(empty).runs[0].automationDetails.id, 'netsplit/polls/race-from-tests/9-of-999/');
+
+  const onTwoNodes = { ...inputs, race: 'false', 'drill-args': '--from-tests' };
+  const unchecked = await run(merge, { ...checkout, env: warm, inputs: onTwoNodes });
+  assertStatus(unchecked, 0);
+  assert.match(unchecked.summary, /^## Netsplit drill: nothing was checked.*no test reaches what has changed/s);
+  assert.equal(sarifOf(unchecked).runs[0].automationDetails.id, 'netsplit/polls/drill-from-tests/9-of-999/');
 });
 
 test('a drill runs once, without the token, after a check with findings and a race that could not run', async () => {

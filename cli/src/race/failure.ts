@@ -43,12 +43,7 @@ export function findingText(report: Report, path: string, finding: RaceFinding, 
  * A column for each call. Where those do not fit with their places, the places get a third. A step says where it ran if that is not the call's
  * own process.
  */
-export function stepLines(
-  { steps, nodes, isRetry }: Pick<RaceFailure, 'steps' | 'nodes' | 'isRetry'>,
-  shown: Shown,
-  colours: Colours,
-  width: number,
-): readonly string[] {
+export function stepLines({ steps, nodes, isRetry }: RaceFailure, shown: Shown, colours: Colours, width: number): readonly string[] {
   const rows = steps.map(({ side, node, process, label, place, dies }, index) => {
     const elsewhere = nodes === 2 && node !== side ? ` on node ${node}` : '';
     const what = oneLine(process === undefined ? label : `${label} (in ${process}${elsewhere})`);

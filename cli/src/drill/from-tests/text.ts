@@ -1,13 +1,12 @@
 /** A run of `netsplit drill --from-tests` for people: each failure with its steps by node, a line for each store, the verdict, and what to do next. */
 import { groupBy } from '../../../../core/elixir/facts';
 import { counted, shortened } from '../../../../core/text/words';
-import type { TestDrillReport, TestWithReason } from '../../../../lab/drill/from-tests/result';
+import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/drill/from-tests/result';
 import type { Place } from '../../../../lab/history/place';
 import type { Shown } from '../../files/shown-paths';
 import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';
 import type { Report } from '../../output/report';
-import { stepLines } from '../../race/failure';
 import { type Colours, oneLine, plain } from '../../terminal/text';
 import { type Asked, isCrossed, type ShownStore, type StoreFinding, storeFindingsOf, storesOf } from './findings';
 import { nextStep } from './next-command';
@@ -32,7 +31,6 @@ export function formatTestDrill(report: Report, run: TestDrillReport, asked: Ask
 function story(finding: StoreFinding, shown: Shown, colours: Colours, width: number): readonly (readonly string[])[] {
   const { failure } = finding;
   const { store, test, details } = failure;
-  const steps = failure.steps.map(({ node = 'a', text, place }) => ({ side: node, node, label: text, ...(place && { place }) }));
   const design = designCommandOf(finding);
   const lines = [...details, `remedy: ${remedyFor(failure)}`, ...(design ? [`design: ${design.command}`] : [])];
   const places = [
@@ -40,8 +38,28 @@ function story(finding: StoreFinding, shown: Shown, colours: Colours, width: num
     `test: ${test.name} (${at(test, shown)})`,
   ];
   return [
-    stepLines({ steps, nodes: 2 }, shown, colours, width),
+    stepLines(failure.steps, shown, colours, width),
     [...lines.map((text) => `  ${oneLine(text)}`), ...places.map((text) => colours.dim(`  ${oneLine(text)}`))],
+  ];
+}
+
+/** A column for each node. Steps are sentences, so they wrap within their column. */
+function stepLines(steps: readonly ShownStep[], shown: Shown, colours: Colours, width: number): readonly string[] {
+  const gutter = String(steps.length).length + 2;
+  const most = Math.max(20, Math.floor((Math.min(width, 120) - gutter - 5) / 2));
+  const piece = new RegExp(String.raw`\S.{0,${most - 1}}(?= |$)|\S+`, 'g');
+  const rows = steps.flatMap(({ node, text, place }, index) => {
+    const where = place ? oneLine(at(place, shown)) : '';
+    const lines = node ? (`${oneLine(text)}  ${where}`.match(piece) ?? []) : [`── ${oneLine(text)} ──`];
+    return lines.map((line, row) => ({ number: row === 0 ? String(index + 1) : '', node, line: line.trimEnd(), where }));
+  });
+  const indent = Math.max('node a'.length, ...rows.map(({ node, line }) => (node === 'a' ? Math.min(line.length, most) : 0))) + 3;
+  return [
+    colours.bold(`${' '.repeat(gutter + 2)}${'node a'.padEnd(indent)}node b`),
+    ...rows.map(
+      ({ number, node, line, where }) =>
+        `${colours.dim(number.padStart(gutter))}  ${' '.repeat(node === 'b' ? indent : 0)}${line.replace(where, (text) => colours.dim(text))}`,
+    ),
   ];
 }
 
