@@ -22,7 +22,7 @@ export type DesignKind =
   | 'session'
   | 'files'
   | 'cache'
-  | 'state'
+  | 'data'
   | 'rate-limit'
   | 'configuration'
   | 'messaging';

@@ -63,7 +63,7 @@ test('a failure has its steps by node, its remedy, a line for each store, the ve
 
   It passes with the table shared.
   remedy: Keep the state in a store that all nodes share, such as the database or Redis.
-  design: netsplit decide --kind state --name Shop.Codes
+  design: netsplit decide --kind data --name Shop.Codes
   store: the ETS table :codes (lib/shop.ex:3)
   test: redeems a code (test/codes_test.exs:4)
 

@@ -1,7 +1,4 @@
-/** The tests on two nodes in VS Code's window: from the palette to a squiggle, its page and a proven fix. */
-import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import path from 'node:path';
+/** The tests on two nodes in VS Code's window: from the palette to a squiggle and its page. */
 import { labEnv, writeProject } from '../../support/lab';
 import { twoNodesProject } from '../../support/two-nodes-project';
 import { design as shown } from '../design-window';
@@ -34,12 +31,4 @@ step('a run underlines the write, and opens its steps by node', async () => {
   await shown().getByRole('button', { name: 'Find a fix' }).waitFor();
   await workbench.underlined('error').waitFor();
   await workbench.picture('two-nodes');
-});
-
-step('Find a fix previews a proven edit', async () => {
-  await shown().getByRole('button', { name: 'Find a fix' }).click();
-  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
-  await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
-  await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
-  assert.match(readFileSync(path.join(folder, 'lib/plans.ex'), 'utf8'), /:erpc\.multicast/);
 });

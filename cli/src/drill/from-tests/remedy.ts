@@ -7,7 +7,7 @@ export function designKindFor({ store: { kind }, use }: StoreFailure): DesignKin
   if (kind === 'broadcast') return 'messaging';
   if (use !== 'state') return use === 'cache' ? 'cache' : 'rate-limit';
   if (kind === 'registry') return 'entity';
-  return kind === 'term' ? 'configuration' : 'state';
+  return kind === 'term' ? 'configuration' : 'data';
 }
 
 const remedies: Partial<Record<DesignKind, string>> = {
