@@ -9,9 +9,27 @@ import type { FileArgument } from '../../../lab/written';
 import { Failure } from '../failure';
 import type { LabRun } from '../lab/command';
 import { bootFlags, budgetFlags, namedFiles } from '../lab/flags';
-import { asChoice, duration, type Flags, type Parsed, wholeNumber } from '../options/arguments';
+import { asChoice, duration, type Flags, type Parsed, refuseTogether, requireWith, wholeNumber } from '../options/arguments';
+
+const testFlags: Flags = {
+  'from-tests': {
+    help: 'serve the steps of your tests from two nodes, and report state that only one has;\nFILE is then a test file, and --scenario rolling also restarts the nodes',
+  },
+  'changed-since': {
+    value: 'REF',
+    help: 'with --from-tests: only the tests that can reach what has changed\nsince the merge base with REF',
+  },
+  fix: {
+    help: 'with --from-tests: try the edits that `netsplit check` has for each finding,\napply those that are proven, and report what remains',
+  },
+  diff: { help: 'with --from-tests: print the edits that --fix would apply, and change nothing' },
+  finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the findings with their write, read, store or test at this line' },
+};
+
+const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the tests'), ...bootFlags };
 
 const runFlags: Flags = {
+  ...testFlags,
   scenario: { value: 'NAME', repeatable: true, help: 'run only this scenario; several run in the order given' },
   nodes: {
     value: 'N',
@@ -41,8 +59,7 @@ const runFlags: Flags = {
   'no-files': { help: 'run the one drill that the flags describe, even if the project has drill files' },
   save: { help: 'write the drill of these flags to test/netsplit as a drill file' },
   history: { value: 'PATH', help: 'write all that was recorded to this file, for --render' },
-  ...budgetFlags('drills and scenarios'),
-  ...bootFlags,
+  ...limitFlags,
 };
 
 export const ownFlags: Flags = {
@@ -55,6 +72,23 @@ export function checkRenderFlags(parsed: Parsed): void {
   const flag = Object.keys(runFlags).find((name) => parsed.has(name));
   const stray = flag === undefined ? parsed.positionals[0] : `--${flag}`;
   if (stray !== undefined) throw new Failure(`\`--render\` runs nothing, so it cannot be combined with \`${stray}\`.`);
+}
+
+export function checkTestFlags(parsed: Parsed): void {
+  for (const flag of Object.keys(testFlags)) requireWith(parsed, flag, ['from-tests']);
+}
+
+export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
+  refuseTogether(
+    parsed,
+    'from-tests',
+    Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario')),
+  );
+  const other = parsed.values('scenario').find((name) => name !== 'rolling');
+  if (other !== undefined) throw new Failure(`\`--scenario\` must be rolling with \`--from-tests\`; got \`${other}\`.`);
+  const file = parsed.positionals.find((name) => /\.drill\.exs(?::\d+)?$/.test(name));
+  if (file !== undefined) throw new Failure(`\`--from-tests\` takes test files, and \`${file}\` is a drill file.`);
+  return { rolling: parsed.has('scenario') };
 }
 
 const mostNodes = limits.drillNodes.most;
@@ -169,5 +203,6 @@ export function drillFilesOf(parsed: Parsed, { lab, project, noteMisnamed }: Lab
 
 function adviceFor(file: string): string {
   if (file.endsWith('.race.exs')) return ' Run it with `netsplit race`.';
+  if (file.endsWith('_test.exs')) return ' For a test file, add `--from-tests`.';
   return file.endsWith('.json') ? ' For a saved history, use `--render`.' : '';
 }

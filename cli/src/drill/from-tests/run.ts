@@ -1,0 +1,54 @@
+/** `netsplit drill --from-tests`: serve the steps of the project's tests from two nodes, and report state that only one of them has. */
+import path from 'node:path';
+import { readChanges } from '../../git/changed-files';
+import type { LabRun } from '../../lab/command';
+import { readRunOptions } from '../../lab/flags';
+import type { LabEvent, Narration } from '../../lab/progress';
+import { runInLab } from '../../lab/run';
+import type { Parsed } from '../../options/arguments';
+import { readFixing } from '../../race/fix/flags';
+import type { ExitStatus, Host } from '../../terminal/host';
+import { readFromTests } from '../options';
+import { occurrencesOf } from './findings';
+import { chosenIn, editsFor } from './fix';
+import { reportTestDrill } from './report';
+
+const narration: Narration<LabEvent & { readonly test: string }> = {
+  isFrequent: false,
+  unit: 'Test',
+  json: (event) => event,
+  status: ({ test }) => [test],
+};
+
+export async function runFromTests(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStatus> {
+  const { rolling } = readFromTests(parsed);
+  const fixing = readFixing(parsed, host.cwd);
+  const limits = readRunOptions(parsed);
+  const root = labRun.project.requireRoot();
+  const since = parsed.value('changed-since');
+  const changes = since === undefined ? undefined : readChanges(since, root);
+  const testFiles = parsed.positionals.map((file) => path.relative(root, path.resolve(host.cwd, file)) || '.');
+  const ran = await runInLab(parsed, host, root, narration, ({ onEvent, ...options }) => {
+    let start: number | undefined;
+    return labRun.lab.drillFromTests({
+      ...limits,
+      ...options,
+      testFiles,
+      rolling,
+      changes,
+      editsFor:
+        fixing &&
+        (async (failure, _, texts) => {
+          // What a comment, the configuration or the baseline hides gets no edit.
+          const found = await labRun.preview({ root, occurrences: occurrencesOf({ failures: [failure] }) });
+          return chosenIn(found, fixing).length > 0 ? editsFor(failure, root, texts, host.note) : [];
+        }),
+      onTest({ name }, finished, total) {
+        start ??= performance.now();
+        const remainingMs = finished && Math.round(((performance.now() - start) / finished) * (total - finished));
+        onEvent({ type: 'progress', finished, total, remainingMs, test: name });
+      },
+    });
+  });
+  return reportTestDrill(ran, parsed, host, labRun);
+}
