@@ -1,5 +1,5 @@
 // npm run fuzz [-- SECONDS|PATH…]: changes real code at random, and looks for what throws, hangs or grows. npm run fuzz -- --seed N PATH… does
-// one change again. Each run changes something else; in CI all runs begin with the same change, so that only a commit can break it.
+// one change again. Each run changes something else; CI makes the same changes on any machine, so that only a commit can break it.
 /**
  * Texts of rules' examples, `examples/` and the folders that are named are changed at random, and everything that reads
  * code reads them. One thread works and says what it begins; the other waits, and so knows where it hangs. Each change has a seed.
@@ -31,6 +31,7 @@ type Report = { readonly seed: number; readonly defect?: string; readonly text?:
 
 /** Seconds after which a text of at most `longest` is taken to hang. */
 const patience = 60;
+const textsInCi = 60;
 const longest = 200_000;
 /** Below this length no rule may run out of steps; above it that is what the steps are for. */
 const ordinary = 50_000;
@@ -43,14 +44,15 @@ async function fuzz(args: readonly string[]): Promise<number> {
   const seconds = Number(others.find((arg) => /^\d+$/.test(arg)) ?? 60);
   const paths = others.filter((arg) => !/^\d+$/.test(arg));
   const first = seed ?? (process.env.CI ? 0 : Math.floor(Math.random() * 1e9));
-  const work: Work = { paths, first, ...(seed !== undefined && { count: 1 }) };
+  const count = seed === undefined ? (process.env.CI ? textsInCi : undefined) : 1;
+  const work: Work = { paths, first, ...(count && { count }) };
   const defects = new Map<string, Report>();
   let running: Report = { seed: first };
   let tried = 0;
   const worker = new Worker(new URL(import.meta.url), { workerData: work, resourceLimits: { maxOldGenerationSizeMb: 2000 } });
   const reason = await new Promise<string | undefined>((resolve) => {
     let waiting: ReturnType<typeof setTimeout> | undefined;
-    const deadline = seed === undefined ? performance.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
+    const deadline = count === undefined ? performance.now() + seconds * 1000 : Number.POSITIVE_INFINITY;
     const end = (why?: string): void => {
       clearTimeout(waiting);
       resolve(why);

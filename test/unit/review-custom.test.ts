@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
+import { withBudget } from '../../core/elixir/step-budget';
 import { customKinds } from '../../core/review/custom/index';
 import { documentOf } from '../../core/review/document';
 import { reviewProject } from '../../core/review/review';
@@ -376,4 +377,13 @@ test('what Raft guarantees is said of the writes that go through it', () => {
   const background = { A: machine, B: 'def f(c), do: spawn(fn -> :ra.process_command(:kv, c) end)' };
   assert.match(summaryOf('consistency-model', background), /^Mixed.* writes that do not wait for their commit/);
   assert.match(summaryOf('split-brain-risk', background), /^Moderate/);
+});
+
+test('the work grows in proportion to the remote calls of a function', () => {
+  const stepsFor = (calls: number) =>
+    withBudget(Number.POSITIVE_INFINITY, () => {
+      review({ Sizes: `def run(n) do\n${':erpc.call(n, fn -> Queue.size() end)\n'.repeat(calls)}end` });
+    });
+  const [few, many] = [stepsFor(100), stepsFor(400)];
+  assert.ok(many < 5 * few, `${few} and ${many} steps`);
 });

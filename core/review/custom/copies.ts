@@ -4,10 +4,11 @@ import { type CallSite, calleesOf, callSitesInFunction, does, libraryOf, placeOf
 import { lifetimeOf } from '../../analysis/processes/entry-points';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { cacheChangedBy } from '../../analysis/stores/local-caches';
-import type { Code } from '../../analysis/summaries/project-code';
+import { type Code, onceForSummary } from '../../analysis/summaries/project-code';
 import type { Step, Summary } from '../../analysis/summaries/summary';
 import { reachedFrom } from '../../analysis/values/data-flow';
 import { type FileFacts, findFunction, moduleOf, textOf } from '../../elixir/facts';
+import { step as spend } from '../../elixir/step-budget';
 import { functionsThat, libraryFunctions, modulesThat, splitName } from '../../libraries/functions';
 import type { Doing } from '../../libraries/library';
 import type { PartKind } from '../../libraries/part';
@@ -65,8 +66,13 @@ const remoteWords = new RegExp(`${toMany.source}|rpc|Node\\.spawn`);
 const wrapperWords = /(?:__MODULE__|\b[A-Z]\w{0,60}),\s{0,40}:[a-z]\w{0,80}[?!]?,\s{0,40}\[/;
 const remote = new Set(functionsThat('runs on other nodes'));
 
-const listsNodes = (code: Code, { steps }: Summary): boolean =>
-  steps.some((step) => step.under.every((name) => !remote.has(name)) && does(code, step, listing, 1));
+const answers = onceForSummary<boolean>();
+
+const listsNodes = (code: Code, fn: Summary): boolean =>
+  answers(code, fn, 'lists', () => {
+    spend(fn.steps.length);
+    return fn.steps.some((step) => step.under.every((name) => !remote.has(name)) && does(code, step, listing, 1));
+  });
 const listing: ReadonlySet<Doing> = new Set(['lists nodes']);
 
 /** A call to one node counts where its function goes through the list of nodes. */
@@ -77,7 +83,8 @@ function runsOnAllNodes(code: Code, site: CallSite): boolean {
 }
 
 const goesThroughNodes = (code: Code, fn: Summary): boolean =>
-  listsNodes(code, fn) && !fn.steps.some(({ calls }) => /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/.test(calls));
+  answers(code, fn, 'goes through', () => listsNodes(code, fn) && !fn.steps.some(({ calls }) => picksOne.test(calls)));
+const picksOne = /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/;
 
 /** The function that a wrapper of the project runs on all nodes: `Cluster.multicast(Cache, :drop, [id])`. */
 function wrappedCallsOf(code: Code, fn: Summary): readonly { readonly start: CallSite; readonly runs: Step }[] {
@@ -149,7 +156,9 @@ const isSend = ({ calls, args: [to] }: Step): boolean =>
   (/\.(?:send|cast)$/.test(calls) && (to?.size === 2 || (to?.from.some((source) => source !== 'Kernel.self') ?? false)));
 
 const sendsToPeers = (code: Code, fn: Summary): boolean =>
-  fn.steps.some(({ calls }) => toMany.test(calls) || libraryFunctions.get(calls)?.visible !== undefined) || listsNodes(code, fn);
+  answers(code, fn, 'sends', () =>
+    fn.steps.some(({ calls }) => toMany.test(calls) || libraryFunctions.get(calls)?.visible !== undefined),
+  ) || listsNodes(code, fn);
 
 /** Functions that are followed from the message to the change. */
 const hops = 3;
