@@ -141,6 +141,7 @@ test('the edit of check is offered, and once it is proven, printed or written', 
   assert.equal(status, 1);
   assert.match(stdout, /^Fixed lib\/plans\.ex:18.*No proven fix for lib\/codes\.ex:2.*fixed +the ETS table :plans/s);
   assert.equal(read(root, 'lib/plans.ex'), edit.files[0]?.after);
+  assert.doesNotMatch((await netsplit(['check'], { cwd: root })).stdout, /on-one-node/);
   assert.equal(JSON.parse(read(root, 'out.json')).fixed[0].twoNodes.fix.status, 'proven');
 });
 

@@ -3,7 +3,7 @@
 import { collect, exprsIn, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef } from '../../elixir/facts';
 import { type Call, children, type Expr, keywordValue, pairsOf, type Try } from '../../elixir/ir';
 import { apart, OutOfSteps } from '../../elixir/step-budget';
-import { functionsWhere, knownBehaviours, libraryModuleOf, splitName } from '../../libraries/functions';
+import { functionsWhere, knownBehaviours, libraryModuleOf, modulesThat, splitName } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Range } from '../../text/positions';
 import { bindingOf, boundTo, parameterOf } from '../values/bindings';
@@ -289,12 +289,20 @@ function addCapture({ module, name, arity, range }: Expr & { kind: 'capture' }, 
 
 /** The function that a call is given by its name: `:erpc.multicall(nodes, Module, :function, [a, b])`. */
 function functionGiven({ args }: Call): { readonly calls: string; readonly arity: number; readonly args: readonly Expr[] } | undefined {
-  const at = args.findIndex((arg) => arg.kind === 'alias');
+  const at = args.findIndex(moduleGiven);
   if (at < 0) return undefined;
   const [module, name, list] = args.slice(at);
-  if (module?.kind !== 'alias' || name?.kind !== 'atom' || list?.kind !== 'list') return undefined;
-  return { calls: `${module.name}.${name.value}`, arity: list.items.length, args: list.items };
+  if (!module || name?.kind !== 'atom' || list?.kind !== 'list') return undefined;
+  return { calls: `${moduleGiven(module)}.${name.value}`, arity: list.items.length, args: list.items };
 }
+
+/** An atom is taken for a module only if it is a cache, as `:ets` is. */
+function moduleGiven(e: Expr): string | undefined {
+  if (e.kind === 'alias') return e.name;
+  return e.kind === 'atom' && cacheModules.has(`:${e.value}`) ? `:${e.value}` : undefined;
+}
+
+const cacheModules = new Set(modulesThat('clears cache'));
 
 function termOf(file: FileFacts, e: Expr): Term {
   const constant = leadingConstant(file, e);
