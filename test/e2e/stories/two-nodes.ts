@@ -1,4 +1,5 @@
 /** The tests on two nodes in VS Code's window: from the palette to a squiggle and its page. */
+import assert from 'node:assert/strict';
 import { labEnv, writeProject } from '../../support/lab';
 import { twoNodesProject } from '../../support/two-nodes-project';
 import { design as shown } from '../design-window';
@@ -10,13 +11,12 @@ const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 const step = story('two nodes', {
   settings: {
     'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
-    'netsplit.twoNodes.arguments': ['test/plans_test.exs'],
     // The command would refuse it.
     'netsplit.drill.serial': true,
   },
   viewport: { width: 1500, height: 900 },
   empty: true,
-  prepare: () => void writeProject(twoNodesProject, folder),
+  prepare: () => void writeProject({ ...twoNodesProject, 'test/codes_test.exs': '' }, folder),
 });
 
 step('a run underlines the write, and opens its steps by node', async () => {
@@ -26,7 +26,8 @@ step('a run underlines the write, and opens its steps by node', async () => {
   await workbench.run('Netsplit: Run the Tests on Two Nodes');
   await dialog().getByText('MIX_ENV=test').waitFor();
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
-  await row(/Run the tests on two nodes.*Failed/).waitFor(slow);
+  const ended = row(/Run the tests on two nodes.*(?:Failed|Errored|Passed|Skipped)/);
+  assert.match(String(await ended.getAttribute('aria-label', slow)), /Failed/);
   await shown().getByRole('columnheader', { name: 'Node b' }).waitFor();
   await shown().getByRole('button', { name: 'Find a fix' }).waitFor();
   await workbench.underlined('error').waitFor();
