@@ -15,6 +15,8 @@ export interface Store {
   readonly name: string;
   readonly kind: StoreKind;
   readonly declared?: Place | null;
+  /** Where the configuration of one environment chooses its backend. */
+  readonly configured?: Place | null;
 }
 
 export interface Touch {
@@ -24,6 +26,8 @@ export interface Touch {
   readonly does: 'read' | 'miss' | 'write';
   /** A hash of the entry, if it addresses one. */
   readonly key?: number | null;
+  /** A hash of the outline of its result: atoms, small numbers and sizes. */
+  readonly saw?: number | null;
   readonly node: Server;
   readonly place?: Place | null;
   /** A telemetry handler made it. */

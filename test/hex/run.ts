@@ -12,6 +12,7 @@ import { changesOf, createProject, hexEnv, prepareLibraries, treeOf } from './pr
 interface Report {
   readonly findings: readonly { rule: string; severity: string; path: string; message: string; range: { start: { line: number } } }[];
   readonly scenarios: readonly { name: string; status: string; reason?: string }[];
+  readonly stores: readonly { name: string; status: string }[];
   readonly drills: readonly { status: string; watched: { writes: { acknowledged: number; lost: number } } }[];
 }
 
@@ -38,8 +39,8 @@ export async function run(root: string, args: readonly string[], expectedStatus:
   assert.equal(psql(postgres, 'postgres', 'SELECT datname FROM pg_database WHERE NOT datistemplate'), 'postgres');
   assert.equal(status, expectedStatus, text);
   const report: Partial<Report> = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
-  const { findings = [], scenarios = [], drills = [] } = report;
-  return { text, findings, scenarios, drills, saved: changes.filter((name) => name.endsWith('.exs')) };
+  const { findings = [], scenarios = [], drills = [], stores = [] } = report;
+  return { text, findings, scenarios, drills, stores, saved: changes.filter((name) => name.endsWith('.exs')) };
 }
 
 export const fromTests = (root: string, status: number, ...args: readonly string[]) => run(root, ['race', '--from-tests', ...args], status);

@@ -1,7 +1,7 @@
 /** Runs one attempt, and finds the cause of its symptom by experiment. */
 import type { Placement, Trial } from '../../history/steps';
 import { failedAssertion } from '../../oracles/steps/assertions';
-import { type Crossing, crossingsIn } from '../../oracles/steps/crossings';
+import { awaits, type Crossing, crossingsIn } from '../../oracles/steps/crossings';
 import { differentAnswers } from '../../oracles/steps/same-answers';
 import type { Symptom } from '../../oracles/steps/symptom';
 import type { Usage } from '../../oracles/steps/usage';
@@ -13,19 +13,20 @@ export interface Cause extends Crossing {
 }
 
 export type Outcome =
-  /** `crossed` names the stores that were crossed without a symptom. */
-  { readonly causes: readonly Cause[]; readonly crossed: readonly string[] } | { readonly inconclusive: string };
+  /** `crossed` names the stores that were crossed without a symptom. At the `unnoticed` crossings the read missed the write all the same. */
+  | { readonly causes: readonly Cause[]; readonly crossed: readonly string[]; readonly unnoticed?: readonly Crossing[] }
+  | { readonly inconclusive: string };
 
 export const replicationMs = 1200;
 
 class Unproven extends Error {}
 
-/** `isKnown` says whether a crossing has its finding already. */
+/** `isKnown` says whether a crossing has its finding already, and `isDoubted` whether its store can no longer pass. */
 export async function examine(
   run: (placement: Placement) => Promise<Trial>,
   placement: Placement,
   usage: Usage,
-  isKnown: (crossing: Crossing) => boolean,
+  { isKnown, isDoubted }: Readonly<Record<'isKnown' | 'isDoubted', (crossing: Crossing) => boolean>>,
 ): Promise<Outcome> {
   const observe = async (wanted: Placement) => {
     const trial = await run(wanted);
@@ -36,9 +37,30 @@ export async function examine(
   const sharing = (shared: readonly string[], pauseMs = 0) => observe({ ...placement, shared, pauseMs });
   const crossedIn = (trial: Trial) => [...crossingsIn(trial, usage).keys()].filter((store) => !trial.placement.shared.includes(store));
 
+  const alone = () => observe({ everywhere: placement.everywhere, shared: [], pauseMs: 0 });
+
+  // A limit that no test reaches is no less local.
+  const unnoticedIn = async (trial: Trial) => {
+    let crossings = [...crossingsIn(trial, usage).values()].filter(
+      (each) => !usage.isCache(each.write.store) && !awaits(each.read, usage) && !isDoubted(each),
+    );
+    if (placement.repeats || crossings.length === 0) return [];
+    const control = (await alone()).trial;
+    const checks = [
+      [async () => ({ trial }), false],
+      [alone, true],
+      [() => sharing([], replicationMs), false],
+    ] as const;
+    for (const [next, isAlike] of checks) {
+      const other = crossings.length > 0 ? (await next()).trial : control;
+      crossings = crossings.filter(({ read }) => (seenBy(read, other) === seenBy(read, control)) === isAlike);
+    }
+    return crossings;
+  };
+
   try {
     const first = await observe(placement);
-    if (!first.symptom) return { causes: [], crossed: crossedIn(first.trial) };
+    if (!first.symptom) return { causes: [], crossed: crossedIn(first.trial), unnoticed: await unnoticedIn(first.trial) };
 
     // Each shared store may take the test further, to another.
     let [shared, cured] = [[] as readonly string[], first];
@@ -48,8 +70,7 @@ export async function examine(
       shared = [...shared, ...more];
       cured = await sharing(shared);
     }
-    const alone = await observe({ everywhere: placement.everywhere, shared: [], pauseMs: 0 });
-    if (alone.symptom) throw new Unproven('it passes only as part of the suite, or only without a second node');
+    if ((await alone()).symptom) throw new Unproven('it passes only as part of the suite, or only without a second node');
     if (cured.symptom) cured = await sharing(shared, replicationMs);
     if (cured.symptom) throw new Unproven(`no store explains it. ${cured.symptom.text}`);
 
@@ -73,6 +94,11 @@ export async function examine(
     throw error;
   }
 }
+
+const seenBy = ({ index, store }: Crossing['read'], { steps }: Trial): string | undefined =>
+  steps[index]?.touches
+    .flatMap((touch) => (touch.store === store && touch.node === steps[index]?.node ? [touch.saw ?? touch.does] : []))
+    .join();
 
 /** The written stores. A library or a server comes first, so that it is cleared where it only wraps a table. */
 function suspectsIn(trial: Trial, usage: Usage): readonly string[] {

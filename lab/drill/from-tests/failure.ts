@@ -14,12 +14,15 @@ export function failureOf(cause: Cause, usage: Usage): StoreFailure {
   const { restartAt, shared } = trial.placement;
   const severity = usage.severityOf(write, read);
   const isLimit = !symptom.repeated && write.step.text === read.step.text && write.step.answer === read.step.answer;
+  const doubt = store.configured
+    ? ` Production may use another backend: see ${store.configured.path}:${store.configured.line}.`
+    : ' No tested request uses this store.';
   const beside = shared.length > 0 ? `, as well as ${enumerated(shared)}` : '';
   const experiment = restartAt === undefined ? `both nodes share ${store.name}` : `${store.name} is kept over the restart`;
   return {
     rule: restartAt === undefined ? 'drill-state-on-one-node' : 'drill-state-lost-at-deploy',
     severity,
-    message: messageOf(cause, store.kind === 'broadcast') + (severity === 'info' ? ' No tested request uses this store.' : ''),
+    message: messageOf(cause, store.kind === 'broadcast') + (severity === 'info' ? doubt : ''),
     place: write.place ?? trial.test,
     ...(read.place && { read: read.place }),
     store,

@@ -3,7 +3,7 @@ import type { Placement, Test, TestRun, Trial } from '../../history/steps';
 import type { Crossing } from '../../oracles/steps/crossings';
 import { isServed, siteOf, type Usage } from '../../oracles/steps/usage';
 import { isInShard } from '../../shard';
-import { type Attempt, attemptsFor, strengthOf } from './attempts';
+import { type Attempt, attemptsFor, routeOf, strengthOf } from './attempts';
 import { type Cause, examine } from './examine';
 import type { StoreResult, TestDrillOptions, TestWithReason } from './result';
 
@@ -71,20 +71,23 @@ export class Survey {
         if (!obstacle) this.tried.add(test.id);
         const outcome = obstacle
           ? { inconclusive: obstacle }
-          : await examine(
-              (wanted) => trial(test, wanted),
-              placement,
-              this.usage,
-              (crossing) => this.#isKnown(crossing),
-            );
+          : await examine((wanted) => trial(test, wanted), placement, this.usage, {
+              isKnown: (crossing) => this.#isKnown(crossing),
+              isDoubted: (crossing) => this.#isKnown(crossing) || this.#doubts.has(crossing.write.store),
+            });
         if ('inconclusive' in outcome) {
           this.inconclusive.set(test.id, { ...test, reason: outcome.inconclusive });
           for (const crossing of open) {
-            if (!isVain) this.#doubts.set(crossing.write.store, `${test.path}:${test.line} proves nothing: ${outcome.inconclusive}`);
+            if (!isVain) this.#doubts.set(crossing.write.store, `the test at ${test.path}:${test.line} proves nothing`);
             if (!obstacle) this.#vain.set(pairOf(crossing), (this.#vain.get(pairOf(crossing)) ?? 0) + 1);
           }
           break;
         }
+        for (const { write, read } of outcome.unnoticed ?? [])
+          this.#doubts.set(
+            write.store,
+            `${routeOf(read.step)} misses what ${routeOf(write.step)} wrote ${placement.onB ? 'on the other node' : 'before a deploy'}, and no test fails on that`,
+          );
         for (const store of outcome.crossed) this.#crossed.add(store);
         for (const cause of outcome.causes) if (!this.#isKnown(cause)) this.causes.set(this.keyOf(cause), cause);
       }

@@ -92,6 +92,7 @@ export class Usage {
 
   /** A unit test shows that a store is local. Only a request shows that this matters. */
   severityOf(write: Access, read: Access): 'error' | 'warning' | 'info' {
+    if (this.stores.get(write.store)?.configured) return 'info';
     if (!this.hasWeb || isServed(write.step) || isServed(read.step)) return 'error';
     return this.#served.has(write.store) || !(isInside(write) && isInside(read)) ? 'warning' : 'info';
   }

@@ -54,6 +54,8 @@ defmodule Netsplit.Steps do
   @spec trial(%{id: String.t(), placement: map}) :: map
   def trial(%{id: id, placement: placement}) do
     Restart.afresh()
+    # A broadcast is lost for good if the nodes have not yet found each other's subscribers.
+    Process.sleep(div(placement.pauseMs, 4))
     masters = Restart.masters()
     State.on_both(fn -> State.put(:shared, placement.shared) end)
     run = Suite.again(id, placement)

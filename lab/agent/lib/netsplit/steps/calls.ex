@@ -25,7 +25,9 @@ defmodule Netsplit.Steps.Calls do
 
   def kind({Phoenix.PubSub, :subscribe, _}), do: :call
   def kind({ExUnit.Callbacks, f, _}), do: if(String.starts_with?("#{f}", "start_"), do: :start)
-  def kind({m, _, _}) when m in [:meck, Mock, Mimic, Patch, Repatch, ExVCR.Mock], do: :patch
+
+  def kind({m, f, _}) when m in [:meck, Mock, Mimic, Patch, Repatch, ExVCR.Mock],
+    do: if(not String.starts_with?("#{f}", ["verify", "set_mimic"]), do: :patch)
 
   def kind({m, f, _})
       when {m, f} in [{:sys, :get_state}, {:sys, :replace_state}, {Process, :info}],

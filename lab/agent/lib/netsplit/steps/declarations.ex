@@ -29,7 +29,36 @@ defmodule Netsplit.Steps.Declarations do
           name =~ ~r/^[:A-Z]/ and name in words and place
         end)
 
-      Map.put(store, :declared, State.get({:declared, store.name}, listed))
+      declared = State.get({:declared, store.name}, listed)
+
+      %{
+        name: store.name,
+        kind: store.kind,
+        declared: declared,
+        configured: configured(store, name)
+      }
     end
   end
+
+  # Tests often use a table or the disk where production has Redis or S3.
+  defp configured(%{kind: kind} = store, name) when kind in [:library, :files] do
+    {owner, option} =
+      if kind == :files,
+        do: {"\\S+", "storage"},
+        else: {"(:#{store.library}|\\S+ #{Regex.escape(name)}),", "(backend|adapter)"}
+
+    pattern = ~r/^[ \t]*config #{owner}((?!\bconfig ).)*?\b#{option}:/ms
+
+    Enum.find_value(~w(runtime prod test), fn environment ->
+      path = "config/#{environment}.exs"
+
+      with {:ok, text} <- File.read(Path.join(Netsplit.Node.project().root, path)),
+           [before, _] <-
+             String.split(String.replace(text, ~r/^[ \t]*#.*/m, ""), pattern, parts: 2),
+           do: %{path: path, line: length(String.split(before, "\n"))},
+           else: (_ -> nil)
+    end)
+  end
+
+  defp configured(_store, _name), do: nil
 end

@@ -17,6 +17,8 @@ defmodule Netsplit.Steps.Gate do
   defp pass(:new, {module, function, [name | _] = arguments}) do
     handle = apply(module, function, Sharing.public(module, arguments))
 
+    if is_atom(handle), do: identify(handle)
+
     cond do
       is_atom(handle) or module == :dets -> created(Stores.table(module, name))
       not Journal.serving?() -> created(unnamed(module, name, handle))
@@ -86,6 +88,7 @@ defmodule Netsplit.Steps.Gate do
       end
 
     now = version(family, store, function)
+    store = Map.put(store, :saw, :erlang.phash2(outline(result, 3)))
 
     cond do
       if(opaque?, do: now !== before, else: Stores.write?(function)) ->
@@ -102,6 +105,18 @@ defmodule Netsplit.Steps.Gate do
   after
     State.take({:inside, self()})
   end
+
+  # What is the same in each run of a test: no id, time or token.
+  defp outline(term, _) when is_atom(term) or term in 0..10_000, do: term
+  defp outline(_term, 0), do: nil
+
+  defp outline(term, depth) when is_tuple(term),
+    do: Enum.map(Tuple.to_list(term), &outline(&1, depth - 1))
+
+  defp outline(list, depth) when length(list) > 0,
+    do: {length(list), outline(hd(list), depth - 1)}
+
+  defp outline(term, _), do: is_map(term) && map_size(term)
 
   defp nothing?({:persistent_term, :get, [_, default]}, result), do: result === default
   defp nothing?(_call, result), do: result in @nothing or match?({:error, _}, result)
@@ -131,6 +146,20 @@ defmodule Netsplit.Steps.Gate do
 
     if Journal.serving?(),
       do: State.at_home(fn -> State.put({:test, {:made, store.name}}, true) end)
+  end
+
+  # A test may start a server with a table of its own name, which stands for the application's.
+  defp identify(table) do
+    {store, place} = {Stores.table(:ets, table), Program.whereabouts().place}
+
+    first =
+      State.at_home(fn ->
+        State.put_new({:table_at, place}, store)
+        State.get({:table_at, place})
+      end)
+
+    by_test? = :application.get_application() == :undefined and not Journal.serving?()
+    if by_test? and place != nil, do: State.put({:handle, table}, first)
   end
 
   defp unnamed(module, name, handle) do

@@ -1,9 +1,12 @@
 defmodule Netsplit.Steps.Journal do
   @moduledoc "The history of the running test, which home keeps. A touch belongs to the latest step."
 
-  alias Netsplit.Steps.{Program, State}
+  alias Netsplit.Steps.{Program, State, Stores}
 
   @type store :: %{:name => String.t(), :kind => atom, optional(atom) => term}
+
+  # They run the application's callbacks on every node.
+  @replicas [Phoenix.Tracker.Shard, DeltaCrdt.CausalCrdt]
 
   # After so many in one step, a touch that repeats is left out.
   @ordered_touches 100
@@ -64,18 +67,27 @@ defmodule Netsplit.Steps.Journal do
   @doc "Without a store, it is the database or a mock."
   @spec touch(store | nil, :read | :miss | :write) :: term
   def touch(store, does) do
-    touch = %{store: store[:name], key: store[:key], does: does, node: State.label(node())}
+    touch = %{
+      store: store[:name],
+      key: store[:key],
+      saw: store[:saw],
+      does: does,
+      node: State.label(node())
+    }
+
     touch = if store, do: Map.merge(touch, Program.whereabouts()), else: touch
-    kind = store[:kind]
-    State.at_home(fn -> add(index(), touch, kind) end)
+    about = store && Map.take(store, [:name, :kind, :library])
+
+    if Stores.module_of(self()) not in @replicas,
+      do: State.at_home(fn -> add(index(), touch, about) end)
   end
 
-  defp add(index, _touch, _kind) when index in [nil, -1], do: nil
+  defp add(index, _touch, _about) when index in [nil, -1], do: nil
 
-  defp add(index, touch, kind) do
+  defp add(index, touch, about) do
     count = State.count({:test, {:touches, index}})
 
-    touch = if count > @ordered_touches, do: %{touch | key: nil}, else: touch
+    touch = if count > @ordered_touches, do: %{touch | key: nil, saw: nil}, else: touch
 
     State.put(
       {:test, {:touch, index, if(count > @ordered_touches, do: touch, else: count)}},
@@ -83,7 +95,7 @@ defmodule Netsplit.Steps.Journal do
     )
 
     if touch.store do
-      State.put_new({:store, touch.store}, %{name: touch.store, kind: kind})
+      State.put_new({:store, touch.store}, about)
       if touch.does == :write, do: State.put({:test, :unsettled}, index)
       if touch.does == :write, do: State.put({:test, :last_write}, index)
     end

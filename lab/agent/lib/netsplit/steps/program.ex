@@ -10,7 +10,18 @@ defmodule Netsplit.Steps.Program do
   alias Netsplit.{Cache, Rewrite}
   alias Netsplit.Record.{Arguments, Modules}
   alias Netsplit.Record.Fakes.TestOnly
-  alias Netsplit.Steps.{Calls, Disk, Gate, Libraries, Router, Sandbox, Sockets, State, Stores}
+
+  alias Netsplit.Steps.{
+    Calls,
+    Disk,
+    Gate,
+    Libraries,
+    Links,
+    Remote,
+    Router
+  }
+
+  alias Netsplit.Steps.{Sandbox, Sockets, State, Stores}
 
   @site {__MODULE__, :site}
 
@@ -28,14 +39,13 @@ defmodule Netsplit.Steps.Program do
       for {m, f, _} <- imports, do: State.put({:called, m, f}, true)
     end
 
-    for module <- Libraries.install(), do: relink(module, Libraries, &Libraries.write?/1)
-    for module <- Disk.clients(), do: relink(module, Disk, &Disk.operation?/1)
-    for module <- Sockets.clients(), do: relink(module, Sockets, &Sockets.start?/1)
+    relink(Libraries.install(), Libraries, &Libraries.write?/1)
+    relink(Disk.clients(), Disk, &Disk.operation?/1)
+    relink(Sockets.clients(), Sockets, &Sockets.start?/1)
+    relink([Oban.Config, ProcessTree], Remote, &(&1 == {Process, :info, 2}))
     unfollowed = add_gates(own)
 
-    for module <- Netsplit.Node.modules(),
-        file(module) == nil,
-        do: relink(module, Router, &Calls.kind/1)
+    relink(Enum.reject(Netsplit.Node.modules(), &file/1), Router, &Calls.kind/1)
 
     Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
     # A test runs a few times, so optimising it takes longer than it saves.
@@ -63,7 +73,7 @@ defmodule Netsplit.Steps.Program do
           do: {info.module, direct[info.module] ++ more}
 
     results = Map.merge(first, rewrite_all(callers))
-    for {module, {{:ok, code}, _}} <- results, do: load(module, code)
+    for {module, {{:ok, code}, _}} <- results, do: Links.load(module, code)
     for {module, {{:error, why}, _}} <- results, do: "#{inspect(module)}: #{why}"
   end
 
@@ -151,42 +161,13 @@ defmodule Netsplit.Steps.Program do
   end
 
   @spec relink_tests() :: term
-  def relink_tests do
-    for {module, beam} <- State.take({:compiled, :_}),
-        do: load(module, relinked(beam, Router, &Calls.kind/1))
-  end
+  def relink_tests, do: Links.relink(State.take({:compiled, :_}), Router, &Calls.kind/1)
 
-  defp relink(module, handler, chosen?) do
-    with {_, beam, _} <- :code.get_object_code(module),
-         code when code != beam <- relinked(beam, handler, chosen?),
-         do: load(module, code)
-  end
+  defp relink(modules, handler, chosen?) do
+    beams =
+      for module <- modules, {_, beam, _} <- [:code.get_object_code(module)], do: {module, beam}
 
-  defp relinked(beam, handler, chosen?) do
-    targets =
-      for {m, f, _} = call <- Rewrite.imports(beam), chosen?.(call), into: %{} do
-        link = :"link_#{Netsplit.Drill.Text.digest("#{handler} #{m} #{f}")}"
-        State.put({:program, {:link, link}}, {handler, m, f})
-        {call, {__MODULE__, link}}
-      end
-
-    if targets == %{}, do: beam, else: Rewrite.relink(beam, targets)
-  end
-
-  @doc false
-  @spec unquote(:"$handle_undefined_function")(atom, list) :: term
-  def unquote(:"$handle_undefined_function")(link, arguments) do
-    {handler, module, function} = State.get({:program, {:link, link}})
-    handler.call(module, function, arguments)
-  end
-
-  defp load(module, code) do
-    State.put({:program, {:code, module}}, {module, code})
-
-    file =
-      with {:file, file} <- :code.is_loaded(module), do: file, else: (_ -> :code.which(module))
-
-    {:module, _} = :code.load_binary(module, if(is_list(file), do: file, else: []), code)
+    Links.relink(beams, handler, chosen?)
   end
 
   @spec export() :: [tuple]
@@ -195,6 +176,9 @@ defmodule Netsplit.Steps.Program do
   @spec adopt([tuple]) :: :ok
   def adopt(entries) do
     :ets.insert(State, entries)
-    Enum.each(State.all({:program, {:code, :_}}), fn {module, code} -> load(module, code) end)
+
+    Enum.each(State.all({:program, {:code, :_}}), fn {module, code} ->
+      Links.load(module, code)
+    end)
   end
 end

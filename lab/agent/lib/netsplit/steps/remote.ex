@@ -113,6 +113,11 @@ defmodule Netsplit.Steps.Remote do
     stand_in(test, monitor)
   end
 
+  @doc "For a library that reads the dictionaries of its `$callers`, of which the test is one."
+  @spec call(module, atom, list) :: term
+  def call(module, function, [pid | _] = arguments),
+    do: State.on(node(pid), fn -> apply(module, function, arguments) end)
+
   @doc "Starts a linked process on a node, which lives as long as `owner`."
   @spec start(node, pid, {module, atom, list}) :: term
   def start(node, owner, {module, function, arguments}) do

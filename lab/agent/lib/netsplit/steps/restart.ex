@@ -54,7 +54,10 @@ defmodule Netsplit.Steps.Restart do
 
     Process.sleep(pause)
     Settings.restore()
-    replay(State.take({:test, {:redo, :_}}))
+
+    for {:ok, pid} when is_pid(pid) <- replay(State.take({:test, {:redo, :_}})),
+        do: undo({Process, :exit, [pid, :kill]})
+
     State.on_both(fn -> State.put(:shared, shared) end)
   rescue
     error ->
@@ -68,6 +71,7 @@ defmodule Netsplit.Steps.Restart do
     Netsplit.Node.stop(%{only: applications() ++ State.all({:library, :_})})
     State.take({:inside, :_})
     replay(State.take({:undo, false, :_}))
+    :ok
   end
 
   defp start do
@@ -77,7 +81,7 @@ defmodule Netsplit.Steps.Restart do
   end
 
   defp replay(calls),
-    do: Enum.each(calls, fn {m, f, a} -> State.attempt(fn -> apply(m, f, a) end) end)
+    do: Enum.map(calls, fn {m, f, a} -> State.attempt(fn -> apply(m, f, a) end) end)
 
   @doc "The top process of each application on each node."
   @spec masters() :: [pid | :undefined]

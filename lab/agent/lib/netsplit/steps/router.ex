@@ -37,7 +37,10 @@ defmodule Netsplit.Steps.Router do
 
   # Node b would run the real code, with its real effects.
   defp route(:patch, {module, function, arguments}, index) do
-    if index, do: Journal.spoil("#{inspect(module)} replaces code on one node only")
+    if index,
+      do: Journal.spoil("#{inspect(module)} replaces code on one node only"),
+      else: State.put(:patcher, self())
+
     apply(module, function, arguments)
   end
 

@@ -2,7 +2,7 @@ defmodule Netsplit.Steps.Sandbox do
   @moduledoc "What a test owns stays at home: its database transaction, and its mocks."
 
   alias Netsplit.Patch
-  alias Netsplit.Steps.{Journal, Remote, State}
+  alias Netsplit.Steps.{Journal, Links, Remote, State}
 
   @compile {:no_warn_undefined, [Ecto.Adapter, Ecto.Adapters.SQL.Sandbox, Ecto.Repo.Supervisor]}
 
@@ -118,28 +118,16 @@ defmodule Netsplit.Steps.Sandbox do
         file == [],
         function_exported?(module, :__mock_for__, 0) do
       functions =
-        for {name, arity} <- module.module_info(:exports), name != :module_info do
-          variables = for index <- 1..arity//1, do: {:var, 1, :"V#{index}"}
+        for {name, arity} <- module.module_info(:exports),
+            name != :module_info,
+            do: {name, {module, name, arity}}
 
-          call =
-            {:tuple, 1,
-             [{:atom, 1, module}, {:atom, 1, name}, Netsplit.Rewrite.list(variables, 1)]}
-
-          body =
-            Netsplit.Rewrite.remote_call(
-              Netsplit.Steps.Sharing,
-              :on,
-              [{:atom, 1, node()}, call],
-              1
-            )
-
-          {:function, 1, name, arity, [{:clause, 1, variables, [], [body]}]}
-        end
-
-      {:ok, _, code} =
-        :compile.forms([{:attribute, 1, :module, module} | functions], [:export_all])
-
-      {{:program, {:code, module}}, {module, code}}
+      {{:program, {:code, module}}, {module, Links.forwarder(module, functions, __MODULE__)}}
     end
   end
+
+  @doc false
+  @spec call(module, atom, list) :: term
+  def call(module, function, arguments),
+    do: Remote.at_home(fn -> apply(module, function, arguments) end)
 end

@@ -82,7 +82,8 @@ defmodule Netsplit.Steps.Sharing do
 
   @spec start(call) :: term
   def start({module, function, arguments}) do
-    with true <- any?() and Keyword.keyword?(List.last(arguments)),
+    with true <-
+           any?() and not State.get(:booting?, false) and Keyword.keyword?(List.last(arguments)),
          %{kind: :process} = store <- Stores.server(List.last(arguments)[:name]),
          pid when is_pid(pid) <- whereis(store),
          do: {:error, {:already_started, pid}},

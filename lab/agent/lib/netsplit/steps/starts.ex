@@ -38,7 +38,7 @@ defmodule Netsplit.Steps.Starts do
   # The one that the test has just stopped may still be ending there.
   defp start_there(owner, start, tries) do
     State.on_other(fn -> State.put(:booting?, true) end)
-    result = State.attempt(fn -> Remote.start(State.get(:other), owner, start) end)
+    result = State.attempt(fn -> Remote.start(State.get(:other), owner, start) end, :raised)
     State.on_other(fn -> State.put(:booting?, false) end)
 
     case result do
@@ -48,9 +48,9 @@ defmodule Netsplit.Steps.Starts do
       {:error, {:already_started, _}} when tries > 0 ->
         with :ok <- Process.sleep(10), do: start_there(owner, start, tries - 1)
 
-      _ ->
+      other ->
         Journal.spoil(
-          "it starts #{inspect(elem(start, 0))}, which does not start on a second node"
+          "it starts #{inspect(elem(start, 0))}, which fails on a second node: #{Netsplit.Drill.Text.exit_reason(other)}"
         )
     end
   end

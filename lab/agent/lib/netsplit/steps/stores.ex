@@ -1,7 +1,7 @@
 defmodule Netsplit.Steps.Stores do
   @moduledoc "Says which store a call addresses. A store has the same name on each node and in each run."
 
-  alias Netsplit.Steps.{Journal, Libraries, State}
+  alias Netsplit.Steps.{Journal, Libraries, Program, State}
 
   @servers [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
   @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
@@ -87,7 +87,7 @@ defmodule Netsplit.Steps.Stores do
   def table(:dets, name), do: store(:table, "the DETS table", name)
 
   def table(:ets, name) when is_atom(name) and name != nil,
-    do: Map.put(store(:table, "the ETS table", name), :target, name)
+    do: Map.put(State.get({:handle, name}) || store(:table, "the ETS table", name), :target, name)
 
   def table(_module, handle), do: State.get({:handle, handle})
 
@@ -106,8 +106,8 @@ defmodule Netsplit.Steps.Stores do
   # A name such as `:"room_#{code}"` differs from run to run, and its module does not.
   defp named(name) when is_atom(name) do
     module = fn node -> State.on(node, fn -> module_of(Process.whereis(name)) end) end
-    own = if not :erlang.module_loaded(name), do: Enum.find_value(State.nodes(), module)
-    shown = if Netsplit.Steps.Program.file(own), do: own, else: name
+    own = if Program.file(name) == nil, do: Enum.find_value(State.nodes(), module)
+    shown = if Program.file(own), do: own, else: name
     Map.put(store(:process, "the process", shown), :target, name)
   end
 

@@ -23,9 +23,20 @@ defmodule Netsplit.Steps.Suite do
   # No test starts until all files are compiled and relinked.
   @doc false
   @spec hook(atom, list, function) :: term
-  def hook(:async_run, [], _original), do: Task.async(fn -> :ok end)
+  def hook(:async_run, [], _original) do
+    # Some macros read it while the tests compile.
+    State.put(
+      :receive_timeout,
+      max(Application.get_env(:ex_unit, :assert_receive_timeout), @receive_timeout)
+    )
+
+    Application.put_env(:ex_unit, :assert_receive_timeout, State.get(:receive_timeout))
+    # Elixir 1.14's compiler would take the end of this task for that of a file.
+    Task.async(fn -> receive do: (:compiled -> :ok) end)
+  end
 
   def hook(:await_run, [task], _original) do
+    send(task.pid, :compiled)
     Task.await(task, :infinity)
     Program.relink_tests()
     Settings.keep()
@@ -44,7 +55,18 @@ defmodule Netsplit.Steps.Suite do
   end
 
   defp note(:register, pid), do: State.put(:tester, pid)
-  defp note(:test_started, _test), do: Journal.open()
+
+  defp note(:test_started, _test) do
+    Journal.open()
+    patcher = State.get(:patcher)
+
+    meck? =
+      :erlang.module_loaded(:meck) and
+        Enum.any?(Process.registered(), &String.ends_with?("#{&1}", "_meck"))
+
+    if meck? or (patcher != nil and Process.alive?(patcher)),
+      do: Journal.spoil("its setup replaces code on one node only")
+  end
 
   defp note(:test_finished, %{state: state, tags: tags} = test) do
     journal = Journal.close()
@@ -76,7 +98,7 @@ defmodule Netsplit.Steps.Suite do
   @spec again(String.t(), map) :: map
   def again(id, placement) do
     {module, name, directory} = State.get({:known, id})
-    State.put_new(:receive_timeout, Application.get_env(:ex_unit, :assert_receive_timeout))
+
     State.put(:placement, placement)
     real = Netsplit.Files.real(directory)
     State.on_both(fn -> File.cd!(Netsplit.Files.layout().tree <> real) end)
@@ -88,8 +110,7 @@ defmodule Netsplit.Steps.Suite do
       formatters: [],
       failures_manifest_file: nil,
       failures_manifest_path: nil,
-      assert_receive_timeout:
-        Enum.max([State.get(:receive_timeout), @receive_timeout, placement.pauseMs])
+      assert_receive_timeout: max(State.get(:receive_timeout), placement.pauseMs)
     )
 
     ExUnit.run([module])

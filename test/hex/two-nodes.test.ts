@@ -1,0 +1,27 @@
+/** `drill --from-tests` on the real Phoenix and LiveView. A finding shows that its test passes on two nodes once the store is shared. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test from 'node:test';
+import { places, project, run } from './run';
+
+test('requests, LiveViews, channels and jobs keep their sandbox and mocks, and replicated or harmless state is silent', async () => {
+  const { findings, stores, text } = await run(project('two-nodes'), ['drill', '--from-tests'], 1);
+  const lines = readFileSync('test/hex/projects/two-nodes/lib/shop.ex', 'utf8').split('\n');
+  const marked = lines.flatMap((line) => line.split(' # ').slice(1));
+  assert.deepEqual(
+    findings.map(({ range }) => lines[range.start.line - 1]?.split(' # ')[1]),
+    marked,
+    text,
+  );
+  assert.deepEqual(
+    stores.map(({ status, name }) => `${status}: ${name}`).sort(),
+    [...marked.map((name) => `failed: ${name}`), 'local: the ETS table :metrics', 'local: the ETS table :rates'].sort(),
+    text,
+  );
+  assert.doesNotMatch(text, /inconclusive|prove/i);
+});
+
+test('both nodes use the transaction of a test on SQLite', async () => {
+  const result = await run(project('sqlite', 'two-nodes-sqlite'), ['drill', '--from-tests', 'test/drafts_test.exs'], 1);
+  assert.deepEqual(places(result), ['error drill-state-on-one-node lib/drafts.ex'], result.text);
+});

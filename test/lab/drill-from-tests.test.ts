@@ -1,0 +1,127 @@
+/** `netsplit drill --from-tests` on an umbrella without Hex, with one store of each kind. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import test from 'node:test';
+import { mixExs, stateOf, temporaryDirectory, writeProject } from '../support/lab';
+import { netsplit } from '../support/race';
+
+const [source = '', tests = ''] = ['shop.ex', 'shop_test.exs'].map((name) => readFileSync(`test/lab/two-nodes/${name}`, 'utf8'));
+const lineOf = (text: string, part: string) => text.split('\n').findIndex((line) => line.includes(part)) + 1;
+const paths = 'build_path: "../../_build", config_path: "../../config/config.exs", deps_path: "../../deps"';
+
+const root = writeProject({
+  'mix.exs': 'defmodule Umbrella do\n use Mix.Project\n def project, do: [apps_path: "apps", consolidate_protocols: false]\nend\n',
+  'config/config.exs': 'import Config\n',
+  'config/prod.exs': 'import Config\nconfig :stash,\n  backend: Stash.Redis\n',
+  'vendor/stash/mix.exs': mixExs('stash'),
+  'vendor/stash/lib/stash.ex': `defmodule Stash do
+    def start_link(name), do: Agent.start_link(fn -> :ets.new(name, []) end, name: name)
+    def put(name, key, value), do: Agent.get(name, &:ets.insert(&1, {key, value}))
+    def get(name, key), do: Agent.get(name, &:ets.lookup(&1, key))
+  end`,
+  'apps/shop/mix.exs': mixExs('shop', {
+    project: `${paths}, deps: [{:stash, path: "../../vendor/stash"}]`,
+    application: 'mod: {Shop, []}',
+  }),
+  'apps/shop/lib/shop.ex': source,
+  'apps/shop/test/shop_test.exs': tests,
+  'apps/shop/test/test_helper.exs': `defmodule Source do
+      def get(key), do: Agent.get(__MODULE__, & &1[key])
+      def put(key, value), do: Agent.update(__MODULE__, &Map.put(&1, key, value))
+    end
+    Agent.start_link(&Map.new/0, name: Source)
+    Application.put_env(:shop, :source, Source)
+    ExUnit.start()`,
+  'apps/till/mix.exs': mixExs('till', { project: `${paths}, deps: [{:shop, in_umbrella: true}]` }),
+  'apps/till/lib/till.ex': `defmodule Till do
+    def report(port), do: :gen_tcp.connect({127, 0, 0, 1}, port, [])
+    def check(user), do: if(Shop.redeem(user) == [], do: Application.stop(:shop) && false, else: true)
+  end`,
+  'apps/till/test/test_helper.exs': 'ExUnit.start(exclude: if(System.get_env("TILL_PORT"), do: [], else: [:test]))',
+  'apps/till/test/till_test.exs': `defmodule TillTest do
+    use ExUnit.Case
+    test "connects" do
+      Shop.issue("cy")
+      Till.report(String.to_integer(System.get_env("TILL_PORT")))
+      assert [_] = Shop.redeem("cy")
+    end
+    test "stops", do: assert(Shop.issue("di") && Till.check("di"))
+  end`,
+});
+
+interface Report {
+  readonly findings: readonly {
+    rule: string;
+    severity: string;
+    message: string;
+    twoNodes: { line: number; oracle: string; use: string; store: { name: string } };
+  }[];
+  readonly stores: readonly { name: string; status: string; declared?: { line: number } }[];
+  readonly tests: Record<'failing' | 'inconclusive', readonly { name: string; reason: string }[]>;
+}
+
+async function drill(status: number, args: readonly string[], env = {}) {
+  const run = await netsplit(root, ['drill', '--from-tests', '--format', 'json', ...args], { env });
+  assert.equal(run.status, status, run.stdout + run.stderr);
+  return { ...(JSON.parse(run.stdout) as Report), text: run.stdout };
+}
+
+test('each local store is one finding at its write, the others are named, and no file of the user changes', async () => {
+  const [before, home] = [stateOf(root), temporaryDirectory()];
+  const report = await drill(1, [], { HOME: home });
+  const found = new Map(report.findings.map(({ twoNodes }) => [twoNodes.store.name, twoNodes]));
+  assert.deepEqual(
+    report.findings.map(({ twoNodes }) => `${twoNodes.line} ${twoNodes.store.name}`),
+    source.split('\n').flatMap((line, index) => (line.includes(' # ') ? [`${index + 1} ${line.split(' # ')[1]}`] : [])),
+    JSON.stringify([report.stores, report.tests], undefined, 1),
+  );
+  assert.deepEqual(report.stores.flatMap(({ name, status }) => (status === 'failed' ? [] : [`${status}: ${name}`])).sort(), [
+    'inconclusive: the ETS table :quota',
+    'local: the ETS table :rates',
+    'not-crossed: the ETS table :seats',
+    'passed: the ETS table :synced',
+  ]);
+  assert.equal(found.get('the process Shop.Board')?.oracle, 'repeated-read');
+  assert.equal(found.get('the ETS table :prices')?.use, 'cache');
+  assert.equal(found.get('the :counters array of shop.ex')?.use, 'limit');
+  assert.equal(report.stores.find(({ name }) => name.endsWith('Shop.Rooms'))?.declared?.line, lineOf(source, 'name: Shop.Rooms'));
+  assert.deepEqual(
+    report.tests.failing.map(({ name }) => name),
+    ['broken on one node'],
+  );
+  const doubted = report.findings.filter(({ severity }) => severity !== 'error');
+  assert.deepEqual(
+    doubted.map(({ message }) => /another backend: see (\S+)\.$/.exec(message)?.[1]),
+    ['config/prod.exs:2'],
+  );
+  assert.doesNotMatch(report.text, /hunter2/);
+  assert.deepEqual(stateOf(root), before);
+  assert.ok(!readdirSync(home).includes('.erlang.cookie'));
+});
+
+test('a rolling deploy loses the state of a global process', async () => {
+  const { findings } = await drill(1, ['--scenario', 'rolling', `apps/shop/test/shop_test.exs:${lineOf(tests, 'a global process')}`]);
+  assert.deepEqual(
+    findings.map(({ rule, twoNodes }) => `${rule} ${twoNodes.store.name}`),
+    ['drill-state-lost-at-deploy the global process :cart'],
+  );
+});
+
+test('a test proves nothing if it meets the fence, or if the application stops', async (context) => {
+  let connections = 0;
+  const listener = createServer((socket) => {
+    connections++;
+    socket.destroy();
+  }).listen(0, '127.0.0.1');
+  context.after(() => listener.close());
+  await once(listener, 'listening');
+  const { port } = listener.address() as AddressInfo;
+  const report = await drill(0, ['--offline', 'apps/till/test'], { TILL_PORT: String(port) });
+  assert.deepEqual(report.tests.inconclusive.map(({ reason }) => reason).sort(), [
+    'the application stopped during the test',
+    `the application tried to connect to 127.0.0.1:${port}, and the fence stopped it`,
+  ]);
+  assert.equal(connections, 0);
+});
