@@ -2,7 +2,6 @@
 
 export { drill, drillMixEnv } from './drill/drill';
 export { drillFileOf } from './drill/drill-file';
-export { drillFromTests } from './drill/from-tests/drill';
 export { parseHistoryFile } from './drill/history-file';
 export { judge } from './drill/judge';
 export { htmlOf } from './drill/picture/document';
@@ -14,3 +13,4 @@ export { findProjectRoot } from './nodes/project';
 export { planFromTests } from './race/from-tests/plan';
 export { race } from './race/race';
 export { findRaceFiles, planCalls, planFiles, raceFilesIn } from './race/written';
+export { drillFromTests } from './two-nodes/drill';

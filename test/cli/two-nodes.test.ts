@@ -7,7 +7,7 @@ import { editsFor } from '../../cli/src/drill/from-tests/fix';
 import { reportTestDrill } from '../../cli/src/drill/from-tests/report';
 import { formatNames } from '../../cli/src/format/formats';
 import { labCommand } from '../../cli/src/lab/command';
-import type { StoreFailure, TestDrillReport } from '../../lab/drill/from-tests/result';
+import type { StoreFailure, TestDrillReport } from '../../lab/two-nodes/result';
 import { twoNodesProject as files } from '../support/two-nodes-project';
 import { directory, inProcess, netsplit, read } from './netsplit';
 

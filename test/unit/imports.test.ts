@@ -146,7 +146,16 @@ const borders: readonly Border[] = [
   {
     name: 'no part of the lab imports one that stands above or beside it',
     files: /^lab\//,
-    allows: layers('lab', ['error history shard source stop', 'oracles nodes', 'database', 'group', 'lab written', 'race drill', 'index']),
+    allows: layers('lab', [
+      'error history shard source stop',
+      'oracles nodes',
+      'database',
+      'group',
+      'lab written',
+      'race drill',
+      'two-nodes',
+      'index',
+    ]),
     refuses: [
       ['lab/nodes/node', 'lab/database/isolation'],
       ['lab/drill/spec', 'lab/race/scenario'],

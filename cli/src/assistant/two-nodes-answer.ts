@@ -1,6 +1,7 @@
 /** What the tool `drill` answers with `fromTests`, from the JSON of `netsplit drill --from-tests`. */
-import type { ShownStep, StoreFailure } from '../../../lab/drill/from-tests/result';
+
 import type { Place } from '../../../lab/history/place';
+import type { ShownStep, StoreFailure } from '../../../lab/two-nodes/result';
 import { withoutMiddle } from '../lab/text';
 import { oneLine, printableLines } from '../terminal/text';
 import { capped, findingsAndSummary, type JsonLab, most } from './lab-answer';

@@ -1,6 +1,6 @@
 /** What `netsplit drill --from-tests` reports: its failures, what became of each store, and why it could not tell. */
 import type { LintFinding } from '../../../../core/lint/linter';
-import type { StoreFailure, StoreResult, TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { StoreFailure, StoreResult, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Problem } from '../../lab/command';
 import { type LabFinding, labFindingsOf, type Occurrence } from '../../lab/findings';
 import type { Report } from '../../output/report';

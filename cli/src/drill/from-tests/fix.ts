@@ -1,7 +1,7 @@
 /** `--diff` and `--fix`: hands the lab the edits that `check` has for a store, and reports those that it has proven. */
 import { suggestedAt } from '../../../../core/cures/suggested';
-import type { StoreFailure, TestDrillReport } from '../../../../lab/drill/from-tests/result';
 import type { Edit, Fix } from '../../../../lab/race/proof/edit';
+import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Report } from '../../output/report';
 import { openEdited } from '../../race/candidates';
 import { askedOf } from '../../race/fix/choice';

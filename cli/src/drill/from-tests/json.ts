@@ -1,6 +1,7 @@
 /** A run of `netsplit drill --from-tests` for programs: the JSON of `check` with the stores and tests added. See docs/lab-json.md. */
-import type { StoreFailure, TestDrillReport } from '../../../../lab/drill/from-tests/result';
+
 import type { Store, Test } from '../../../../lab/history/steps';
+import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Shown } from '../../files/shown-paths';
 import { jsonReport } from '../../format/json';
 import { jsonPlace } from '../../lab/findings';
@@ -14,7 +15,11 @@ export function jsonTestDrill(report: Report, run: TestDrillReport, shown: Shown
   const { tests, notes, stopped } = run;
   const stores = storesOf(report, run);
   const jsonTest = (test: Test) => ({ ...test, ...jsonPlace(test, shown) });
-  const jsonStore = ({ declared, ...store }: Store) => ({ ...store, ...(declared && { declared: jsonPlace(declared, shown) }) });
+  const jsonStore = ({ declared, configured, ...store }: Store) => ({
+    ...store,
+    ...(configured && { configured: jsonPlace(configured, shown) }),
+    ...(declared && { declared: jsonPlace(declared, shown) }),
+  });
   const jsonFailure = (failure: StoreFailure) => {
     const { place, read, store, test, steps, fix: _, ...own } = failure;
     return {

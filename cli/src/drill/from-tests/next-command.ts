@@ -1,5 +1,5 @@
 /** What a terminal advises next. No event has this line, so an editor never shows it. */
-import type { TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Shown } from '../../files/shown-paths';
 import type { Report } from '../../output/report';
 import { quoted } from '../../terminal/text';

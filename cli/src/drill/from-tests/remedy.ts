@@ -1,6 +1,6 @@
 /** What to do about a store that only one node has, by its kind and by what the run shows it to be. */
 import type { DesignKind } from '../../../../core/lint/rule';
-import type { StoreFailure } from '../../../../lab/drill/from-tests/result';
+import type { StoreFailure } from '../../../../lab/two-nodes/result';
 
 export function designKindFor({ store: { kind }, use }: StoreFailure): DesignKind {
   if (kind === 'files') return 'files';

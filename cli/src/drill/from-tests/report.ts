@@ -1,4 +1,4 @@
-import type { TestDrillReport } from '../../../../lab/drill/from-tests/result';
+import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { LabRun, Outcome } from '../../lab/command';
 import type { Parsed } from '../../options/arguments';
 import { readFixing } from '../../race/fix/flags';

@@ -1,8 +1,8 @@
 /** A run of `netsplit drill --from-tests` for people: each failure with its steps by node, a line for each store, the verdict, and what to do next. */
 import { groupBy } from '../../../../core/elixir/facts';
 import { counted, shortened } from '../../../../core/text/words';
-import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/drill/from-tests/result';
 import type { Place } from '../../../../lab/history/place';
+import type { ShownStep, TestDrillReport, TestWithReason } from '../../../../lab/two-nodes/result';
 import type { Shown } from '../../files/shown-paths';
 import { findingHead } from '../../lab/text';
 import { designCommandOf } from '../../output/design-command';

@@ -3,6 +3,8 @@ defmodule Netsplit.Steps.Stores do
 
   alias Netsplit.Steps.{Journal, Libraries, Program, State}
 
+  @compile {:no_warn_undefined, Horde.Registry}
+
   @servers [GenServer, Agent, :gen_server, :gen_statem, GenStateMachine]
   @supervisors [Supervisor, DynamicSupervisor, Horde.DynamicSupervisor]
   @messages ~w(call cast get update get_and_update stop whereis)a

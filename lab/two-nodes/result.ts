@@ -1,12 +1,12 @@
 /** What `netsplit drill --from-tests` takes and returns. Types only. All texts are masked. */
-import type { Severity } from '../../../core/lint/rule';
-import type { Place } from '../../history/place';
-import type { Server, Store, Test } from '../../history/steps';
-import type { LabOptions } from '../../lab';
-import type { Changes } from '../../race/from-tests/changed/code';
-import type { Edit, Fix } from '../../race/proof/edit';
-import type { Shard } from '../../shard';
-import type { Stop } from '../../stop';
+import type { Severity } from '../../core/lint/rule';
+import type { Place } from '../history/place';
+import type { Server, Store, Test } from '../history/steps';
+import type { LabOptions } from '../lab';
+import type { Changes } from '../race/from-tests/changed/code';
+import type { Edit, Fix } from '../race/proof/edit';
+import type { Shard } from '../shard';
+import type { Stop } from '../stop';
 
 export interface TestDrillOptions extends LabOptions {
   /** As for `mix test`, relative to `cwd`. */

@@ -1,7 +1,7 @@
 /** From the first run of a test: the ways to put a write and a read of one store apart. */
-import type { Placement, Step, TestRun } from '../../history/steps';
-import { awaits, type Crossing, isReader, overlap } from '../../oracles/steps/crossings';
-import { changesRows, isGet, isServed, siteOf, type Usage } from '../../oracles/steps/usage';
+import type { Placement, Step, TestRun } from '../history/steps';
+import { awaits, type Crossing, isReader, overlap } from '../oracles/steps/crossings';
+import { changesRows, isGet, isServed, siteOf, type Usage } from '../oracles/steps/usage';
 
 export interface Attempt {
   readonly placement: Placement;

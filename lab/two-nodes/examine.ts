@@ -1,10 +1,10 @@
 /** Runs one attempt, and finds the cause of its symptom by experiment. */
-import type { Placement, Trial } from '../../history/steps';
-import { failedAssertion } from '../../oracles/steps/assertions';
-import { awaits, type Crossing, crossingsIn } from '../../oracles/steps/crossings';
-import { differentAnswers } from '../../oracles/steps/same-answers';
-import type { Symptom } from '../../oracles/steps/symptom';
-import type { Usage } from '../../oracles/steps/usage';
+import type { Placement, Trial } from '../history/steps';
+import { failedAssertion } from '../oracles/steps/assertions';
+import { awaits, type Crossing, crossingsIn } from '../oracles/steps/crossings';
+import { differentAnswers } from '../oracles/steps/same-answers';
+import type { Symptom } from '../oracles/steps/symptom';
+import type { Usage } from '../oracles/steps/usage';
 
 /** A trial that shows a symptom, and does not once the store of its crossing is shared too. */
 export interface Cause extends Crossing {

@@ -1,8 +1,8 @@
 /** Takes the tests that share a store to two nodes, and says what became of each store. */
-import type { Placement, Test, TestRun, Trial } from '../../history/steps';
-import type { Crossing } from '../../oracles/steps/crossings';
-import { isServed, siteOf, type Usage } from '../../oracles/steps/usage';
-import { isInShard } from '../../shard';
+import type { Placement, Test, TestRun, Trial } from '../history/steps';
+import type { Crossing } from '../oracles/steps/crossings';
+import { isServed, siteOf, type Usage } from '../oracles/steps/usage';
+import { isInShard } from '../shard';
 import { type Attempt, attemptsFor, routeOf, strengthOf } from './attempts';
 import { type Cause, examine } from './examine';
 import type { StoreResult, TestDrillOptions, TestWithReason } from './result';

@@ -1,16 +1,16 @@
 /** One `mix test`: the first run on its own VM, and then trials with a second node. */
 import path from 'node:path';
-import { excerpt, LabError } from '../../error';
-import { metText } from '../../history/fence';
-import type { Placement, Store, Test, TestRun, Trial } from '../../history/steps';
-import type { Lab } from '../../lab';
-import { startError } from '../../nodes/explain';
-import type { LabNode } from '../../nodes/node';
-import { resume } from '../../nodes/project';
-import { event, type NoArgument, request } from '../../nodes/protocol';
-import { AgentError, type Vm } from '../../nodes/vm';
-import { Usage } from '../../oracles/steps/usage';
-import { OutOfTime, type Stop, stopOf } from '../../stop';
+import { excerpt, LabError } from '../error';
+import { metText } from '../history/fence';
+import type { Placement, Store, Test, TestRun, Trial } from '../history/steps';
+import type { Lab } from '../lab';
+import { startError } from '../nodes/explain';
+import type { LabNode } from '../nodes/node';
+import { resume } from '../nodes/project';
+import { event, type NoArgument, request } from '../nodes/protocol';
+import { AgentError, type Vm } from '../nodes/vm';
+import { Usage } from '../oracles/steps/usage';
+import { OutOfTime, type Stop, stopOf } from '../stop';
 import type { TestDrillOptions } from './result';
 import { Survey } from './survey';
 
@@ -68,16 +68,6 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
       });
       await pairing;
       const run = await vm.call(runTrial, { id: test.id, placement }, trialTimeoutMs);
-      if (process.env.NS_DEBUG)
-        console.error(
-          Math.round(performance.now()),
-          `${test.path}:${test.line}`,
-          JSON.stringify(placement),
-          run.failure?.message.slice(0, 200),
-          run.spoiled,
-          run.repeats.length,
-          process.env.NS_DEBUG === '2' ? JSON.stringify(run.steps) : '',
-        );
       return { ...fenced(run), placement };
     };
     session = { survey, unfollowed: found.unfollowed };
@@ -85,7 +75,6 @@ export async function runSession(lab: Lab, options: TestDrillOptions, plan: Sess
       await survey.run(trial);
       await plan.afterwards?.(trial);
     } catch (error) {
-      if (process.env.NS_DEBUG) console.error(error, vm.output().slice(-3000));
       const stopped = stopOf(error, options.signal);
       if (!stopped && !(error instanceof LabError)) throw error;
       session = { ...session, stopped: stopped ?? { why: 'error', message: explained(error as LabError) } };

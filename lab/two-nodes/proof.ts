@@ -1,16 +1,16 @@
 /** Proves an edit by running the tests again with it, on one node and on two. */
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { counted } from '../../../core/text/words';
-import { LabError } from '../../error';
-import type { Lab } from '../../lab';
-import { request } from '../../nodes/protocol';
-import type { Vm } from '../../nodes/vm';
-import { failedAssertion } from '../../oracles/steps/assertions';
-import { differentAnswers } from '../../oracles/steps/same-answers';
-import type { Edit, Fix, Rejected } from '../../race/proof/edit';
-import { Rejection } from '../../race/proof/rejection';
-import { loadEdited } from '../../race/proof/workbench';
+import { counted } from '../../core/text/words';
+import { LabError } from '../error';
+import type { Lab } from '../lab';
+import { request } from '../nodes/protocol';
+import type { Vm } from '../nodes/vm';
+import { failedAssertion } from '../oracles/steps/assertions';
+import { differentAnswers } from '../oracles/steps/same-answers';
+import type { Edit, Fix, Rejected } from '../race/proof/edit';
+import { Rejection } from '../race/proof/rejection';
+import { loadEdited } from '../race/proof/workbench';
 import type { Cause } from './examine';
 import type { TestDrillOptions } from './result';
 import { runSession } from './session';

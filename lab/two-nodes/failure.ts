@@ -1,7 +1,7 @@
 /** A confirmed cause as it is reported. */
-import { capital, enumerated, seconds } from '../../../core/text/words';
-import type { Step } from '../../history/steps';
-import type { Usage } from '../../oracles/steps/usage';
+import { capital, enumerated, seconds } from '../../core/text/words';
+import type { Step } from '../history/steps';
+import type { Usage } from '../oracles/steps/usage';
 import { routeOf } from './attempts';
 import { type Cause, replicationMs } from './examine';
 import type { ShownStep, StoreFailure } from './result';

@@ -1,12 +1,12 @@
 /** `netsplit drill --from-tests`: serves the steps of the project's tests from two nodes. Start here. */
 import path from 'node:path';
-import { mask } from '../../../core/text/mask';
-import { LabError } from '../../error';
-import { openLab } from '../../lab';
-import { findProjectRoot, mixEnvOf } from '../../nodes/project';
-import { ChangeSelection, planWithoutCode } from '../../race/from-tests/changed/selection';
-import { resolveTestFile } from '../../race/from-tests/plan';
-import { interrupted } from '../../stop';
+import { mask } from '../../core/text/mask';
+import { LabError } from '../error';
+import { openLab } from '../lab';
+import { findProjectRoot, mixEnvOf } from '../nodes/project';
+import { ChangeSelection, planWithoutCode } from '../race/from-tests/changed/selection';
+import { resolveTestFile } from '../race/from-tests/plan';
+import { interrupted } from '../stop';
 import { failureOf } from './failure';
 import { Prover } from './proof';
 import type { StoreFailure, TestDrillOptions, TestDrillReport } from './result';
