@@ -8,15 +8,18 @@ import { folder, story, workbench } from '../window';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
+const settings = {
+  'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
+  // The command would refuse it.
+  'netsplit.drill.serial': true,
+};
+
 const step = story('two nodes', {
-  settings: {
-    'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
-    // The command would refuse it.
-    'netsplit.drill.serial': true,
-  },
+  settings: {},
   viewport: { width: 1500, height: 900 },
   empty: true,
-  prepare: () => void writeProject({ ...twoNodesProject, 'test/codes_test.exs': '' }, folder),
+  prepare: () =>
+    void writeProject({ ...twoNodesProject, 'test/codes_test.exs': '', '.vscode/settings.json': JSON.stringify(settings) }, folder),
 });
 
 step('a run underlines the write, and opens its steps by node', async () => {
