@@ -20,7 +20,7 @@ export interface Store {
 }
 
 export interface Touch {
-  /** The name of a store. `null` is the database or a mock. */
+  /** The name of a store. `null` is the database, a mock or another service. */
   readonly store: string | null;
   /** A `miss` is a read that found nothing. */
   readonly does: 'read' | 'miss' | 'write';
@@ -79,6 +79,8 @@ export interface Repeat {
   readonly read: number;
   readonly after: number;
   readonly answers: readonly [string, string, string];
+  /** Node `b` answers as it did before the write. */
+  readonly isStale: boolean;
 }
 
 export interface TestRun {

@@ -51,7 +51,9 @@ export function attemptsFor(run: TestRun, usage: Usage, rolling: boolean): reado
       !changesRows(read.step) &&
       !awaits(read, usage) &&
       (isGet(read.step) || (read.step.kind === 'call' && !changing.has(read.index))) &&
-      changes.some((write) => overlap(write, read) && write.index !== read.index && isLocal(write)),
+      changes.some(
+        (write) => overlap(write, read) && (isGet(read.step) ? write.index !== read.index : write.index > read.index) && isLocal(write),
+      ),
   );
   const repeats = {
     reads: [...new Set(reads.map(({ index }) => index))].slice(0, mostRepeated),

@@ -112,7 +112,13 @@ export class Survey {
       if (!first?.place || !isInShard(store.name, this.options.shard)) return [];
       const result = { ...store, written: first.place };
       const doubt = waiting.has(store.name) ? 'the run stopped before its tests' : this.#doubts.get(store.name);
-      if ([...this.causes.values()].some(({ write }) => write.store === store.name)) return [{ ...result, status: 'failed' }];
+      const failed = [...this.causes.values()].map(({ write }) => write);
+      const cause = failed.find((write) => write.store === store.name);
+      if (cause) return [{ ...result, written: cause.place ?? first.place, status: 'failed' }];
+      // A server and its table are one thing to their author.
+      const isBeside = ({ step, place }: Crossing['write']) =>
+        step.touches.some((touch) => touch.store === store.name && touch.place?.path === place?.path);
+      if (store.kind === 'process' && failed.some(isBeside)) return [];
       if (doubt) return [{ ...result, status: 'inconclusive', reason: doubt }];
       if (this.#crossed.has(store.name)) return [{ ...result, status: 'passed' }];
       if (planned.has(store.name))

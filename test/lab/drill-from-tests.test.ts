@@ -5,7 +5,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import test from 'node:test';
 import { mixExs, stateOf, temporaryDirectory, writeProject } from '../support/lab';
+import { descendantsOf, untilEnded } from '../support/lab-cli';
 import { netsplit } from '../support/race';
+import { twoNodesProject } from '../support/two-nodes-project';
 
 const [source = '', tests = ''] = ['shop.ex', 'shop_test.exs'].map((name) => readFileSync(`test/lab/two-nodes/${name}`, 'utf8'));
 const lineOf = (text: string, part: string) => text.split('\n').findIndex((line) => line.includes(part)) + 1;
@@ -124,4 +126,25 @@ test('a test proves nothing if it meets the fence, or if the application stops',
     `the application tried to connect to 127.0.0.1:${port}, and the fence stopped it`,
   ]);
   assert.equal(connections, 0);
+});
+
+test('--fix writes the edit of check once the test passes with it on two nodes', async () => {
+  const project = writeProject(twoNodesProject);
+  const { stdout, stderr } = await netsplit(project, ['drill', '--from-tests', '--fix', 'test/plans_test.exs']);
+  assert.match(stdout, /test\/plans_test\.exs:4 passes on two nodes/, stdout + stderr);
+  assert.match(readFileSync(`${project}/lib/plans.ex`, 'utf8'), /Node\.list/);
+});
+
+test('Ctrl-C between two tests keeps the findings so far, and ends both nodes', async () => {
+  let processes: readonly number[] = [];
+  const { status, stdout } = await netsplit(root, ['drill', '--from-tests', '--format', 'events'], {
+    onOutput: (text, child) => {
+      if (processes.length > 0 || !/"finished":3/.test(text)) return;
+      processes = descendantsOf(child.pid ?? 0);
+      child.kill('SIGINT');
+    },
+  });
+  assert.equal(status, 1, stdout);
+  assert.match(stdout, /drill-state-on-one-node.*"stopped":"interrupted"/);
+  await untilEnded(processes);
 });

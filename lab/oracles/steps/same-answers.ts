@@ -7,7 +7,8 @@ const context = 4;
 
 export function differentAnswers({ repeats, steps }: Trial): Symptom | undefined {
   for (const repeat of repeats) {
-    const found = differenceIn(repeat);
+    // A struct that was cached differs from one that was loaded in ways that no visitor sees.
+    const found = (repeat.isStale || steps[repeat.read]?.kind === 'request') && differenceIn(repeat);
     if (!found) continue;
     const text = `${steps[repeat.read]?.text} answers \`${found.a}\` on node a, and \`${found.b}\` on node b.`;
     return { oracle: 'repeated-read', text, after: repeat.after, repeated: { read: repeat.read, ...found } };

@@ -65,6 +65,7 @@ export class Usage {
           for (const name of stages.keys()) stages.set(name, 'loaded');
           return [];
         }
+        if (this.stores.get(store)?.kind === 'cluster') for (const name of stages.keys()) if (name !== store) stages.set(name, 'loaded');
         const loads = does === 'write' && stages.get(store) === 'loaded';
         if (does === 'miss') stages.set(store, stages.get(store) ?? 'missed');
         else if (!(loads && this.#holdsData({ store }))) stages.delete(store);

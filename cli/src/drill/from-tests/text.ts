@@ -72,7 +72,7 @@ function storeLines(stores: readonly ShownStore[], shown: Shown, colours: Colour
   const width = Math.max(0, ...stores.map(({ status }) => status.length));
   return stores.map(({ status, name, reason, written, declared }) => {
     const place = written ?? declared;
-    const why = status === 'not-crossed' ? 'a request writes it, and no test reads it in a later step' : reason;
+    const why = status === 'not-crossed' ? 'a request writes it, and no tested request reads it afterwards' : reason;
     const word = (paints[status] ?? String)(status.replace('-', ' ').padEnd(width));
     return `  ${word}  ${oneLine(`${name}${place ? ` (${at(place, shown)})` : ''}${why ? `: ${why}` : ''}`)}`;
   });
@@ -132,5 +132,5 @@ function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly Show
   if (tests.failing.length === tests.ran) return 'every test already fails on one node';
   if (has('inconclusive') || tests.inconclusive.length > 0) return 'the tests that cross a store were inconclusive';
   if (has('local')) return 'the tests cross only stores that are local on purpose';
-  return `no test${isShard ? ' of this shard' : ''} writes to memory or to the disk in one step, and reads that in another`;
+  return `no test${isShard ? ' of this shard' : ''} writes node-local state in one step, and reads that in another`;
 }

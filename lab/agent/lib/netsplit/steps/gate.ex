@@ -14,6 +14,11 @@ defmodule Netsplit.Steps.Gate do
   defp pass(:repo, {_, _, arguments}), do: Sandbox.start_repo(arguments)
   defp pass(:file, {:file, function, arguments}), do: Disk.call(:file, function, arguments)
 
+  defp pass(:source, {module, function, arguments}) do
+    Journal.touch(nil, :read)
+    apply(module, function, arguments)
+  end
+
   defp pass(:new, {module, function, [name | _] = arguments}) do
     handle = apply(module, function, Sharing.public(module, arguments))
 
@@ -66,15 +71,12 @@ defmodule Netsplit.Steps.Gate do
 
   # Whether a server or a library writes shows only afterwards. The `:miss` before it orders the
   # queries that it makes meanwhile.
-  defp observe(family, store, {_, function, arguments} = call) do
+  defp observe(family, store, {_, function, _} = call) do
     State.put({:inside, self()}, true)
     opaque? = family in [:server, :library]
     before = version(family, store, function)
 
-    may_load? =
-      if family == :library,
-        do: Enum.any?(arguments, &is_function/1),
-        else: function in [:call, :get_and_update]
+    may_load? = family == :library or function in [:call, :get_and_update]
 
     if may_load?, do: Journal.touch(store, :miss)
 

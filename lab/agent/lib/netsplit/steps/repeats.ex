@@ -22,13 +22,11 @@ defmodule Netsplit.Steps.Repeats do
       answers =
         Journal.aside(fn -> for node <- State.nodes() ++ [node()], do: answer(node, call) end)
 
-      with [here, there, _] when here != there <- answers,
-           do:
-             State.put({:test, {:repeat, {index, read}}}, %{
-               read: read,
-               after: index,
-               answers: answers
-             })
+      [here, there, _] = answers
+      stale? = State.get({:test, {:answer, read}}) == there
+      State.put({:test, {:answer, read}}, there)
+      repeat = %{read: read, after: index, answers: answers, isStale: stale?}
+      if here != there, do: State.put({:test, {:repeat, {index, read}}}, repeat)
     end
   end
 

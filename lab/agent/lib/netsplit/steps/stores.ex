@@ -35,6 +35,7 @@ defmodule Netsplit.Steps.Stores do
   def family(Ecto.Repo.Supervisor, :start_link), do: :repo
   def family(_, f) when f in [:start_link, :child_spec, :__struct__], do: nil
   def family(Registry, _), do: :registry
+  def family(m, _) when m in [Redix, Req, Finch, HTTPoison, Tesla, :httpc], do: :source
   def family(m, _) when m in [File, :file], do: :file
 
   def family(m, f) when m in @pubsub and f in [:local_broadcast, :local_broadcast_from],

@@ -90,7 +90,13 @@ defmodule Netsplit.Steps.Suite do
   end
 
   defp message(_, %{__struct__: ExUnit.AssertionError} = error, _),
-    do: Text.one_line(Exception.message(error))
+    do:
+      error
+      |> Exception.message()
+      |> String.split("\narguments:")
+      |> hd()
+      |> String.replace(~r/\s*\n\s*(?=\w+: )/, "; ")
+      |> Text.one_line()
 
   defp message({:EXIT, _}, reason, _), do: Text.exit_reason(reason)
   defp message(kind, reason, stack), do: Text.failure(kind, reason, stack)

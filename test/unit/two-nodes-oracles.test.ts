@@ -1,0 +1,46 @@
+/** What `drill --from-tests` takes for evidence. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { Step, StepKind, Touch, Trial } from '../../lab/history/steps';
+import { differentAnswers } from '../../lab/oracles/steps/same-answers';
+import { Usage } from '../../lab/oracles/steps/usage';
+import { attemptsFor } from '../../lab/two-nodes/attempts';
+
+const place = { path: 'lib/store.ex', line: 1 };
+const touch = (word: string): Touch =>
+  word === 'query' ? { store: null, does: 'read', node: 'a' } : { store: 'table', does: word as Touch['does'], node: 'a', place };
+const step = (kind: StepKind, text: string, doings: string): Step => ({ kind, text, node: 'a', touches: doings.split(' ').map(touch) });
+const trialOf = (steps: readonly Step[], repeats: Trial['repeats'] = []): Trial => ({
+  test: { id: 't', name: 't', ...place },
+  steps,
+  repeats,
+  placement: { everywhere: [], shared: [], pauseMs: 0 },
+});
+
+const compare = (kind: StepKind, answers: [string, string, string], isStale = false) =>
+  differentAnswers(trialOf([step(kind, 'GET /', 'read')], [{ read: 0, after: 0, answers, isStale }]))?.repeated?.b;
+
+test('a token that changes with each request is no difference, and hides none', () => {
+  assert.equal(compare('request', ['200 "x1" 5', '200 "x2" 5', '200 "x3" 5']), undefined);
+  assert.equal(compare('request', ['200 "x1" is 5', '200 "x2" is 4', '200 "x3" is 5']), '…is 4');
+  assert.equal(compare('request', ['200 a ', '200 a b', '200 a ']), '…a b');
+});
+
+test('the value of a call counts only if node b still has the old one', () => {
+  assert.equal(compare('call', ['new', 'other', 'new']), undefined);
+  assert.equal(compare('call', ['new', 'old', 'new'], true), 'old');
+});
+
+function goesOn(...steps: readonly Step[]): boolean {
+  const run = trialOf(steps);
+  return attemptsFor(run, new Usage([run], [{ name: 'table', kind: 'table' }], true), false).length > 0;
+}
+
+test('a test goes on for a change, and not for a fill, a look or a scrape', () => {
+  assert.ok(goesOn(step('request', 'POST /pay', 'miss query write'), step('request', 'POST /pay', 'read')));
+  assert.ok(goesOn(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read write')));
+  assert.ok(!goesOn(step('request', 'GET /', 'miss query write'), step('request', 'GET /other', 'read')));
+  assert.ok(!goesOn(step('request', 'GET /', 'miss write'), step('request', 'GET /', 'read')));
+  assert.ok(!goesOn(step('request', 'POST /pay', 'write'), step('look', ':ets.lookup/2', 'read')));
+  assert.ok(!goesOn(step('request', 'POST /pay', 'write'), step('request', 'GET /metrics', 'read')));
+});
