@@ -10,7 +10,7 @@ import { allStaleReads, staleReadsOf, stepsAfter } from './conflicts';
 import { costs, type Draft, editsIn, helper } from './draft';
 import { nameOf } from './row-lock';
 import { mentionsOf, type Trace, traceOf } from './rows';
-import type { Scene } from './scene';
+import { isEcto2, type Scene } from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Conditional {
@@ -20,6 +20,7 @@ interface Conditional {
 }
 
 export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
+  if (isEcto2(scene)) return [];
   const found = failures.map((evidence) => conditionalsFor(scene, evidence));
   const all = [...new Map(found.flat().map((each) => [each.write.call, each])).values()];
   const edits = all.map(editsOf);

@@ -8,13 +8,14 @@ import { codeOf, elixir, indented } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { queryMacro } from '../rules/race/edits/ecto-query';
 import { lockedRead } from '../rules/race/edits/row-lock';
-import { contains, type TextEdit } from '../text/positions';
+import { contains, indentationAt, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
 import { lockTargetsOf, noTable, otherThan, sharesKeyFirst, waitsByForeignKey, writesTo } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit, helper, type Snippet } from './draft';
 import { effectsSeenIn } from './effects';
 import { type Guard, guardsOf, keyCode, type Lock } from './guards';
+import { type Rounds, roundsOf } from './lock-order';
 import type { Link } from './paths';
 import { type Key, reloadFunctionOf, traceOf } from './rows';
 import { isSqlite, lastPartOf, repoOf, type Scene, schemaOfTable, writtenName } from './scene';
@@ -100,6 +101,11 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
   const rows = `the ${enumerated(tables)} row${tables.length > 1 ? 's' : ''}`;
   const where = `in ${enumerated(built.flatMap((each) => each?.name ?? []))}`;
   const isKeyless = !isSqlite(scene) && guards.some(({ lock }) => lock.by === 'name' && !lock.key);
+  const ordered = (isSqlite(scene) ? [] : guards).flatMap((guard) => {
+    const rounds = roundsOf(guard);
+    return rounds ? { guard, edits: rounds === 'unknown' ? [] : lockedBefore(scene, guard, rounds, mode) } : [];
+  });
+  const unordered = new Set(ordered.flatMap(({ guard, edits }) => (edits.length === 0 ? guard.table : [])));
   const verb = guards.some(({ lock }) => lock.by === 'heads' || lock.by === 'reload') ? 'Reload' : 'Lock';
   return {
     kind: 'row-lock',
@@ -109,11 +115,28 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
         ? `${verb} ${rows} with ${mode} ${where}`
         : `Check and write under an advisory lock ${where}`,
     tables: guards.map(({ table }) => table),
-    caveats: [...moved.map(movedEffect), ...(isKeyless ? [keyless] : [])],
-    edits: built.flatMap((each) => each?.edits ?? []),
+    caveats: [...moved.map(movedEffect), ...(isKeyless ? [keyless] : []), ...[...unordered].map(inLoopOrder)],
+    edits: [...built, ...ordered].flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
   };
 }
+
+/** Locks the rows of all rounds before the loop. */
+function lockedBefore(scene: Scene, guard: Guard, { link, statement, keys }: Rounds, mode: Mode): readonly FileEdit[] {
+  const { file } = link;
+  const repo = repoOf(scene, file, [guard.path.at(-1)?.call ?? link.call]);
+  if (repo === undefined || !schemaOfTable(scene, guard.table, file)) return [];
+  const needed: FileEdit[] = [];
+  const above = { ...guard, at: guard.path.indexOf(link), children: [] };
+  const ids = freshName(file, statement, 'ids');
+  const locks = lockWriter(scene, above, writtenName(file, statement, repo), mode, needed).allOf(ids);
+  const column = indentationAt(file.text, statement.range.start);
+  const code = indented([inOrder, `${ids} = ${keys}`, ...locks].join('\n'), column);
+  return [...editsIn(file, [insertAt(statement.range.start, `${code}\n\n${column}`)]), ...needed];
+}
+
+const inLoopOrder = (table: string): string =>
+  `A loop locks \`${table}\` rows one by one in one transaction. Sort it by their key, or two calls can deadlock.`;
 
 const keyless = 'The check compares ranges across the whole table, so all these calls wait for one lock.';
 
@@ -270,7 +293,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     const steps = locks.map((each) => (/^\w+ = /.test(each) ? each : `_locked = ${each}`));
     return placed(file, statements, roots, [values.length > 1 ? inOrder : waits, `${isGuarded ? ifGiven : code}\n`], steps);
   }
-  return { reloads, within };
+  return { reloads, within, allOf: (keys: string) => byKeys(key, keys, true) };
 }
 
 const waits = '# Concurrent calls wait for this lock, and then see what this one has written.';

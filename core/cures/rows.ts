@@ -163,7 +163,8 @@ function comparedIn({ file, clause, call }: Link, column: string, isKey: boolean
   return found.at(-1);
 }
 
-function lifted(path: Path, from: number, to: number, { root, fields }: Key): Key | undefined {
+/** A key of the function at `from`, as its caller at `to` has it. */
+export function lifted(path: Path, from: number, to: number, { root, fields }: Key): Key | undefined {
   const { file } = path[from] as Link;
   if (root.kind === 'field') return lifted(path, from, to, { root: root.subject, fields: [root.name, ...fields] });
   const source = bindingOf(file, root)?.source;

@@ -1,7 +1,7 @@
 /** The project in which a race was seen: its files, its schemas, and how code in it names them. */
 import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor } from '../elixir/facts';
 import type { Call, Capture, Expr } from '../elixir/ir';
-import type { ProjectFacts } from '../project/project';
+import { isBefore, type ProjectFacts } from '../project/project';
 import { isRepo } from '../rules/race/analysis/commits';
 import { schemasDefinedIn } from '../rules/race/analysis/schemas';
 
@@ -71,6 +71,9 @@ export function repoOf({ project }: Scene, file: FileFacts, calls: readonly Expr
 
 const reposIn = ({ modules }: FileFacts): readonly string[] =>
   modules.flatMap(({ name, uses }) => (uses.some(({ module }) => module === 'Ecto.Repo') ? name : []));
+
+/** It has neither `on_conflict: {:replace, fields}` nor `:stale_error_field`. */
+export const isEcto2 = ({ project }: Scene): boolean => isBefore(project, 'ecto', '3') === true;
 
 /** SQLite has no row locks. A transaction that begins as the writer excludes all others. */
 export const isSqlite = ({ project: { dependencies } }: Scene): boolean =>

@@ -15,7 +15,7 @@ import { costs, type Draft, editsIn, type FileEdit } from './draft';
 import { type Link, partingOf } from './paths';
 import { nameOf } from './row-lock';
 import { isLiteral, keyOf, type Trace, traceOf } from './rows';
-import { definitionCalled, fileAt, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
+import { definitionCalled, fileAt, isEcto2, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Index {
@@ -47,7 +47,7 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
   if (!failures.every((failure) => all.some(({ evidence, index }) => evidence === failure && index.name === name))) return [];
   const inserts = [...new Map(all.filter(({ index }) => index.name === name).map((each) => [each.write?.call, each])).values()];
   const edits = inserts.map(({ write, call, way }) => {
-    if (!write) return undefined;
+    if (!write || (isEcto2(scene) && !call.isRefusedSecond)) return undefined;
     const refused = refusing(scene, write, first.index);
     const own = call.isRefusedSecond ? refused && [] : returningExisting(write, way, first.index);
     const isNeeded = call.isRefusedSecond || isShared(way) || refused?.some(({ path }) => path !== write.link.file.path);

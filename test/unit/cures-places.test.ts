@@ -88,3 +88,46 @@ test('a caller that checks the row and commits a write before the call gets the 
   assert.equal(remedyAfter(['true <- order.id > 0', write]), undefined);
   assert.equal(remedyAfter([check, write], 'def all(order), do: Repo.transaction(fn -> buy(order) end)'), undefined);
 });
+
+function chargedInLoop(collection: string, user: string, around = 'Repo.transaction') {
+  const code = `
+      def charge(status) do
+        ${around}(fn ->
+          orders = Repo.all(where(Order, status: ^status)) |> Repo.preload(:user)
+
+          Enum.each(${collection}, fn order ->
+            user = ${user}
+            total = user.total - 1
+            Repo.update!(User.changeset(user, %{total: total}))
+          end)
+        end)
+      end`;
+  const steps: Written[] = [
+    { does: 'read', at: ['Repo.all'], where: 't."status" = $1' },
+    { does: 'read', table: 'users', at: [user.startsWith('Repo') ? user : 'Repo.all'], where: 't."id" = $1', isBlamed: true },
+    { does: 'update', table: 'users', at: ['Repo.update'], isInTransaction: around === 'Repo.transaction' },
+  ];
+  return best({ code, calls: [{ name: 'Shop.charge/1', steps }], users: { changed: { total: 'number' } } });
+}
+
+test('the rows that a loop locks in one transaction are locked before it, in the order of their keys', () => {
+  for (const [user, pattern] of [
+    ['order.user', '%{user: %{id: id}}'],
+    ['Repo.get!(User, order.user_id)', '%{user_id: id}'],
+  ] as const) {
+    const candidate = chargedInLoop('orders', user);
+    const wanted = `    ids = for ${pattern} <- orders, do: id
+    Repo.all(from(u in User, where: u.id in ^ids, order_by: u.id, lock: "FOR UPDATE"))
+
+    Enum.each(`;
+    assert.ok(functionsOf(candidate).includes(wanted), functionsOf(candidate));
+    assert.deepEqual(candidate.caveats, []);
+  }
+});
+
+test('a loop whose keys cannot be had before it gets a caveat, and one that commits each round nothing', () => {
+  assert.match(chargedInLoop('Enum.take_random(orders, 2)', 'order.user').caveats.join(), /Sort it by their key/);
+  const single = chargedInLoop('orders', 'order.user', ':timer.tc');
+  assert.deepEqual(single.caveats, []);
+  assert.doesNotMatch(functionsOf(single), /order_by/);
+});

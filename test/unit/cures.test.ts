@@ -785,3 +785,10 @@ test('neither the query nor the key of a row locks what it preloads', () => {
   assert.notEqual(candidates.length, 0);
   for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR UPDATE"\), id\)/);
 });
+
+test('Ecto 2 gets no edit with an option of Ecto 3', () => {
+  for (const race of Object.values(cases).filter(({ kinds }) => kinds.some((kind) => kind !== 'row-lock'))) {
+    for (const { files } of candidatesIn({ ...race, ecto: '2.2' }))
+      assert.doesNotMatch(files.map(({ after }) => after).join(), /:replace|stale_error_field|Repo\.transact\(/);
+  }
+});

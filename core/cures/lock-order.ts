@@ -1,0 +1,103 @@
+/** A lock in a loop within one transaction holds the rows of all rounds. Two calls that meet them in different orders would deadlock. */
+import { bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
+import { statementOf } from '../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, textOf } from '../elixir/facts';
+import { type Expr, isEnumeration } from '../elixir/ir';
+import { contains } from '../text/positions';
+import { isByKey, keyConditionsOf } from './conflicts';
+import { transactionAround } from './effects';
+import type { Guard } from './guards';
+import type { Link } from './paths';
+import { isPreload, type Key, keyOf, lifted } from './rows';
+
+/** The statement with the loop, and code for the primary keys of all its rounds. */
+export interface Rounds {
+  readonly link: Link;
+  readonly statement: Expr;
+  readonly keys: string;
+}
+
+/** Undefined if the guard holds one row at a time; `unknown` if the keys cannot be had before the loop. */
+export function roundsOf(guard: Guard): Rounds | 'unknown' | undefined {
+  const { path, at, lock, operations } = guard;
+  if (lock.by === 'callee' || lock.by === 'name') return undefined;
+  const loops = path.slice(0, at + 1).flatMap((link, index) => {
+    const isHeld = (loop: Expr) =>
+      transactionAround(link.file, loop) || path.slice(0, index).some(({ file, call }) => transactionAround(file, call));
+    const hasLock = (loop: Expr) => index < at || (lock.by !== 'heads' && operations.every((e) => isInRound(link.file, e, loop)));
+    return [...ancestorsOf(link.file, link.call)]
+      .filter((loop) => isEnumeration(loop) && isInRound(link.file, link.call, loop) && isHeld(loop) && hasLock(loop))
+      .map((loop) => ({ link, loop, key: keyAt(guard, index) }));
+  });
+  const varying = loops.filter(({ link, loop, key }) => !key || contains(loop.range, (bindingOf(link.file, key.root)?.at ?? loop).range));
+  const [first] = varying;
+  if (!first) return undefined;
+  const { link, loop, key } = first;
+  const statement = statementOf(link.file, loop);
+  const keys = key && varying.length === 1 && standsAlone(link.file, statement) && keysBefore(link.file, statement, key);
+  return keys ? { link, statement, keys } : 'unknown';
+}
+
+/** The first argument of an enumeration is its collection, which runs once. */
+const isInRound = (file: FileFacts, e: Expr, loop: Expr): boolean =>
+  [...ancestorsOf(file, e)].includes(loop) && !(loop.kind === 'call' && loop.args[0] && contains(loop.args[0].range, e.range));
+
+/** Another statement can go on the line above it. */
+const standsAlone = ({ text }: FileFacts, { range }: Expr): boolean => {
+  const before = text.slice(0, range.start).trimEnd();
+  return text.slice(before.length, range.start).includes('\n') && !/[:,]$/.test(before);
+};
+
+/** The primary key of the locked row, as the function at `index` has it. */
+function keyAt({ trace, table, path, at, lock }: Guard, index: number): Key | undefined {
+  const column = trace.evidence.tables[table]?.key;
+  if (column === undefined) return undefined;
+  const only = <Each>(all: readonly Each[]) => (all.length === 1 ? all[0] : undefined);
+  const from = (place: number, root: Expr | undefined, fields: readonly string[]) =>
+    root && lifted(path, place, index, { root: asUse((path[place] as Link).file, root), fields });
+  const own = (): Key | undefined => {
+    if (lock.by === 'reload') return from(at, only(lock.rows)?.at, [column]);
+    if (lock.by === 'key')
+      return lock.column === column && !lock.isList ? from(at, only(lock.keys)?.root, lock.keys[0]?.fields ?? []) : undefined;
+    const call = path[at - 1]?.call;
+    if (lock.by === 'heads') return call?.kind === 'call' ? from(at - 1, call.args[only(lock.indexes) ?? -1], [column]) : undefined;
+    return undefined;
+  };
+  const { file, clause } = path[index] as Link;
+  const key = unaliased(file, own());
+  if (key && bindingOf(file, key.root)?.source.from !== 'value') return key;
+  // The round reads the row itself.
+  const read = trace.call.steps.find(
+    (step) =>
+      step.tables[0] === table && isByKey(step, trace.evidence) && trace.pathTo(step)[index]?.clause === clause && !isPreload(trace, step),
+  );
+  const condition = read && keyConditionsOf(read).find((each) => each.column === column && each.test === 'parameter');
+  return (condition && unaliased(file, keyOf(trace, trace.pathTo(read), condition, index))) ?? key;
+}
+
+function asUse(file: FileFacts, e: Expr): Expr {
+  const binding = bindingAt(file, e);
+  return (binding && usesOf(file, binding)[0]) ?? e;
+}
+
+/** After `product = item.product`, `product.id` is `item.product.id`. */
+function unaliased(file: FileFacts, key: Key | undefined): Key | undefined {
+  if (!key) return undefined;
+  const { root, fields } = key;
+  if (root.kind === 'field') return unaliased(file, { root: root.subject, fields: [root.name, ...fields] });
+  const source = bindingOf(file, root)?.source;
+  const isAlias = source?.from === 'value' && source.path.length === 0 && /^(?:field|variable)$/.test(source.expr.kind);
+  return isAlias ? unaliased(file, { root: source.expr, fields }) : key;
+}
+
+/** A pattern skips the elements without such a row, as the loop may. */
+function keysBefore(file: FileFacts, statement: Expr, { root, fields }: Key): string | undefined {
+  const source = bindingOf(file, root)?.source;
+  if (source?.from !== 'element') return undefined;
+  const rootOf = (e: Expr): Expr => (e.kind === 'field' ? rootOf(e.subject) : e);
+  const collection = bindingOf(file, rootOf(source.expr));
+  const names = [...source.path.map((step) => (step.step === 'key' ? step.key : '')), ...fields];
+  const hasStringKey = source.path.length > 0 && textOf(file, statement.range).includes('=>');
+  if (!collection || contains(statement.range, collection.at.range) || names.includes('') || hasStringKey) return undefined;
+  return `for ${names.reduceRight((inner, name) => `%{${name}: ${inner}}`, 'id')} <- ${textOf(file, source.expr.range)}, do: id`;
+}
