@@ -9,6 +9,7 @@ import type { Answer, History, Run } from '../../lab/history/race';
 import { changeOfBehaviour } from '../../lab/race/proof/behaviour';
 import type { EditedFile, Fix } from '../../lab/race/proof/edit';
 import { type Round, withFewestEdits } from '../../lab/race/proof/fewest';
+import { hasOtherCause, joined } from '../../lab/race/proof/second-cause';
 import { isStuck, refusesNeedlessly, Sightings } from '../../lab/race/proof/sightings';
 import type { RunRequest, Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
@@ -127,4 +128,25 @@ test('no edit is written if one file has changed, is gone, or is in the way', ()
     assert.equal(writeEdits(files, root)?.path, obstacle);
     assert.deepEqual(textsIn(root), texts);
   }
+});
+
+test('an edit that uncovers a stale read of another table is joined with the edit for that', () => {
+  const staleIn = (table: string) => {
+    const steps = [{ does: 'read', tables: [table], stack: [], isInTransaction: false, isBlamed: true } as const];
+    return {
+      evidence: { calls: [{ name: 'Shop.add/1', steps, isRefusedSecond: false, writesAndFails: false }], tables: {}, isCrash: false },
+    };
+  };
+  assert.ok(hasOtherCause(staleIn('items'), [staleIn('lists')]));
+  assert.ok(!hasOtherCause(staleIn('lists'), [staleIn('lists')]));
+  assert.ok(!hasOtherCause({}, [staleIn('lists')]));
+
+  const migration = { path: '1_index.exs', before: undefined, after: 'index' };
+  const first = { title: 'Add an index', caveats: ['One.'], files: [{ path: 'a.ex', before: '1', after: '2' }, migration] };
+  const second = { title: 'Lock the list', caveats: ['Two.'], files: [{ path: 'a.ex', before: '2', after: '3' }] };
+  assert.deepEqual(joined(first, second), {
+    title: 'Add an index; for the race that this uncovers, lock the list',
+    caveats: ['One.', 'Two.'],
+    files: [{ path: 'a.ex', before: '1', after: '3' }, migration],
+  });
 });

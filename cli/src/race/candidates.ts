@@ -16,12 +16,16 @@ import { openWorkspace } from '../lint/open-workspace';
 
 const mostSuggested = 2;
 
-/** `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path. Nothing is written. */
+/**
+ * `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path; with `areSeenEdited` the
+ * failures have the lines of those texts. Nothing is written.
+ */
 export async function candidatesFor(
   failures: readonly RaceFailure[],
   root: string,
   edited: ReadonlyMap<string, string> = new Map(),
   onRefusal?: (refusal: Refusal) => void,
+  areSeenEdited = false,
 ): Promise<Cures> {
   const evidence = failures.flatMap((failure) => failure.evidence ?? []);
   const none = { candidates: [], remedy: remedyOf(evidence[0]) };
@@ -36,7 +40,7 @@ export async function candidatesFor(
   const settings = await workspace.settingsOf(placeIn(folder, first.place.path));
   const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
   const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
-  const moves = new Map([...edited].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
+  const moves = new Map([...(areSeenEdited ? [] : edited)].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
   const scene = {
     project,
     paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],

@@ -12,6 +12,7 @@ import { changeOfBehaviour, runInTurn } from './behaviour';
 import type { Edit } from './edit';
 import type { Judge } from './prove';
 import { Rejection } from './rejection';
+import { hasOtherCause, joined } from './second-cause';
 import { isStuck, refusesNeedlessly, type Sighting, Sightings } from './sightings';
 import type { Reach } from './tests';
 
@@ -25,8 +26,8 @@ export interface RaceTarget {
   /** Its place, for messages. */
   readonly name: string;
   readonly occurrences: readonly Occurrence[];
-  /** The best first. `texts` are those that earlier edits have left, by path. */
-  editsFor(failures: readonly RaceFailure[], texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
+  /** The best first. `texts` are those that earlier edits have left, by path. `areSeenEdited`: the failures have their lines. */
+  editsFor(failures: readonly RaceFailure[], texts: ReadonlyMap<string, string>, areSeenEdited?: boolean): Promise<readonly Edit[]>;
 }
 
 /** The run without any edit. */
@@ -38,6 +39,16 @@ export interface Finished {
 
 interface Examined extends Pick<Sighting, 'mishaps' | 'refused'> {
   readonly result: ScenarioResult;
+}
+
+/** The edit removes the cause of a failure, and the scenario then fails for another. */
+class Uncovered extends Rejection {
+  constructor(
+    message: string,
+    readonly failures: readonly RaceFailure[],
+  ) {
+    super(message);
+  }
 }
 
 const isJudged = ({ status }: ScenarioResult) => status === 'passed' || status === 'failed';
@@ -91,12 +102,25 @@ export class RaceJudge implements Judge<RaceTarget> {
     this.#pending = new Map();
     const changed = await this.#changeOfBehaviour(target);
     if (changed) throw new Rejection(changed);
-    await this.finished.lanes.map(sourcesOf(target), async (source, runner) => {
+    const outcomes = await this.finished.lanes.map(sourcesOf(target), async (source, runner) => {
       this.#pending.set(source.scenario, await this.#examine(source, runner));
       const objection = this.#objection(target, source, this.#pending);
-      if (objection) throw new Rejection(objection);
+      if (!objection) return [];
+      const left = this.#pending.get(source.scenario)?.result.failures.filter(({ isRetry }) => !isRetry) ?? [];
+      const isUncovered = left.length > 0 && left.every((failure) => hasOtherCause(failure, source.failures));
+      if (!isUncovered) throw new Rejection(objection);
+      return left.map((failure) => ({ objection, failure }));
     });
+    const uncovered = outcomes.flat();
+    const failures = uncovered.map(({ failure }) => failure);
+    if (uncovered[0]) throw new Uncovered(uncovered[0].objection, failures);
     return this.#describe(target, this.#pending);
+  }
+
+  async completionsOf(target: RaceTarget, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]> {
+    if (!(rejection instanceof Uncovered)) return [];
+    const edited = new Map([...texts, ...edit.files.map(({ path, after }) => [path, after] as const)]);
+    return (await target.editsFor(rejection.failures, edited, true)).map((second) => joined(edit, second));
   }
 
   testsThrough(reach: Reach): readonly string[] {

@@ -19,6 +19,8 @@ export interface Judge<Target> {
   editsFor(target: Target, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
   /** The first check of an edit that has just been applied: the finding is gone, and its code does what it did. */
   cures(target: Target): Promise<readonly string[]>;
+  /** If `cures` rejected an edit for a second cause: that edit together with each of those for the second. */
+  completionsOf?(target: Target, edit: Edit, rejection: Error, texts: ReadonlyMap<string, string>): Promise<readonly Edit[]>;
   /** The files of the tests that were seen to run such code. The call graph may miss them. */
   testsThrough(reach: Reach): readonly string[];
   /** Nothing else that the edit can affect gets worse. */
@@ -64,7 +66,7 @@ async function proveInOrder<Target extends { readonly name: string }>(
   const tests = new Tests(bench, deadline);
   const entries = targets.map((target) => ({ target, tried: [] as Rejected[], isDone: false, fix: undefined as Fix | undefined }));
 
-  async function attempt(target: Target, edit: Edit): Promise<{ edit: Edit; proof: string; turn: number } | Rejected> {
+  async function attempt(target: Target, edit: Edit): Promise<{ edit: Edit; proof: string; turn: number } | LabError> {
     try {
       const warnings = await bench.apply(edit);
       const own = await judge.cures(target);
@@ -79,7 +81,7 @@ async function proveInOrder<Target extends { readonly name: string }>(
     } catch (error) {
       if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
       await bench.revert();
-      return { title: edit.title, reason: brief(error.message) };
+      return error;
     }
   }
 
@@ -95,13 +97,19 @@ async function proveInOrder<Target extends { readonly name: string }>(
     for (const [index, entry] of [...entries.entries()].sort(([x], [y]) => order.indexOf(x) - order.indexOf(y))) {
       const { target, tried } = entry;
       const edits = entry.fix ? [] : [...(await judge.editsFor(target, bench.texts))];
+      let completions: readonly Edit[] = [];
       for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
         if (performance.now() > deadline) throw new OutOfTime();
         progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
         const result = await attempt(target, edit);
-        if ('reason' in result) {
-          tried.push(result);
-          if (afterDeadlock && result.reason.includes(deadlock)) edits.splice(at + 1, 0, afterDeadlock);
+        if (result instanceof LabError) {
+          tried.push({ title: edit.title, reason: brief(result.message) });
+          if (afterDeadlock && result.message.includes(deadlock)) edits.splice(at + 1, 0, afterDeadlock);
+          // Once for a finding, and last: a single edit that is enough is better.
+          if (completions.length === 0) {
+            completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
+            edits.push(...completions);
+          }
           continue;
         }
         entry.fix = { status: 'proven', ...result, tried };

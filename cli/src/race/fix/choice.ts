@@ -34,10 +34,10 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
         finding,
         name: `${file}:${line}`,
         occurrences: finding.occurrences.filter(({ failure }) => failure.severity !== 'info'),
-        async editsFor(failures, texts) {
+        async editsFor(failures, texts, areSeenEdited) {
           try {
-            const { candidates, remedy } = await candidatesFor(failures, root, texts);
-            chosen.remedy = remedy;
+            const { candidates, remedy } = await candidatesFor(failures, root, texts, undefined, areSeenEdited);
+            if (!areSeenEdited) chosen.remedy = remedy;
             return candidates;
           } catch (error) {
             // The findings and the other proofs stand without it.

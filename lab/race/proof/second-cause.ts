@@ -1,0 +1,25 @@
+/** One race can hide another: once both calls get the same list, both add the same item to it. The two edits are then proven as one. */
+import { continued } from '../../../core/text/words';
+import type { RaceFailure } from '../result';
+import type { Edit } from './edit';
+
+const staleTablesOf = ({ evidence }: Pick<RaceFailure, 'evidence'>): readonly string[] =>
+  evidence?.calls.flatMap(({ steps }) => steps.flatMap(({ isBlamed, tables }) => (isBlamed ? tables.slice(0, 1) : []))) ?? [];
+
+/** Lines move with an edit, so a cause is known by the table of its stale read. */
+export function hasOtherCause(left: Pick<RaceFailure, 'evidence'>, former: readonly Pick<RaceFailure, 'evidence'>[]): boolean {
+  const [now, known] = [staleTablesOf(left), former.flatMap(staleTablesOf)];
+  return now.length > 0 && known.length > 0 && !now.some((table) => known.includes(table));
+}
+
+/** `second` was built on the texts that `first` leaves. */
+export function joined(first: Edit, second: Edit): Edit {
+  const files = new Map(first.files.map((file) => [file.path, file]));
+  for (const file of second.files) files.set(file.path, { ...(files.get(file.path) ?? file), after: file.after });
+  return {
+    title: `${first.title}; for the race that this uncovers, ${continued(second.title)}`,
+    caveats: [...new Set([...first.caveats, ...second.caveats])],
+    files: [...files.values()],
+    ...(second.afterDeadlock && { afterDeadlock: joined(first, second.afterDeadlock) }),
+  };
+}
