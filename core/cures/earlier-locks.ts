@@ -1,9 +1,10 @@
 /** The locks that earlier edits have added. The evidence is from before those, so only the source shows them. */
 import { exprsIn } from '../elixir/facts';
-import type { Expr } from '../elixir/ir';
+import { descendants, type Expr, isAtom } from '../elixir/ir';
 import type { SeenStep } from '../text/race-evidence';
+import { transactionAround } from './effects';
 import type { Link, Path } from './paths';
-import { reloadFunctionOf, type Trace, tableOfValue } from './rows';
+import { isPreload, reloadFunctionOf, type Trace, tableOfValue } from './rows';
 import { schemaNamed } from './scene';
 
 /** Whether the function at `at` reloads a row of the table with a lock. */
@@ -14,10 +15,16 @@ export function locksAlready(trace: Trace, path: Path, at: number, table: string
   );
 }
 
-/** Whether a row of the table is locked on the way to a read. The transaction that the run saw there keeps that lock. */
-export function readsUnderLock({ scene, pathTo }: Trace, read: SeenStep, table: string): boolean {
+/** Whether a row of the table is locked on the way to a read. The transaction that the run saw there, or that an edit has added, keeps that lock. */
+export function readsUnderLock(trace: Trace, read: SeenStep, table: string): boolean {
+  const { scene, pathTo } = trace;
   const isLock = (e: Expr) =>
     e.kind === 'call' && e.name === 'lock' && e.args[0]?.kind === 'alias' && schemaNamed(scene, e.args[0].name)?.table === table;
   const locksFirst = ({ file, clause, call }: Link) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
-  return read.isInTransaction && pathTo(read).some(locksFirst);
+  const path = pathTo(read);
+  const query = read.tables[0] === table ? path.at(-1)?.call : undefined;
+  const isClause = (e: Expr) => (e.kind === 'call' && e.name === 'lock') || (e.kind === 'pair' && isAtom(e.key, 'lock'));
+  const locksItself = query !== undefined && !isPreload(trace, read) && [...descendants(query)].some(isClause);
+  const isHeld = read.isInTransaction || path.some(({ file, call }) => transactionAround(file, call));
+  return isHeld && (locksItself || path.some(locksFirst));
 }

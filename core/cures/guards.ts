@@ -46,8 +46,14 @@ export type Lock =
   | { readonly by: 'reload'; readonly rows: readonly Binding[] }
   /** The query that reads the row takes the lock. It may stand in a function that this one calls. */
   | { readonly by: 'read'; readonly file: FileFacts; readonly read: Call }
-  /** The row is locked before what is read under it. */
-  | { readonly by: 'key'; readonly column: string; readonly keys: readonly Key[]; readonly isList: boolean }
+  /** The row is locked before what is read under it. `narrowing` are the other foreign keys by which the call finds it. */
+  | {
+      readonly by: 'key';
+      readonly column: string;
+      readonly keys: readonly Key[];
+      readonly isList: boolean;
+      readonly narrowing: readonly { readonly column: string; readonly key: Key }[];
+    }
   /** A function that this one calls takes the lock, in another guard. */
   | { readonly by: 'callee' }
   /** No row stands for what is read. */
@@ -329,7 +335,7 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
       const isOthersKey = isPreload(trace, read) && condition.column === evidence.tables[condition.table]?.key;
       const found = column === undefined || isOthersKey ? undefined : keyOf(trace, trace.pathTo(read), condition, at);
       const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChanged(site)(column);
-      return isUsable ? [{ column, key: found, isList: condition.test === 'list' }] : [];
+      return isUsable ? [{ read, column, key: found, isList: condition.test === 'list' }] : [];
     }),
   );
   // A parameter may be the row, or a row that refers to it.
@@ -346,14 +352,28 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
   const both =
     best.column === key && !best.isList ? traced.filter((each) => each.column === key && !each.isList && site.ownReads.length > 1) : [];
   const keys = [...new Map([best, ...both].map((each) => [keyCode(link, each.key), each.key])).values()];
+  const isInAllReads = ({ column, key: value }: (typeof traced)[number]) =>
+    reads.every(
+      (read) =>
+        read.tables[0] !== table ||
+        traced.some((each) => each.read === read && each.column === column && keyCode(link, each.key) === keyCode(link, value)),
+    );
+  const narrowing = (best.column === key ? [] : traced).filter(
+    (each) =>
+      each.read === traced[0]?.read && each.column !== best.column && !each.isList && isKeyColumn(site, each.column) && isInAllReads(each),
+  );
   const operations = callsLeadingTo(trace, link, reads);
   const around = transactionAround(link.file, link.call)?.body;
-  const isKnownThroughout = around && keys.every(({ root }) => !contains(around.range, (bindingOf(link.file, root)?.at ?? root).range));
+  const isKnownThroughout =
+    around &&
+    [...keys, ...narrowing.map((each) => each.key)].every(
+      ({ root }) => !contains(around.range, (bindingOf(link.file, root)?.at ?? root).range),
+    );
   const top =
     isKnownThroughout && operations.every(({ range }) => contains(around.range, range))
       ? [around.kind === 'block' ? (around.body[0] ?? around) : around]
       : [];
-  return { lock: { by: 'key', column: best.column, keys, isList: best.isList }, operations: [...top, ...operations] };
+  return { lock: { by: 'key', column: best.column, keys, isList: best.isList, narrowing }, operations: [...top, ...operations] };
 }
 
 /** A lock without a key puts all writers of the table in order. SQLite does that anyway, and a check for overlaps in all rows needs it. */

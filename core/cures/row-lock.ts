@@ -236,11 +236,12 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
       const [column] = references.find(([, parent]) => parent === guard.table) ?? [];
       return child ? all(writtenName(file, near, child), table, (row) => `where: ${row}.${column} ${filter}`) : [];
     });
-  const byKeys = (column: string, value: string, isList: boolean): readonly string[] => {
+  const byKeys = (column: string, value: string, isList: boolean, more: readonly string[] = []): readonly string[] => {
     if (isSqlite(scene) || !schema) return [];
     const filter = `${isList ? 'in' : '=='} ^${value}`;
     if (column === key && !isList) return [`${repo}.get(${locking(schema)}, ${value})`, ...children(filter)];
-    const where = (row: string) => `where: ${row}.${column} ${filter}${isList ? `, order_by: ${row}.${key}` : ''}`;
+    const tests = (row: string) => [`${column} ${filter}`, ...more].map((test) => `${row}.${test}`).join(' and ');
+    const where = (row: string) => `where: ${tests(row)}${isList ? `, order_by: ${row}.${key}` : ''}`;
     if (guard.children.length === 0) return [all(schema, guard.table, where)];
     const ids = freshName(file, near, 'locked_ids');
     return [`${ids} = ${all(schema, guard.table, (row) => `${where(row)}, select: ${row}.${key}`)}`, ...children(`in ^${ids}`)];
@@ -283,9 +284,11 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     }
     if (!schema) return undefined;
     const values = lock.keys.map((each) => keyCode(link, each));
-    const locks = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1);
+    const narrowing = lock.narrowing.filter((each) => !isOptional(file, each.key));
+    const more = narrowing.map((each) => `${each.column} == ^${keyCode(link, each.key)}`);
+    const locks = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1, more);
     if (locks.length === 0) return { prelude: [], edits: [] };
-    const roots = lock.keys.flatMap(({ root }) => bindingOf(file, root) ?? []);
+    const roots = [...lock.keys, ...narrowing.map((each) => each.key)].flatMap(({ root }) => bindingOf(file, root) ?? []);
     const code = locks.join('\n');
     const ifGiven =
       locks.length > 1 || code.length > 60 ? `if ${values.join()} do\n  ${indented(code, '  ')}\nend` : `if ${values.join()}, do: ${code}`;

@@ -131,3 +131,52 @@ test('a loop whose keys cannot be had before it gets a caveat, and one that comm
   assert.deepEqual(single.caveats, []);
   assert.doesNotMatch(functionsOf(single), /order_by/);
 });
+
+test('a row that is found by two foreign keys is locked by both, not with all its siblings', () => {
+  const code = `
+      def close(user_id, shop_id) do
+        if open?(user_id, shop_id) do
+          Repo.update_all(where(Order, user_id: ^user_id), set: [status: "closed"])
+        end
+      end
+
+      def open?(user_id, shop_id) do
+        Repo.exists?(where(Order, user_id: ^user_id, shop_id: ^shop_id, status: "open"))
+      end`;
+  const steps: Written[] = [
+    { does: 'read', at: ['Repo.exists?', 'if open?'], where: '((t."user_id" = $1) AND (t."shop_id" = $2))', isBlamed: true },
+    { does: 'update', at: ['Repo.update_all'] },
+  ];
+  const orders = { references: { user_id: 'users', shop_id: 'shops' }, changed: { status: 'other' } } as const;
+  const all = candidatesIn({ code, calls: [{ name: 'Shop.close/2', steps }], orders });
+  assert.match(all.map(functionsOf).join(), /where: o\.user_id == \^user_id and o\.shop_id == \^shop_id/);
+});
+
+test('a query that an earlier edit has locked, in a transaction of its own, is not locked twice', () => {
+  for (const query of ['Repo.get!(lock(Order, "FOR UPDATE"), id)', 'Repo.one!(from(o in Order, where: o.id == ^id, lock: "FOR UPDATE"))']) {
+    const code = `
+      def add(id) do
+        Repo.transact(fn ->
+          order = ${query}
+          Repo.update(Order.changeset(order, %{total: order.total + 1}))
+        end)
+      end
+
+      def take(id) do
+        row = Repo.get!(Order, id)
+        Repo.update(Order.changeset(row, %{total: row.total - 1}))
+      end`;
+    const call = (name: string, read: string, write: string) => ({
+      name,
+      steps: [
+        { does: 'read', at: [read], where: 't."id" = $1', isBlamed: true },
+        { does: 'update', at: [write] },
+      ] as const,
+    });
+    const calls = [call('Shop.add/1', query, '+ 1'), call('Shop.take/1', 'row = ', '- 1')];
+    assert.equal(
+      best({ code, calls, orders: { changed: { total: 'number' } } }).title,
+      'Lock the `orders` row with FOR UPDATE in `Shop.take/1`',
+    );
+  }
+});
