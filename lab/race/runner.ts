@@ -36,6 +36,8 @@ export interface RunRequest {
   readonly keepsMemory: boolean;
   /** Whether to pause at operations on a node's own memory, such as ETS. */
   readonly localPauses: boolean;
+  /** The run is compared with one of edited code, so random values must not depend on their line. */
+  readonly spansEdit?: boolean;
   /** How long timers may still fire before the state is read. */
   readonly lingerMs: number;
 }
@@ -85,7 +87,7 @@ const instrument = request<{ dependencies: readonly string[] }, readonly Unpause
 const enableObanLock = request<NoArgument, boolean>('Netsplit.Race.UniqueJobs', 'enable_lock');
 const watchJobs = request('Netsplit.Race.Retry', 'watch_jobs');
 const clean = request<NoArgument, { dirty: boolean; down: boolean }>('Netsplit.Race', 'clean');
-const begin = request<{ run: number; local_pauses: boolean; has_effects: boolean }>('Netsplit.Race', 'begin');
+const begin = request<{ run: number; local_pauses: boolean; has_effects: boolean; by_line: boolean }>('Netsplit.Race', 'begin');
 const restore = request<{ code: string | undefined; environment: string | undefined }>('Netsplit.Race', 'restore');
 const syntaxError = request<{ text: string }, string | null>('Netsplit.Source', 'syntax_error');
 const compile = request<{ prelude: Text; setup: Text; parts: object; file: string }, { code: string; names: Names } | { error: string }>(
@@ -185,7 +187,7 @@ export class Runner {
     let isRestored = false;
     let wroteMemory = false;
 
-    const prepare = async ({ nodes: count, restart, keepsMemory, localPauses }: Omit<RunRequest, 'lingerMs'>): Promise<void> => {
+    const prepare = async ({ nodes: count, restart, keepsMemory, localPauses, spansEdit }: Omit<RunRequest, 'lingerMs'>): Promise<void> => {
       const live = this.nodes.slice(0, count);
       const left = await Promise.all(this.nodes.map((node) => node.call(clean, {})));
       const dirty = left.some((node) => node.dirty);
@@ -198,7 +200,9 @@ export class Runner {
         await Promise.all(running.map((node) => node.call(restore, { code: state.codeDirectory, environment: state.environmentFile })));
       isRestored = true;
       const id = ++this.#runs;
-      await Promise.all(live.map((node) => node.call(begin, { run: id, local_pauses: localPauses, has_effects: hasEffects })));
+      await Promise.all(
+        live.map((node) => node.call(begin, { run: id, local_pauses: localPauses, has_effects: hasEffects, by_line: !spansEdit })),
+      );
       const setupMs = Math.max(limits.callMs, leastSetupMs);
       const failed = await first.call(setup, { compiled: names !== undefined, recorded, timeout: setupMs });
       if (failed)

@@ -19,6 +19,7 @@ export class Trials {
   touchesMemory = false;
   localPauses = true;
   keepsMemory = false;
+  spansEdit = false;
   readonly notes = new Set<string>();
   #history: History;
   #lingers = false;
@@ -58,7 +59,7 @@ export class Trials {
     const restart = this.#restarts || (careful && !optional);
     const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
-    const run = await this.stage.run({ ...request, ...memory, restart, lingerMs: lingers ? lingerMs : 0 });
+    const run = await this.stage.run({ ...request, ...memory, spansEdit: this.spansEdit, restart, lingerMs: lingers ? lingerMs : 0 });
     const stuck = request.order !== undefined && sides.find((side) => 'timeout' in (run.answers[side] ?? {}));
     if (stuck)
       throw new ScenarioError(

@@ -22,7 +22,7 @@ const shop = (changed: Partial<typeof parts> = {}, { take, restock, label, creat
   def start(_, _), do: Supervisor.start_link([Shop.Repo], strategy: :one_for_one)
   def sell(id), do: {:ok, take(id, one("SELECT stock FROM items WHERE id = $1", [id]))}
   def give(id), do: {:ok, take(id, one("SELECT stock + 0 FROM items WHERE id = $1", [id]))}
-  def cart(owner), do: {if(rows("SELECT id FROM carts WHERE owner = $1", [owner]) == [], do: create(owner)), :ok} |> elem(1)
+  def cart(owner), do: {if(rows("SELECT id FROM carts WHERE owner = $1", [owner]) == [], do: create(owner)), :rand.uniform(999_999)} |> elem(1)
   def note(id), do: one("UPDATE notes SET n = $2 WHERE id = $1 RETURNING n", [id, one("SELECT n FROM notes WHERE id = $1", [id]) + 1])
   def restock(id), do: ${restock}
   def label(id), do: ${label}
@@ -101,7 +101,8 @@ const edits: Record<string, (text: string) => readonly Edit[]> = {
     edit('no column', handled, text, index('missing')),
     edit('unhandled', atomic, text, index('owner')),
     edit('no index', handled, text),
-    edit('index', handled, text, index('owner')),
+    // The random answer of `cart` moves to another line.
+    { title: 'index', caveats: [], files: [{ path: file, before: text, after: `\n${shop(handled)}` }, index('owner')] },
   ],
   note(text) {
     controller.abort(new Error('Ctrl-C'));

@@ -18,6 +18,7 @@ export async function runInTurn(runner: Runner, scenario: Scenario, rounds: numb
   const limits = { ...defaultLimits, ...scenario.limits };
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, beforeRun);
   trials.localPauses = !optional;
+  trials.spansEdit = true;
   for (let round = 0; round < rounds; round++) trials.add(await trials.inOrders(nodes?.includes(2) === false ? 1 : 2, orders));
   return trials.history;
 }

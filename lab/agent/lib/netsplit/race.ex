@@ -27,11 +27,13 @@ defmodule Netsplit.Race do
     %{dirty: dirty?, down: Netsplit.TestHelper.missing?(Netsplit.Database.Guard.repos())}
   end
 
-  @spec begin(%{run: integer, local_pauses: boolean, has_effects: boolean}) :: nil
-  def begin(%{run: run, local_pauses: local_pauses?, has_effects: effects?}) do
+  @spec begin(%{run: integer, local_pauses: boolean, has_effects: boolean, by_line: boolean}) ::
+          nil
+  def begin(%{run: run, local_pauses: local_pauses?, has_effects: effects?, by_line: by_line?}) do
     Pause.begin(run)
     Pause.put_in_run(:local_pauses, local_pauses?)
     Pause.put_in_run(:has_effects, effects?)
+    Pause.put_in_run(:seeds_by_line, by_line?)
     Program.find_leaders()
     nil
   end

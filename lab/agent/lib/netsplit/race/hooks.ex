@@ -157,11 +157,15 @@ defmodule Netsplit.Race.Hooks do
 
   def sleep(module, :sleep, [time]), do: module.sleep(time)
 
-  @doc "Random values depend on the call and the line, and so are the same in every schedule."
+  @doc """
+  Random values depend on the call and the line, and so are the same in every schedule. In runs
+  that are compared across an edit, which moves lines, they depend on their order instead.
+  """
   @spec random(module, atom, [term]) :: term
   def random(module, function, arguments) do
     if side = Pause.side() do
-      key = {:random, Pause.get_in_run(:seed, side), Pause.stack()}
+      place = if Pause.get_in_run(:seeds_by_line, true), do: Pause.stack()
+      key = {:random, Pause.get_in_run(:seed, side), place}
       seed = :erlang.phash2({key, Pause.count(key, 1)}, 4_294_967_296)
       seeded(module, function, arguments, seed)
     else
