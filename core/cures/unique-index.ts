@@ -1,7 +1,7 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
 import { definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
-import { descendants, type Expr, isAtom, statementsOf, stringValue } from '../elixir/ir';
+import { descendants, type Expr, statementsOf, stringValue } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
@@ -134,20 +134,38 @@ function handedDown(write: Write, way: readonly Link[], options: readonly string
 
 const constraintOf = ({ columns, name }: Index): string => `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${name}`;
 
-/** Without the constraint, the other functions of the schema that cast one of the columns would begin to raise. */
+/** Whether a step of a changeset sets a column of the index, or one of its filter to a value that may pass it. */
+function mayEnter(file: FileFacts, e: Expr, { columns, where = '' }: Index): boolean {
+  if (e.kind !== 'call') return false;
+  const enters = (field: Expr | undefined, value?: Expr) => {
+    if (field?.kind !== 'atom') return false;
+    const filter = where.split(' AND ').find((each) =>
+      each
+        .replace(/'[^']*'/g, '')
+        .split(/\W+/)
+        .includes(field.value),
+    );
+    const isExcluded = filter && value && isLiteral(value) && /^\w+ (?:= |IN \()'/.test(filter) && !filter.includes(sqlOf(value));
+    return columns.includes(field.value) || (filter !== undefined && !isExcluded);
+  };
+  const partsOf = (given: Expr | undefined) => (given ? ingredientsOf(file, given).flatMap((part) => [...descendants(part)]) : []);
+  if (e.name === 'cast') return partsOf(e.args[2]).some((part) => enters(part));
+  if (e.name === 'change') return partsOf(e.args[1]).some((part) => part.kind === 'pair' && enters(part.key, part.value));
+  return e.name === 'put_change' && enters(e.args[1], e.args[2]);
+}
+
+/** Without the constraint, the other functions of the schema that set one of the columns would begin to raise. */
 function inOtherChangesets(scene: Scene, { link }: Write, index: Index, done: readonly FileEdit[]): readonly FileEdit[] {
   const schema = schemaOfTable(scene, index.table, link.file);
   const [home] = schema === undefined ? [] : scene.project.sources.homesOf(schema);
   const file = home && fileAt(scene, home.path);
   if (!file) return [];
   const module = findModule(file, schema);
-  const namesColumn = (fields: Expr) =>
-    ingredientsOf(file, fields).some((part) => [...descendants(part)].some((e) => index.columns.some((column) => isAtom(e, column))));
   return [...new Set(file.owners.values())]
     .filter(
       ({ def, clause }) => def.module === module && !done.some(({ path, range }) => path === file.path && contains(clause.range, range)),
     )
-    .flatMap((clause) => exprsIn(file, clause).filter((e) => e.kind === 'call' && e.name === 'cast' && e.args[2] && namesColumn(e.args[2])))
+    .flatMap((clause) => exprsIn(file, clause).find((e) => mayEnter(file, e, index)) ?? [])
     .flatMap((cast) => editsIn(file, [wrappedIn(file, cast, constraintAt(file, cast), constraintOf(index))]));
 }
 

@@ -24,6 +24,8 @@ const schema = (name: string, table: string) => `
     end
 
     def moved(row, attrs), do: cast(row, attrs, [:user_id])
+    def reopened(row), do: change(row, status: "cart")
+    def paid(row), do: change(row, status: "paid")
   end`;
 
 const projectWith = (ecto: string, adapter: string) => ({

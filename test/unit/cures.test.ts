@@ -792,3 +792,10 @@ test('Ecto 2 gets no edit with an option of Ecto 3', () => {
       assert.doesNotMatch(files.map(({ after }) => after).join(), /:replace|stale_error_field|Repo\.transact\(/);
   }
 });
+
+test('a changeset that moves a row into a partial index gets its constraint, and one that moves it out does not', () => {
+  const [index] = candidatesIn(cases['a get-or-create gets an index, partial for what it compares with a literal'] ?? assert.fail());
+  const schema = index?.files.find((file) => file.path === 'lib/shop/order.ex')?.after ?? '';
+  assert.match(schema, /unique_constraint\(change\(row, status: "cart"\)/);
+  assert.match(schema, /do: change\(row, status: "paid"\)\n/);
+});
