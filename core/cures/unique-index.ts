@@ -79,6 +79,7 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
 /** A column that the code compares with a literal makes the index partial. */
 function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
   const path = trace.pathTo(read);
+  if (listsValues(path.at(-1))) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
     const value = path.map((_, at) => keyOf(trace, path, condition, at)?.root).find((root) => root && isLiteral(root));
     return { ...condition, sql: value && `${condition.column} ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
@@ -94,6 +95,13 @@ function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
     where: filters.join(' AND ') || undefined,
     name: `${table}_${columns.join('_')}`.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix,
   };
+}
+
+/** `Repo.all` with a `select` gets values that the code goes on to compare, so the query has only a part of the key. */
+function listsValues(link: Link | undefined): boolean {
+  const query = link?.call.kind === 'call' && link.call.name === 'all' ? link.call.args[0] : undefined;
+  const isSelect = (e: Expr) => (e.kind === 'call' && e.name === 'select') || (e.kind === 'atom' && e.value === 'select');
+  return link !== undefined && query !== undefined && ingredientsOf(link.file, query).some((part) => [...descendants(part)].some(isSelect));
 }
 
 function sqlOf(e: Expr): string {

@@ -799,3 +799,17 @@ test('a changeset that moves a row into a partial index gets its constraint, and
   assert.match(schema, /unique_constraint\(change\(row, status: "cart"\)/);
   assert.match(schema, /do: change\(row, status: "paid"\)\n/);
 });
+
+test('a query that lists values for the code to compare gives no index', () => {
+  const code = `
+      def add(user_id, status) do
+        known = Order |> where(user_id: ^user_id) |> select([o], o.status) |> Repo.all()
+        unless status in known, do: Repo.insert!(%Order{user_id: user_id, status: status})
+      end`;
+  const steps = [
+    { does: 'read', at: ['Repo.all'], where: 't."user_id" = $1', isBlamed: true },
+    { does: 'insert', at: ['Repo.insert'] },
+  ] as const;
+  const candidates = candidatesIn({ code, calls: [{ name: 'Shop.add/2', steps }], orders: twins });
+  assert.deepEqual([...new Set(candidates.map(({ kind }) => kind))], ['row-lock']);
+});
