@@ -8,6 +8,27 @@ import { ectoDependency, ectoFiles, migration } from '../support/lab-database';
 
 export const table = 'CREATE TABLE items (id serial PRIMARY KEY, stock int)';
 
+/** The stand-in for Ecto has no schemas, so a transaction is the edit that `--fix` can build. Its finding is the first by path. */
+const halfDone = {
+  'lib/batches.ex': `defmodule Batches do
+  def move(id) do
+    case Shop.Repo.query!("UPDATE items SET stock = 0 WHERE id = $1 AND stock = 1 RETURNING id", [id]).rows do
+      [] ->
+        {:error, :empty}
+
+      _ ->
+        Shop.Repo.query!("INSERT INTO items (stock) VALUES (1)", [])
+        {:ok, id}
+    end
+  end
+end
+`,
+  'test/batches_test.exs': `defmodule BatchesTest do
+    use ExUnit.Case
+    test "move", do: assert({:ok, _} = Batches.move(Context0.add()))
+  end`,
+};
+
 /** Each context gives three scenarios and has nine tests, about the proportion of public Phoenix applications. One in ten has a race. */
 export function generatedProject(contexts: number): string {
   const files = Array.from({ length: contexts }, (_, n) => [
@@ -37,8 +58,11 @@ export function generatedProject(contexts: number): string {
     'mix.exs': mixExs('shop', { project: ectoDependency, application: 'mod: {Shop, []}' }),
     'config/config.exs':
       'import Config\nconfig :shop, ecto_repos: [Shop.Repo]\nconfig :shop, Shop.Repo, database: "shop_test", pool_size: 3',
-    'lib/shop.ex': `defmodule Shop.Repo, do: use(Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres)
+    'lib/shop.ex': `defmodule Shop.Repo do
+        use Ecto.Repo, otp_app: :shop, adapter: Ecto.Adapters.Postgres
+      end
       defmodule Shop, do: def(start(_, _), do: Supervisor.start_link([Shop.Repo], strategy: :one_for_one))`,
+    ...halfDone,
     'priv/repo/migrations/1_items.exs': migration('Items', table),
     'test/test_helper.exs': 'Ecto.Adapters.Postgres.ensure_all_started([], :temporary)\nExUnit.start()',
   });

@@ -1,30 +1,42 @@
 // npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]: `netsplit race --from-tests`, after a change to one context and whole, as ratios to `mix test`.
 //   After the whole run it proves the fix of one finding, the first of three errors that has one, and gives that time as a ratio to the whole run.
 //   --change FILE[:LINE]   the context, or its function around that line (default: the writing module of median size)
+//   --compare CLI          also time the whole run of another build, such as a release's dist/cli.js, in each round
 //   --only changed|whole   one of the two runs
 //   --rounds N             report the median of N rounds (default: 3)
 //   --reuse                go on in the last copy of PROJECT, whose builds are warm, without a first run
 import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Environment } from '../../lab/nodes/child';
-import { labEnv } from '../support/lab';
+import { labEnv, temporaryDirectory } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { change, committed, copyProject, generatedProject, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { changed: 1.5, whole: 8, megabytes: 400, timePerScenario: 1.5, proof: 1 };
+const limits = { changed: 1.5, whole: 8, megabytes: 400, timePerScenario: 1.5, proof: 1, compared: 1.25 };
 const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { change: { type: 'string' }, only: { type: 'string' }, rounds: { type: 'string' }, reuse: { type: 'boolean' } },
+  options: {
+    compare: { type: 'string' },
+    change: { type: 'string' },
+    only: { type: 'string' },
+    rounds: { type: 'string' },
+    reuse: { type: 'boolean' },
+  },
 });
 const parts = (['changed', 'whole'] as const).filter((part) => (values.only ?? part) === part);
 const rounds = Number(values.rounds ?? 3);
 assert.ok(parts.length > 0, '--only takes `changed` or `whole`.');
 assert.ok(Number.isInteger(rounds) && rounds > 0, '--rounds takes a whole number.');
+assert.ok(
+  !values.compare || (existsSync(values.compare) && parts.includes('whole')),
+  '--compare takes a built cli.js, and needs the whole run.',
+);
 
 interface Report {
   readonly scenarios: readonly { readonly durationMs: number }[];
@@ -50,15 +62,28 @@ const columns = [
 const row = (cells: readonly (string | number)[]) => `| ${cells.join(' | ')} |`;
 const median = (numbers: readonly number[]) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? 0;
 
+const memoryOf = (runs: readonly { megabytes: number; vmMegabytes: number }[]) =>
+  (['megabytes', 'vmMegabytes'] as const).map((key) => `${Math.round(Math.max(...runs.map((run) => run[key])))} MB`).join(', ');
+
+const failures: string[] = [];
+
+function limit(what: string, value: number, most: number): void {
+  if (value > most) failures.push(`${what}: ${value.toFixed(2)}, over the limit of ${most}.`);
+}
+
 /** Prints a row for each part. Returns the time of a scenario in the whole run. */
 async function measure(name: string, cwd: string, files: readonly string[], env: Environment, isWarm: boolean, print: Print) {
   const changed = change(cwd, values.change);
-  const race = async (...more: readonly string[]) => {
-    const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
+  const raceWith = async (build: string | undefined, own: Environment, more: readonly string[]) => {
+    const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, own, build);
     assert.notEqual(run.stdout, '', run.stderr);
     const report: Report = JSON.parse(run.stdout);
     return { ...run, ...report };
   };
+  const race = (...more: readonly string[]) => raceWith(undefined, env, more);
+  // With a cache of its own, neither build makes that of the other stale.
+  const otherEnv = { ...env, XDG_CACHE_HOME: temporaryDirectory() };
+  const raceOther = (...more: readonly string[]) => raceWith(values.compare, otherEnv, more);
   const mixTest = async () => {
     const run = await timed('mix', ['test', '--seed', '0', ...files], cwd, env);
     assert.match(run.stdout, /Finished in/, run.stderr);
@@ -66,13 +91,16 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
   };
   if (!isWarm) await mixTest();
   for (const part of isWarm ? [] : parts) await race(...flags[part], '--time-budget', '1ms');
+  if (values.compare) await raceOther('--time-budget', '1ms');
 
   const measured = [];
+  const others = [];
   for (let round = 0; round < rounds; round++) {
     const plain = await mixTest();
     for (const part of parts) measured.push({ part, plain, run: await race(...flags[part]) });
+    if (values.compare) others.push(await raceOther());
   }
-  let [isWithinLimits, msEach] = [true, 0];
+  let msEach = 0;
   for (const part of parts) {
     const own = measured.filter((each) => each.part === part);
     const [wall = 0, cpu = 0] = (['seconds', 'cpuSeconds'] as const).map((key) =>
@@ -92,34 +120,49 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
         `${wall.toFixed(1)}×`,
         `${cpu.toFixed(1)}×`,
         `${Math.round(msEach)} ms`,
-        `${Math.round(megabytes)} MB, ${Math.round(Math.max(...own.map(({ run }) => run.vmMegabytes)))} MB`,
+        memoryOf(own.map(({ run }) => run)),
       ]),
     );
-    isWithinLimits &&= wall <= limits[part] && megabytes < limits.megabytes;
+    limit(`${name}, ${part} run against mix test`, wall, limits[part]);
+    limit(`${name}, MB of the CLI`, megabytes, limits.megabytes);
   }
   const whole = measured.filter(({ part }) => part === 'whole').map(({ run }) => run);
+  if (others[0]) {
+    const ratioOf = (key: 'seconds' | 'cpuSeconds', runs: typeof whole) =>
+      median(runs.map((other, round) => (whole[round]?.[key] ?? 0) / other[key]));
+    const [wall, cpu] = [ratioOf('seconds', others), ratioOf('cpuSeconds', others)];
+    const ratios = [wall, cpu].map((ratio) => `this build: ${ratio.toFixed(2)}×`);
+    print(row([name, 'whole, with the other build', 'all', others[0].scenarios.length, '', ...ratios, '', memoryOf(others)]));
+    limit(`${name}, whole run against the other build`, wall, limits.compared);
+  }
+  let isProven = false;
   for (const { path: file, race: failure } of whole[0]?.findings.filter(({ severity }) => severity === 'error').slice(0, 3) ?? []) {
     const { edits = [], proofMs = 0, megabytes, vmMegabytes } = await race('--diff', '--finding', `${file}:${failure.line}`);
     if (edits.length === 0) continue;
     const ratio = proofMs / 1000 / median(whole.map(({ seconds }) => seconds));
-    const memory = `${Math.round(megabytes)} MB, ${Math.round(vmMegabytes)} MB`;
+    const memory = memoryOf([{ megabytes, vmMegabytes }]);
     print(row([name, `proving the fix of ${file}:${failure.line}`, '', '', '', `${ratio.toFixed(2)}× the whole run`, '', '', memory]));
-    isWithinLimits &&= ratio <= limits.proof;
+    limit(`${name}, one proof against the whole run`, ratio, limits.proof);
+    isProven = true;
     break;
   }
-  return { isWithinLimits, msEach: parts.includes('whole') ? msEach : 0 };
+  if (whole.length > 0 && !isProven) {
+    print(row([name, 'no proven fix to time', ...columns.slice(2).map(() => '')]));
+    if (positionals.length === 0) failures.push(`${name}: the planted fault got no proven edit.`);
+  }
+  return parts.includes('whole') ? msEach : 0;
 }
 
 /** Works in a copy. It runs the project's own `mix test` there, with its aliases and on its test database. */
-async function measureProject(directory: string, testFiles: readonly string[], print: Print): Promise<boolean> {
+async function measureProject(directory: string, testFiles: readonly string[], print: Print): Promise<void> {
   const name = path.basename(path.resolve(directory));
   const copy = path.resolve('out/bench/race', name);
   if (!values.reuse) copyProject(path.resolve(directory), copy);
-  return (await measure(name, copy, testFiles, process.env, values.reuse ?? false, print)).isWithinLimits;
+  await measure(name, copy, testFiles, process.env, values.reuse ?? false, print);
 }
 
 /** Two generated projects, one four times the size of the other, on a scratch PostgreSQL with Debian's driver. */
-async function measureGenerated(print: Print): Promise<boolean> {
+async function measureGenerated(print: Print): Promise<void> {
   const postgres = await startPostgres();
   try {
     psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
@@ -128,7 +171,7 @@ async function measureGenerated(print: Print): Promise<boolean> {
     const generated = (contexts: number) => measure(`${contexts} contexts`, committed(generatedProject(contexts)), [], env, false, print);
     const small = await generated(10);
     const large = await generated(40);
-    return small.isWithinLimits && large.isWithinLimits && large.msEach <= small.msEach * limits.timePerScenario;
+    if (small > 0) limit('A scenario of the large project against one of the small', large / small, limits.timePerScenario);
   } finally {
     await postgres.stop();
   }
@@ -136,4 +179,6 @@ async function measureGenerated(print: Print): Promise<boolean> {
 
 const [project, ...testFiles] = positionals;
 console.log(`${row(columns)}\n${row(columns.map(() => '---'))}`);
-process.exitCode = (await (project ? measureProject(project, testFiles, console.log) : measureGenerated(console.log))) ? 0 : 1;
+await (project ? measureProject(project, testFiles, console.log) : measureGenerated(console.log));
+for (const failure of failures) console.error(failure);
+process.exitCode = failures.length > 0 ? 1 : 0;

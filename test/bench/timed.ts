@@ -35,8 +35,8 @@ export async function timed(program: string, args: readonly string[], cwd: strin
 }
 
 /** The built command line, with its peak memory. */
-export async function timedNetsplit(args: readonly string[], cwd: string, env: Environment) {
-  const cli = ['--import', `data:text/javascript,${encodeURIComponent(reportsMemory)}`, path.resolve('dist/cli.js')];
+export async function timedNetsplit(args: readonly string[], cwd: string, env: Environment, build = 'dist/cli.js') {
+  const cli = ['--import', `data:text/javascript,${encodeURIComponent(reportsMemory)}`, path.resolve(build)];
   const run = await timed(process.execPath, [...cli, ...args], cwd, env);
   return { ...run, megabytes: Number(/maxRSS (\d+)/.exec(run.stderr)?.[1]) / 1000 };
 }
