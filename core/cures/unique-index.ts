@@ -1,7 +1,7 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
 import { definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
-import { descendants, type Expr, isAtom, statementsOf, stringValue } from '../elixir/ir';
+import { descendants, type Expr, statementsOf, stringValue } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
@@ -15,7 +15,7 @@ import { costs, type Draft, editsIn, type FileEdit } from './draft';
 import { type Link, partingOf } from './paths';
 import { nameOf } from './row-lock';
 import { isLiteral, keyOf, type Trace, traceOf } from './rows';
-import { definitionCalled, fileAt, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
+import { definitionCalled, fileAt, isEcto2, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Index {
@@ -47,7 +47,7 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
   if (!failures.every((failure) => all.some(({ evidence, index }) => evidence === failure && index.name === name))) return [];
   const inserts = [...new Map(all.filter(({ index }) => index.name === name).map((each) => [each.write?.call, each])).values()];
   const edits = inserts.map(({ write, call, way }) => {
-    if (!write) return undefined;
+    if (!write || (isEcto2(scene) && !call.isRefusedSecond)) return undefined;
     const refused = refusing(scene, write, first.index);
     const own = call.isRefusedSecond ? refused && [] : returningExisting(write, way, first.index);
     const isNeeded = call.isRefusedSecond || isShared(way) || refused?.some(({ path }) => path !== write.link.file.path);
@@ -79,6 +79,7 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
 /** A column that the code compares with a literal makes the index partial. */
 function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
   const path = trace.pathTo(read);
+  if (listsValues(path.at(-1))) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
     const value = path.map((_, at) => keyOf(trace, path, condition, at)?.root).find((root) => root && isLiteral(root));
     return { ...condition, sql: value && `${condition.column} ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
@@ -94,6 +95,13 @@ function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
     where: filters.join(' AND ') || undefined,
     name: `${table}_${columns.join('_')}`.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix,
   };
+}
+
+/** `Repo.all` with a `select` gets values that the code goes on to compare, so the query has only a part of the key. */
+function listsValues(link: Link | undefined): boolean {
+  const query = link?.call.kind === 'call' && link.call.name === 'all' ? link.call.args[0] : undefined;
+  const isSelect = (e: Expr) => (e.kind === 'call' && e.name === 'select') || (e.kind === 'atom' && e.value === 'select');
+  return link !== undefined && query !== undefined && ingredientsOf(link.file, query).some((part) => [...descendants(part)].some(isSelect));
 }
 
 function sqlOf(e: Expr): string {
@@ -134,20 +142,38 @@ function handedDown(write: Write, way: readonly Link[], options: readonly string
 
 const constraintOf = ({ columns, name }: Index): string => `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${name}`;
 
-/** Without the constraint, the other functions of the schema that cast one of the columns would begin to raise. */
+/** Whether a step of a changeset sets a column of the index, or one of its filter to a value that may pass it. */
+function mayEnter(file: FileFacts, e: Expr, { columns, where = '' }: Index): boolean {
+  if (e.kind !== 'call') return false;
+  const enters = (field: Expr | undefined, value?: Expr) => {
+    if (field?.kind !== 'atom') return false;
+    const filter = where.split(' AND ').find((each) =>
+      each
+        .replace(/'[^']*'/g, '')
+        .split(/\W+/)
+        .includes(field.value),
+    );
+    const isExcluded = filter && value && isLiteral(value) && /^\w+ (?:= |IN \()'/.test(filter) && !filter.includes(sqlOf(value));
+    return columns.includes(field.value) || (filter !== undefined && !isExcluded);
+  };
+  const partsOf = (given: Expr | undefined) => (given ? ingredientsOf(file, given).flatMap((part) => [...descendants(part)]) : []);
+  if (e.name === 'cast') return partsOf(e.args[2]).some((part) => enters(part));
+  if (e.name === 'change') return partsOf(e.args[1]).some((part) => part.kind === 'pair' && enters(part.key, part.value));
+  return e.name === 'put_change' && enters(e.args[1], e.args[2]);
+}
+
+/** Without the constraint, the other functions of the schema that set one of the columns would begin to raise. */
 function inOtherChangesets(scene: Scene, { link }: Write, index: Index, done: readonly FileEdit[]): readonly FileEdit[] {
   const schema = schemaOfTable(scene, index.table, link.file);
   const [home] = schema === undefined ? [] : scene.project.sources.homesOf(schema);
   const file = home && fileAt(scene, home.path);
   if (!file) return [];
   const module = findModule(file, schema);
-  const namesColumn = (fields: Expr) =>
-    ingredientsOf(file, fields).some((part) => [...descendants(part)].some((e) => index.columns.some((column) => isAtom(e, column))));
   return [...new Set(file.owners.values())]
     .filter(
       ({ def, clause }) => def.module === module && !done.some(({ path, range }) => path === file.path && contains(clause.range, range)),
     )
-    .flatMap((clause) => exprsIn(file, clause).filter((e) => e.kind === 'call' && e.name === 'cast' && e.args[2] && namesColumn(e.args[2])))
+    .flatMap((clause) => exprsIn(file, clause).find((e) => mayEnter(file, e, index)) ?? [])
     .flatMap((cast) => editsIn(file, [wrappedIn(file, cast, constraintAt(file, cast), constraintOf(index))]));
 }
 

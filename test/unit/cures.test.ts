@@ -785,3 +785,31 @@ test('neither the query nor the key of a row locks what it preloads', () => {
   assert.notEqual(candidates.length, 0);
   for (const candidate of candidates) assert.doesNotMatch(functionsOf(candidate), /lock\([\w.]+, "FOR UPDATE"\), id\)/);
 });
+
+test('Ecto 2 gets no edit with an option of Ecto 3', () => {
+  for (const race of Object.values(cases).filter(({ kinds }) => kinds.some((kind) => kind !== 'row-lock'))) {
+    for (const { files } of candidatesIn({ ...race, ecto: '2.2' }))
+      assert.doesNotMatch(files.map(({ after }) => after).join(), /:replace|stale_error_field|Repo\.transact\(/);
+  }
+});
+
+test('a changeset that moves a row into a partial index gets its constraint, and one that moves it out does not', () => {
+  const [index] = candidatesIn(cases['a get-or-create gets an index, partial for what it compares with a literal'] ?? assert.fail());
+  const schema = index?.files.find((file) => file.path === 'lib/shop/order.ex')?.after ?? '';
+  assert.match(schema, /unique_constraint\(change\(row, status: "cart"\)/);
+  assert.match(schema, /do: change\(row, status: "paid"\)\n/);
+});
+
+test('a query that lists values for the code to compare gives no index', () => {
+  const code = `
+      def add(user_id, status) do
+        known = Order |> where(user_id: ^user_id) |> select([o], o.status) |> Repo.all()
+        unless status in known, do: Repo.insert!(%Order{user_id: user_id, status: status})
+      end`;
+  const steps = [
+    { does: 'read', at: ['Repo.all'], where: 't."user_id" = $1', isBlamed: true },
+    { does: 'insert', at: ['Repo.insert'] },
+  ] as const;
+  const candidates = candidatesIn({ code, calls: [{ name: 'Shop.add/2', steps }], orders: twins });
+  assert.deepEqual([...new Set(candidates.map(({ kind }) => kind))], ['row-lock']);
+});

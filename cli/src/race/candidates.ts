@@ -16,18 +16,22 @@ import { openWorkspace } from '../lint/open-workspace';
 
 const mostSuggested = 2;
 
-/** `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path. Nothing is written. */
+/**
+ * `failures` are those of one finding, the worst first. `edited` has the texts that earlier edits have left, by path; with `areSeenEdited` the
+ * failures have the lines of those texts. Nothing is written.
+ */
 export async function candidatesFor(
   failures: readonly RaceFailure[],
   root: string,
   edited: ReadonlyMap<string, string> = new Map(),
   onRefusal?: (refusal: Refusal) => void,
+  areSeenEdited = false,
 ): Promise<Cures> {
   const evidence = failures.flatMap((failure) => failure.evidence ?? []);
   const none = { candidates: [], remedy: remedyOf(evidence[0]) };
   const [first] = failures;
   if (!first) return none;
-  const opened = await openEdited(root, edited);
+  const opened = await openEdited(root, edited, areSeenEdited);
   if (!opened) return none;
   const { scene } = opened;
   const { linted, context } = await opened.lint(first.place.path);
@@ -46,7 +50,7 @@ export async function candidatesFor(
 }
 
 /** The project with the `edited` texts, and the findings of `check` in one of its files. */
-export async function openEdited(root: string, edited: ReadonlyMap<string, string>) {
+export async function openEdited(root: string, edited: ReadonlyMap<string, string>, areSeenEdited = false) {
   const folder = slashed(root);
   const { workspace } = await openWorkspace(root, []);
   const saved = await workspace.projects.factsOf(folder);
@@ -59,7 +63,7 @@ export async function openEdited(root: string, edited: ReadonlyMap<string, strin
     const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
     return { linted, context };
   };
-  const moves = new Map([...edited].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
+  const moves = new Map([...(areSeenEdited ? [] : edited)].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
   const scene = {
     project,
     paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],
