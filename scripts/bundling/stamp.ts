@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import path from 'node:path';
 import { root } from '../root';
 
-const folders = ['cli', 'client', 'core', 'design', 'docs/rules', 'host', 'lab', 'scripts', 'server', 'snippets'];
+const folders = ['cli', 'client', 'core', 'design', 'docs/rules', 'doctor', 'host', 'lab', 'scripts', 'server', 'snippets'];
 const files = ['package.json', 'tsconfig.json', 'package-lock.json'];
 
 /** Calls `build` unless neither the sources nor the `outputs` have changed since it last ran. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { ChildProcess } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { after, before, describe, test } from 'node:test';
-import type { Diagnosis } from '../../design/investigate/diagnosis';
+import type { Diagnosis } from '../../doctor/diagnosis';
 import { netsplit } from '../cli/netsplit';
 import { freePort } from '../support/free-port';
 import { withRa } from '../support/ra';
@@ -27,7 +27,7 @@ async function diagnose(output: string): Promise<Diagnosis & { readonly ids: rea
 }
 
 test('the script is formatted', () => {
-  run('mix', ['format', '--check-formatted', 'design/investigate/probe/probe.exs'], '.');
+  run('mix', ['format', '--check-formatted', 'doctor/probe/probe.exs'], '.');
 });
 
 describe('a release with Mnesia and :ra', withRa, () => {

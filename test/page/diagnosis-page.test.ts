@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isDiagnosisRequest, type ShownInvestigation, shownFormat } from '../../client/webview/diagnosis/messages';
-import type { Diagnosis, NodeView } from '../../design/investigate/diagnosis';
-import { type Background, type Investigation, investigateDiagnosis, investigateSymptom } from '../../design/investigate/investigation';
-import { symptoms } from '../../design/investigate/symptoms';
+import type { Diagnosis, NodeView } from '../../doctor/diagnosis';
+import { type Background, type Investigation, investigateDiagnosis, investigateSymptom } from '../../doctor/investigation';
+import { symptoms } from '../../doctor/symptoms';
 import { cause, cluster, markup, withMarkup } from '../support/diagnoses';
 import { closeBrowser, type DesignPage, type Opening, openPage, themeNames, violations } from './browser';
 

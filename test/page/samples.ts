@@ -6,7 +6,7 @@ import { shownFormat as drillFormat } from '../../client/webview/drill/messages'
 import { type Failure, shownFormat as raceFormat, type ShownRace, type Step } from '../../client/webview/race/messages';
 import { reviewPage } from '../../client/webview/review/page';
 import { documentOf, type ReviewDocument } from '../../core/review/document';
-import { investigateDiagnosis } from '../../design/investigate/investigation';
+import { investigateDiagnosis } from '../../doctor/investigation';
 import { htmlOf } from '../../lab/drill/picture/document';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import { cause, cluster } from '../support/diagnoses';

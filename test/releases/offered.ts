@@ -4,7 +4,7 @@ import type { TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
 import { parse } from 'jsonc-parser';
-import { symptoms } from '../../design/investigate/symptoms';
+import { symptoms } from '../../doctor/symptoms';
 import { bundle, netsplit, read } from '../cli/netsplit';
 import { startEditor, uriOf } from '../lsp/editor';
 import { inMemory } from '../lsp/in-memory';

@@ -1,5 +1,5 @@
 /** Clusters and diagnoses for the tests of the diagnosis page and of the saved investigation. */
-import type { Cause, Diagnosis, NodeView } from '../../design/investigate/diagnosis';
+import type { Cause, Diagnosis, NodeView } from '../../doctor/diagnosis';
 
 export const nodeName = (index: number) => `shop@10.0.1.${index + 1}`;
 

@@ -6,12 +6,12 @@ import { rules } from '../../core/rules/index';
 import { decide } from '../../design/decide/decide';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
-import { type FindingFacts, gotchaOfFinding, gotchaOfRule, gotchasHeading, type RuleFacts } from '../../design/investigate/gotcha';
-import { investigationOf } from '../../design/investigate/investigation-markdown';
-import { symptoms } from '../../design/investigate/symptoms';
 import { upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
+import { type FindingFacts, gotchaOfFinding, gotchaOfRule, gotchasHeading, type RuleFacts } from '../../doctor/gotcha';
+import { investigationOf } from '../../doctor/investigation-markdown';
+import { symptoms } from '../../doctor/symptoms';
 import { snippet } from '../support/snippets';
 import { storedAnswers } from '../support/stored-answers';
 

@@ -1,11 +1,11 @@
 /** How sure doctor is of each cause of an error, and which errors get none. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { hypotheses } from '../../design/investigate/causes';
-import { undecidedText } from '../../design/investigate/diagnosis';
-import { certain, type KnownLine, type Suspicion, shownBy, suspicionsOf } from '../../design/investigate/log/log-line';
-import { createScanner } from '../../design/investigate/log/scanner';
-import { symptoms } from '../../design/investigate/symptoms';
+import { hypotheses } from '../../doctor/causes';
+import { undecidedText } from '../../doctor/diagnosis';
+import { certain, type KnownLine, type Suspicion, shownBy, suspicionsOf } from '../../doctor/log/log-line';
+import { createScanner } from '../../doctor/log/scanner';
+import { symptoms } from '../../doctor/symptoms';
 import { diagnoseText } from '../support/diagnose';
 import { collectors } from '../support/logs';
 

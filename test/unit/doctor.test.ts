@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Contradiction, Deployment, Formation } from '../../core/project/formation/model';
 import { mask } from '../../core/text/mask';
-import { hypotheses } from '../../design/investigate/causes';
-import { createDoctor, diagnoseProject, type KnownProject } from '../../design/investigate/doctor';
-import { symptoms } from '../../design/investigate/symptoms';
+import { hypotheses } from '../../doctor/causes';
+import { createDoctor, diagnoseProject, type KnownProject } from '../../doctor/doctor';
+import { symptoms } from '../../doctor/symptoms';
 import { diagnoseText } from '../support/diagnose';
 import { collectors, failingLogs, healthyLog, wrapAt } from '../support/logs';
 

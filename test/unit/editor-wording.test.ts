@@ -35,16 +35,12 @@ test('the editor has a wording for each flag that a message of the lab names', (
 
 test('and for each that a diagnosis, the wizard or the page of a rule names', () => {
   const pages = readdirSync('docs/rules').map((name) => ({ file: name, text: readFileSync(`docs/rules/${name}`, 'utf8') }));
-  const messages = [
-    ...['design/investigate', 'design/decide', 'design/evaluate', 'client/src', 'core/teach'].flatMap(messagesIn),
-    ...pages,
-  ];
+  const messages = [...['doctor', 'design/decide', 'design/evaluate', 'client/src', 'core/teach'].flatMap(messagesIn), ...pages];
   const left = messages.flatMap(({ file, text }) => {
     const tool = tools.find((each) => file.startsWith(`${each}-`));
     const shown = inEditor(text, tool);
     // Other programs have flags of the same names, but within their commands.
-    const isAdvised =
-      file.startsWith('design/investigate') && flagsIn(shown.replace(/`[^-`][^`]*`/g, ''), 'doctor').length > 0 && /\.$/.test(shown);
+    const isAdvised = file.startsWith('doctor') && flagsIn(shown.replace(/`[^-`][^`]*`/g, ''), 'doctor').length > 0 && /\.$/.test(shown);
     return command.test(shown) || isAdvised || (tool && flagsIn(shown, tool).length > 0) ? [`${file}: ${shown}`] : [];
   });
   assert.deepEqual(left, [], `${advice}\n${left.join('\n')}`);

@@ -3,7 +3,7 @@ import test from 'node:test';
 import { rules } from '../../core/project/formation/formation';
 import type { CheckId, ContradictionId, Fact } from '../../core/project/formation/model';
 import { rowsOf, shownDeployments } from '../../core/project/formation/rows';
-import { diagnoseProject } from '../../design/investigate/doctor';
+import { diagnoseProject } from '../../doctor/doctor';
 import { assertRepaired, type Files, formationIn, suggestedFor } from '../support/formation';
 
 const mix = (options = '') => `defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop${options}]\nend\n`;

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';
 
-const files = readSources(['core', 'design', 'host', 'lab', 'server', 'cli', 'client', 'scripts']);
-const isLocal = (from: string): boolean => /^(?:core|design|host|lab|server|cli|client|scripts|test)\//.test(from);
+const files = readSources(['core', 'design', 'doctor', 'host', 'lab', 'server', 'cli', 'client', 'scripts']);
+const isLocal = (from: string): boolean => /^(?:core|design|doctor|host|lab|server|cli|client|scripts|test)\//.test(from);
 
 interface Border {
   readonly name: string;
@@ -119,6 +119,7 @@ const borders: readonly Border[] = [
     allows: only(/^(?:design\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/),
     refuses: [
       ['design/code/code', 'node:path'],
+      ['design/evaluate/operating', 'doctor/symptoms'],
       ['design/code/code', 'core/elixir/facts'],
       ['design/simulate/engine', 'lab/history/drill'],
     ],
@@ -126,10 +127,24 @@ const borders: readonly Border[] = [
   {
     name: 'no folder of the design imports one that stands above or beside it',
     files: /^design\//,
-    allows: layers('design', ['shared', 'decide', 'code simulate', 'evaluate investigate', 'show']),
+    allows: layers('design', ['shared', 'decide', 'code simulate', 'evaluate', 'show']),
     refuses: [
       ['design/decide/project', 'design/code/project'],
-      ['design/evaluate/operating', 'design/investigate/symptoms'],
+      ['design/evaluate/operating', 'design/show/document'],
+    ],
+  },
+  {
+    name: 'doctor knows no host, no tree, no analysis and no rules, and only its remedies know the recipes of the design',
+    files: /^doctor\//,
+    allows: ({ from }, file) =>
+      /^(?:doctor\/|design\/shared\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/.test(
+        from,
+      ) ||
+      (file === 'doctor/remedies' && /^design\/(?:code\/|decide\/ids$)/.test(from)),
+    refuses: [
+      ['doctor/doctor', 'node:fs'],
+      ['doctor/project', 'core/elixir/facts'],
+      ['doctor/causes', 'design/code/code'],
     ],
   },
   {
@@ -204,7 +219,7 @@ const borders: readonly Border[] = [
     files: /^(?:server|cli|client)\//,
     allows: ({ from }, file) =>
       !isLocal(from) ||
-      ['core', 'design', 'host', 'lab', file.split('/')[0]].includes(from.split('/')[0]) ||
+      ['core', 'design', 'doctor', 'host', 'lab', file.split('/')[0]].includes(from.split('/')[0]) ||
       (file === 'cli/src/start-for-editors' && from === 'server/src/main'),
     refuses: [
       ['client/src/main', 'server/src/server'],

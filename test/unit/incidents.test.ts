@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import type { Diagnosis } from '../../design/investigate/diagnosis';
-import { createDoctor } from '../../design/investigate/doctor';
+import type { Diagnosis } from '../../doctor/diagnosis';
+import { createDoctor } from '../../doctor/doctor';
 import { diagnoseText } from '../support/diagnose';
 
 const logs = ['shop1.log', 'shop2.log', 'shop3.log'];

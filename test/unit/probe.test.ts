@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import type { Deployment } from '../../core/project/formation/model';
-import { hypotheses } from '../../design/investigate/causes';
-import { createDoctor } from '../../design/investigate/doctor';
-import { ProbeOutputError } from '../../design/investigate/probe/output';
-import { probeScript } from '../../design/investigate/probe/script';
+import { hypotheses } from '../../doctor/causes';
+import { createDoctor } from '../../doctor/doctor';
+import { ProbeOutputError } from '../../doctor/probe/output';
+import { probeScript } from '../../doctor/probe/script';
 import { diagnoseText } from '../support/diagnose';
 import { a, b, c, clock, dns, frozen, hosts, mnesia, type Parts, probeOutput, raServer } from '../support/probe-output';
 
@@ -194,7 +194,7 @@ for (const [name, [text, ...causes]] of Object.entries(broken)) {
 }
 
 test('every cause that the probe names is in the catalogue', () => {
-  const folder = 'design/investigate/probe';
+  const folder = 'doctor/probe';
   const sources = readdirSync(folder).filter((file) => file.endsWith('.ts'));
   const code = sources
     .flatMap((file) => readFileSync(`${folder}/${file}`, 'utf8').split('\n'))

@@ -9,10 +9,10 @@ import { assessmentLabels, guaranteeLabels, outlineLabels, withoutTitles } from 
 import { options } from '../../design/decide/options/index';
 import { choiceLabels, questionLabels } from '../../design/decide/question-page';
 import { type Answers, type QuestionId, questions } from '../../design/decide/questions';
-import { causeLabels, facts as symptomFacts, symptomLabels } from '../../design/investigate/symptom-page';
-import { symptoms } from '../../design/investigate/symptoms';
 import { conditionOf, type Document, type Facts, isName, itemPrefix, Prose, type Section, tag } from '../../design/shared/prose';
 import { readDocument } from '../../design/shared/read-prose';
+import { causeLabels, facts as symptomFacts, symptomLabels } from '../../doctor/symptom-page';
+import { symptoms } from '../../doctor/symptoms';
 
 interface Vocabulary {
   readonly labels: readonly string[];
@@ -56,7 +56,7 @@ function mistakesIn(page: Document, { labels, facts, shared, below }: Vocabulary
 
 const pageAt = (file: string): Document => readDocument(file, readFileSync(file, 'utf8'));
 const sharedTexts = pageAt('design/decide/shared-texts.md');
-const checks = pageAt('design/investigate/checks.md');
+const checks = pageAt('doctor/checks.md');
 const pagesIn = (folder: string): readonly Document[] =>
   readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? pageAt(`${folder}/${name}`) : []));
 const idOf = ({ file }: Document): string => file.replace(/^.*\/|\.md$/g, '');
@@ -76,7 +76,7 @@ const ofOption: Vocabulary = {
 };
 
 test('every page of a symptom is in the catalogue, and uses only known labels and names', () => {
-  const pages = pagesIn('design/investigate/symptoms');
+  const pages = pagesIn('doctor/symptoms');
   assert.deepEqual(pages.map(idOf).sort(), symptoms.map(({ id }) => id).sort());
   const ofCause: Vocabulary = { labels: causeLabels, facts: symptomFacts, shared: checks };
   const ofSymptom: Vocabulary = { ...ofCause, labels: symptomLabels, below: () => ofCause };

@@ -1,8 +1,8 @@
 /** The code of `netsplit learn --investigation SYMPTOM --code DIR`. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { remedyFor } from '../../design/investigate/remedies';
-import { symptoms } from '../../design/investigate/symptoms';
+import { remedyFor } from '../../doctor/remedies';
+import { symptoms } from '../../doctor/symptoms';
 
 test('every symptom has code, named after the project', () => {
   for (const { id } of symptoms) {

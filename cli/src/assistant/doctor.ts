@@ -1,8 +1,8 @@
 /** What the tool `doctor` answers. */
 
 import path from 'node:path';
-import type { Diagnosis } from '../../../design/investigate/diagnosis';
-import { createDoctor, diagnoseProject } from '../../../design/investigate/doctor';
+import type { Diagnosis } from '../../../doctor/diagnosis';
+import { createDoctor, diagnoseProject } from '../../../doctor/doctor';
 import { slashed } from '../../../host/disk';
 import { bytesOfFile, finishReading, streamText } from '../doctor/input';
 import { mistakenForLog, readProject, summariesOf } from '../doctor/project';

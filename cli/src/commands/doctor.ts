@@ -1,7 +1,7 @@
 /** `netsplit doctor`: why a cluster does not form, from the project's files or from logs. */
 import path from 'node:path';
-import { createDoctor, type Doctor, diagnoseProject } from '../../../design/investigate/doctor';
-import { probeScript } from '../../../design/investigate/probe/script';
+import { createDoctor, type Doctor, diagnoseProject } from '../../../doctor/doctor';
+import { probeScript } from '../../../doctor/probe/script';
 import { slashed } from '../../../host/disk';
 import { causeRules } from '../doctor/causes';
 import { findingsFrom } from '../doctor/findings';

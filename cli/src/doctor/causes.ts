@@ -1,6 +1,6 @@
 /** The causes of the catalogue as rules, so that formats, `--rule` and `netsplit explain` take their ids. */
-import { causeOf, hypotheses } from '../../../design/investigate/causes';
-import type { Cause } from '../../../design/investigate/diagnosis';
+import { causeOf, hypotheses } from '../../../doctor/causes';
+import type { Cause } from '../../../doctor/diagnosis';
 import type { ReportedRule } from '../output/report';
 
 export function causeRules(): readonly ReportedRule[] {

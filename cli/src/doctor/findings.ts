@@ -2,7 +2,7 @@
 import type { Asked } from '../../../core/lint/configuration';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Rule, Severity } from '../../../core/lint/rule';
-import type { Cause, Likelihood, Observation } from '../../../design/investigate/diagnosis';
+import type { Cause, Likelihood, Observation } from '../../../doctor/diagnosis';
 import { comparePaths, type Shown } from '../files/shown-paths';
 import { type Document, documentOf, type Findings, lineRange } from '../output/report';
 import { oneLine, printable } from '../terminal/text';

@@ -2,9 +2,9 @@
 import { createReadStream } from 'node:fs';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import type { Diagnosis } from '../../../design/investigate/diagnosis';
-import { type Doctor, type KnownProject, ProbeOutputError } from '../../../design/investigate/doctor';
-import { headSize, logEncodingOf } from '../../../design/investigate/log/encoding';
+import type { Diagnosis } from '../../../doctor/diagnosis';
+import { type Doctor, type KnownProject, ProbeOutputError } from '../../../doctor/doctor';
+import { headSize, logEncodingOf } from '../../../doctor/log/encoding';
 import { reasonOf } from '../../../host/disk';
 import { Failure } from '../failure';
 

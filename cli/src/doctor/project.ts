@@ -6,8 +6,8 @@ import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formati
 import { isElixir, kindOf } from '../../../core/project/manifests';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
-import type { Diagnosis } from '../../../design/investigate/diagnosis';
-import { doctorRules, type KnownProject } from '../../../design/investigate/doctor';
+import type { Diagnosis } from '../../../doctor/diagnosis';
+import { doctorRules, type KnownProject } from '../../../doctor/doctor';
 import { relativePath } from '../files/shown-paths';
 import { lintProject, type Progress } from '../lint/lint-paths';
 import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';

@@ -1,7 +1,7 @@
 /** A diagnosis for people. Everything in it may come from a log, so every piece is made printable before it is coloured. */
 
 import { counted } from '../../../core/text/words';
-import { type Cause, type Diagnosis, type NodeView, type Observation, undecidedText } from '../../../design/investigate/diagnosis';
+import { type Cause, type Diagnosis, type NodeView, type Observation, undecidedText } from '../../../doctor/diagnosis';
 import type { Shown } from '../files/shown-paths';
 import { describeFindings, type Summary, severities } from '../output/report';
 import { type Colours, oneLine, printableLines } from '../terminal/text';

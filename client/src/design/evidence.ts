@@ -2,7 +2,7 @@
 import { CancellationError, ProgressLocation, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { type Evidence, type EvidenceParams, evidence } from '../../../core/workspace/protocol';
-import type { FindingFacts, RuleFacts } from '../../../design/investigate/gotcha';
+import type { FindingFacts, RuleFacts } from '../../../doctor/gotcha';
 import { tell } from './outcome';
 
 /** A finding with the file that it is in. */

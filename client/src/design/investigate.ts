@@ -1,7 +1,7 @@
 /** Find the Cause of a Symptom: from a symptom to its possible causes and what the rules find, on the page of a diagnosis. */
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { investigateSymptom } from '../../../design/investigate/investigation';
-import { symptoms } from '../../../design/investigate/symptoms';
+import { investigateSymptom } from '../../../doctor/investigation';
+import { symptoms } from '../../../doctor/symptoms';
 import type { DiagnosisPanel } from '../diagnosis/panel';
 import { withProgress } from '../diagnosis/progress';
 import { chooseProject, readProject } from '../diagnosis/project';

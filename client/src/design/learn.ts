@@ -1,7 +1,7 @@
 /** What was learned, for the knowledge base: a gotcha from a finding or a rule. */
 import { type Diagnostic, type ExtensionContext, languages, type Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import { gotchaOfFinding, gotchaOfRule } from '../../../design/investigate/gotcha';
+import { gotchaOfFinding, gotchaOfRule } from '../../../doctor/gotcha';
 import { saveSection } from '../knowledge-base';
 import { rulesOf } from '../pages';
 import { findEvidence } from './evidence';

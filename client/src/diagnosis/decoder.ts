@@ -1,6 +1,6 @@
 /** Turns the bytes of a log into text, piece by piece, without anything of Node. */
 import { Gunzip } from 'fflate/browser';
-import { logEncodingOf } from '../../../design/investigate/log/encoding';
+import { logEncodingOf } from '../../../doctor/log/encoding';
 
 /** The returned function throws an Error that begins with `name` for what is not a log. */
 export function createDecoder(name: string, isGzip: boolean): (bytes: Uint8Array, isLast: boolean) => string {

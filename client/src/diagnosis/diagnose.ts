@@ -1,9 +1,9 @@
 /** Find the Cause of a Cluster Problem: asks what to read, and shows the diagnosis. */
 import { type CancellationToken, commands, Disposable, type TextEditor, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import type { Diagnosis } from '../../../design/investigate/diagnosis';
-import { createDoctor, type Doctor, diagnoseProject, doctorRules, type KnownProject } from '../../../design/investigate/doctor';
-import { investigateDiagnosis } from '../../../design/investigate/investigation';
+import type { Diagnosis } from '../../../doctor/diagnosis';
+import { createDoctor, type Doctor, diagnoseProject, doctorRules, type KnownProject } from '../../../doctor/doctor';
+import { investigateDiagnosis } from '../../../doctor/investigation';
 import { tell } from '../design/outcome';
 import { askOne, type Item, separator } from '../design/quick-input';
 import { createClipboard, fileInput, type Input, nameOf, type StreamFile, selectionInput } from './input';

@@ -1,7 +1,7 @@
 /** The one panel that shows a diagnosis or an investigation, and does what its links and buttons ask. */
 import { commands, type ExtensionContext, Range, Uri, ViewColumn, window, workspace } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
-import { investigationSection } from '../../../design/investigate/investigation-markdown';
+import { investigationSection } from '../../../doctor/investigation-markdown';
 import {
   type DiagnosisRequest,
   isDiagnosisRequest,

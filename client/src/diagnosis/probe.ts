@@ -1,7 +1,7 @@
 /** Copies the probe, alone or with a command that runs it. */
 import { commands, env, window } from 'vscode';
-import { probeScript } from '../../../design/investigate/probe/script';
-import { probeCommands, withProbeScript } from '../../../design/investigate/probe-commands';
+import { probeScript } from '../../../doctor/probe/script';
+import { probeCommands, withProbeScript } from '../../../doctor/probe-commands';
 import { askOne } from '../design/quick-input';
 
 /** `way` is the label of one of `probeCommands`; any other copies the script alone. Without it, the user is asked. */

@@ -4,7 +4,7 @@ import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Formation } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { type ClusterFacts, type ClusterFactsParams, clusterFacts } from '../../../core/workspace/protocol';
-import type { Background } from '../../../design/investigate/investigation';
+import type { Background } from '../../../doctor/investigation';
 import { askOne } from '../design/quick-input';
 
 export interface Project extends Required<Background> {

@@ -1,7 +1,7 @@
 /** The ranked causes: each with its evidence, the command that confirms it, and the fix. */
 import { html, nothing, type TemplateResult } from 'lit';
-import type { Cause, Likelihood, Observation } from '../../../design/investigate/diagnosis';
-import type { Change } from '../../../design/investigate/investigation';
+import type { Cause, Likelihood, Observation } from '../../../doctor/diagnosis';
+import type { Change } from '../../../doctor/investigation';
 import { linkButton, listing } from '../parts';
 import { prose } from '../prose';
 import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';

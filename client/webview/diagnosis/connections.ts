@@ -1,14 +1,7 @@
 /** Who sees whom: a ring of nodes or groups, or a matrix where a ring would be unreadable, and the same as a list. */
 import { html, nothing, svg, type TemplateResult } from 'lit';
-import {
-  type Connections,
-  connectionsOf,
-  describeView,
-  type Link,
-  type LinkState,
-  type NodeGroup,
-} from '../../../design/investigate/connections';
-import type { NodeView } from '../../../design/investigate/diagnosis';
+import { type Connections, connectionsOf, describeView, type Link, type LinkState, type NodeGroup } from '../../../doctor/connections';
+import type { NodeView } from '../../../doctor/diagnosis';
 import { nodeRadius, type Point, ringOf, shortNames, towards } from './layout';
 
 const mostInRing = 6;

@@ -1,8 +1,8 @@
 /** What stands beside the causes: how the nodes meet, the probe, and the steps of an investigation. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Row } from '../../../core/project/formation/model';
-import type { DeploymentRows, Guide } from '../../../design/investigate/investigation';
-import { probeCommands } from '../../../design/investigate/probe-commands';
+import type { DeploymentRows, Guide } from '../../../doctor/investigation';
+import { probeCommands } from '../../../doctor/probe-commands';
 import { linkButton, section } from '../parts';
 import { prose } from '../prose';
 import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';

@@ -1,5 +1,5 @@
 /** What the diagnosis page and the extension say to each other. */
-import type { Investigation } from '../../../design/investigate/investigation';
+import type { Investigation } from '../../../doctor/investigation';
 import { isLine, isOpenPlace, type OpenPlace } from '../messages';
 
 /** An investigation, and where its links lead. The page keeps it over a reload of the window. */

@@ -1,8 +1,8 @@
 /** The page of a diagnosis or an investigation. It shows what the extension worked out, and keeps it over a reload. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { type Likelihood, undecidedText } from '../../../design/investigate/diagnosis';
-import type { Investigation } from '../../../design/investigate/investigation';
+import { type Likelihood, undecidedText } from '../../../doctor/diagnosis';
+import type { Investigation } from '../../../doctor/investigation';
 import { eyebrow, linkButton, title } from '../parts';
 import { prose } from '../prose';
 import { runResultPage } from '../result-page';

@@ -1,6 +1,6 @@
 /** Small pieces that the views of the diagnosis page share. Every text becomes a text node. */
 import { html, type TemplateResult } from 'lit';
-import { splitAtPlaceholders } from '../../../design/investigate/placeholders';
+import { splitAtPlaceholders } from '../../../doctor/placeholders';
 import type { ToExtension } from '../messages';
 import { linkButton } from '../parts';
 import { inEditor } from '../wording';

@@ -6,7 +6,7 @@ import { factsOfRetired, retiredRules } from '../../../core/lint/retired';
 import { textOf } from '../../../core/workspace/files';
 import { nameOf, pathWithin } from '../../../core/workspace/places';
 import type { Evidence, EvidenceParams } from '../../../core/workspace/protocol';
-import { factsOfFinding } from '../../../design/investigate/evidence';
+import { factsOfFinding } from '../../../doctor/evidence';
 import { createLinting, type LintingOptions } from '../document/linting';
 import { placeOf } from '../protocol/uris';
 

@@ -1,7 +1,7 @@
 /** How much of the user's own project, logs and nodes a diagnosis looked at. */
-import type { Formation } from '../../core/project/formation/model';
-import { rowsOf } from '../../core/project/formation/rows';
-import { counted } from '../../core/text/words';
+import type { Formation } from '../core/project/formation/model';
+import { rowsOf } from '../core/project/formation/rows';
+import { counted } from '../core/text/words';
 import type { Checked, NodeView } from './diagnosis';
 import type { ScannedLog } from './log/scanner';
 

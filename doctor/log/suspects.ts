@@ -1,6 +1,6 @@
 /** What the lines of a log suggest, collected for each cause. */
 
-import { mask } from '../../../core/text/mask';
+import { mask } from '../../core/text/mask';
 import { hypotheses } from '../causes';
 import type { Likelihood, Observation } from '../diagnosis';
 import type { Placeholders } from '../placeholders';

@@ -1,6 +1,6 @@
 /** Finds known lines in a stream of text, in linear time and bounded memory. */
 
-import { mask } from '../../../core/text/mask';
+import { mask } from '../../core/text/mask';
 import { cleanLine } from './clean';
 import { createLineSplitter } from './lines';
 import type { Log, LogLine, Sighting } from './log-line';

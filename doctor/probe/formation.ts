@@ -1,5 +1,5 @@
 /** Where the running nodes differ from what the project's files say. */
-import type { Deployment, Fact, Formation } from '../../../core/project/formation/model';
+import type { Deployment, Fact, Formation } from '../../core/project/formation/model';
 import { baseOf } from '../log/node-names';
 import { type Cluster, type Member, usesIpv6 } from './cluster';
 import { groupBy, likely, namesOf, type Sign } from './sign';

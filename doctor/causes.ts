@@ -1,6 +1,6 @@
 /** The causes of the catalogue by id, as a diagnosis shows them. */
 
-import { mask } from '../../core/text/mask';
+import { mask } from '../core/text/mask';
 import type { Cause, Likelihood, Observation } from './diagnosis';
 import { type Placeholders, placeholderNames } from './placeholders';
 import type { Hypothesis, Symptom } from './symptom';

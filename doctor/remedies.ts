@@ -1,12 +1,12 @@
 /** The code for an investigation: the recipe that removes the most common cause of each symptom. */
-import { codeOf } from '../code/code';
-import { install } from '../code/install';
-import { named } from '../code/names';
-import guardConfig from '../code/quorum/config.exs';
-import guard from '../code/quorum/guard.ex';
-import { main, type Recipe } from '../code/recipe';
-import type { Code, ProjectFacts } from '../code/types';
-import type { OptionId } from '../decide/ids';
+import { codeOf } from '../design/code/code';
+import { install } from '../design/code/install';
+import { named } from '../design/code/names';
+import guardConfig from '../design/code/quorum/config.exs';
+import guard from '../design/code/quorum/guard.ex';
+import { main, type Recipe } from '../design/code/recipe';
+import type { Code, ProjectFacts } from '../design/code/types';
+import type { OptionId } from '../design/decide/ids';
 
 const remedies: Readonly<Record<string, readonly [option: OptionId, recipe: string, name: string]>> = {
   'duplicate-leaders': ['ra', 'leader', 'leader'],

@@ -1,5 +1,5 @@
 /** Who sees whom, and what the probe's output leaves open. */
-import type { Formation } from '../../../core/project/formation/model';
+import type { Formation } from '../../core/project/formation/model';
 import type { NodeView } from '../diagnosis';
 import { describeOffset, skewsOf } from './clocks';
 import { type Cluster, raNodesOf, sidesOf } from './cluster';

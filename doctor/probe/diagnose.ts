@@ -1,6 +1,6 @@
 /** The causes that the probe's output shows, and their rank among those of logs. */
-import type { Formation } from '../../../core/project/formation/model';
-import { mask } from '../../../core/text/mask';
+import type { Formation } from '../../core/project/formation/model';
+import { mask } from '../../core/text/mask';
 import type { Likelihood, NodeView, Observation } from '../diagnosis';
 import type { Present } from '../log/log-line';
 import { hostOf } from '../log/node-names';

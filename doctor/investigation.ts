@@ -1,8 +1,8 @@
 /** An investigation: a diagnosis with what the catalogue and the project add to it. Plain data, shown by the page and saved as Markdown. */
-import type { Row } from '../../core/project/formation/model';
-import { languageOf } from '../../core/text/markdown';
-import { mask } from '../../core/text/mask';
-import type { Labelled } from '../shared/labelled';
+import type { Row } from '../core/project/formation/model';
+import { languageOf } from '../core/text/markdown';
+import { mask } from '../core/text/mask';
+import type { Labelled } from '../design/shared/labelled';
 import { causeOf } from './causes';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import { type FindingFacts, goodExample, withoutCarets } from './gotcha';

@@ -1,8 +1,8 @@
 /** A finding of the linter as documents need it: with the code around it, before and after its fix. */
 
-import { factsOfRule } from '../../core/lint/evidence';
-import type { LintFinding } from '../../core/lint/linter';
-import { applyEdits, lineAt, lineStarts } from '../../core/text/positions';
+import { factsOfRule } from '../core/lint/evidence';
+import type { LintFinding } from '../core/lint/linter';
+import { applyEdits, lineAt, lineStarts } from '../core/text/positions';
 import type { FindingFacts } from './gotcha';
 
 /** Lines of context above and below what is in no function; and the most that are looked at for the ends of a function. */

@@ -1,6 +1,6 @@
 /** Reads a symptom from its Markdown file in `symptoms`. */
-import { type Document, Prose, type Section } from '../shared/prose';
-import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../shared/tools';
+import { type Document, Prose, type Section } from '../design/shared/prose';
+import { clockSkew, iptablesPartition, remoteObserver, toxiproxyPartition, traceCorrelation } from '../design/shared/tools';
 import shared from './checks.md';
 import type { KnownLine } from './log/log-line';
 import type { Hypothesis, Symptom } from './symptom';

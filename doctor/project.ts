@@ -1,6 +1,6 @@
 /** What a project's files say about the causes of the catalogue. */
-import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../../core/project/formation/model';
-import { mask } from '../../core/text/mask';
+import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../core/project/formation/model';
+import { mask } from '../core/text/mask';
 import { causeOf, hypotheses } from './causes';
 import { checkedInProject } from './checked';
 import type { Diagnosis, Observation } from './diagnosis';

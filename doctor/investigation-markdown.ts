@@ -1,6 +1,6 @@
 /** An investigation as a section of the knowledge base. What only people know is left as lines to complete. */
-import { bullets, codeSpan, fenced, joinLines, numbered, plain, proseMarkdown, table } from '../../core/text/markdown';
-import type { Section } from '../shared/learnings';
+import { bullets, codeSpan, fenced, joinLines, numbered, plain, proseMarkdown, table } from '../core/text/markdown';
+import type { Section } from '../design/shared/learnings';
 import { connectionsOf, describeView } from './connections';
 import type { Cause, Diagnosis, NodeView, Observation } from './diagnosis';
 import type { FindingFacts } from './gotcha';

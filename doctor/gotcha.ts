@@ -1,9 +1,9 @@
 /** A gotcha: an entry for the knowledge base that says what was wrong, what is right, and why it matters. Made from a finding or from a rule alone. */
 
-import type { FindingFacts, RuleFacts } from '../../core/lint/evidence';
-import { fenced, joinLines, languageOf, links, plain } from '../../core/text/markdown';
-import { continued } from '../../core/text/words';
-import { type Section, slug } from '../shared/learnings';
+import type { FindingFacts, RuleFacts } from '../core/lint/evidence';
+import { fenced, joinLines, languageOf, links, plain } from '../core/text/markdown';
+import { continued } from '../core/text/words';
+import { type Section, slug } from '../design/shared/learnings';
 import { symptomsOfRule } from './symptoms';
 
 export type { FindingFacts, RuleFacts };

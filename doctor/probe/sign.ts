@@ -1,6 +1,6 @@
 /** A sign: one thing in the probe's output that points to a cause of the catalogue. */
 
-import { enumerated } from '../../../core/text/words';
+import { enumerated } from '../../core/text/words';
 import type { Likelihood, Observation } from '../diagnosis';
 
 export interface Sign {
