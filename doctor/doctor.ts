@@ -12,7 +12,7 @@ import { isMnesiaWhole, withoutDisproved, withoutUnlogged } from './probe/dispro
 import { createProbeReader } from './probe/output';
 import { cookiesNotCompared } from './probe/views';
 import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
-import { type KnownProject, withProject } from './project';
+import { type KnownProject, withOwnFix, withProject } from './project';
 import { symptoms } from './symptoms';
 
 export { ProbeOutputError } from './probe/output';
@@ -72,7 +72,7 @@ export function createDoctor(): Doctor {
       return {
         source: probed ? 'probe' : 'log',
         checked: checkedInInput(log, probed?.nodes),
-        causes: probed ? causes.map((cause) => withEpmdPort(cause, probed.cluster)) : causes,
+        causes: causes.map((cause) => withOwnFix(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
         unknown: [
           ...(probed?.unknown ?? []),
           ...(probed && !log.hasLogs && logged.length === 0 && isOpen('cookies-differ') ? [cookiesNotCompared] : []),

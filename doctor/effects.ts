@@ -143,7 +143,8 @@ function follows(effect: Suspect, cause: Suspect): boolean {
   if (id === 'node-not-responding' && cause.id === 'links-overloaded' && cause.evidence.some(({ log }) => !log))
     return isAboutSameNode(cause, effect);
   if (id === 'stale-pid') return cause.id === 'pid-of-restarted-node' && areLoggedTogether(cause, effect);
-  if (id === 'connection-lost') return cause.id === 'node-cannot-be-dialled';
+  if (id === 'connection-lost' || (id === 'node-left-in-deploy' && effect.likelihood === 'likely'))
+    return cause.id === 'node-cannot-be-dialled';
   if (id === 'overlapping-partitions') {
     return ['peer-frozen', 'tick-times-differ'].includes(cause.id)
       ? effect.likelihood === 'possible' && isAboutSameNode(cause, effect)
@@ -157,7 +158,13 @@ function follows(effect: Suspect, cause: Suspect): boolean {
 }
 
 /** Why a line may have been logged, where another cause has turned out to be why. */
-const guessesOfLostLink: ReadonlySet<string> = new Set(['link-drops-packets', 'deliberate-disconnect', 'links-overloaded', 'peer-frozen']);
+const guessesOfLostLink: ReadonlySet<string> = new Set([
+  'link-drops-packets',
+  'deliberate-disconnect',
+  'links-overloaded',
+  'peer-frozen',
+  'node-left-in-deploy',
+]);
 
 function isExplained(guess: Suspect, cause: Suspect): boolean {
   if (guess.likelihood === 'possible' && explainsAbsence(cause, guess)) return true;

@@ -1,5 +1,5 @@
 /** An investigation: a diagnosis with what the catalogue and the project add to it. Plain data, shown by the page and saved as Markdown. */
-import type { Row } from '../core/project/formation/model';
+import type { Formation, Row } from '../core/project/formation/model';
 import { languageOf } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
 import type { Labelled } from '../design/shared/labelled';
@@ -7,6 +7,7 @@ import { causeOf } from './causes';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import { type FindingFacts, goodExample, withoutCarets } from './gotcha';
 import { type OwnNames, withOwnNames } from './placeholders';
+import { withOwnFix } from './project';
 import type { Steps, Symptom } from './symptom';
 import { symptoms } from './symptoms';
 
@@ -55,6 +56,7 @@ export interface DeploymentRows {
 export interface Background {
   readonly project?: string;
   readonly names?: OwnNames;
+  readonly formation?: Formation;
   readonly findings?: readonly FindingFacts[];
   readonly deployments?: readonly DeploymentRows[];
 }
@@ -72,9 +74,9 @@ const stepTitles: readonly (readonly [keyof Steps, string])[] = [
 
 /** The causes of a symptom in order, those that the rules found in this project first. */
 export function investigateSymptom(symptom: Symptom, background: Background): Investigation {
-  const { findings = [] } = background;
+  const { findings = [], formation } = background;
   const causes = symptom.hypotheses.map(({ id, rules }) =>
-    causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf)),
+    withOwnFix(causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf)), formation),
   );
   causes.sort((one, other) => Number(other.evidence.length > 0) - Number(one.evidence.length > 0));
   return { id: symptom.id, title: symptom.title, ...completed({ source: 'symptom', causes, unknown: [] }, symptom, background) };

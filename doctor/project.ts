@@ -1,9 +1,11 @@
 /** What a project's files say about the causes of the catalogue. */
 import type { CheckId, ContradictionId, Deployment, Fact, Formation, Location } from '../core/project/formation/model';
+import { code } from '../core/text/markdown';
 import { mask } from '../core/text/mask';
+import { splitProse } from '../core/text/words';
 import { causeOf, hypotheses } from './causes';
 import { checkedInProject } from './checked';
-import type { Diagnosis, Observation } from './diagnosis';
+import type { Cause, Diagnosis, Observation } from './diagnosis';
 import type { Suspect } from './log/suspects';
 import type { Placeholders } from './placeholders';
 
@@ -95,6 +97,73 @@ const speaksAgainst: Readonly<Record<string, (deployment: Deployment) => boolean
 const formationSymptoms: ReadonlySet<string> = new Set(['nodes-do-not-connect', 'discovery-fails', 'distribution-does-not-start']);
 
 const isAboutFormation = (cause: string): boolean => formationSymptoms.has(hypotheses.get(cause)?.symptom.id ?? '');
+
+const checkRelease = 'Check that every node runs a release built from the current files, and that its environment does not override them.';
+
+/** By cause: the setting that its fix asks for, what the files then do, and what is left to do. */
+const advised: Readonly<
+  Record<string, readonly [setting: (deployment: Deployment) => Fact<unknown> | false | undefined, done: string, rest: string]>
+> = {
+  'short-name-dials-long': [longNames, 'asks for long names', checkRelease],
+  'short-name-with-dots': [longNames, 'asks for long names', checkRelease],
+  'node-not-distributed': [
+    ({ distribution }) => knownValue(distribution) !== 'none' && distribution,
+    'turns distribution on',
+    checkRelease,
+  ],
+  'long-name-dials-short': [
+    ({ distribution }) => knownValue(distribution) === 'short' && distribution,
+    'asks for short names',
+    checkRelease,
+  ],
+  'base-name-differs': [(each) => namesAgree('basename', each) && each.nodeName, 'sets the base name that discovery dials', checkRelease],
+  'host-part-differs': [
+    (each) => namesAgree('hostKind', each) && each.nodeName,
+    'names the node after the kind of host that discovery dials',
+    'If the nodes have moved, update the list of hosts or the DNS records. Otherwise compare `node()` on the peer with the dialled name.',
+  ],
+  'ipv6-without-inet6': [({ addressFamily }) => knownValue(addressFamily) === 'ipv6' && addressFamily, 'selects IPv6', checkRelease],
+  'cookies-differ': [
+    ({ cookie }) => knownValue(cookie) !== 'build' && cookie,
+    'sets the cookie',
+    'Restart the nodes that started before the cookie last changed, and check that the peer belongs to this deployment and gets the same value.',
+  ],
+  'port-blocked': [
+    ({ distributionPorts }) => distributionPorts,
+    'fixes the distribution port',
+    'Allow the distribution port between the nodes, and that of epmd if they use it.',
+  ],
+  'tick-times-differ': [
+    ({ tickTime }) => tickTime,
+    'sets `net_ticktime`',
+    'Restart the nodes that run with another tick time, and give every deployment the same.',
+  ],
+  'discovery-off': [({ discovery }) => discovery.find(({ enabled }) => knownValue(enabled))?.enabled, 'configures discovery', checkRelease],
+};
+
+function longNames({ distribution }: Deployment): Fact<unknown> | false {
+  return knownValue(distribution) === 'long' && distribution;
+}
+
+/** The catalogue's fix is for any project. This one is the remedy of the finding that shows the cause, or leaves out what the files already do. */
+export function withOwnFix(cause: Cause, formation: Formation | undefined): Cause {
+  const rules = [...cause.rules, ...(formation?.contradictions ?? []).map(({ rule }) => rule)];
+  const remedies = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
+    const message = text.replace(` (${rule})`, '');
+    const [, remedy] = splitProse(message, '. ');
+    // A remedy such as "Remove it." needs the defect before it.
+    return place && rule && remedy
+      ? `In ${code(place.path)}: ${remedy.includes('`') && !/\b(?:it|them)\b/.test(remedy) ? remedy : message}`
+      : [];
+  });
+  if (remedies.length > 0) return isAboutFormation(cause.id) ? { ...cause, fix: [...new Set(remedies)].slice(0, 2).join(' ') } : cause;
+  const [setting, done, rest] = advised[cause.id] ?? [];
+  const places = (formation?.deployments ?? []).map((deployment) => {
+    const fact = setting?.(deployment);
+    return fact && fact.kind === 'known' ? fact.place : undefined;
+  });
+  return places[0] && places.every(Boolean) ? { ...cause, fix: `${rest} ${code(places[0].path)} already ${done}.` } : cause;
+}
 
 const at = (message: string, { path, line }: Pick<Location, 'path' | 'line'>): Observation => ({
   text: mask(message),
@@ -192,7 +261,9 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
   return {
     source: 'project',
     checked: checkedInProject(project.formation ?? { deployments: [] }),
-    causes: obstacles.map(({ id, evidence, placeholders, likelihood }) => causeOf(id, evidence, placeholders, likelihood)),
+    causes: obstacles.map(({ id, evidence, placeholders, likelihood }) =>
+      withOwnFix(causeOf(id, evidence, placeholders, likelihood), project.formation),
+    ),
     unknown: (project.formation?.checks ?? [])
       .filter(({ id }) => id !== 'not-distributed')
       .map(

@@ -145,7 +145,10 @@ export const largeValue: LogLine = {
   forms: ['binary_to_atom', 'list_to_atom', 'String.to_atom', 'binary_to_integer', ':erlang.bsl', ':erlang.*'],
 };
 
+export const crashReport: LogLine = { forms: ['terminating **', 'CRASH REPORT'], isOrdinary: true };
+
 export const contextLines: readonly LogLine[] = [
+  crashReport,
   shellFailure,
   nameKind,
   releaseTask,

@@ -7,6 +7,8 @@ export interface LogLine {
   readonly forms: readonly string[];
   /** It is logged at an interval while a failure lasts. After a long pause it is another failure, and only the last is kept. */
   readonly repeats?: true;
+  /** Any application logs it, so it does not count as a line about nodes. */
+  readonly isOrdinary?: true;
 }
 
 /** A line that has causes. Any other only adds to what these say. */

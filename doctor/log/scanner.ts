@@ -149,7 +149,7 @@ export function createScanner(known: readonly LogLine[]): Scanner {
     if (!seen) return;
     const key = `${row.source}\n${Object.entries(match.values).join('\n')}`;
     sequence++;
-    count('knownLines', row.line);
+    if (!line.isOrdinary) count('knownLines', row.line);
     const earlier = seen.get(key);
     const time = timeOf(row.raw);
     if (earlier) {

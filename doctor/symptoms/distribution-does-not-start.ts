@@ -63,7 +63,7 @@ export const distributionDoesNotStart: Symptom = symptomOf(page, [
   },
   {
     origin: 'OTP: net_kernel.erl',
-    causes: ['epmd-not-running', 'epmd-blocked-locally'],
+    causes: ['epmd-not-running', 'network-not-ready', 'epmd-blocked-locally'],
     forms: [...listenError('econnrefused'), 'register error: {{badmatch, {error, econnrefused}}'],
     suggests: () => [likely('epmd-not-running')],
   },
@@ -74,7 +74,18 @@ export const distributionDoesNotStart: Symptom = symptomOf(page, [
     forms: listenError('etimedout', 'timeout'),
     suggests: () => [likely('epmd-blocked-locally')],
   },
-  { origin: 'OTP: net_kernel.erl', causes: ['listen-address-unavailable'], forms: listenError('eaddrnotavail', 'eafnosupport') },
+  { origin: 'OTP: net_kernel.erl', causes: ['listen-address-unavailable'], forms: listenError('eafnosupport') },
+  {
+    origin: 'OTP: net_kernel.erl',
+    causes: ['listen-address-unavailable', 'network-not-ready'],
+    forms: listenError('eaddrnotavail'),
+    suggests: () => [likely('listen-address-unavailable')],
+  },
+  {
+    origin: 'OTP: net_kernel.erl',
+    causes: ['network-not-ready', 'epmd-blocked-locally'],
+    forms: listenError('enetunreach', 'enetdown', 'ehostunreach'),
+  },
   {
     origin: 'OTP: net_kernel.erl, erl_distribution.erl',
     causes: ['distribution-module-missing'],

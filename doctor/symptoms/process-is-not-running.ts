@@ -50,15 +50,25 @@ export const processIsNotRunning: Symptom = symptomOf(page, [
       'argument error (stdlib <word>) :ets.',
       'badarg, [{:ets,',
       'GenServer.call(<module>,…(EXIT) no process',
+      'GenServer.stop(<module>,…(EXIT) no process',
+      'GenServer.call(<module>,…(EXIT) shutdown',
       'noproc, {:gen_server, :call, [<module>,',
       'noproc, {GenServer, :call, [<module>,',
     ],
     // Without one of these signs it is an ordinary error of the application.
     suggests: (seen, log) =>
-      seen.values.module !== 'pg' && (beside(seen, tableOfLibrary, log, 0, 8) || suggests(seen, log)[0]?.with.length)
+      seen.values.module !== 'pg' &&
+      !seen.text.includes('ProcessesSupervisor, :normal') &&
+      (beside(seen, tableOfLibrary, log, 0, 8) || suggests(seen, log)[0]?.with.length)
         ? suggests(seen, log)
         : [],
     leavesOpen,
+  },
+  {
+    origin: 'Horde: dynamic_supervisor_impl.ex',
+    causes: ['horde-stops-twice'],
+    forms: ['ProcessesSupervisor, :normal, :infinity)…(EXIT) no process'],
+    suggests: (seen, log) => [likely('horde-stops-twice', beside(seen, stopping, log, 40, 0))],
   },
   { origin: 'Cachex: Cachex.Error', causes: ['peer-not-ready', ...causes], forms: ['Specified cache not running'], leavesOpen },
   {

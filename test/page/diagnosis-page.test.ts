@@ -62,6 +62,7 @@ test('the most likely cause is the headline, and the keyboard reaches its links,
   const { page } = opened;
   await show(opened, ofLog(diagnosis));
   assert.equal(await page.locator('h1:focus').innerText(), 'Most likely: The nodes have different cookies');
+  assert.deepEqual(await page.locator('.cause[open] h4').allTextContents(), ['Fix', 'Why', 'Evidence', 'Confirm']);
   const press = async (...keys: readonly string[]) => {
     for (const key of keys) await page.keyboard.press(key);
   };

@@ -160,6 +160,8 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   'a taken port': ["Protocol 'inet6_tcp': register/listen error: eaddrinuse", 'distribution-port-in-use'],
   'a local firewall': ["Protocol 'inet_tcp': register/listen error: etimedout", 'epmd-blocked-locally'],
   'no such address': ["Protocol 'inet_tcp': register/listen error: eaddrnotavail", 'listen-address-unavailable'],
+  'no such family': ["Protocol 'inet6_tcp': register/listen error: eafnosupport", 'listen-address-unavailable'],
+  'no network': ["Protocol 'inet_tcp': register/listen error: enetunreach", 'network-not-ready'],
   'a taken name': ["Protocol 'inet_tcp': the name shop@web seems to be in use by another Erlang node", 'name-in-use'],
   'the cookie file': ['Cookie file /app/.erlang.cookie must be accessible by owner only', 'cookie-file-unusable'],
   'only the end of a failed boot': [

@@ -210,3 +210,18 @@ test('a fault in the files is a cause of the project, and none of a healthy or u
   assert.deepEqual(idsOf(healthyLog, project), []);
   assert.deepEqual(idsOf(logOf('Swoosh'), project), ['swoosh-local-storage']);
 });
+
+test('a fix leaves out what the files already do, and is the remedy of a finding that shows the cause', () => {
+  const fixIn = (project: KnownProject, log = '** Hostname 10.0.1.2 is illegal **') => diagnoseText(log, project).causes[0]?.fix ?? '';
+  assert.match(fixIn(projectWith({})), /^Export/);
+  assert.match(fixIn(projectWith({ distribution: known('long') })), /^Check .* `rel\/env\.sh\.eex` already asks for long names\.$/);
+  assert.match(fixIn(projectWith({ cookie: known('secret') }), logOf('another cookie')), /^Restart .* already sets the cookie\.$/);
+  const contradictions = [{ ...shortNames, message: 'Short names: no node connects. Use `name`.' }];
+  assert.equal(fixIn(projectWith({}, { contradictions })), 'In `rel/env.sh.eex`: Use `name`.');
+});
+
+test('disconnects by :global are put down to a deploy only soon after a SIGTERM', () => {
+  const firstAt = (time: string) =>
+    idsOf(`10:00:00.000 [notice] SIGTERM received\n${time} [warning] ${logOf('overlapping partitions')}`)[0];
+  assert.deepEqual(['10:00:04.000', '10:20:00.000'].map(firstAt), ['node-left-in-deploy', 'overlapping-partitions']);
+});

@@ -162,6 +162,7 @@ test('SIGTERM is a cause only while peers miss the node', () => {
   assert.deepEqual(idsOf(diagnoseText(joined + stop + missed + joined.replace('10:00:00', '10:01:09'))), []);
   assert.deepEqual(idsOf(diagnoseText(`${joined}${stop}b | register/listen error: econnrefused\n${missed}`)), [
     'epmd-not-running',
+    'network-not-ready',
     'epmd-blocked-locally',
   ]);
   const unexplained = diagnoseText(joined + missed);

@@ -1,7 +1,6 @@
 /** Finds the Mix project that a diagnosis is about, and asks the server what is known of it. */
 import { type CancellationToken, FileType, Uri, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
-import type { Formation } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { type ClusterFacts, type ClusterFactsParams, clusterFacts } from '../../../core/workspace/protocol';
 import type { Background } from '../../../doctor/investigation';
@@ -9,7 +8,6 @@ import { askOne } from '../design/quick-input';
 
 export interface Project extends Required<Background> {
   readonly root: string;
-  readonly formation: Formation;
 }
 
 /** How many levels below an open folder a `mix.exs` is looked for. */

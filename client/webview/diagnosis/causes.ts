@@ -1,4 +1,4 @@
-/** The ranked causes: each with its evidence, the command that confirms it, and the fix. */
+/** The ranked causes: each with its fix, its evidence and the command that confirms it. */
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Cause, Likelihood, Observation } from '../../../doctor/diagnosis';
 import type { Change } from '../../../doctor/investigation';
@@ -6,7 +6,7 @@ import { linkButton, listing } from '../parts';
 import { prose } from '../prose';
 import { commandView, type Page, placeLink, proseWithPlaceholders } from './parts';
 
-/** Of the input and of the project each. The rest is folded, so that the command and the fix stay in view. */
+/** Of the input and of the project each. The rest is folded, so that the command stays in view. */
 const mostEvidence = 2;
 
 const tones: Readonly<Record<Likelihood, string>> = { certain: 'bad', likely: 'caution', possible: 'neutral' };
@@ -29,7 +29,10 @@ function causeView(page: Page, cause: Cause, rank: number): TemplateResult {
       ${likelihood ? html`<span class="badge ${tones[likelihood]}">${likelihood}</span>` : nothing}
     </summary>
     <div class="fold-body cause-body">
-      <p>${proseWithPlaceholders(why)}</p>
+      <h4>Fix</h4>
+      <div><p><strong>${proseWithPlaceholders(fix)}</strong></p>${change ? changeView(change) : nothing}</div>
+      <h4>Why</h4>
+      <div><p>${proseWithPlaceholders(why)}</p></div>
       ${evidence.length > 0 ? html`<h4>Evidence</h4><div>${evidenceView(page, evidence)}</div>` : nothing}
       <h4>Confirm</h4>
       <div>
@@ -37,8 +40,6 @@ function causeView(page: Page, cause: Cause, rank: number): TemplateResult {
         ${commandView(page, confirm.command, `that confirms cause ${rank}`)}
         <p><span class="quiet">If this is the cause:</span> ${proseWithPlaceholders(confirm.shows)}</p>
       </div>
-      <h4>Fix</h4>
-      <div><p>${proseWithPlaceholders(fix)}</p>${change ? changeView(change) : nothing}</div>
     </div>
   </details>`;
 }

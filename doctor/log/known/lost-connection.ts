@@ -1,5 +1,5 @@
 /** Lines about a connection that existed and was lost. */
-import { disconnected, peerOf } from '../context';
+import { disconnected, peerOf, stopping } from '../context';
 import { type KnownLine, type Log, likely, mayPrecede, near, possible, type Sighting, type Suspicion, shownBy } from '../log-line';
 import { hostOf, isShell } from '../node-names';
 import { mayBe, sourcesOf } from '../sources';
@@ -7,7 +7,7 @@ import { elapsed } from '../time';
 
 export const tickTimeout: KnownLine = {
   origin: 'OTP: dist_util.erl',
-  causes: ['peer-frozen', 'link-drops-packets', 'tick-times-differ', 'links-overloaded'],
+  causes: ['peer-frozen', 'link-drops-packets', 'tick-times-differ', 'links-overloaded', 'node-left-in-deploy'],
   forms: [
     'Node <erlang> not responding…Removing (timedout) connection',
     'Node <erlang> not responding **',
@@ -56,7 +56,7 @@ function firstAfter(seen: Sighting, lines: readonly Sighting[]): Sighting | unde
 
 export const overlappingPartitions: KnownLine = {
   origin: 'OTP: global.erl',
-  causes: ['overlapping-partitions', 'link-drops-packets', 'deliberate-disconnect', 'links-overloaded'],
+  causes: ['overlapping-partitions', 'link-drops-packets', 'node-left-in-deploy', 'deliberate-disconnect', 'links-overloaded'],
   forms: [
     ...['requested disconnect from', 'disconnected', 'disconnected old'].map(
       (action) => `global' at node <self> ${action} node <peer> in order to prevent overlapping partitions`,
@@ -70,12 +70,16 @@ export const overlappingPartitions: KnownLine = {
     const first = pruned.find((other) => peerOf(other) === peerOf(seen)) ?? near(seen, disconnected, log);
     if (first) return [likely('discovery-answer-partial', first), likely('overlapping-partitions')];
     if (log.all(tickTimeout).length > 0) return [possible('overlapping-partitions')];
+    const stop = log.all(stopping).find(({ lastTime }) => Math.abs(elapsed(lastTime, seen.lastTime)) < gracePeriod);
+    if (stop) return [likely('node-left-in-deploy', stop), possible('overlapping-partitions')];
     const [end, other, third] = endsOfLostLink(seen, log);
     const aimed = (suspicion: Suspicion): Suspicion => ({
       ...suspicion,
       placeholders: { PEER: end, OTHER_PEER: other, HOST: hostOf(end) },
     });
-    const guesses = ['link-drops-packets', 'deliberate-disconnect', 'links-overloaded'].map((cause) => possible(cause));
+    const guesses = ['link-drops-packets', 'node-left-in-deploy', 'deliberate-disconnect', 'links-overloaded'].map((cause) =>
+      possible(cause),
+    );
     if (end === undefined || other === undefined || third !== undefined) return [likely('overlapping-partitions'), ...guesses].map(aimed);
     const now = log.present?.areLinked(end, other) ? ' They are connected again.' : '';
     const conclusion = `The lost connection was between ${end} and ${other}; the disconnects by :global are its effects.${now}`;
@@ -91,6 +95,8 @@ export const overlappingPartitions: KnownLine = {
 
 /** In seconds: how long the disconnects after one lost connection take, with the skew of the clocks. */
 const cascade = 5;
+/** In seconds: how long a node usually has between SIGTERM and its end. */
+const gracePeriod = 30;
 
 /** A bystander logs `requested disconnect from` each end of the lost connection, and that end logs `disconnected` the bystander. */
 function endsOfLostLink(seen: Sighting, log: Log): readonly string[] {

@@ -1,5 +1,5 @@
 /** Lines in which a node, or what runs it, says why the VM ended or which limit it reached. */
-import { disconnected, largeValue, peerOf, stopping } from '../context';
+import { crashReport, disconnected, largeValue, peerOf, stopping } from '../context';
 import {
   beside,
   certain,
@@ -70,9 +70,10 @@ const exited: KnownLine = {
   forms: ['shutdown', 'killed'].flatMap((reason) => [`Application <word> exited: :${reason}`, `application: <word> exited: ${reason}`]),
   suggests(seen, log) {
     const end = near(seen, terminated, log);
-    if (end) return suspicionsOf(terminated, end, log);
+    const silent = seen.text.includes('shutdown') && !beside(seen, crashReport, log, 60, 0) ? [possible('restarts-without-crash')] : [];
+    if (end) return [...suspicionsOf(terminated, end, log), ...silent];
     const stop = near(seen, stopping, log);
-    return stop && stop.sequence < seen.sequence ? [] : [likely('application-exited')];
+    return stop && stop.sequence < seen.sequence ? [] : [likely('application-exited'), ...silent];
   },
 };
 
