@@ -110,7 +110,11 @@ export const parts: readonly PartKind[] = [
       minority: 'The same. A node that reads the table remotely loses access to it.',
       heal: 'Mnesia does not merge copies that both sides have written.',
     },
-    glance: ['Depends on the copies', 'Depends on the copies', 'Copies on several nodes may differ'],
+    glance: [
+      'Works only where a copy is reachable',
+      'Works only where a copy is reachable',
+      'Copies, if there are several, are not merged',
+    ],
     needs: ['If copies are added elsewhere, by hand or by a library, treat it as a table on several nodes.'],
     cases: [{ when: { given: 'local_content', is: 'true' }, note: 'With `local_content: true`, each node has its own rows.' }],
     found: [
@@ -133,16 +137,16 @@ export const parts: readonly PartKind[] = [
         ...copied,
         when: [
           ...copyTypes.map((given) => ({ given, is: 'several nodes' })),
-          { calls: ':mnesia.add_table_copy' },
-          { calls: ':mnesia.change_config' },
-          { mentions: 'extra_db_nodes' },
+          // Joining nodes shares only the schema. Pow's cache adds a copy of its table too.
+          { calls: ':mnesia.add_table_copy', notFor: ':schema' },
+          { calls: 'Memento.Table.create_copy' },
+          { given: 'extra_db_nodes' },
           { mentions: 'Mnesiac.Supervisor' },
         ],
         unproven: {
           unless: copyTypes.map((given) => ({ given, is: 'several nodes' })),
-          heading: 'Mnesia tables that may be copied to other nodes',
-          premise:
-            'Found code or settings that join nodes or add copies, but no table created on several nodes. The risk applies once copies are added.',
+          heading: 'Mnesia tables with copies added at run time',
+          premise: 'The code or a library adds copies of tables at run time.',
         },
         partition: { ...mnesia.partition, heal: unhandled },
         cases: [{ when: { mentions: 'inconsistent_database' }, heal: [mnesia.partition.heal, 'The handler decides'] }],

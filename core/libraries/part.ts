@@ -86,7 +86,8 @@ export type When = Condition | readonly Condition[];
 export type Condition = { readonly is?: string; readonly isNot?: string } & (
   | { readonly given: string | number }
   | { readonly setting: string }
-  | { readonly calls: string }
+  /** `notFor`: a first argument with which a call does not count. The function must be one that a trace names. */
+  | { readonly calls: string; readonly notFor?: string }
   | { readonly mentions: string }
   | { readonly defines: string }
   | { readonly underSingleton: true }

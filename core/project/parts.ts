@@ -70,7 +70,11 @@ function constantsFor(condition: Condition, site: Site, { project }: Around): re
   }
   if ('omits' in condition)
     return site.hasAllOptions && !site.given[condition.omits] && !condition.orSetBy.some((word) => code.mentions(word)) ? [] : undefined;
-  if ('calls' in condition) return code.mayCall(condition.calls) ? [] : undefined;
+  if ('calls' in condition) {
+    const { calls, notFor } = condition;
+    const exempt = notFor === undefined ? [] : callsOf(calls, { project }).map(({ given }) => given[0]?.constants.includes(notFor));
+    return code.mayCall(calls) && !(exempt.length > 0 && exempt.every(Boolean)) ? [] : undefined;
+  }
   if ('mentions' in condition) return code.names(condition.mentions) ? [] : undefined;
   if ('defines' in condition) return definerOf(condition.defines, code) ? [] : undefined;
   return children.get(site.within)?.some((place) => isOnOneNode(project, place)) ? [] : undefined;

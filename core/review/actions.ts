@@ -2,14 +2,15 @@
 
 import { fullMeshLimit } from '../libraries/erlang';
 import type { Severity } from '../lint/rule';
+import type { Tone } from '../picture/look';
 import { isInProduction } from '../project/environment';
 import type { CheckId } from '../project/formation/model';
-import { capital, continued } from '../text/words';
-import { outgrowsMesh, scaleText } from './answers/clustering';
+import { capital, continued, splitProse } from '../text/words';
+import { mayRunAlone, outgrowsMesh, scaleText } from './answers/clustering';
 import { overlayAdvice, type SortedFindings } from './answers/recommendations';
-import { hazardsIn, isSplitBrainCause, isTold } from './answers/split-brain';
-import { concerning, concernOf } from './concerns';
-import type { ReviewedCheck, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
+import { hazardsIn, isTold } from './answers/split-brain';
+import { concerning, concernOf, isOwnProtocol } from './concerns';
+import type { ReviewedCheck, ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { isBenchmark, labelOf, mainPlacesOf } from './labels';
 import { placeOf } from './points';
 import type { Spot } from './reading';
@@ -26,65 +27,107 @@ export interface Action {
   readonly severity?: Severity;
 }
 
+/** An action, and the verdict that it explains if it comes first. Something that is only to be confirmed has none. */
+export interface Priority {
+  readonly action: Action;
+  /** `isAside`: it says nothing about the cluster. */
+  readonly verdict?: { readonly tone: Tone; readonly text: string; readonly isAside?: true };
+}
+
 const most = 3;
 
-export const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
+const keepsNodesApart = ({ rule }: ReviewFinding): boolean =>
   /^(?:release-(?:with-short|cookie-mismatch)|cluster-looks|invalid-node-name|discovery-finds|ipv6-|libcluster-(?:unknown-strategy|supervisor))/.test(
     rule,
   );
 
-const isAboutData = ({ rule }: ReviewFinding): boolean => /^(?:repo|cache|kv|crdt|ets|mnesia|oban)-/.test(rule);
+/** These say nothing of whether anything leads or owns. */
+const isAboutViews = ({ rule }: ReviewFinding): boolean => /^(?:libcluster|horde-members)-/.test(rule);
 
-/** Informational findings that follow from a setting or a single call. Those that depend on how the code is used stay in the evidence. */
-const isAboutOperation = ({ rule }: ReviewFinding): boolean =>
-  /^(?:grace|endpoint|libcluster|horde|rpc|remote|clock|migration|hash)-/.test(rule);
+/** Their harm ends with a request or a cache entry. */
+const isAboutOneCall = ({ rule }: ReviewFinding): boolean => /^(?:rpc|remote|rescue|clock|kv|ets|endpoint)-/.test(rule);
 
-export function actionsOf(facts: ReviewFacts, { causes, others, minor }: SortedFindings): readonly Action[] {
-  const { cluster, checks } = facts;
+const under = (tone: Tone, text: string, actions: readonly Action[]): readonly Priority[] =>
+  actions.map((action) => ({ action, verdict: { tone, text } }));
+
+const toFix = (findings: readonly ReviewFinding[]): readonly Priority[] =>
+  findings
+    .flatMap(ofFinding)
+    .map((action) => ({ action, verdict: { tone: 'caution', text: `Fix first: ${action.title}.`, isAside: true } }));
+
+/** The gravest first. The verdict comes from this order too, so the first action explains it. */
+export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindings): readonly Priority[] {
+  const { cluster, checks, clusterFindings } = facts;
   const parts = cluster.evidence === 'signs' ? facts.parts : facts.parts.filter(({ consistency }) => consistency === 'lease');
-  const untold = parts.filter((part) => !isTold(part, causes));
-  const notes = minor.filter(({ severity, inCluster }) => severity === 'info' && !inCluster);
-  const ranked = [
-    ...causes.slice(0, 1).flatMap(ofFinding),
-    ...hazardsIn(causes.length > 0 ? [] : untold).flatMap(ofPart),
-    ...others.filter(keepsNodesApart).slice(0, 1).flatMap(ofFinding),
-    ...checks.filter(({ id }) => id === 'not-distributed').flatMap(ofCheck),
-    ...[...causes, ...others].filter(({ path }) => !isBenchmark(path)).flatMap(ofFinding),
-    ...ofMesh(facts),
-    ...notes.filter(isSplitBrainCause).flatMap(ofFinding),
-    ...ofDiscovery(facts),
-    ...concerning(untold.filter(({ consistency }) => consistency !== 'lease'))
-      .slice(0, 1)
-      .flatMap(ofPart),
-    ...notes.filter(isAboutData).flatMap(ofFinding),
-    ...concerning(untold).flatMap(ofPart),
-    ...notes.filter(isAboutOperation).flatMap(ofFinding),
-    ...checks.flatMap(ofCheck),
-    ...others.flatMap(ofFinding),
+  const picksLeader = parts.some(({ kind }) => kind === 'visible-election');
+  const untold = parts.filter((part) => !isTold(part, causes) && !(picksLeader && part.kind === 'decision'));
+  const concerns = concerning(untold);
+  const ofParts = (tone: Tone, some: readonly ReviewedPart[]) =>
+    some.flatMap((part) => under(tone, inPartition(cluster, concernOf(part)?.effect ?? ''), ofPart(part)));
+  const reported = others.filter(({ inCluster }) => !inCluster);
+  const found = reported.filter(({ path }) => !isBenchmark(path));
+  const ofCluster = [
+    ...clusterFindings,
+    ...parts.flatMap(({ consistency, findings }) => (consistency && consistency !== 'outside' ? findings : [])),
   ];
-  const keys = ranked.map(({ rule, title }) => rule ?? title);
-  return ranked.filter(({ rule, title }, index) => keys.indexOf(rule ?? title) === index).slice(0, most);
+  const splitBrain = `Split brain: ${mayRunAlone(cluster) ? 'in a cluster, ' : ''}two nodes can lead, own or write at once.`;
+  const splits = under('bad', splitBrain, causes.filter((cause) => !isAboutViews(cause)).flatMap(ofFinding));
+  const ranked: readonly Priority[] = [
+    ...(splits.length > 0 ? splits.slice(0, 1) : ofParts('bad', hazardsIn(untold))),
+    ...under(
+      'bad',
+      'A fault in the configuration keeps nodes from connecting.',
+      found.filter(keepsNodesApart).slice(0, 1).flatMap(ofFinding),
+    ),
+    ...splits,
+    ...under('bad', 'As configured, the nodes can have different views of the cluster.', causes.filter(isAboutViews).flatMap(ofFinding)),
+    ...under(
+      'bad',
+      'The files configure discovery, but do not turn distribution on.',
+      checks.filter(({ id }) => id === 'not-distributed').flatMap(ofCheck),
+    ),
+    ...untold.flatMap(ofPerNode),
+    ...toFix(found.filter((finding) => splits.length > 0 || finding.severity === 'error' || ofCluster.includes(finding))),
+    ...ofParts('caution', concerns.filter(isOwnProtocol).slice(0, 1)),
+    ...toFix(found.filter((finding) => !isAboutOneCall(finding))),
+    ...ofParts('caution', concerns.filter(({ consistency }) => consistency === 'one-per-side').slice(0, 1)),
+    ...toFix(found),
+    ...under('caution', 'The deployment allows more nodes than a full mesh suits.', ofMesh(facts)),
+    ...under('caution', 'The files configure discovery only outside production.', ofDiscovery(facts)),
+    ...ofParts('caution', concerns),
+    ...toFix(reported),
+    ...[...untold.flatMap(ofPart), ...checks.flatMap(ofCheck)].map((action) => ({ action })),
+  ];
+  const keys = ranked.map(({ action }) => action.rule ?? action.title);
+  return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, most);
 }
 
-/** At the first separator outside code. */
-function splitAt(text: string, separator: string): readonly [string, string?] {
-  const at = text.replace(/`[^`]*`/g, (code) => '`'.repeat(code.length)).indexOf(separator);
-  return at < 0 ? [text] : [text.slice(0, at), text.slice(at + separator.length)];
-}
+/** An effect as a sentence. Without a cluster, only the way to an outside service can be cut. */
+export const inPartition = (cluster: ReviewedCluster, effect: string): string =>
+  cluster.evidence !== 'signs'
+    ? `${capital(effect)}.`
+    : `${mayRunAlone(cluster) ? 'If clustered and cut in two' : 'In a partition'}, ${effect}.`;
 
 /** A message reads "Defect: consequence. Remedy." */
-function ofFinding({ message, rule, severity, unused, isOnlyLogged, ...at }: ReviewFinding): readonly Action[] {
-  if (unused || (isOnlyLogged && severity === 'info')) return [];
-  const [problem, fix = `See \`netsplit explain ${rule}\`.`] = splitAt(message, '. ');
-  const [title, why] = splitAt(problem.replace(/\.$/, ''), ': ');
-  return [{ title, ...(why && { why: `${capital(why)}.` }), fix, at: placeOf(at), rule, severity }];
+function ofFinding({ message, rule, severity, inCluster, unused, ...at }: ReviewFinding): readonly Action[] {
+  if (unused) return [];
+  const [problem, fix = `See \`netsplit explain ${rule}\`.`] = splitProse(message, '. ');
+  const [title, why] = splitProse(problem.replace(/\.$/, ''), ': ');
+  return [{ title, ...(why && { why: `${capital(why)}.` }), fix, at: placeOf(at), rule, severity: inCluster ?? severity }];
 }
 
 function ofPart(part: ReviewedPart): readonly Action[] {
   const [concern, [at]] = [concernOf(part), mainPlacesOf(part)];
   if (!concern || !at) return [];
-  const { effect, ...task } = concern;
+  const { effect, isOpen: _isOpen, ...task } = concern;
   return [{ ...task, why: `${labelOf(part)}: ${effect}.`, at }];
+}
+
+function ofPerNode(part: ReviewedPart): readonly Priority[] {
+  const [at] = mainPlacesOf(part);
+  if (!part.isPerNode || !at) return [];
+  const action = { title: 'Check that each node is meant to have its own', fix: 'If not, pass `members: :auto`.', at };
+  return under('caution', `${part.heading} without \`members\` are local to each node, even without a partition.`, [action]);
 }
 
 function ofMesh({ cluster }: ReviewFacts): readonly Action[] {

@@ -1,6 +1,6 @@
 /** The verdict, the things to do and the five answers. Each states only what the facts show. */
 
-import { type Action, actionsOf } from './actions';
+import { type Action, prioritiesOf } from './actions';
 import { clustering } from './answers/clustering';
 import { consistency } from './answers/consistency';
 import { failureModes } from './answers/failure-modes';
@@ -31,8 +31,8 @@ export function conclusionsOf(all: ReviewFacts): Conclusions {
   const minor = findings.filter((finding) => !isSerious(finding));
   const sorted = { causes, others: serious.filter((finding) => !causes.includes(finding)), minor };
   const recommended = recommendations(facts, sorted);
-  const actions = actionsOf(facts, sorted);
-  const first = { verdict: verdictOf(facts, sorted, actions.length > 0), actions };
+  const priorities = prioritiesOf(facts, sorted);
+  const first = { verdict: verdictOf(facts, priorities[0]), actions: priorities.map(({ action }) => action) };
   if (!isCluster) return { ...first, answers: [clustering(facts), recommended] };
   const answers = [
     consistency(

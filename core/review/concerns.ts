@@ -10,6 +10,8 @@ export interface Concern {
   readonly title: string;
   readonly fix: string;
   readonly command?: string;
+  /** The files do not show that the effect applies, so no verdict rests on it. */
+  readonly isOpen?: true;
 }
 
 const duplicates: Concern = {
@@ -37,7 +39,20 @@ const twoLeaders: Concern = {
   fix: 'If not, use the default peer, which elects the leader in the database.',
 };
 
+const ownElection: Concern = {
+  effect: 'the project’s own election decides whether two nodes lead',
+  title: 'Test the election with the leader cut off',
+  fix: 'A leader must act only with a majority of the configured nodes. Check that in a drill with `at_most_one`.',
+};
+
 const byKind: Readonly<Record<string, Concern>> = {
+  'own-consensus': {
+    effect: 'the project’s own consensus code decides whether writes are safe',
+    title: 'Test the consensus code with the leader cut off',
+    fix: 'Votes and commits need a majority of the configured nodes, and must survive a restart. Check that in a drill, or use `:ra`.',
+  },
+  'own-election': ownElection,
+  'guarded-election': ownElection,
   'visible-election': {
     effect: 'each side can pick a different node for the same role',
     title: 'Check that two chosen nodes can safely act at once',
@@ -59,7 +74,7 @@ const byKind: Readonly<Record<string, Concern>> = {
     fix: 'If the first member owns state, stop the others when the nodes reconnect.',
   },
   'raft-reformed': {
-    effect: 'each side may form its own Raft cluster',
+    effect: 'each side can form its own Raft cluster',
     title: 'Check that the Raft cluster is formed only once',
     fix: 'Form it from a configured list of members.',
   },
@@ -74,7 +89,8 @@ const byKind: Readonly<Record<string, Concern>> = {
     fix: 'If not, set `majority: true` and write in transactions, or move the data to a database.',
   },
   'mnesia-local': {
-    effect: 'Mnesia tables can diverge if several nodes have copies',
+    isOpen: true,
+    effect: 'they can diverge if several nodes have copies',
     title: 'Check which Mnesia tables are replicated',
     fix: 'Look on a running node. Replicated tables need `majority: true` or a way to merge.',
   },
@@ -85,16 +101,20 @@ const byKind: Readonly<Record<string, Concern>> = {
   },
 };
 
-export function concernOf({ kind, consistency, items, isPerNode }: ReviewedPart): Concern | undefined {
+export function concernOf({ kind, consistency, items, isPerNode, findings }: ReviewedPart): Concern | undefined {
+  if (kind === 'decision' && findings.some(({ rule }) => rule.startsWith('election-'))) return ownElection;
   if (items.length === 0 || isPerNode) return undefined;
   if (items.some(({ note }) => note === leaderPerSide)) return twoLeaders;
   if (kind in byKind) return byKind[kind];
-  if (consistency === 'one-per-side') return kind === 'guarded-election' ? undefined : duplicates;
+  if (consistency === 'one-per-side') return duplicates;
   return consistency === 'unmerged' ? staleCopies : consistency === 'lease' ? lostLock : undefined;
 }
 
-/** The components that have a concern, the gravest first. */
+export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => /^(?:own-consensus|own-election|guarded-election|decision)$/.test(kind);
+
+/** The components whose concern the files show, the gravest first. */
 export function concerning(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {
-  const rank = ({ consistency }: ReviewedPart): number => ['lease', 'unmerged', 'one-per-side'].indexOf(consistency ?? '');
-  return parts.filter(concernOf).sort((a, b) => rank(b) - rank(a));
+  const rank = (part: ReviewedPart): number =>
+    isOwnProtocol(part) ? 3 : ['lease', 'unmerged', 'one-per-side'].indexOf(part.consistency ?? '');
+  return parts.filter((part) => concernOf(part) && !concernOf(part)?.isOpen).sort((a, b) => rank(b) - rank(a));
 }

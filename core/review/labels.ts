@@ -13,6 +13,7 @@ const labels: Readonly<Record<string, string>> = {
   'visible-placement': 'key placement',
   'group-owner': 'group lookups',
   'synced-copy': 'message-synced caches',
+  'resynced-copy': 'resynced caches',
   'advisory-lock': 'session advisory locks',
   'transaction-lock': 'transaction locks',
   'row-lease': 'leases in database rows',
@@ -25,7 +26,7 @@ const labels: Readonly<Record<string, string>> = {
 };
 
 /** Other headings begin with the name of a library. */
-const commonWord = /^(?:Calls|Database|Distributed|Leases|Local|Locks|Node|Rate|Replicated) /;
+const commonWord = /^(?:Calls|Custom|Database|Distributed|Leases|Local|Locks|Node|Rate|Replicated) /;
 
 /** Within a sentence. A heading that states a premise is kept whole. */
 const phraseOf = ({ kind, heading, premise }: ReviewedPart): string =>

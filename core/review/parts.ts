@@ -7,7 +7,7 @@ import { purposeOf } from '../lint/local-on-purpose';
 import { definerOf, filled, findParts, holds, type Part } from '../project/parts';
 import { contains, type Place } from '../text/positions';
 import { continued } from '../text/words';
-import { syncedCopy } from './custom/copies';
+import { resyncedCopy, syncedCopy } from './custom/copies';
 import { customKinds, sightingsOf } from './custom/index';
 import type { ReviewedCluster, ReviewedPart, ReviewFacts, ReviewFinding } from './facts';
 import { bySeverity } from './points';
@@ -54,7 +54,7 @@ export function componentsOf(
     const found = sightingsOf(project.code);
     for (const search of found.stopped) stopped.add(search);
     for (const guard of found.guards) if (!unusedCode(guard, reading)) guards.push({ kind: guard.kind, ...spotOf(guard) });
-    const synced = new Set(found.sightings.flatMap(({ kind, name }) => (kind === syncedCopy ? name : [])));
+    const synced = new Set(found.sightings.flatMap(({ kind, name }) => (kind === syncedCopy || kind === resyncedCopy ? name : [])));
     const byPath = groupBy(parts, ({ path }) => path);
     const isListed = (kind: PartKind, { path, range }: Place): boolean =>
       byPath.get(path)?.some((part) => part.kind.id === kind.id && contains(range, part.range)) ?? false;

@@ -30,3 +30,9 @@ export function shortened(text: string, most: number): string {
   const line = text.replace(/\s+/g, ' ');
   return line.length > most ? `${line.slice(0, most - 1)}…` : line;
 }
+
+/** At the first separator outside code. */
+export function splitProse(text: string, separator: string): readonly [string, string?] {
+  const at = text.replace(/`[^`]*`/g, (code) => '`'.repeat(code.length)).indexOf(separator);
+  return at < 0 ? [text] : [text.slice(0, at), text.slice(at + separator.length)];
+}

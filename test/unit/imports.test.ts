@@ -116,7 +116,7 @@ const borders: readonly Border[] = [
   {
     name: 'the design knows no host, no tree, no analysis and no rules',
     files: /^design\//,
-    allows: only(/^(?:design\/|core\/(?:text|libraries)\/|core\/lint\/(?:evidence|linter)$|core\/project\/formation\/(?:model|rows)$)/),
+    allows: only(/^(?:design|core\/(?:text|libraries))\//),
     refuses: [
       ['design/code/code', 'node:path'],
       ['design/evaluate/operating', 'doctor/symptoms'],

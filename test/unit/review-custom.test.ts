@@ -222,6 +222,38 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
     },
     'synced-copy :rows',
   ],
+  ...[
+    ['a repeated pull', ':tick', ':ets.insert(:rows, :erpc.call(s, A, :all, [])); Process.send_after(self(), :tick, 9)', 'resynced'],
+    ['a reload on a reconnect', '{:nodeup, _}', ':ets.insert(:rows, App.Repo.all(Row))', 'resynced'],
+    ['a push on a reconnect', '{:nodeup, n}', 'send({A, n}, {:all, :ets.tab2list(:rows)})', 'resynced'],
+    ['a single load', ':load', ':ets.insert(:rows, App.Repo.all(Row))', 'synced'],
+    ['a sweep', ':tick', ':ets.delete(:rows, s); Process.send_after(self(), :tick, 9)', 'synced'],
+  ].map(
+    ([how, message, body, kind]) =>
+      [
+        `a copy with ${how}`,
+        {
+          A: listener(
+            `def handle_info(%{row: row}, s), do: {:ets.insert(:rows, row), s}\ndef handle_info(${message}, s) do\n${body}\nend\ndef boot, do: Process.send_after(self(), :load, 9)`,
+          ),
+        },
+        `${kind}-copy :rows`,
+      ] as const,
+  ),
+  [
+    'a lease in Lua without a telling name',
+    { A: `@s "local v = redis.call('GET', KEYS[1]) if not v or v == ARGV[1] then redis.call('SET', KEYS[1], ARGV[1], 'EX', 9) end"` },
+    'redis-lock A',
+  ],
+  [
+    'a compare-and-set in Lua',
+    { A: `@s "if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2], 'EX', 9) end"` },
+  ],
+  ['Raft of its own', { A: 'def f({:request_vote, term}, s), do: %{s | term: term, role: :follower}' }, 'own-consensus A.f/2'],
+  ['Paxos of its own', { A: 'def f({:prepare, ballot}, s), do: tell(s.peers, {:promise, ballot, s.accepted})' }, 'own-consensus A.f/2'],
+  ['an election by messages', { A: 'def f(s), do: for(n <- Node.list(), do: send({A, n}, {:election, s.leader}))' }, 'own-election A.f/1'],
+  ['an election of people', { A: 'def f(election, user), do: {election.leader, user.voted_for}' }],
+  ['an election that :ra holds', { A: 'def f(leader), do: {:ra.trigger_election(leader), :erpc.call(leader, A, :g, [])}' }],
   ['a call to one node', { A: 'def f(n, k), do: :erpc.call(n, Cachex, :del, [:users, k])' }],
 
   [

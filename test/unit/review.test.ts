@@ -7,17 +7,17 @@ import { splitBrainRules } from '../../core/review/answers/split-brain';
 import { documentOf } from '../../core/review/document';
 import { reviewMarkdown } from '../../core/review/markdown';
 import { reviewMermaid } from '../../core/review/mermaid';
-import { type Review, reviewProject } from '../../core/review/review';
+import { type ProjectFinding, type Review, reviewProject } from '../../core/review/review';
 import { rules } from '../../core/rules';
 import { lineAt, lineStarts } from '../../core/text/positions';
 import { parsedProject } from '../support/project';
 
 const extract = await createExtractor();
 
-function review(files: Readonly<Record<string, string>>): Review {
+function review(files: Readonly<Record<string, string>>, findings: readonly ProjectFinding[] = []): Review {
   const texts = new Map(Object.entries(files).filter(([path]) => !/\.exs?$/.test(path)));
   const facts = Object.entries(files).flatMap(([path, text]) => (/\.exs?$/.test(path) ? [extract(path, text)] : []));
-  return reviewProject({ project: parsedProject({ texts, facts }), name: 'app', findings: [], textOf: (path) => files[path] });
+  return reviewProject({ project: parsedProject({ texts, facts }), name: 'app', findings, textOf: (path) => files[path] });
 }
 
 const mix = (deps: string) => `defmodule App.MixProject do
@@ -83,7 +83,12 @@ test('Mnesia: what the code decides about a partition is what is told', () => {
   const handled = partOf('disc_copies: [node() | Node.list()]', { 'lib/heal.ex': handler });
   assert.match(handled?.partition.heal ?? '', /The handler decides/);
   const joins = 'defmodule Join do\n  def join(nodes), do: :mnesia.change_config(:extra_db_nodes, nodes)\nend\n';
-  assert.equal(partOf('disc_copies: [node()]', { 'lib/join.ex': joins })?.kind, 'mnesia');
+  assert.equal(partOf('disc_copies: [node()]', { 'lib/join.ex': joins })?.kind, 'mnesia-local');
+  const copying = (name: string) => ({
+    'lib/join.ex': `defmodule Join do\n  def f, do: :mnesia.add_table_copy(${name}, node(), :ram_copies)\nend\n`,
+  });
+  assert.equal(partOf('[]', copying(':schema'))?.kind, 'mnesia-local');
+  assert.equal(partOf('[]', copying(':rows'))?.kind, 'mnesia');
 });
 
 test('a lock on this node alone is none of the cluster', () => {
@@ -179,7 +184,7 @@ test('Mnesia tables are said to be on several nodes only if they are created the
     textOf({
       'lib/a.ex': `defmodule A do\n  def create, do: :mnesia.create_table(:rows, disc_copies: ${nodes})\n  def add(n), do: :mnesia.add_table_copy(:rows, n, :disc_copies)\nend\n`,
     });
-  assert.match(said('[node()]'), /tables that may be copied to other nodes.*no table created on several nodes/s);
+  assert.match(said('[node()]'), /tables with copies added at run time.*adds copies of tables/s);
   assert.doesNotMatch(said('[node()]'), /tables on several nodes/);
   assert.match(said('[node() | Node.list()]'), /tables on several nodes/);
 });
@@ -249,4 +254,64 @@ test('a component with an open finding gets no tick', () => {
     ['good', 'neutral'],
   );
   assert.match(after?.caveats[0] ?? '', /crdt-read-modify-write/);
+});
+
+const withBody = (body: string) => ({ 'mix.exs': mix('{:libcluster, "~> 3.3"}'), 'lib/a.ex': `defmodule A do\n${body}\nend\n` });
+
+test('the first action explains the verdict, and an informational finding is neither an action nor a rating', () => {
+  const findingOf = (rule: ProjectFinding['rule'], severity: ProjectFinding['severity']) => ({
+    rule,
+    severity,
+    message: 'Defect: harm. Remedy.',
+    path: 'lib/a.ex',
+    range: { start: 0, end: 1 },
+  });
+  const noted = review(
+    withBody(''),
+    rules.filter(({ id }) => !id.startsWith('election-')).map((rule) => findingOf(rule, 'info')),
+  );
+  assert.deepEqual(noted.actions, []);
+  assert.match(noted.answers.find(({ id }) => id === 'split-brain-risk')?.brief?.text ?? '', /^Unknown/);
+
+  const rpc = rules.find(({ id }) => id === 'rpc-in-loop')!;
+  const first = (body: string, ...findings: readonly ProjectFinding[]) => {
+    const { verdict, actions } = review(withBody(body), findings);
+    return `${verdict.text} | ${actions[0]?.title}`;
+  };
+  const named = 'def f, do: :global.register_name(:a, self())';
+  assert.match(first(named, findingOf(rpc, 'warning')), /^If clustered.*run on both sides\. \| Test a process/);
+  assert.match(first(named, findingOf(rpc, 'error')), /^Fix first: Defect\..* \| Defect$/);
+  assert.match(first('def f(row), do: :mnesia.dirty_write(row)'), /something to confirm.*is unknown\. \| Check which Mnesia/);
+  assert.match(first('def f(n, s), do: :erpc.call(n, A, :request_vote, [s.term, s.leader])'), /own consensus code.* \| Test the consensus/);
+});
+
+test('a test for the presence of the topologies is no condition of discovery', () => {
+  const config = { 'config/config.exs': 'import Config\nconfig :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gossip]]\n' };
+  const child = '[{Cluster.Supervisor, [all]}]';
+  const stateOf = (code: string) =>
+    review({ ...config, ...withBody(`def children do\nall = Application.get_env(:libcluster, :topologies, [])\n${code}\nend`) }).cluster
+      .discovery[0]?.state;
+  for (const code of [
+    `if all && Code.ensure_loaded?(Cluster.Supervisor), do: ${child}`,
+    `if all == [], do: [], else: ${child}`,
+    `if length(all) > 0, do: ${child}`,
+    `unless Enum.empty?(all), do: ${child}`,
+    `case all do\n[] -> []\n_ -> ${child}\nend`,
+  ])
+    assert.equal(stateOf(code), 'started', code);
+  for (const code of [`if all != [] and Flags.on?(), do: ${child}`, `all = Flags.pick(all)\nif all, do: ${child}`])
+    assert.equal(stateOf(code), 'conditional', code);
+});
+
+test('a cookie that the code sets for its own node is known', () => {
+  const kindOf = (call: string) =>
+    review(withBody(`def f(x), do: ${call}`)).deployments[0]?.rows.find(({ label }) => label === 'Cookie')?.kind;
+  for (const call of [
+    'Node.set_cookie(:abc)',
+    ':erlang.set_cookie(node(), :abc)',
+    'Node.set_cookie(String.to_atom(System.fetch_env!("C")))',
+  ])
+    assert.equal(kindOf(call), 'known', call);
+  for (const call of ['Node.set_cookie(x)', ':erlang.set_cookie(x, :abc)', 'x && Node.set_cookie(:abc)'])
+    assert.equal(kindOf(call), 'unknown', call);
 });

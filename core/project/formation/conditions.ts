@@ -21,22 +21,37 @@ export interface Condition {
 /** A value with more uses than this counts as unconditional. */
 const maxUses = 20;
 
-/** The innermost branch around the expression, or around every use of the variable or private function that holds it. */
-export function conditionOf(file: FileFacts, e: Expr): Condition | undefined {
+/** The innermost branch around the expression, or around every use of the variable or private function that holds it. A test that the variable `given` is not empty is none. */
+export function conditionOf(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
   const callers = (site: Expr) => [byUse(file).callers(site)].find((uses) => uses.length <= maxUses) ?? [];
-  const ways = [...waysTo([e], { callers, stopAt: (use) => conditionAround(file, use) && true, limits: { hops: 3 } })];
-  const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site)] : []));
+  const ways = [...waysTo([e], { callers, stopAt: (use) => conditionAround(file, use, given) && true, limits: { hops: 3 } })];
+  const [first, ...others] = ways.flatMap(({ site, end }) => (end ? [conditionAround(file, site, given)] : []));
   // Uses in different branches may cover every case.
   return others.every((each) => each?.text === first?.text) ? first : undefined;
 }
 
-function conditionAround(file: FileFacts, e: Expr): Condition | undefined {
+function conditionAround(file: FileFacts, e: Expr, given?: Expr): Condition | undefined {
   for (const [parent, child] of stepsUpFrom(file, e)) {
     const found = environmentsAt(file, child) === environmentsAt(file, parent) ? branchOf(file, parent, child) : undefined;
-    if (found) return found;
+    if (found && !(given && asksOnlyFor(file, given, parent, child))) return found;
   }
   const def = functionClauseOf(file, e)?.def;
   return def && def.clauses.length > 1 ? { text: `it runs only in one clause of ${code(def.name)}` } : undefined;
+}
+
+/** Whether a branch is taken whenever the setting in the variable is configured. */
+function asksOnlyFor(file: FileFacts, given: Expr, parent: Expr, child: Expr): boolean {
+  const value = evaluate(file, parent.kind === 'case' ? parent.subject : given);
+  if (given.kind !== 'variable' || value.kind !== 'unknown' || value.source?.kind !== 'configuration') return false;
+  if (parent.kind === 'if') return truthFor(given.name, parent.condition) === (child === parent.consequent);
+  if (parent.kind === 'binary') return truthFor(given.name, parent.left) === true;
+  if (parent.kind !== 'case' || child.kind !== 'clause' || (child.guard && !truthFor(given.name, child.guard))) return false;
+  const [pattern] = child.patterns;
+  return (
+    pattern?.kind === 'variable' &&
+    [parent.subject, pattern].some((e) => isVariable(e, given.name)) &&
+    parent.clauses.slice(0, parent.clauses.indexOf(child)).every(({ patterns }) => patterns.every(isPlaceholder))
+  );
 }
 
 function branchOf(file: FileFacts, parent: Expr, child: Expr): Condition | undefined {
@@ -88,18 +103,26 @@ function dropsOnlyNil({ name, args: [, test] }: Call): boolean {
 /** What stands in a list for a child that is left out: `nil`, `false`, another atom or `[]`. */
 const isPlaceholder = (e: Expr): boolean => e.kind === 'atom' || (e.kind === 'list' && e.items.length === 0);
 
+const testsOfPresence = new Map(Object.entries({ is_nil: false, 'empty?': false, 'any?': true, is_list: true, length: true }));
+
 /** Whether a test holds if the variable is no placeholder; undefined if that depends on more. */
 function truthFor(variable: string, e: Expr): boolean | undefined {
   const isItem = (each: Expr | undefined): boolean => isVariable(each, variable);
   const [only, other] = e.kind === 'block' ? e.body : [];
   if (only && !other) return truthFor(variable, only);
   if (e.kind === 'atom') return !/^(?:nil|false)$/.test(e.value);
-  if (e.kind === 'call') return e.name === 'is_nil' && isItem(e.args[0]) ? false : undefined;
+  if (e.kind === 'call' && e.module === 'Code') return isAlias(e.args[0], supervisor) || undefined;
+  if (e.kind === 'call') return e.args.length === 1 && isItem(e.args[0]) ? testsOfPresence.get(e.name) : undefined;
   if (e.kind === 'unary' && /^(?:!|not)$/.test(e.operator)) {
     const inner = truthFor(variable, e.operand);
     return inner === undefined ? undefined : !inner;
   }
   if (e.kind !== 'binary') return isItem(e) || undefined;
+  if (/^(?:&&|and|\|\||or)$/.test(e.operator)) {
+    const left = truthFor(variable, e.left);
+    return left === truthFor(variable, e.right) ? left : undefined;
+  }
+  if (e.operator === '>' && e.right.kind === 'integer' && e.right.value === 0) return truthFor(variable, e.left);
   const compared = isItem(e.left) ? e.right : isItem(e.right) ? e.left : undefined;
   if (/^[!=]==?$/.test(e.operator)) return compared && isPlaceholder(compared) ? e.operator.startsWith('!') : undefined;
   const isAmongPlaceholders = /^(?:not )?in$/.test(e.operator) && compared?.kind === 'list' && compared.items.every(isPlaceholder);
@@ -124,6 +147,6 @@ export const startConditionsIn = (file: FileFacts): readonly { readonly conditio
     const isFiltered = (first ? [first, ...definitionsOf(file, first)] : []).some(
       (each) => each.kind === 'call' && /^(?:filter|reject|take|drop)$/.test(each.name) && !dropsOnlyNil(each),
     );
-    const condition = isFiltered ? { text: `it runs only if a filter in ${code(file.path)} keeps it` } : conditionOf(file, e);
+    const condition = isFiltered ? { text: `it runs only if a filter in ${code(file.path)} keeps it` } : conditionOf(file, e, first);
     return condition ? { condition } : {};
   });

@@ -1,7 +1,9 @@
 /** One release on one platform: its name, cookie, network settings and discovery, with the places that they come from. */
 
 import { isBeside } from '../../analysis/sources/file-role';
+import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf } from '../../analysis/values/evaluation/value';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Finder, finders, otherStrategy, ownDnsCluster } from '../../libraries/discovery';
 import { code } from '../../text/markdown';
@@ -23,7 +25,7 @@ import {
   withDefaults,
 } from '../platforms/values';
 import type { ProjectFacts } from '../project';
-import type { Condition } from './conditions';
+import { type Condition, conditionOf } from './conditions';
 import { type DiscoverySite, isOwnDnsCluster, type Written, writtenOf } from './discovery-sites';
 import type { Command, Flag, Launch } from './launch';
 import type { Bounds, CookieSource, HostKind } from './model';
@@ -139,7 +141,8 @@ function parsed<Value>(
 
 const numberIn = (text: string): number | undefined => (/^\d+$/.test(text) ? Number(text) : undefined);
 
-const settingUp = ['Node.start', ':net_kernel.start', 'Node.set_cookie/1', ':erlang.set_cookie', ':net_kernel.set_net_ticktime'];
+const settingCookie = ['Node.set_cookie/1', ':erlang.set_cookie'];
+const settingUp = ['Node.start', ':net_kernel.start', ...settingCookie, ':net_kernel.set_net_ticktime'];
 
 const callsIn = (file: FileFacts): readonly (Place & { readonly name: string })[] =>
   isBeside(file.path) ? [] : callsTo(file, settingUp).map(({ name, callee }) => ({ name, path: file.path, range: callee }));
@@ -247,9 +250,28 @@ export function familyOf(command: Command): Node['family'] {
   return command.unreadFlag('-proto_dist') ?? { value: 'ipv4', origin: 'the default of Erlang' };
 }
 
+/** What each call makes the cookie of its own node; unknown in a branch, or for another node. */
+const cookiesIn = (file: FileFacts): readonly { readonly written: Written }[] =>
+  (isBeside(file.path) ? [] : callsTo(file, settingCookie)).map((call) => {
+    const [cookie, node] = [...call.args].reverse();
+    const isOwn = !node || originsOf(file, node).some(({ kind }) => kind === 'this-node');
+    return { written: cookie && isOwn && !conditionOf(file, call) ? writtenOf(evaluate(file, cookie)) : [{}] };
+  });
+
+function cookieInCode(project: ProjectFacts, start: Command, place: Place): Node['cookie'] {
+  const [value, ...others] = project.code.gather([/set_cookie/], cookiesIn).map(({ written }) => {
+    const text = resolve(project, start, written);
+    if ([...written, ...text].some((part) => typeof part !== 'string' && part.variable)) return 'variable';
+    return literalOf(text) ? 'literal' : undefined;
+  });
+  return value && others.every((other) => other === value)
+    ? { value, origin: '`set_cookie`, once the code has called it', place }
+    : { reason: 'the code calls `set_cookie`', place };
+}
+
 function cookieOf(project: ProjectFacts, { start, release, container, script }: Launch): Pick<Node, 'cookie' | 'cookieText'> {
   const call = callOf(project, 'set_cookie');
-  if (call) return { cookie: { reason: 'the code calls `set_cookie`', place: call }, cookieText: [opaque] };
+  if (call) return { cookie: cookieInCode(project, start, call), cookieText: [opaque] };
   const flag = start.flag('-setcookie');
   const given = (project.dependencies.has('distillery') ? flag : undefined) ?? read(start, 'RELEASE_COOKIE') ?? flag;
   if (given) {

@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../elixir/facts';
 import { continued, counted } from '../../text/words';
+import { isOwnProtocol } from '../concerns';
 import type { GuardKind } from '../custom/guards';
 import type { ReviewedPart, ReviewFacts, ReviewFinding } from '../facts';
 import { labelsOf } from '../labels';
@@ -26,7 +27,6 @@ export const splitBrainRules: readonly string[] = [
   'leader-never-steps-down',
   'libcluster-pruning-discovery',
   'mnesia-no-partition-strategy',
-  'overlapping-partitions-disabled',
   'quorum-from-visible-nodes',
   'quorum-half-is-not-majority',
   'swarm-static-quorum-misconfigured',
@@ -49,6 +49,8 @@ export const hazardsIn = (parts: readonly ReviewedPart[]): readonly ReviewedPart
 export const isTold = (part: ReviewedPart, causes: readonly ReviewFinding[]): boolean =>
   part.findings.some((finding) => causes.includes(finding)) || placesOf(part).every((at) => causes.some(({ path }) => path === at.path));
 
+const undecided = 'Unknown: only informational findings point to code that could allow two holders.';
+
 /** `possible` are findings of the same rules that are only information. `found` has the unused components too. */
 export function splitBrain(
   facts: ReviewFacts,
@@ -62,7 +64,7 @@ export function splitBrain(
   const having = (consistency: ReviewedPart['consistency']) => rest.filter((part) => part.consistency === consistency);
   const leases = having('lease');
   const unawaited = rest.filter(({ kind }) => kind === 'raft-unawaited');
-  const unsure = rest.filter(({ kind }) => kind === 'mnesia-local' || (kind === 'decision' && possible.length === 0));
+  const unsure = rest.filter((part) => part.kind === 'mnesia-local' || (isOwnProtocol(part) && !part.consistency));
   const listed = (label: string, parts: readonly ReviewedPart[]): readonly Point[] =>
     parts.map((part) => ({ text: `${label}: ${part.heading}.`, at: placesOf(part) }));
   const caveats = rest
@@ -73,7 +75,7 @@ export function splitBrain(
     ...listed('Can diverge unless reconciled', having('unmerged')),
     ...listed('Can diverge if the caller also stores or acknowledges the write', unawaited),
   ];
-  const moderate = [...allowing, ...briefly(possible), ...caveats];
+  const moderate = [...allowing, ...caveats];
   const gap = gapOf(facts);
   const unused = unusedPoints(found);
   const summary = (): string => {
@@ -81,9 +83,9 @@ export function splitBrain(
     if (dangerous.length > 0) return 'High: the components found allow two leaders or writers, unless the project’s own code prevents it.';
     if (allowing.length > 0 || caveats.length > 0)
       return `Moderate: the components found allow each side its own holder or data, unless the project’s own code prevents it. ${gap}`;
-    if (possible.length > 0) return `Moderate: informational findings point to code that may allow two holders. ${gap}`;
     if (leases.length > 0) return `Depends on the locks: a node that loses one unnoticed may keep working beside the next holder. ${gap}`;
     if (unsure.length > 0 || gap) return gap || 'Unknown: the files do not show how these components behave.';
+    if (possible.length > 0) return undecided;
     const voting = having('majority');
     if (voting.length > 0)
       return `Low for the components found: only a majority of their members can commit to ${headingsOf(voting)}. Writes that bypass them are not rated.`;
@@ -102,6 +104,7 @@ export function splitBrain(
     if (moderate[0]) return { text: `Moderate. ${moderate[0].text}`, at: moderate[0].at ?? [] };
     if (leases.length > 0) return { text: `Depends on the work done under ${labelsOf(leases)}.` };
     if (unsure.length > 0 || gap) return { text: `Unknown: it depends on ${labelsOf(unsure) || 'code outside the scope below'}.` };
+    if (possible.length > 0) return { text: undecided, at: possible.map(placeOf) };
     const voting = labelsOf(having('majority'));
     return { text: voting ? `Low for writes through ${voting}.` : 'Not rated: no cause was recognised, which does not rule one out.' };
   };
@@ -116,6 +119,7 @@ export function splitBrain(
         .filter((part) => !isTold(part, causes))
         .map((part) => ({ text: [part.premise, hazards[part.kind]].filter(Boolean).join(' '), at: placesOf(part) })),
       ...moderate,
+      ...briefly(possible),
       ...listed('Needs fencing if it guards writes', leases),
       ...listed('Unknown', unsure),
       ...wrapperPoints(facts.scope.wrappers.filter(mayHoldState)),

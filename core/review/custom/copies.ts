@@ -29,6 +29,16 @@ export const syncedCopy: PartKind = {
   needs: ['An expiry on every entry, or a reload from the source when a node reconnects.'],
 };
 
+export const resyncedCopy: PartKind = {
+  ...syncedCopy,
+  id: 'resynced-copy',
+  heading: 'Caches and tables that are also synced on a timer or a reconnect',
+  consistency: 'merged',
+  partition: { ...syncedCopy.partition, heal: 'The code syncs the copy again. How it treats deletions and conflicts was not traced.' },
+  glance: [syncedCopy.glance[0], syncedCopy.glance[1], 'Stale until the next sync'],
+  needs: ['A sync that also carries deletions, if entries are ever deleted.'],
+};
+
 export const syncedLimit: PartKind = {
   id: 'synced-rate-limit',
   heading: 'Rate limits synced by messages',
@@ -51,13 +61,53 @@ export function copiesOf(code: Code): readonly Sighting[] {
   const heard = functions(/handle_(?:info|cast)/).flatMap((fn) => heardSites(code, fn));
   const wrapped = functions(wrapperWords).flatMap((fn) => wrappedCallsOf(code, fn));
   const passed = functions(remoteWords).flatMap((wrapper) => (fansOut(code, wrapper) ? sitesPassedTo(code, wrapper) : []));
-  return [
+  const found: readonly Sighting[] = [
     ...wrapped.flatMap(({ start, runs }) => changesFrom(code, start, 'by a call on the other nodes', runs)),
     ...[...called, ...passed].flatMap((start) => changesFrom(code, start, 'by a call on the other nodes')),
     ...heard.filter(countsHit).map((start) => ({ kind: syncedLimit, name: quoted(start.function.module), ...placeOf(start) })),
     ...heard.flatMap((start) => changesFrom(code, start, `on a message to ${quoted(start.function.module)}`)),
-    ...code.gather(['quote', remoteWords], quotedCopiesIn).map((found) => ({ ...found, kind: syncedCopy })),
+    ...code.gather(['quote', remoteWords], quotedCopiesIn).map((copy) => ({ ...copy, kind: syncedCopy })),
   ];
+  const resynced = new Set(
+    found.length > 0 ? functions(/nodeup|send_after|send_interval/).flatMap((fn) => resyncedBy(code, fn, found)) : [],
+  );
+  return found.map((copy) => (copy.kind === syncedCopy && resynced.has(copy.name) ? { ...copy, kind: resyncedCopy } : copy));
+}
+
+const fetching: ReadonlySet<Doing> = new Set(['runs on other nodes', 'reads rows']);
+
+/** The copies that a handler of `:nodeup` or of a repeating timer fills from their source, or exchanges with other nodes. */
+function resyncedBy(code: Code, fn: Summary, copies: readonly Sighting[]): readonly string[] {
+  if (fn.name !== 'handle_info') return [];
+  const ofModule = code.functionsOf(fn.module).flatMap(({ steps }) => steps);
+  return fn.heads.flatMap(([tag], clause) => {
+    const schedules = (step: Step): boolean =>
+      libraryOf(code, step)?.does === 'repeats' && step.args.some(({ constant }) => constant === tag);
+    const timers = ofModule.filter(schedules);
+    if (tag === undefined || (tag !== ':nodeup' && timers.length === 0)) return [];
+    const sites = sitesReachedFrom(
+      code,
+      callSitesInFunction(fn).filter((site) => stepAt(site).clause === clause),
+    );
+    const steps = sites.map(stepAt);
+    if (tag !== ':nodeup' && !steps.some(schedules) && !timers.some(({ calls }) => calls.endsWith('interval'))) return [];
+    const isToPeer = (step: Step): boolean => /\.(?:send|cast|call)$/.test(step.calls) && step.args[0]?.size === 2;
+    const fetches = steps.some((step) => isToPeer(step) || does(code, step, fetching, 0));
+    const fills = fetches ? sites.filter((site) => libraryOf(code, stepAt(site))?.does === 'fills cache') : [];
+    const sent = sites
+      .filter((site) => isToPeer(stepAt(site)) || remote.has(stepAt(site).calls) || leavesNode(code, site.function, stepAt(site)))
+      .map(stepAt);
+    const words = [
+      tag,
+      ...sent.flatMap(({ args }) => args.map(({ constant }) => constant)),
+      ...steps.map(({ calls }) => splitName(calls).name),
+    ];
+    const exchanges = sent.length > 0 && /(?<!a)sync|gossip|entropy|tab2list/.test(words.join());
+    return [
+      ...fills.flatMap((site) => changedBy(code, site, sites[0] ?? site) ?? []),
+      ...copies.flatMap(({ name, path }) => (exchanges && path === fn.path ? name : [])),
+    ];
+  });
 }
 
 const toMany = /multi_?call|multicast|[as]bcast|eval_everywhere/;
@@ -166,6 +216,11 @@ const hops = 3;
 /** `runs` is the call that the other nodes make, where that is not the one at `start`. */
 function changesFrom(code: Code, start: CallSite, how: string, runs?: Step): readonly Sighting[] {
   const first = runs ? code.functionsNamed(runs.calls).flatMap(callSitesInFunction) : [start];
+  const names = new Set(sitesReachedFrom(code, first).flatMap((site) => changedBy(code, site, start) ?? []));
+  return [...names].map((name) => ({ kind: syncedCopy, name, note: `Changed ${how}.`, ...placeOf(start) }));
+}
+
+function sitesReachedFrom(code: Code, first: readonly CallSite[]): readonly CallSite[] {
   const depths = new Map<Summary, number>(first.map(({ function: fn }) => [fn, 0]));
   const reached = reachedFrom(first, (site) => {
     const depth = (depths.get(site.function) ?? 0) + 1;
@@ -173,8 +228,7 @@ function changesFrom(code: Code, start: CallSite, how: string, runs?: Step): rea
     for (const callee of callees) depths.set(callee, depth);
     return callees.flatMap((callee) => callSitesInFunction(callee).filter((inner) => takesMessage(inner, stepAt(site))));
   });
-  const names = new Set([...reached].flatMap((site) => changedBy(code, site, start) ?? []));
-  return [...names].map((name) => ({ kind: syncedCopy, name, note: `Changed ${how}.`, ...placeOf(start) }));
+  return [...reached];
 }
 
 /** Of a server's callback, only the clauses for the message that is sent. */

@@ -7,28 +7,32 @@ import type { PartKind } from '../../libraries/part';
 import { unawaitedCommands } from '../../libraries/ra';
 import type { Place } from '../../text/positions';
 import { builtNamesOf } from './built-names';
-import { copiesOf, syncedCopy, syncedLimit } from './copies';
+import { copiesOf, resyncedCopy, syncedCopy, syncedLimit } from './copies';
 import { electionKinds, electionsOf } from './elections';
 import { groupOwner, groupOwnersOf } from './group-owners';
 import { type Guard, guardsOf } from './guards';
 import { lockKinds, locksOf } from './locks';
+import { protocolKinds, protocolsOf } from './protocols';
 import { unawaitedCommandsOf } from './raft-commands';
 import { raftKinds, raftMembersOf } from './raft-members';
 import { remoteWritesOf } from './remote-writes';
 import type { Sighting } from './sighting';
 
 export const customKinds: readonly PartKind[] = [
+  ...protocolKinds,
   ...electionKinds,
   groupOwner,
   ...lockKinds,
   ...raftKinds,
   unawaitedCommands,
   syncedCopy,
+  resyncedCopy,
   syncedLimit,
 ];
 
 const searches: readonly (readonly [what: string, find: (code: Code) => readonly Sighting[]])[] = [
   ['elections among the visible nodes', electionsOf],
+  ['custom consensus and elections', protocolsOf],
   ['owners among the members of a group', groupOwnersOf],
   ['writes sent to other nodes', remoteWritesOf],
   ['locks outside the cluster', locksOf],

@@ -24,7 +24,7 @@ export function namesAround(file: FileFacts, e: Expr): readonly string[] {
 
 function kindOfText(file: FileFacts, e: Expr): ExternalLock | undefined {
   const text = /^(?:string|charlist|sigil)$/.test(e.kind) && !isLogged(file, e) ? textOf(file, e.range) : '';
-  if (setsAfterCheck(text) && namesAround(file, e).some((word) => exclusion.test(word))) return 'redisLock';
+  if (setsAfterCheck(text) && (comparesHolder(text) || namesAround(file, e).some((word) => exclusion.test(word)))) return 'redisLock';
   const table = /\b(?:UPDATE|INSERT INTO)\s{1,20}"?([\w.]{1,80})/i.exec(text)?.[1];
   if (table === undefined) return undefined;
   return (isLeaseName(table) && /\b(?:SET|VALUES)\b/i.test(text)) || (/\bSET\b/.test(text) && leaseColumn.test(text))
@@ -40,6 +40,13 @@ const setsAfterCheck = (script: string): boolean =>
   [/redis\.p?call\(\W{1,4}(?:GET|EXISTS)\b/i, /redis\.p?call\(\W{1,4}P?SET(?:EX)?\b/i, /\b(?:PX|EX|P?SETEX|P?EXPIRE)\b/i].every((part) =>
     part.test(script),
   );
+
+/** The script names a holder, or compares the key with the value that it sets, as a holder does to renew. */
+function comparesHolder(script: string): boolean {
+  const compared = /[=~]=\s{0,4}(ARGV\[\d\])/.exec(script)?.[1];
+  const set = /\bSET\W{1,6}KEYS\[\d\],\s{0,4}(ARGV\[\d\])/i.exec(script)?.[1];
+  return (compared !== undefined && compared === set) || /\blocal (?:\w{1,20}_)?(?:holder|owner|leader|lease|lock)\b/.test(script);
+}
 
 function kindOfCall(file: FileFacts, call: Call): ExternalLock | undefined {
   const isRedis = /Redi[sx]|Valkey/.test(call.module ?? '') && !call.local;

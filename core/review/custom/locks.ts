@@ -19,7 +19,9 @@ export function locksOf(code: Code): readonly Sighting[] {
   const hasRedis = hasRedisClient(code);
   return code
     .gather(
-      [/(?<![bc])lock|(?<!p|re)lease|leader|(?<!s)elect|nx\b|acquire|campaign|mutex|claim|FOR (?:NO KEY )?UPDATE|Session\.create/i],
+      [
+        /(?<![bc])lock|(?<!p|re)lease|leader|(?<!s)elect|nx\b|acquire|campaign|mutex|claim|FOR (?:NO KEY )?UPDATE|Session\.create|redis\.p?call/i,
+      ],
       locksIn,
     )
     .filter(({ kind }) => hasRedis || !kind.startsWith('redis'))
@@ -31,7 +33,7 @@ const seen: Readonly<Record<ExternalLock, string>> = {
   sessionLock: 'SQL text that names a session lock.',
   transactionLock: 'SQL text that names a transaction lock or a row lock.',
   rowLease: 'A write to a table, with names that suggest a lease or lock.',
-  redisLock: 'A use of Redis, with names that suggest a lock.',
+  redisLock: 'A use of Redis, with names or a script that suggest a lock.',
   redisClaim: 'Sets a key if it is absent.',
   serviceLease: 'Names the lock or lease API of such a service.',
 };

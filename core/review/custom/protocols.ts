@@ -1,0 +1,93 @@
+/** Raft, Paxos and elections by messages that a project wrote itself. Their vocabulary shows them; whether they are right is not judged. */
+
+import { roleOf } from '../../analysis/sources/file-role';
+import { lockOf } from '../../analysis/stores/lock-operations';
+import type { Code } from '../../analysis/summaries/project-code';
+import { wordsIn } from '../../analysis/values/name-words';
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { doesAny } from '../../libraries/functions';
+import { singleHolders } from '../../libraries/kinds';
+import type { PartKind } from '../../libraries/part';
+import { membership } from '../../libraries/ra';
+import { clusterNameOf } from '../../project/usage/cluster-names';
+import { remotenessOf } from '../../project/usage/remote-targets';
+import { electionsOf } from './elections';
+import { externalLockOf } from './lock-kinds';
+import { ownerOf, type Sighting } from './sighting';
+
+const election: PartKind = {
+  id: 'own-election',
+  heading: 'Custom election by messages',
+  purpose: 'one holder',
+  partition: {
+    majority: 'Can elect a leader among the nodes that answer.',
+    minority: 'Can have a leader too, unless this code requires a majority of the configured nodes.',
+    heal: 'This code must make one leader step down.',
+  },
+  glance: ['Can elect a leader', 'Stops only if this code requires a majority', 'Up to this code'],
+  needs: ['A majority of the configured nodes, checked before the leader acts.'],
+  alternatives: singleHolders,
+};
+
+const consensus: PartKind = {
+  ...election,
+  id: 'own-consensus',
+  heading: 'Custom Raft or Paxos',
+  needs: ['A majority of the configured nodes for each vote and commit.', 'Terms, votes and the log on disk before each reply.'],
+};
+
+export const protocolKinds: readonly PartKind[] = [consensus, election];
+
+/** A file must have a name for each pattern. The first gives the place. */
+const raft = [
+  /\b(?:(?:request|ask for) votes?|vote (?:request|granted)|voted for)\b/,
+  /\b(?:term|epoch)\b/,
+  /\b(?:leader|follower|append entries)\b/,
+];
+const paxos = [
+  /\bpromised?\b/,
+  /\bprepare\b/,
+  /\baccept(?:ed)?\b/,
+  /\b(?:ballot|proposal|proposer|acceptor)\b/,
+  /\b(?:quorum|majority|nodes|peers|acceptors)\b/,
+];
+const bully = [/\belect(?:ion)?\b/, /\b(?:leader|coordinator|master)\b/];
+
+export function protocolsOf(code: Code): readonly Sighting[] {
+  const found = code
+    .gather([/vote|promise|(?<!s)elect/i, /leader|follower|coordinator|master|entries|ballot|propos|acceptor/i], protocolsIn)
+    .filter(({ path }) => roleOf(path) === 'production');
+  const voting = found.filter(({ isConsensus }) => isConsensus);
+  if (voting.length > 0 || found.length === 0) return voting.map(({ at, path }) => ({ ...at, path, kind: consensus }));
+  const picked = new Set(electionsOf(code).map(({ path }) => path));
+  return found.flatMap(({ at, path }) => (picked.has(path) ? [] : { ...at, path, kind: election }));
+}
+
+function protocolsIn(file: FileFacts) {
+  const exprs = file.exprs.filter((e) => functionClauseOf(file, e));
+  if (exprs.some((e) => e.kind === 'call' && `${e.module}.${e.name}`.search(membership.words) === 0)) return [];
+  const names = exprs.map((e) => wordsIn(e.kind === 'atom' ? e.value : 'name' in e ? e.name : '').join(' '));
+  const speaking = (patterns: readonly RegExp[]): Expr | undefined => {
+    const places = patterns.map((pattern) => exprs[names.findIndex((name) => pattern.test(name))]);
+    return places.includes(undefined) ? undefined : places[0];
+  };
+  const vote = speaking(raft) ?? speaking(paxos);
+  const e = vote ?? speaking(bully);
+  if (!e || (!vote && (!exprs.some((each) => reachesPeer(file, each)) || file.exprs.some((each) => delegates(file, each))))) return [];
+  return [{ isConsensus: vote !== undefined, path: file.path, at: { name: ownerOf(file, e), range: e.range } }];
+}
+
+const reachesPeer = (file: FileFacts, e: Expr): boolean =>
+  e.kind === 'call' &&
+  (doesAny(e, 'runs on other nodes') ||
+    /^(?:abcast|multi_call)$/.test(e.name) ||
+    (/^(?:send|cast|call)$/.test(e.name) && e.args[0] !== undefined && remotenessOf(file, e.args[0]) === 'node'));
+
+/** Whether a lock or a registry picks the leader. */
+const delegates = (file: FileFacts, e: Expr): boolean =>
+  Boolean(
+    lockOf(file, e) ??
+      externalLockOf(file, e) ??
+      (e.kind === 'call' ? doesAny(e, 'registers name') : e.kind === 'tuple' && clusterNameOf(file, e)),
+  );
