@@ -49,7 +49,7 @@ const byKind: Readonly<Record<string, Concern>> = {
   'own-consensus': {
     effect: 'the project’s own consensus code decides whether writes are safe',
     title: 'Test the consensus code with the leader cut off',
-    fix: 'Votes and commits need a majority of the configured nodes, and must survive a restart. Check that in a drill, or use `:ra`.',
+    fix: 'Votes and commits need a majority of the configured nodes, and must survive a restart. Check that in a drill, or use a Raft library.',
   },
   'own-election': ownElection,
   'guarded-election': ownElection,
