@@ -98,7 +98,8 @@ const formationSymptoms: ReadonlySet<string> = new Set(['nodes-do-not-connect', 
 
 const isAboutFormation = (cause: string): boolean => formationSymptoms.has(hypotheses.get(cause)?.symptom.id ?? '');
 
-const checkRelease = 'Check that every node runs a release built from the current files, and that its environment does not override them.';
+const checkRelease =
+  'Check that every node runs a release built from the current files, including `rel/`, and that its environment does not override them.';
 
 /** By cause: the setting that its fix asks for, what the files then do, and what is left to do. */
 const advised: Readonly<
@@ -148,7 +149,7 @@ function longNames({ distribution }: Deployment): Fact<unknown> | false {
 /** The catalogue's fix is for any project. This one is the remedy of the finding that shows the cause, or leaves out what the files already do. */
 export function withOwnFix(cause: Cause, formation: Formation | undefined): Cause {
   const rules = [...cause.rules, ...(formation?.contradictions ?? []).map(({ rule }) => rule)];
-  const remedies = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
+  const [fix] = cause.evidence.flatMap(({ text, place, rule = rules.find((id) => text.endsWith(` (${id})`)) }) => {
     const message = text.replace(` (${rule})`, '');
     const [, remedy] = splitProse(message, '. ');
     // A remedy such as "Remove it." needs the defect before it.
@@ -156,7 +157,7 @@ export function withOwnFix(cause: Cause, formation: Formation | undefined): Caus
       ? `In ${code(place.path)}: ${remedy.includes('`') && !/\b(?:it|them)\b/.test(remedy) ? remedy : message}`
       : [];
   });
-  if (remedies.length > 0) return isAboutFormation(cause.id) ? { ...cause, fix: [...new Set(remedies)].slice(0, 2).join(' ') } : cause;
+  if (fix !== undefined) return isAboutFormation(cause.id) ? { ...cause, fix } : cause;
   const [setting, done, rest] = advised[cause.id] ?? [];
   const places = (formation?.deployments ?? []).map((deployment) => {
     const fact = setting?.(deployment);

@@ -93,7 +93,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...ofParts('caution', concerns.filter(({ consistency }) => consistency === 'one-per-side').slice(0, 1)),
     ...toFix(found),
     ...under('caution', 'The deployment allows more nodes than a full mesh suits.', ofMesh(facts)),
-    ...under('caution', 'The files configure discovery only outside production.', ofDiscovery(facts)),
+    ...under('caution', 'Found no discovery topology for production.', ofDiscovery(facts)),
     ...ofParts('caution', concerns),
     ...toFix(reported),
     ...[...untold.flatMap(ofPart), ...checks.flatMap(ofCheck)].map((action) => ({ action })),
