@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import test, { after } from 'node:test';
 import { isDiagnosisRequest, type ShownInvestigation, shownFormat } from '../../client/webview/diagnosis/messages';
-import type { Diagnosis, NodeView } from '../../design/investigate/diagnosis';
-import { type Background, type Investigation, investigateDiagnosis, investigateSymptom } from '../../design/investigate/investigation';
-import { symptoms } from '../../design/investigate/symptoms';
+import type { Diagnosis, NodeView } from '../../doctor/diagnosis';
+import { type Background, type Investigation, investigateDiagnosis, investigateSymptom } from '../../doctor/investigation';
+import { symptoms } from '../../doctor/symptoms';
 import { cause, cluster, markup, withMarkup } from '../support/diagnoses';
 import { closeBrowser, type DesignPage, type Opening, openPage, themeNames, violations } from './browser';
 
@@ -62,6 +62,7 @@ test('the most likely cause is the headline, and the keyboard reaches its links,
   const { page } = opened;
   await show(opened, ofLog(diagnosis));
   assert.equal(await page.locator('h1:focus').innerText(), 'Most likely: The nodes have different cookies');
+  assert.deepEqual(await page.locator('.cause[open] h4').allTextContents(), ['Fix', 'Why', 'Evidence', 'Confirm']);
   const press = async (...keys: readonly string[]) => {
     for (const key of keys) await page.keyboard.press(key);
   };

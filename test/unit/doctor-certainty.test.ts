@@ -1,11 +1,11 @@
 /** How sure doctor is of each cause of an error, and which errors get none. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { hypotheses } from '../../design/investigate/causes';
-import { undecidedText } from '../../design/investigate/diagnosis';
-import { certain, type KnownLine, type Suspicion, shownBy, suspicionsOf } from '../../design/investigate/log/log-line';
-import { createScanner } from '../../design/investigate/log/scanner';
-import { symptoms } from '../../design/investigate/symptoms';
+import { hypotheses } from '../../doctor/causes';
+import { undecidedText } from '../../doctor/diagnosis';
+import { certain, type KnownLine, type Suspicion, shownBy, suspicionsOf } from '../../doctor/log/log-line';
+import { createScanner } from '../../doctor/log/scanner';
+import { symptoms } from '../../doctor/symptoms';
 import { diagnoseText } from '../support/diagnose';
 import { collectors } from '../support/logs';
 
@@ -50,7 +50,12 @@ const cases: readonly (readonly [log: string, causes: string])[] = [
   ['{aborted,{system_limit,carts,{shop@a,none_active}}}', 'mnesia-replica-not-active!'],
   ['{:aborted, {:node_not_running, :"a@127.0.0.1"}}', 'mnesia-stopped'],
   ['{:aborted, {:no_majority, :carts}}', 'mnesia-no-majority!'],
-  ['"Protocol: ~tp: register/listen error: ~tp~n",["inet_tcp",econnrefused]}', 'epmd-not-running epmd-blocked-locally?'],
+  ['"Protocol: ~tp: register/listen error: ~tp~n",["inet_tcp",econnrefused]}', 'epmd-not-running network-not-ready? epmd-blocked-locally?'],
+  ['GenServer Shop.Feed terminating\n** (RuntimeError) no\nApplication shop exited: shutdown', 'application-exited'],
+  ['Application shop exited: shutdown', 'application-exited restarts-without-crash?'],
+  ['exited in: GenServer.stop(Shop.Carts.ProcessesSupervisor, :normal, :infinity)\n    ** (EXIT) no process', 'horde-stops-twice'],
+  [`SIGTERM received\n${call('Shop.Cart', 'shutdown')}`, missing.replace('?', '')],
+  [call('Shop.Cart', 'shutdown'), ''],
   ["Protocol 'inet_tls': not supported", 'distribution-module-missing'],
   ['{:timeout, {:stock, :"a@127.0.0.1"}}', 'ra-no-majority? ra-no-leader? remote-process-slow?'],
   [registry, missing],

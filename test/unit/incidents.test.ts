@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import type { Diagnosis } from '../../design/investigate/diagnosis';
-import { createDoctor } from '../../design/investigate/doctor';
+import type { Diagnosis } from '../../doctor/diagnosis';
+import { createDoctor } from '../../doctor/doctor';
 import { diagnoseText } from '../support/diagnose';
 
 const logs = ['shop1.log', 'shop2.log', 'shop3.log'];
@@ -162,6 +162,7 @@ test('SIGTERM is a cause only while peers miss the node', () => {
   assert.deepEqual(idsOf(diagnoseText(joined + stop + missed + joined.replace('10:00:00', '10:01:09'))), []);
   assert.deepEqual(idsOf(diagnoseText(`${joined}${stop}b | register/listen error: econnrefused\n${missed}`)), [
     'epmd-not-running',
+    'network-not-ready',
     'epmd-blocked-locally',
   ]);
   const unexplained = diagnoseText(joined + missed);

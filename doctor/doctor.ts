@@ -1,0 +1,87 @@
+/** The entry point of a diagnosis, for the command line and the editor alike. */
+import { causeOf } from './causes';
+import { checkedInInput } from './checked';
+import type { Cause, Diagnosis } from './diagnosis';
+import { compareWithEffects, foldEffects } from './effects';
+import { contextLines } from './log/context';
+import { createScanner, mostSightings } from './log/scanner';
+import { type Suspect, suspectsIn } from './log/suspects';
+import type { Cluster } from './probe/cluster';
+import { diagnoseReports, joinSuspects } from './probe/diagnose';
+import { isMnesiaWhole, withoutDisproved, withoutUnlogged } from './probe/disproof';
+import { createProbeReader } from './probe/output';
+import { cookiesNotCompared } from './probe/views';
+import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
+import { type KnownProject, withOwnFix, withProject } from './project';
+import { symptoms } from './symptoms';
+
+export { ProbeOutputError } from './probe/output';
+export { diagnoseProject, doctorRules, type KnownProject } from './project';
+
+/** Reads logs and the output of the probe in chunks of any size, in bounded memory. */
+export interface Doctor {
+  /** Begins another input, whose lines count from 1. Not needed for a single input without a name. */
+  open(file?: string): void;
+  push(chunk: string): void;
+  /** Call it once, after the last chunk. Throws a `ProbeOutputError` if output of the probe is incomplete. */
+  finish(project?: KnownProject): Diagnosis;
+}
+
+const lines = symptoms.flatMap((symptom) => symptom.lines ?? []);
+const knownLines = [...lines, ...contextLines];
+
+const mnesiaRejoined =
+  'Mnesia logged a partition, and now runs on all its nodes together. The input does not show whether anything was written in between: if so, compare the tables on the nodes.';
+
+/** The catalogue names the default port of epmd. */
+function withEpmdPort(cause: Cause, { members }: Cluster): Cause {
+  const [port, another] = new Set(members.flatMap(({ epmd }) => (epmd?.isUsed ? [epmd.port] : [])));
+  if (port === undefined || another !== undefined || !/^\d{1,5}$/.test(port)) return cause;
+  const own = (text: string) => text.replaceAll('4369', port);
+  return { ...cause, why: own(cause.why), confirm: { ...cause.confirm, shows: own(cause.confirm.shows) }, fix: own(cause.fix) };
+}
+
+export function createDoctor(): Doctor {
+  const scanner = createScanner(knownLines);
+  const probe = createProbeReader();
+  return {
+    open(file) {
+      scanner.open(file);
+      probe.push('\n');
+    },
+    push(chunk) {
+      scanner.push(chunk);
+      probe.push(chunk);
+    },
+    finish(project) {
+      const log = scanner.finish();
+      const reports = probe.reports();
+      const probed = reports.length > 0 ? diagnoseReports(reports, project?.formation) : undefined;
+      const { suspects: logged, open } = suspectsIn(probed ? { ...log, present: probed.present } : log, lines);
+      const standing = (all: readonly Suspect[]) => (probed ? withoutDisproved(all, probed.suspects, probed.cluster) : all);
+      const suspects = probed ? joinSuspects(withoutUnlogged(probed.suspects, log, probed.cluster), standing(logged)) : logged;
+      const ranked = foldEffects([...(project ? standing(withProject(suspects, project)) : suspects)].sort(compareWithEffects));
+      const isOpen = (id: string) => ranked.some((suspect) => suspect.id === id && suspect.likelihood !== 'certain');
+      const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaWhole(probed.cluster);
+      const truncated = `A line occurs with more than ${mostSightings} different names, and only the first were used. Pass a shorter part of the log.`;
+      const causes = ranked.map(({ id, evidence, placeholders, likelihood }) =>
+        probed && runsWithoutEpmd(probed.cluster)
+          ? causeOf(id, evidence, { PORT: commonPort(probed.cluster), ...placeholders }, likelihood, wordingWithoutEpmd[id])
+          : causeOf(id, evidence, placeholders, likelihood),
+      );
+      return {
+        source: probed ? 'probe' : 'log',
+        checked: checkedInInput(log, probed?.nodes),
+        causes: causes.map((cause) => withOwnFix(probed ? withEpmdPort(cause, probed.cluster) : cause, project?.formation)),
+        unknown: [
+          ...(probed?.unknown ?? []),
+          ...(probed && !log.hasLogs && logged.length === 0 && isOpen('cookies-differ') ? [cookiesNotCompared] : []),
+          ...new Set(open.filter(({ guesses }) => guesses.some(isOpen)).map(({ text }) => text)),
+          ...(hasRejoined ? [mnesiaRejoined] : []),
+          ...(log.isTruncated ? [truncated] : []),
+        ],
+        ...(probed && { nodes: probed.nodes }),
+      };
+    },
+  };
+}

@@ -1,0 +1,207 @@
+/** One fault is one cause: what only follows from it becomes its evidence, and guesses at what it explains are left out. */
+import { hypotheses } from './causes';
+import type { Observation } from './diagnosis';
+import { compareSuspects, type Suspect } from './log/suspects';
+
+/** They say that a connection is missing, and not why. */
+const gaps: ReadonlySet<string> = new Set(['cluster-partitioned', 'link-missing', 'expected-node-absent']);
+
+/** What a missing or dead connection does to the state of the cluster. Each needs a repair of its own, so it stays a cause. */
+const damage: ReadonlySet<string> = new Set([
+  'called-node-unreachable',
+  'registry-name-conflict',
+  'pid-of-restarted-node',
+  'mnesia-no-majority',
+  'mnesia-replica-not-active',
+  'ra-two-leaders',
+  'ra-no-majority',
+  'ra-no-leader',
+  'mnesia-diverged',
+  'mnesia-waits-for-replica',
+  'global-name-held-twice',
+]);
+
+/** A cause comes before its effects: proven causes, likely ones, the gap that they leave, its effects, and last what is only possible. */
+export function compareWithEffects(a: Suspect, b: Suspect): number {
+  const tier = ({ id, likelihood }: Suspect) => {
+    if (likelihood === 'possible') return 4;
+    if (damage.has(id)) return 3;
+    if (gaps.has(id) || id === 'views-disagree') return 2;
+    return likelihood === 'likely' ? 1 : 0;
+  };
+  return tier(a) - tier(b) || compareSuspects(a, b);
+}
+
+const preventsConnection = (id: string): boolean =>
+  hypotheses.get(id)?.symptom.id === 'nodes-do-not-connect' || ['address-families-differ', 'listens-on-other-address'].includes(id);
+
+/** How the evidence of `differs-from-project` begins for the setting that a cause is about. */
+const settingOf: Readonly<Record<string, string>> = {
+  'short-name-dials-long': 'The kind of name',
+  'long-name-dials-short': 'The kind of name',
+  'base-name-differs': 'The base name',
+  'address-families-differ': 'The address family',
+  'tick-times-differ': 'net_ticktime',
+  'peer-not-in-epmd': 'The port of epmd',
+};
+
+const wordsOf = ({ text }: Observation): readonly string[] => text.split(/[\s"',]+/).map((word) => word.replace(/^:|[.:]$/g, ''));
+
+/** Whether the evidence of `cause` names the node that `other` is about. */
+const isAboutSameNode = (cause: Suspect, { placeholders: { PEER, HOST } }: Suspect): boolean =>
+  cause.evidence.flatMap(wordsOf).some((word) => word === PEER || word === HOST);
+
+/** A node without distribution has no name to log. If only one node is missed, it is that one. */
+const isUnnamedNode = (cause: Suspect, { placeholders: { PEER }, evidence }: Suspect): boolean =>
+  cause.id === 'node-not-distributed' &&
+  cause.evidence.some(({ log }) => log) &&
+  evidence.every((one) => one.place || wordsOf(one).includes(PEER ?? ''));
+
+const symptomOf = ({ id }: Suspect): string => hypotheses.get(id)?.symptom.id ?? '';
+
+/** Their causes say why a VM did not boot. */
+const bootSymptoms: ReadonlySet<string> = new Set([
+  'distribution-does-not-start',
+  'shell-cannot-attach',
+  'discovery-fails',
+  'second-node-fails-to-boot',
+  'mnesia-does-not-start',
+  'consensus-group-stops',
+  'calls-hang',
+]);
+
+/** The lines of one crash are within this many of each other. */
+const linesOfCrash = 40;
+
+const areLoggedTogether = (a: Suspect, b: Suspect): boolean =>
+  a.evidence.some(
+    ({ log }) =>
+      log && b.evidence.some((other) => other.log && other.log.file === log.file && Math.abs(other.log.line - log.line) <= linesOfCrash),
+  );
+
+/** Their errors also occur on a node that runs, so they explain a failed boot only as the reason within its report. */
+const runtimeSymptoms: ReadonlySet<string> = new Set([
+  'process-is-not-running',
+  'remote-call-fails',
+  'queries-fail-under-load',
+  'nodes-are-not-alike',
+]);
+const linesOfReason = 6;
+
+const isReasonOf = (cause: Suspect, crash: Suspect): boolean =>
+  runtimeSymptoms.has(symptomOf(cause)) &&
+  crash.evidence.some(({ log: at }) =>
+    cause.evidence.some(({ log }) => at && log && log.file === at.file && log.line >= at.line && log.line <= at.line + linesOfReason),
+  );
+
+/** The log of a node that its peers miss says why it is gone. */
+const explainsAbsence = (cause: Suspect, other: Suspect): boolean =>
+  symptomOf(cause) === 'node-goes-down' &&
+  cause.likelihood !== 'possible' &&
+  cause.evidence.some(({ log }) => log) &&
+  isAboutSameNode(cause, other);
+
+/** The node runs, and cannot do its part in the cluster. */
+const stalls: ReadonlySet<string> = new Set([
+  'descriptors-exhausted',
+  'port-limit-reached',
+  'process-limit-reached',
+  'process-blocked',
+  'schedulers-saturated',
+]);
+
+function followsStall(effect: Suspect, cause: Suspect): boolean {
+  const { id, evidence } = effect;
+  // A limit that is only near has no effects yet.
+  if (!stalls.has(cause.id) || (cause.likelihood !== 'certain' && symptomOf(cause) === 'node-goes-down')) return false;
+  // `net_kernel` crashes if it cannot spawn, and takes the VM with it.
+  if (id === 'node-not-distributed' || (id === 'application-exited' && evidence.some((one) => wordsOf(one).includes('kernel'))))
+    return cause.id === 'process-limit-reached' && sharesLog(cause, effect);
+  if (id === 'schedulers-saturated') return cause.id === 'descriptors-exhausted' && isAboutSameNode(cause, effect);
+  if (cause.id === 'process-blocked' && !/^:(?:net_kernel|global_name_server|auth)$/.test(cause.placeholders.PROCESS ?? '')) return false;
+  // A node that joins meanwhile waits for the stalled one, with the lock and half of a schema.
+  if (id === 'global-lock-held' || (id === 'mnesia-created-separately' && evidence.every(isHalfJoined))) return true;
+  return ['node-not-responding', 'node-cannot-be-dialled', 'link-missing'].includes(id) && isAboutSameNode(cause, effect);
+}
+
+const isHalfJoined = ({ text }: Observation): boolean => text.startsWith('Only one of ');
+
+const sharesLog = (a: Suspect, b: Suspect): boolean =>
+  a.evidence.some(({ log }) => log && b.evidence.some((other) => other.log && other.log.file === log.file));
+
+function follows(effect: Suspect, cause: Suspect): boolean {
+  const { id, evidence } = effect;
+  if (followsStall(effect, cause)) return true;
+  if (id === 'global-lock-held') return cause.id === 'node-not-responding';
+  if (['application-start-failed', 'vm-crashed'].includes(id))
+    return bootSymptoms.has(symptomOf(cause)) ? areLoggedTogether(cause, effect) : isReasonOf(cause, effect);
+  // The node was restarted, and did not come up.
+  if (id === 'node-stopped') return symptomOf(cause) === 'distribution-does-not-start' && areLoggedTogether(cause, effect);
+  if (cause.likelihood === 'possible') return false;
+  if (['peer-not-running', 'expected-node-absent', 'node-not-responding'].includes(id) && explainsAbsence(cause, effect)) return true;
+  if (id === 'peer-not-in-epmd' && cause.likelihood === 'certain' && !stalls.has(cause.id) && explainsAbsence(cause, effect)) return true;
+  if (id === 'node-not-responding' && cause.id === 'links-overloaded' && cause.evidence.some(({ log }) => !log))
+    return isAboutSameNode(cause, effect);
+  if (id === 'stale-pid') return cause.id === 'pid-of-restarted-node' && areLoggedTogether(cause, effect);
+  if (id === 'connection-lost' || (id === 'node-left-in-deploy' && effect.likelihood === 'likely'))
+    return cause.id === 'node-cannot-be-dialled';
+  if (id === 'overlapping-partitions') {
+    return ['peer-frozen', 'tick-times-differ'].includes(cause.id)
+      ? effect.likelihood === 'possible' && isAboutSameNode(cause, effect)
+      : ['node-cannot-be-dialled', 'connection-lost'].includes(cause.id);
+  }
+  if (cause.likelihood !== 'certain') return false;
+  if (id === 'differs-from-project') return evidence.every(({ text }) => text.startsWith(`${settingOf[cause.id]} `));
+  if (id === 'expected-node-absent' && isUnnamedNode(cause, effect)) return true;
+  if (!preventsConnection(cause.id) || !isAboutSameNode(cause, effect)) return false;
+  return gaps.has(id) || id === 'node-cannot-be-dialled' || (id === 'host-part-differs' && cause.id === 'short-name-dials-long');
+}
+
+/** Why a line may have been logged, where another cause has turned out to be why. */
+const guessesOfLostLink: ReadonlySet<string> = new Set([
+  'link-drops-packets',
+  'deliberate-disconnect',
+  'links-overloaded',
+  'peer-frozen',
+  'node-left-in-deploy',
+]);
+
+function isExplained(guess: Suspect, cause: Suspect): boolean {
+  if (guess.likelihood === 'possible' && explainsAbsence(cause, guess)) return true;
+  if (guess.likelihood === 'possible' && stalls.has(cause.id) && cause.likelihood === 'certain' && isAboutSameNode(cause, guess))
+    return true;
+  if (cause.id === 'node-cannot-be-dialled')
+    return guess.likelihood === 'possible' && guessesOfLostLink.has(guess.id) && isAboutSameNode(cause, guess);
+  if (cause.likelihood === 'certain' && ['peer-not-running', 'peer-not-in-epmd'].includes(guess.id) && guess.likelihood !== 'certain') {
+    if (isUnnamedNode(cause, guess)) return true;
+  }
+  if (guess.likelihood === 'certain' || cause.likelihood !== 'certain' || !isAboutSameNode(cause, guess)) return false;
+  if (cause.id === 'tick-times-differ') return guessesOfLostLink.has(guess.id);
+  // These tell why the cookies differ.
+  if (!preventsConnection(cause.id) || guess.id.startsWith('cookie-')) return false;
+  if (guess.id === 'distribution-settings-differ') return true;
+  if (guess.id === 'cookies-differ' && guess.evidence.every(({ log }) => !log) && !cause.id.startsWith('cookie-')) return true;
+  return guess.likelihood === 'possible' && (preventsConnection(guess.id) || guessesOfLostLink.has(guess.id));
+}
+
+const mostOfEffect = 2;
+
+/** `ranked` keeps its order. */
+export function foldEffects(ranked: readonly Suspect[]): readonly Suspect[] {
+  const causeOf = new Map(ranked.map((effect) => [effect, ranked.find((cause) => cause !== effect && follows(effect, cause))]));
+  const effectsOf = (cause: Suspect): readonly Observation[] =>
+    ranked
+      .filter((effect) => causeOf.get(effect) === cause)
+      .flatMap((effect) => [...effect.evidence.slice(0, mostOfEffect), ...effectsOf(effect)]);
+  const folded = ranked
+    .filter((suspect) => !causeOf.get(suspect))
+    .map((cause) => ({
+      ...cause,
+      evidence: [...new Map([...cause.evidence, ...effectsOf(cause)].map((one) => [JSON.stringify(one), one])).values()],
+    }));
+  const standing = folded.filter((guess) => !folded.some((cause) => cause !== guess && isExplained(guess, cause)));
+  const split = standing.find(({ id }) => id === 'mnesia-diverged') && {
+    text: 'The Mnesia partition below is an effect too, and needs its own repair.',
+  };
+  return standing.map((cause) => (split && cause.id === 'connection-lost' ? { ...cause, evidence: [...cause.evidence, split] } : cause));
+}

@@ -1,0 +1,84 @@
+/** A gotcha: an entry for the knowledge base that says what was wrong, what is right, and why it matters. Made from a finding or from a rule alone. */
+
+import type { FindingFacts, RuleFacts } from '../core/lint/evidence';
+import { fenced, joinLines, languageOf, links, plain } from '../core/text/markdown';
+import { continued } from '../core/text/words';
+import { type Section, slug } from '../design/shared/learnings';
+import { symptomsOfRule } from './symptoms';
+
+export type { FindingFacts, RuleFacts };
+
+/** The heading under which gotchas stand. */
+export const gotchasHeading = '## Distributed Systems Gotchas';
+
+/** The entry for a finding. */
+export function gotchaOfFinding(finding: FindingFacts): Section {
+  const { rule, message, path, line, before, after } = finding;
+  return entry(
+    rule,
+    [`**Problem**: ${message}`, '', `Found in \`${path}\`, line ${line}.`, ''],
+    before,
+    after ?? goodExample(rule, path),
+    path,
+  );
+}
+
+/** The entry for a rule, with its first example. */
+export function gotchaOfRule(rule: RuleFacts): Section {
+  const bad = rule.examples.find((example) => example.bad !== undefined);
+  return entry(
+    rule,
+    [`**Problem**: ${rule.summary}`, ''],
+    withoutCarets(bad?.bad ?? ''),
+    bad?.good ?? goodExample(rule, bad?.path),
+    bad?.path,
+  );
+}
+
+/** The code of an example without the lines that only point: `# ^^^`. */
+export function withoutCarets(code: string): string {
+  return outdented(code)
+    .split('\n')
+    .filter((line) => !/^\s*#\s*\^+\s*$/.test(line))
+    .join('\n');
+}
+
+function entry(rule: RuleFacts, problem: readonly string[], wrong: string, right: string | undefined, path: string | undefined): Section {
+  const language = languageOf(path);
+  const symptoms = symptomsOfRule(rule.id).map((symptom) => continued(symptom.title));
+  return {
+    id: `gotcha/${slug(rule.id)}`,
+    heading: `### ${plain(rule.summary.replace(/\.$/, ''))}`,
+    parent: gotchasHeading,
+    body: joinLines([
+      ...problem,
+      ...(wrong.trim() === '' ? [] : ['**Wrong**', '', ...fenced(language, withoutCarets(wrong))]),
+      ...(right === undefined || right.trim() === '' ? [] : ['**Right**', '', ...fenced(language, withoutCarets(right))]),
+      `**Why it matters** (${rule.category})`,
+      '',
+      outdented(rule.rationale),
+      '',
+      ...(symptoms.length === 0 ? [] : [`Seen as: ${symptoms.join('; ')}.`, '']),
+      rule.retired ?? `Rule \`${rule.id}\` looks for it.`,
+      '',
+      ...links(rule.references),
+    ]),
+  };
+}
+
+/** How it looks when it is right, in a file of the same language as the one at `path`; that of code in Elixir where there is none. */
+export function goodExample(rule: RuleFacts, path: string | undefined): string | undefined {
+  return rule.examples.find((example) => example.good !== undefined && languageOf(example.path) === languageOf(path))?.good;
+}
+
+/** Text without blank lines at its ends and without the indentation that all its lines share. */
+export function outdented(text: string): string {
+  const lines = text
+    .replace(/\r\n?/g, '\n')
+    .replace(/^(?:[ \t]*\n)+/, '')
+    .trimEnd()
+    .split('\n');
+  const indents = lines.filter((line) => line.trim() !== '').map((line) => /^ */.exec(line)?.[0].length ?? 0);
+  const common = indents.length === 0 ? 0 : Math.min(...indents);
+  return lines.map((line) => line.slice(common).trimEnd()).join('\n');
+}

@@ -1,0 +1,163 @@
+/** An investigation: a diagnosis with what the catalogue and the project add to it. Plain data, shown by the page and saved as Markdown. */
+import type { Formation, Row } from '../core/project/formation/model';
+import { languageOf } from '../core/text/markdown';
+import { mask } from '../core/text/mask';
+import type { Labelled } from '../design/shared/labelled';
+import { causeOf } from './causes';
+import type { Cause, Diagnosis, Observation } from './diagnosis';
+import { type FindingFacts, goodExample, withoutCarets } from './gotcha';
+import { type OwnNames, withOwnNames } from './placeholders';
+import { withOwnFix } from './project';
+import type { Steps, Symptom } from './symptom';
+import { symptoms } from './symptoms';
+
+export interface Investigation {
+  /** Names its section in the knowledge base. */
+  readonly id: string;
+  /** With code in backticks. */
+  readonly title: string;
+  /** What was read, as plain text: `app.log`, `the clipboard`. */
+  readonly input?: string;
+  readonly project?: string;
+  /** The name of the project's release, if it has exactly one. */
+  readonly release?: string;
+  readonly diagnosis: Diagnosis;
+  /** Of the symptom that was chosen, or of the most likely cause. */
+  readonly guide?: Guide;
+  readonly changes: readonly Change[];
+  readonly deployments: readonly DeploymentRows[];
+}
+
+export interface Guide {
+  readonly looksLike: string;
+  readonly steps: readonly Labelled[];
+  readonly verify: string;
+  readonly prevent: string;
+}
+
+/** The project's code for a cause, before and after its fix. Without an automatic fix, the rule's example shows the correct pattern. */
+export interface Change {
+  readonly cause: string;
+  readonly rule: string;
+  readonly path: string;
+  readonly language: string;
+  readonly before: string;
+  readonly after?: string;
+  readonly example?: string;
+}
+
+/** How the nodes of one deployment meet. */
+export interface DeploymentRows {
+  readonly title: string;
+  readonly rows: readonly Row[];
+}
+
+/** What is known of the project. */
+export interface Background {
+  readonly project?: string;
+  readonly names?: OwnNames;
+  readonly formation?: Formation;
+  readonly findings?: readonly FindingFacts[];
+  readonly deployments?: readonly DeploymentRows[];
+}
+
+/** In the order in which they are done. */
+const stepTitles: readonly (readonly [keyof Steps, string])[] = [
+  ['reproduce', 'Reproduce it'],
+  ['logs', 'Read the logs'],
+  ['quorum', 'Check the quorum'],
+  ['timing', 'Check the timing'],
+  ['trace', 'Trace one operation'],
+  ['observe', 'Observe a node'],
+  ['partition', 'Test a partition'],
+];
+
+/** The causes of a symptom in order, those that the rules found in this project first. */
+export function investigateSymptom(symptom: Symptom, background: Background): Investigation {
+  const { findings = [], formation } = background;
+  const causes = symptom.hypotheses.map(({ id, rules }) =>
+    withOwnFix(causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf)), formation),
+  );
+  causes.sort((one, other) => Number(other.evidence.length > 0) - Number(one.evidence.length > 0));
+  return { id: symptom.id, title: symptom.title, ...completed({ source: 'symptom', causes, unknown: [] }, symptom, background) };
+}
+
+/** The investigation of a log, of the probe's output or of the project's files. */
+export function investigateDiagnosis(diagnosis: Diagnosis, input: string | undefined, background: Background): Investigation {
+  const [first] = diagnosis.causes;
+  const symptom = symptoms.find(({ id }) => id === first?.symptom);
+  const rest = completed(diagnosis, symptom, background);
+  return {
+    id: `${diagnosis.source}/${first?.id ?? 'no-known-cause'}`,
+    title: rest.diagnosis.causes[0]?.title ?? (diagnosis.checked?.isNothing ? 'Nothing was checked' : 'No known cause found'),
+    ...(input !== undefined && { input }),
+    ...rest,
+  };
+}
+
+function observationOf({ message, path, line, rule }: FindingFacts): Observation {
+  return { text: mask(message), place: { path, line }, rule: rule.id };
+}
+
+/** A diagnosis cites a finding as `message (rule)`. The page links to the rule. */
+function withRule(observation: Observation, { rules }: Cause): Observation {
+  const { text, place } = observation;
+  const rule = place && rules.find((id) => text.endsWith(` (${id})`));
+  return rule === undefined ? observation : { ...observation, text: text.slice(0, -` (${rule})`.length), rule };
+}
+
+function completed(
+  diagnosis: Diagnosis,
+  symptom: Symptom | undefined,
+  { project, names = {}, findings = [], deployments = [] }: Background,
+): Omit<Investigation, 'id' | 'title'> {
+  const own = (text: string) => withOwnNames(text, names);
+  const causes = diagnosis.causes.map((cause) => ({
+    ...cause,
+    why: own(cause.why),
+    evidence: [...new Map(cause.evidence.map((one) => [JSON.stringify(one), withRule(one, cause)])).values()],
+    confirm: { ...cause.confirm, command: own(cause.confirm.command), shows: own(cause.confirm.shows) },
+    fix: own(cause.fix),
+  }));
+  const guide = symptom && {
+    looksLike: symptom.looksLike,
+    steps: stepTitles.flatMap(([step, label]) => (symptom.steps[step] ? [{ label, text: own(symptom.steps[step]) }] : [])),
+    verify: own(symptom.verify),
+    prevent: own(symptom.prevent),
+  };
+  return {
+    ...(project !== undefined && { project }),
+    ...(names.my_app !== undefined && { release: names.my_app }),
+    diagnosis: { ...diagnosis, causes },
+    ...(guide && { guide }),
+    changes: causes.flatMap((cause) => changeFor(cause, findings) ?? []),
+    deployments,
+  };
+}
+
+/** Only a finding that the cause gives as evidence counts. One with a fix is preferred. */
+function changeFor({ id, rules, evidence }: Cause, findings: readonly FindingFacts[]): Change | undefined {
+  const cited = findings.filter(
+    ({ rule, path, line }) => rules.includes(rule.id) && evidence.some(({ place }) => place?.path === path && place.line === line),
+  );
+  const finding = cited.find(({ after }) => after !== undefined) ?? cited[0];
+  if (!finding) return undefined;
+  const { rule, path, before, after } = finding;
+  const example = after === undefined ? goodExample(rule, path) : undefined;
+  return {
+    cause: id,
+    rule: rule.id,
+    path,
+    language: languageOf(path),
+    before: maskedCode(before, path),
+    ...(after !== undefined && { after: maskedCode(after, path) }),
+    ...(example !== undefined && { example: withoutCarets(example) }),
+  };
+}
+
+/** In Elixir only lines that may hold a literal secret are masked: `token: token` is a fencing token. */
+function maskedCode(code: string, path: string): string {
+  const isElixir = languageOf(path) === 'elixir';
+  const lines = withoutCarets(code).split('\n');
+  return lines.map((line) => (!isElixir || /cookie|["']/i.test(line) ? mask(line) : line)).join('\n');
+}

@@ -1,0 +1,202 @@
+/** Lines that are no symptom, but tell which cause of another line is the right one. */
+import type { Log, LogLine, Sighting } from './log-line';
+import { hostOf, isShell, unnamed } from './node-names';
+
+/** The name of the node on which something was typed or logged: a prompt, Logger metadata, or the value of `node()`. */
+const ownName: LogLine = {
+  forms: ['iex(<self>)', 'node=<self>', 'node": <self>', 'RELEASE_NODE=<self>', 'node() <node>', 'Node.self() <node>', 'Mnesia(<self>)'],
+};
+
+export const connected: LogLine = { forms: ['[libcluster:<word>] connected to <peer>', 'connected to <node>'] };
+
+export const disconnected: LogLine = { forms: ['[libcluster:<word>] disconnected from <peer>'] };
+
+export const nodeDown: LogLine = { forms: ['nodedown', 'Node down', 'node down', 'noconnection'] };
+
+export const stopping: LogLine = { forms: ['SIGTERM received'] };
+
+export const gossip: LogLine = { forms: ['Strategy.Gossip', '[libcluster:gossip'] };
+
+export const heardGossip: LogLine = { forms: ['received heartbeat from <peer>'] };
+
+/** The command that opens a remote shell or makes a remote call. */
+export const shellCommand: LogLine = {
+  forms: ['bin/<word> remote', 'bin/<word> rpc', '--remsh', '-remsh', '--rpc-eval', 'remote_console'],
+};
+
+/** A row of `kubectl get services`. */
+export const clusterIp: LogLine = { forms: ['ClusterIP <host>'] };
+
+/** What epmd answered. `name` is there if the host has only one node. */
+export const epmdNames: LogLine = {
+  forms: ['erl_epmd.names(<host>)', 'erl_epmd:names(<host>).', 'net_adm.names(<host>)', 'net_adm:names(<host>).'].flatMap((call) => [
+    `${call} {:ok, [{<name>, <port>}]}`,
+    `${call} {:ok, [{<word>, <number>},`,
+  ]),
+};
+
+/** The sign is all that is read of the cookie. */
+export const cookieWithSign: LogLine = { forms: ['RELEASE_COOKIE=<sign>', 'setcookie <sign>', '--cookie <sign>'] };
+
+export const setCookie: LogLine = { forms: ['Node.set_cookie', 'erlang:set_cookie', 'erlang.set_cookie'] };
+
+export const allowList: LogLine = { forms: ['net_kernel.allow', 'net_kernel:allow'] };
+
+export const otpVersion: LogLine = { forms: ['Erlang/OTP <number> ['] };
+
+/** The name in the report of the supervisor that could not start the distribution: a map since OTP 25, a list before. */
+export const rejectedName: LogLine = {
+  forms: ['net_kernel', 'erl_distribution'].flatMap((module) =>
+    [' [[<name>,', '…name => <name>,', '…name => <name>}', '…name: <name>,'].map((name) => `${module}, :start_link,${name}`),
+  ),
+};
+
+export const evaluatedFunction: LogLine = { forms: ['in :erl_eval.', '#Fun<erl_eval.'] };
+
+export const nxdomain: LogLine = { forms: ['nxdomain'] };
+
+export const sslMissing: LogLine = { forms: ['undef, [{:ssl', 'ssl_not_started', 'function :ssl.'] };
+
+/** The output of `kubectl get endpoints`. */
+export const noEndpoints: LogLine = { forms: ['ENDPOINTS AGE <word> <none'] };
+
+export const notifierRecovered: LogLine = { forms: ['notifier is receiving messages from other nodes'] };
+
+export const stagerRecovered: LogLine = { forms: ['job staging switched back to global mode'] };
+
+/** Bandit and Cowboy, when they start. */
+export const httpsListener: LogLine = { forms: ['(https)'] };
+
+export const tlsAlert: LogLine = {
+  forms: ['CLIENT', 'SERVER'].flatMap((side) =>
+    [
+      'Unknown CA',
+      'Bad Certificate',
+      'Certificate Expired',
+      'Certificate required',
+      'Handshake Failure',
+      'Protocol Version',
+      'Insufficient Security',
+    ].map((alert) => `${side} ALERT: Fatal - ${alert}`),
+  ),
+};
+
+/** The failure of `--remsh`, `bin/app remote` and `bin/app rpc`. */
+export const shellFailedForms: readonly string[] = [
+  'Could not contact remote node <peer>, reason',
+  'Could not contact remote node <peer>',
+  'Could not connect to <node>',
+  '^Could not connect to node <erlang>$',
+  '^Could not connect to <erlang>$',
+  'RPC failed with reason :noconnection',
+  'RPC failed with reason :nodedown',
+  'Node <erlang> not responding to pings',
+];
+
+export const shellFailure: LogLine = { forms: shellFailedForms };
+
+export const nameKind: LogLine = { forms: ['longnames', 'shortnames'] };
+
+/** Frames and commands of a VM that has not started the application. */
+export const releaseTask: LogLine = {
+  forms: ['Ecto.Migrator.', 'Ecto.Migration.Runner.', 'bin/<word> eval', '.Release.', '--no-start'],
+};
+
+export const childStart: LogLine = { forms: ['failed to start child', 'failed_to_start_child'] };
+
+/** The error was raised on another node, for a caller on this one, or the reverse. */
+export const remoteCaller: LogLine = {
+  forms: [
+    ':erpc.call/',
+    ':erpc.execute_call/',
+    '{erpc,call,',
+    'badrpc, {',
+    'Last message (from <remote>)',
+    'started from <remote>',
+    'Client <remote> is remote',
+  ],
+};
+
+/** Frames of libraries whose tables exist only while their supervisor runs. */
+export const tableOfLibrary: LogLine = {
+  forms: [
+    'Phoenix.Tracker.',
+    'Phoenix.PubSub.',
+    'Phoenix.Config.',
+    'Endpoint.config/',
+    'Horde.Registry.',
+    'Ecto.Repo.Registry.',
+    'Swarm.Registry.',
+    'Hammer.',
+    'Cachex.Services.Overseer.',
+  ],
+};
+
+export const databaseDown: LogLine = {
+  forms: ['failed to connect: ** (DBConnection.ConnectionError)', 'failed to connect: ** (Postgrex.Error)'],
+};
+
+/** The detail of a deadlock in PostgreSQL. */
+export const rowWait: LogLine = { forms: ['transaction', 'tuple', 'advisory lock'].map((on) => `waits for <word> on ${on}`) };
+export const tableWait: LogLine = { forms: ['relation', 'virtual transaction'].map((on) => `waits for <word> on ${on}`) };
+
+/** Functions that raise `system_limit` for a value that is too large. */
+export const largeValue: LogLine = {
+  forms: ['binary_to_atom', 'list_to_atom', 'String.to_atom', 'binary_to_integer', ':erlang.bsl', ':erlang.*'],
+};
+
+export const crashReport: LogLine = { forms: ['terminating **', 'CRASH REPORT'], isOrdinary: true };
+
+export const contextLines: readonly LogLine[] = [
+  crashReport,
+  shellFailure,
+  nameKind,
+  releaseTask,
+  childStart,
+  remoteCaller,
+  tableOfLibrary,
+  databaseDown,
+  rowWait,
+  tableWait,
+  largeValue,
+  httpsListener,
+  tlsAlert,
+  ownName,
+  connected,
+  disconnected,
+  nodeDown,
+  stopping,
+  otpVersion,
+  gossip,
+  heardGossip,
+  shellCommand,
+  clusterIp,
+  epmdNames,
+  cookieWithSign,
+  setCookie,
+  allowList,
+  rejectedName,
+  evaluatedFunction,
+  nxdomain,
+  sslMissing,
+  noEndpoints,
+  notifierRecovered,
+  stagerRecovered,
+];
+
+/** The node that a line is about. */
+export const peerOf = ({ values }: Sighting): string | undefined => values.peer ?? values.node ?? values.erlang;
+
+export interface NamedNode {
+  readonly name: string;
+  readonly seen: Sighting;
+}
+
+const namesIn = (log: Log): readonly NamedNode[] =>
+  log.all(ownName).map((seen) => ({ name: seen.values.self ?? seen.values.node ?? '', seen }));
+
+/** The names that the servers of the log give for themselves. */
+export const ownNames = (log: Log): readonly NamedNode[] =>
+  namesIn(log).filter(({ name }) => hostOf(name) && name !== unnamed && !isShell(name));
+
+export const unnamedNode = (log: Log): Sighting | undefined => namesIn(log).find(({ name }) => name === unnamed)?.seen;

@@ -1,0 +1,118 @@
+/** Lines about a connection that existed and was lost. */
+import { disconnected, peerOf, stopping } from '../context';
+import { type KnownLine, type Log, likely, mayPrecede, near, possible, type Sighting, type Suspicion, shownBy } from '../log-line';
+import { hostOf, isShell } from '../node-names';
+import { mayBe, sourcesOf } from '../sources';
+import { elapsed } from '../time';
+
+export const tickTimeout: KnownLine = {
+  origin: 'OTP: dist_util.erl',
+  causes: ['peer-frozen', 'link-drops-packets', 'tick-times-differ', 'links-overloaded', 'node-left-in-deploy'],
+  forms: [
+    'Node <erlang> not responding…Removing (timedout) connection',
+    'Node <erlang> not responding **',
+    'Node <erlang> not responding$',
+    'Removing (timedout) connection',
+    'net_tick_timeout',
+  ],
+  suggests(seen, log) {
+    const { count } = seen;
+    const mutual = timeoutOnPeer(seen, log);
+    const lines = linesOfPeer(seen, log);
+    const alive = lines.find(({ time, lastTime }) => [time, lastTime].some((at) => Math.abs(elapsed(seen.lastTime, at)) < reaction));
+    const resumed = mutual || alive ? undefined : firstAfter(seen, lines);
+    if (resumed) return [likely('peer-frozen', resumed)];
+    if (mutual) return [likely('link-drops-packets', mutual), possible('peer-frozen'), possible('links-overloaded')];
+    if (alive) return [likely('tick-times-differ', alive), possible('peer-frozen'), possible('link-drops-packets')];
+    // Different tick times drop the same idle connection again and again.
+    const causes =
+      count > 2 ? ['tick-times-differ', 'link-drops-packets', 'peer-frozen'] : ['peer-frozen', 'link-drops-packets', 'tick-times-differ'];
+    return [...causes.map((cause) => likely(cause)), possible('links-overloaded')];
+  },
+  leavesOpen: 'The log does not show why the peer was silent. A gap in the log of the peer at that time means that it was frozen.',
+};
+
+/** In seconds: both ends of a dead link time out within a tick interval, and a node that runs logs a lost peer within an interval of discovery. */
+const tickInterval = 16;
+const reaction = 6;
+
+function timeoutOnPeer(seen: Sighting, log: Log): Sighting | undefined {
+  const peers = sourcesOf(peerOf(seen), seen.source, log);
+  return log
+    .all(tickTimeout)
+    .find(({ source, lastTime }) => peers.includes(source) && Math.abs(elapsed(seen.lastTime, lastTime)) < tickInterval);
+}
+
+/** Empty unless exactly one source can be the peer. */
+function linesOfPeer(seen: Sighting, log: Log): readonly Sighting[] {
+  const [source, another] = sourcesOf(peerOf(seen), seen.source, log);
+  return (another === undefined && log.bySource.get(source ?? '')) || [];
+}
+
+function firstAfter(seen: Sighting, lines: readonly Sighting[]): Sighting | undefined {
+  const since = ({ time }: Sighting) => elapsed(seen.lastTime, time);
+  return lines.filter((line) => since(line) > 0).sort((a, b) => since(a) - since(b) || a.line - b.line)[0];
+}
+
+export const overlappingPartitions: KnownLine = {
+  origin: 'OTP: global.erl',
+  causes: ['overlapping-partitions', 'link-drops-packets', 'node-left-in-deploy', 'deliberate-disconnect', 'links-overloaded'],
+  forms: [
+    ...['requested disconnect from', 'disconnected', 'disconnected old'].map(
+      (action) => `global' at node <self> ${action} node <peer> in order to prevent overlapping partitions`,
+    ),
+    'in order to prevent overlapping partitions',
+  ],
+  suggests(seen, log) {
+    const shell = [seen.values.self, peerOf(seen)].find(isShell);
+    if (shell) return [shownBy(shell, likely('shell-not-hidden')), possible('overlapping-partitions')];
+    const pruned = log.all(disconnected).filter((other) => mayPrecede(other, seen));
+    const first = pruned.find((other) => peerOf(other) === peerOf(seen)) ?? near(seen, disconnected, log);
+    if (first) return [likely('discovery-answer-partial', first), likely('overlapping-partitions')];
+    if (log.all(tickTimeout).length > 0) return [possible('overlapping-partitions')];
+    const stop = log.all(stopping).find(({ lastTime }) => Math.abs(elapsed(lastTime, seen.lastTime)) < gracePeriod);
+    if (stop) return [likely('node-left-in-deploy', stop), possible('overlapping-partitions')];
+    const [end, other, third] = endsOfLostLink(seen, log);
+    const aimed = (suspicion: Suspicion): Suspicion => ({
+      ...suspicion,
+      placeholders: { PEER: end, OTHER_PEER: other, HOST: hostOf(end) },
+    });
+    const guesses = ['link-drops-packets', 'node-left-in-deploy', 'deliberate-disconnect', 'links-overloaded'].map((cause) =>
+      possible(cause),
+    );
+    if (end === undefined || other === undefined || third !== undefined) return [likely('overlapping-partitions'), ...guesses].map(aimed);
+    const now = log.present?.areLinked(end, other) ? ' They are connected again.' : '';
+    const conclusion = `The lost connection was between ${end} and ${other}; the disconnects by :global are its effects.${now}`;
+    // Lost packets and a busy link end in a tick timeout, which one of the two would have logged.
+    const hasBothLogs = [end, other].every((node) => [...log.bySource.keys()].some((source) => mayBe(source, node, log)));
+    return [{ ...likely('connection-lost'), conclusion }, ...(hasBothLogs ? [possible('deliberate-disconnect')] : guesses)].map(aimed);
+  },
+  leavesOpen: (_seen, log) =>
+    log.all(tickTimeout).length > 0
+      ? undefined
+      : '`:global` disconnects nodes only after one connection was lost. To learn why that happened, log `{:nodedown, node, info}` after `:net_kernel.monitor_nodes(true, [:nodedown_reason])`.',
+};
+
+/** In seconds: how long the disconnects after one lost connection take, with the skew of the clocks. */
+const cascade = 5;
+/** In seconds: how long a node usually has between SIGTERM and its end. */
+const gracePeriod = 30;
+
+/** A bystander logs `requested disconnect from` each end of the lost connection, and that end logs `disconnected` the bystander. */
+function endsOfLostLink(seen: Sighting, log: Log): readonly string[] {
+  const lines = log.all(overlappingPartitions).filter(({ lastTime }) => !(Math.abs(elapsed(seen.lastTime, lastTime)) > cascade));
+  const isByEnd = ({ text }: Sighting) => text.includes('disconnected node');
+  const ends = new Set(lines.flatMap((line) => (isByEnd(line) ? line.values.self : peerOf(line)) ?? []));
+  // In the log of one end, the other is the only node that it did not disconnect.
+  const rest = log.present?.names.filter((name) => !ends.has(name) && !lines.some((line) => peerOf(line) === name)) ?? [];
+  return [...ends, ...(ends.size === 1 && rest.length === 1 && lines.every(isByEnd) ? rest : [])].sort();
+}
+
+const busyLink: KnownLine = {
+  origin: 'OTP: erts',
+  causes: ['links-overloaded'],
+  forms: ['busy_dist_port, #Port<'],
+  suggests: () => [likely('links-overloaded')],
+};
+
+export const lostConnectionLines: readonly KnownLine[] = [tickTimeout, overlappingPartitions, busyLink];

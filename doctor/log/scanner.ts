@@ -1,0 +1,202 @@
+/** Finds known lines in a stream of text, in linear time and bounded memory. */
+
+import { mask } from '../../core/text/mask';
+import { cleanLine } from './clean';
+import { createLineSplitter } from './lines';
+import type { Log, LogLine, Sighting } from './log-line';
+import { compileTemplate, longestMatch, type Match, type Template } from './template';
+import { elapsed, timeOf } from './time';
+
+/** Characters that are searched at once. */
+const blockSize = 131_072;
+
+/** Different sightings that are kept of each line. */
+export const mostSightings = 500;
+
+/** A line that repeats has paused if it is late by this many seconds, and by this many of its intervals. */
+const pause = { seconds: 30, intervals: 4 };
+
+export interface Scanner {
+  /** Ends the current input and begins another, whose lines count from 1. */
+  open(file: string | undefined): void;
+  push(chunk: string): void;
+  finish(): ScannedLog;
+}
+
+export interface ScannedLog extends Log {
+  /** A line had more than `mostSightings` variants. */
+  readonly isTruncated: boolean;
+  /** The input has log lines, known or not, and not only the probe's output. */
+  readonly hasLogs: boolean;
+  /** How many lines are not empty, apart from the probe's, and in how many of them a known line begins. */
+  readonly lines: number;
+  readonly knownLines: number;
+}
+
+interface Row {
+  readonly text: string;
+  /** With its prefix, which may have the time. */
+  readonly raw: string;
+  readonly line: number;
+  readonly source: string;
+}
+
+type Counted = { -readonly [key in keyof Sighting]: Sighting[key] };
+
+/** A slice would keep the whole block that it was cut from in memory. */
+const copied = (text: string): string => [...text].join('');
+
+interface Patterns {
+  /** Matches wherever a form may begin. */
+  readonly starts: RegExp;
+  readonly byFirstChar: ReadonlyMap<string, readonly { readonly line: LogLine; readonly template: Template }[]>;
+}
+
+const compiled = new WeakMap<readonly LogLine[], Patterns>();
+
+/** One pattern for many sequences of patterns. They share their beginnings, so more of them cost little more. */
+function anyOf(sequences: readonly (readonly string[])[]): string {
+  const rests = new Map<string, string[][]>();
+  for (const [first, ...rest] of sequences) {
+    if (first === undefined) return '';
+    if (!rests.get(first)?.push(rest)) rests.set(first, [rest]);
+  }
+  const branches = [...rests].map(([first, rest]) => first + anyOf(rest)).join('|');
+  return rests.size > 1 ? `(?:${branches})` : branches;
+}
+
+function patternsOf(known: readonly LogLine[]): Patterns {
+  const forms = known.flatMap((line) => line.forms.map((form) => ({ line, template: compileTemplate(form) })));
+  const starts = new RegExp(anyOf(forms.map(({ template }) => template.start)), 'g');
+  const byFirstChar = new Map<string, typeof forms>();
+  for (const form of forms) byFirstChar.set(form.template.firstChar, [...(byFirstChar.get(form.template.firstChar) ?? []), form]);
+  return { starts, byFirstChar };
+}
+
+function hasPaused({ time, lastTime, count }: Sighting, now: number | undefined): boolean {
+  const interval = elapsed(time, lastTime) / (count - 1);
+  return interval > 0 && elapsed(lastTime, now) > Math.max(pause.seconds, pause.intervals * interval);
+}
+
+export function createScanner(known: readonly LogLine[]): Scanner {
+  const patterns = compiled.get(known) ?? patternsOf(known);
+  compiled.set(known, patterns);
+  const { starts, byFirstChar } = patterns;
+
+  const sightings = new Map(known.map((line) => [line, new Map<string, Counted>()]));
+  /** Where the last match of each line ends, from the start of `rows`: two forms of a line must not count the same text. */
+  const matchedUpTo = new Map<LogLine, number>();
+  let isTruncated = false;
+  let hasLogs = false;
+  const counts = { lines: 0, knownLines: 0 };
+  /** The number of the last line of this input that each count includes. */
+  let counted = { lines: 0, knownLines: 0 };
+  let file: string | undefined;
+  let input = 0;
+  let sequence = 0;
+  let source = '0';
+  let rows: Row[] = [];
+  let size = 0;
+  let splitter = createLineSplitter(addLine);
+
+  function count(what: keyof typeof counts, line: number): void {
+    if (counted[what] !== line) counts[what]++;
+    counted[what] = line;
+  }
+
+  function addLine(raw: string, line: number): void {
+    // The probe's output has a reader of its own, and its names would pass for those of the log's node.
+    if (raw.includes('netsplit-probe v')) return;
+    const clean = cleanLine(raw);
+    // A line without a prefix continues the one before it.
+    if (clean.source !== undefined) source = `${input} ${clean.source}`;
+    if (clean.text === '') return;
+    count('lines', line);
+    hasLogs ||= timeOf(raw) !== undefined;
+    rows.push({ text: clean.text, raw, line, source });
+    size += clean.text.length + 1;
+    if (size >= blockSize) scan(longestMatch);
+  }
+
+  /** Searches all rows but the last ones, which hold at least `lookahead` characters and stay for the next block. */
+  function scan(lookahead: number): void {
+    const text = rows.map((row) => row.text).join('\n');
+    let kept = rows.length;
+    let limit = size;
+    while (kept > 0 && size - limit < lookahead) limit -= (rows[--kept]?.text.length ?? 0) + 1;
+    let index = -1;
+    let rowEnd = 0;
+    starts.lastIndex = 0;
+    for (let start = starts.exec(text); start && start.index < limit; start = starts.exec(text)) {
+      const offset = start.index;
+      while (rowEnd <= offset) rowEnd += (rows[++index]?.text.length ?? 0) + 1;
+      for (const { line, template } of byFirstChar.get(text.charAt(offset)) ?? []) {
+        const match = offset < (matchedUpTo.get(line) ?? 0) ? undefined : template.matchAt(text, offset);
+        const row = rows[index];
+        if (!match || !row) continue;
+        matchedUpTo.set(line, match.end);
+        record(line, match, row);
+      }
+      starts.lastIndex = offset + 1;
+    }
+    for (const [line, end] of matchedUpTo) matchedUpTo.set(line, end - limit);
+    rows = rows.slice(kept);
+    size -= limit;
+  }
+
+  function record(line: LogLine, match: Match, row: Row): void {
+    const seen = sightings.get(line);
+    if (!seen) return;
+    const key = `${row.source}\n${Object.entries(match.values).join('\n')}`;
+    sequence++;
+    if (!line.isOrdinary) count('knownLines', row.line);
+    const earlier = seen.get(key);
+    const time = timeOf(row.raw);
+    if (earlier) {
+      if (line.repeats && hasPaused(earlier, time)) Object.assign(earlier, { line: row.line, count: 0, time });
+      earlier.lastTime = time;
+      earlier.count++;
+      earlier.sequence = sequence;
+      earlier.lastLine = row.line;
+    } else if (seen.size >= mostSightings) isTruncated ||= 'causes' in line;
+    else {
+      const values = Object.fromEntries(Object.entries(match.values).map(([hole, value]) => [hole, copied(value)]));
+      const text = copied(mask(match.shown()));
+      seen.set(copied(key), {
+        values,
+        text,
+        file,
+        source: copied(row.source),
+        line: row.line,
+        lastLine: row.line,
+        count: 1,
+        sequence,
+        time,
+        lastTime: time,
+      });
+    }
+  }
+
+  function flush(): void {
+    splitter.end();
+    scan(0);
+  }
+
+  return {
+    open(name) {
+      flush();
+      file = name;
+      counted = { lines: 0, knownLines: 0 };
+      source = String(++input);
+      splitter = createLineSplitter(addLine);
+    },
+    push: (chunk) => splitter.push(chunk),
+    finish() {
+      flush();
+      const lists = new Map([...sightings].map(([line, seen]) => [line, [...seen.values()]]));
+      const bySource = new Map<string, Sighting[]>();
+      for (const seen of [...lists.values()].flat()) if (!bySource.get(seen.source)?.push(seen)) bySource.set(seen.source, [seen]);
+      return { all: (line) => lists.get(line) ?? [], bySource, isTruncated, hasLogs, ...counts };
+    },
+  };
+}
