@@ -26,6 +26,7 @@ import { registerDesignPage } from './design-page';
 import { registerDiagnose } from './diagnosis/diagnose';
 import type { StreamFile } from './diagnosis/input';
 import { createDiagnosisPanel } from './diagnosis/panel';
+import { openExample } from './example';
 import { answerFileRequests } from './files';
 import { applyFix, registerFixAll } from './fixes';
 import type { LabCli } from './lab/cli';
@@ -120,6 +121,7 @@ export async function activate(
     registerDiagnose(started, diagnosisPanel, streamFile),
     commands.registerCommand('netsplit.learn', (argument?: unknown) => learn(context, started, argument)),
     commands.registerCommand('netsplit.explainRule', (rule?: unknown) => explainRule(context, rule)),
+    commands.registerCommand('netsplit.openExample', openExample),
     registerFixAll(started),
     commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
     commands.registerCommand('netsplit.createConfig', () => createConfiguration()),

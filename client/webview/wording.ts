@@ -81,7 +81,7 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/ (each|every) --node-name/g, ' $1 name in --node-name'],
   [/ On the command line, pass --ignore (\S+)\./g, ' For all races, use `$1` in the setting `netsplit.race.ignore`.'],
   [/, pass --copy/g, ', put --copy'],
-  [/ to `netsplit doctor`/g, ' to “Netsplit: Find the Cause of a Cluster Problem”'],
+  [/ to `netsplit doctor`/g, ' to “Netsplit: Doctor”'],
   [/run with `--nodes 1`, or write/g, 'write'],
 ];
 

@@ -30,9 +30,9 @@ export function codeFor({ situation, recommended, chosen = recommended }: Decisi
   const { recipe = kind } = known ? optionFor(known, option, answers) : {};
   const limit = known && limitOf(kind as KindId, option);
   if (limit && 'none' in limit) return { ...noCode(name, { app, ...project }), none: limit.none };
-  if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
   const code = codeOf(option, recipe, name, { app, ...project }, answers);
   if (code.files.length === 0) return code;
+  if (limit?.instead && chosen === recommended) return { ...noCode(name, { app, ...project }), none: limit.instead };
   const isRenamed = given.trim() !== '' && (!isSpelled || losesLetters(given)) && code.files.some(({ text }) => text.includes(code.module));
   const renamed = `The module is called \`${code.module}\`, because a module name needs Latin letters. To change it, name the design in Latin letters.`;
   return { ...code, notes: [...(isRenamed ? [renamed] : []), ...(limit ? [limit.note] : []), ...code.notes] };
@@ -50,7 +50,11 @@ export function codeOf(option: OptionId, kind: string, name: string, project: Pr
   const { appsPath, database = 'PostgreSQL' } = project;
   const { databases = recipe.needs.includes('postgrex') ? ['PostgreSQL'] : [database] } = recipe;
   if (appsPath !== undefined)
-    return { ...empty, none: `This is the root of an umbrella. Generate the code in one of its applications, below \`${appsPath}\`.` };
+    return {
+      ...empty,
+      exists: true,
+      none: `This is the root of an umbrella. Generate the code in one of its applications, below \`${appsPath}\`.`,
+    };
   if (absent.includes('no-database') && recipe.needs.includes('postgrex'))
     return { ...empty, none: 'There is code for a SQL database only. With another store the steps are the same.' };
   if (!databases.includes(database))
@@ -74,7 +78,7 @@ export function codeOf(option: OptionId, kind: string, name: string, project: Pr
     ...(collision && !collision.inPlace && { refused: collision.text }),
     notes: [...(collision ? [collision.text] : []), ...installed.notes, ...(needsMesh ? meshNotes(project, answers) : [])],
     ...(level && { tested: level }),
-    ...(installed.files.length === 0 && { none: 'The project already has everything that this design needs.' }),
+    ...(installed.files.length === 0 && { exists: true, none: 'The project already has everything that this design needs.' }),
   };
 }
 

@@ -4,9 +4,9 @@ import type { KindId, OptionId } from '../decide/ids';
 
 /**
  * `note` says what the code leaves to the user. A starting point is written only for an option that the user picks: a recommendation says
- * `instead` what to write. `none` says why there is never code, and what to use.
+ * `instead` what to write, in `steps`. `none` says why there is never code, and what to use.
  */
-export type Limit = { readonly note: string; readonly instead?: string } | { readonly none: string };
+export type Limit = { readonly note: string; readonly instead?: string; readonly steps?: readonly string[] } | { readonly none: string };
 
 type ByOption = Readonly<Partial<Record<OptionId, Limit>>>;
 
@@ -14,6 +14,11 @@ type ByOption = Readonly<Partial<Record<OptionId, Limit>>>;
 const start = (base: KindId, what: string, missing: string): Limit => ({
   note: `This code is a starting point: ${what}. ${missing}`,
   instead: `There is no finished code for this. With this option, \`kind: ${base}\` generates ${what} to build on. ${missing}`,
+  steps: [
+    `Generate ${what} to build on: pick this option for \`kind: ${base}\`, and follow its steps.`,
+    missing,
+    'Drill the result on real nodes, through a partition and a restart.',
+  ],
 });
 const store = (missing: string) => start('state', 'a general key-value store', missing);
 const map = (missing: string) => start('state', 'a general replicated map', missing);

@@ -14,6 +14,8 @@ export interface Code {
   readonly children?: readonly string[];
   /** Where there are no files: why none are needed, in one sentence. */
   readonly none?: string;
+  /** There are no files only because the project has them, or because they belong in an application of its umbrella. */
+  readonly exists?: true;
   /** The packages that the files need and that the project does not list. */
   readonly dependencies: readonly { readonly name: string; readonly requirement: string }[];
   /** Only the settings that the recipe adds, by the file that they go into. */

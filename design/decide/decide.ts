@@ -2,11 +2,11 @@
 
 import { capital } from '../../core/text/words';
 import type { Use } from './assessment';
-import type { KindId } from './ids';
+import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
 import { kinds } from './kinds/index';
 import type { Kind } from './option';
-import { type Answers, answersOf, clauseOf, type QuestionId, questionOf, questions } from './questions';
+import { type Answers, amountOf, answersOf, clauseOf, grouped, type QuestionId, questionOf, questions } from './questions';
 import { fitsWell, optionFor, type Ranked, rank } from './rank';
 import { relaxations } from './relax';
 import type { Considered, Decision, Question, Recommendation, Situation } from './types';
@@ -44,8 +44,9 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
       const [other] = ranked;
       if (!fits(other) && !fits(first)) return [];
       if (other.option === first.option && fits(other) === fits(first)) {
-        const [before, after] = [assumed, changed].map((one) => optionFor(kind, first.option, one).recipe);
-        return before === after ? [] : [{ value, share, result: 'the same design needs other code', regret: share }];
+        const [before, after] = [assumed, changed].map((one) => optionFor(kind, first.option, one));
+        const needs = before?.recipe !== after?.recipe ? 'code' : id === kind.asks && before?.steps !== after?.steps && 'steps';
+        return needs ? [{ value, share, result: `the same design needs other ${needs}`, regret: share }] : [];
       }
       const left = ranked.find(({ option }) => option === first.option)?.score ?? 0;
       const result = fits(other) ? `choose “${other.name}”` : 'nothing fits well';
@@ -60,11 +61,11 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const next = telling.find(({ id }) => known[id] === undefined);
   return {
     situation: known,
-    recommended: recommendedFor(use, first),
+    recommended: withGrowth(recommendedFor(use, first), use, answers),
     ...(!fits(first) && {
       nothingFits: { relax: relaxations(assumed, (changed) => rank(kind, assume(kind, { ...answers, ...changed }))[0]) },
     }),
-    ...(chosen && { chosen: recommendation(chosen, use) }),
+    ...(chosen && { chosen: withGrowth(recommendation(chosen, use), use, answers) }),
     others: others.map((other) => considered(other, use)),
     assumed: telling.map(({ id, likeliest }) => ({
       question: id,
@@ -78,6 +79,18 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
 /** The best option, without the search for the next question, which costs thirty times as much. */
 export function recommendedFor(use: Use, first = rank(kinds[use.kind], use.answers)[0]): Recommendation {
   return { ...recommendation(first, use), ...(!fits(first) && { sentence: 'Nothing fits well here.', why: first.why }) };
+}
+
+/** Warns first of a table that grows to billions of rows. Only kinds that add a row for each change have a usual retention. */
+function withGrowth(one: Recommendation, { kind, answers }: Use, given: Answers): Recommendation {
+  const { writesPerSecond = 0, days = 0 } = answers;
+  const billions = (writesPerSecond * 86_400 * days) / 1e9;
+  if (billions < 1 || kinds[kind].normal.days === undefined || (given.writesPerSecond ?? given.days) === undefined) return one;
+  if (!optionFor(kinds[kind], one.option as OptionId, answers).on?.includes('postgres')) return one;
+  const amount = (id: 'writesPerSecond' | 'days') => `${amountOf(id, answers[id] ?? 0)}${given[id] === undefined ? ' (assumed)' : ''}`;
+  const rows = `${grouped.format(Number(billions.toPrecision(2)))} billion rows`;
+  const warning = `${amount('writesPerSecond')} and ${amount('days')} give up to ${rows}: keep fewer, or partition the table. A unique index must then include the partition key.`;
+  return { ...one, watch: [warning, ...one.watch].slice(0, 5) };
 }
 
 /** What options build on, whatever the kind. */

@@ -1,5 +1,7 @@
 /** Finds kinds by the words that people use for them, for the quick pick, the page and the terminal. */
 import { kindQuestion } from './decide';
+import type { KindId } from './ids';
+import { kindWords } from './kind-words';
 import type { Question } from './types';
 
 export type KindChoice = NonNullable<Question['choices']>[number];
@@ -30,25 +32,42 @@ export function kindHint(query: string): string {
 function searchKinds(query: string): readonly KindChoice[] {
   const terms = wordsOf(query);
   if (terms.length === 0) return kindChoices;
-  // Short words of a phrase ("or", "a") match too much. Alone, one is the start of what is being typed.
-  const telling = terms.some((term) => term.length > 2) ? terms.filter((term) => term.length > 2) : terms;
+  // Alone, a filler is the start of what is being typed.
+  const telling = terms.every((term) => filler.test(term)) ? terms : terms.filter((term) => !filler.test(term));
+  const isNamed = ({ id, text }: KindChoice) => [id, text].some((name) => wordsOf(name).join() === terms.join());
   return kindChoices
-    .map((choice) => ({ choice, rank: telling.reduce((sum, term) => sum + relevance(choice, term), 0) }))
+    .map((choice) => ({ choice, rank: relevance(choice, telling) }))
     .filter(({ rank }) => rank > 0)
-    .sort((one, other) => other.rank - one.rank)
+    .sort((one, other) => Number(isNamed(other.choice)) - Number(isNamed(one.choice)) || other.rank - one.rank)
     .map(({ choice }) => choice);
 }
 
-/** A name counts more than a keyword, a keyword more than a word in a phrase or in the description, and a whole word more than its start. */
-function relevance({ id, text, detail, keywords = [] }: KindChoice, term: string): number {
+const filler = /^(?:.|an|and|at|by|each|for|from|in|is|it|my|of|on|or|our|that|the|to|we|with)$/;
+
+/** Each term counts once, in its best field. The start of a word counts less than any whole word outside of the description. */
+function relevance({ id, text, detail, keywords = [] }: KindChoice, terms: readonly string[]): number {
+  const [signs, subjects] = kindWords[id as KindId];
   const fields: readonly (readonly [weight: number, words: readonly string[]])[] = [
-    [8, wordsOf(`${id} ${text}`)],
+    [9, [id, ...wordsOf(signs)]],
+    [7, wordsOf(`${id} ${text}`)],
     [6, keywords.map((keyword) => keyword.toLowerCase())],
-    [4, keywords.flatMap(wordsOf)],
+    [4, wordsOf(`${keywords.join(' ')} ${subjects}`)],
     [1, wordsOf(detail)],
   ];
-  const match = (word: string) => (word === term || `${word}s` === term ? 1.5 : word.startsWith(term) ? 1 : 0);
-  return Math.max(...fields.map(([weight, words]) => weight * Math.max(0, ...words.map(match))));
+  const weigh = (term: string) => {
+    const stem = stemOf(term);
+    const match = (word: string) => (word === term ? 1 : stemOf(word) === stem ? 0.75 : word.startsWith(term) ? 0.3 : 0);
+    return Math.max(...fields.map(([weight, words]) => weight * Math.max(0, ...words.map(match))));
+  };
+  return terms.reduce((sum, term) => sum + weigh(term), 0);
+}
+
+/** The same for `cache`, `caches`, `cached` and `caching`. */
+function stemOf(word: string): string {
+  return word
+    .replace(/ies$/, 'y')
+    .replace(/(?<=.[^s])s$/, '')
+    .replace(/(?<=.{4})(?:ing|ed|e)$/, '');
 }
 
 function wordsOf(text: string): readonly string[] {

@@ -1,7 +1,7 @@
 /** What an option and a kind say of themselves; each is a file in `options` or `kinds`, and `rank.ts` compares them. An option's words are Markdown: see `option-page.ts`. */
 import type { Assessment, NamedUse, Use } from './assessment';
 import type { OptionId } from './ids';
-import type { Answers, Held, lateness, NumberId, Service } from './questions';
+import type { Answers, Held, lateness, NumberId, QuestionId, Service } from './questions';
 import type { Guarantee } from './types';
 
 /** What texts and code may not build on: connections between the nodes, a SQL database, a second node. */
@@ -34,6 +34,8 @@ export interface Option {
   /** What several regions do to it, or a single one. */
   readonly far?: string | undefined;
   readonly near?: string;
+  /** What it does near the caller although it runs on a service, and so without the latency between regions. */
+  readonly local?: 'reads' | 'requests' | undefined;
   /** What nodes miss that need each other. */
   readonly apart?: string;
   /** What is too much of it where duplicates do no harm. */
@@ -96,6 +98,14 @@ export interface Kind {
   readonly normal: Answers;
   /** What is taken for granted instead, given the other answers. */
   readonly implied?: (answers: Answers) => Answers;
+  /** What people reach for first: where it loses, the decision says why. So it does for a Redis that the team runs. */
+  readonly obvious?: readonly OptionId[];
+  /** Why Redis is not among its options. */
+  readonly notRedis?: string;
+  /** No request waits for it, so latency between regions counts against no option. */
+  readonly background?: true;
+  /** A question that is asked even where it changes only the steps. */
+  readonly asks?: QuestionId;
   /** How well each option suits it, 0 to 10, with the one reason, and what of the option is different here. */
   readonly fits: Readonly<Partial<Record<OptionId, readonly [number, string, Difference?]>>>;
 }

@@ -39,6 +39,8 @@ export interface Answers {
   readonly lives?: 'on-demand' | 'always' | 'pinned' | 'on-demand-pinned';
   readonly rolling?: boolean;
   readonly outage?: boolean;
+  readonly external?: boolean;
+  readonly days?: number;
 }
 
 export type QuestionId = keyof Answers;

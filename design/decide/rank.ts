@@ -19,12 +19,16 @@ export interface Ranked {
   readonly ruledOut?: true;
 }
 
+type Ranking = readonly [Ranked, ...Ranked[]];
+
 /** An option as its kind describes it. */
 interface Candidate {
   readonly id: OptionId;
   readonly option: Option;
   readonly fit: number;
   readonly reason: string;
+  /** What several regions cost it. */
+  readonly distance: Objection | undefined;
 }
 
 type Objection = readonly [points: number, why: string];
@@ -46,11 +50,39 @@ export function optionFor({ fits }: Kind, id: OptionId, answers: Answers): Optio
 const changed = (option: Option, change: Partial<Option> | false | undefined): Option => (change ? { ...option, ...change } : option);
 
 /** All options for a kind, the best first, those that are ruled out last. */
-export function rank(kind: Kind, answers: Answers): readonly [Ranked, ...Ranked[]] {
+export function rank(kind: Kind, answers: Answers): Ranking {
   const candidates = (Object.entries(kind.fits) as [OptionId, readonly [number, string]][]).map(([id, [fit, reason]]): Candidate => {
     const option = optionFor(kind, id, answers);
-    return { id, option, fit, reason: option.why ?? reason };
+    return { id, option, fit, reason: option.why ?? reason, distance: distanceOf(kind, option, answers) };
   });
+  const ranked = ordered(candidates, answers);
+  if (!answers.regions) return ranked;
+  // Latency that no sound option avoids is a drawback, but no reason to recommend nothing.
+  const waived = (one: Candidate): Candidate => (one.distance && isCentral(one.option) ? { ...one, distance: [0, one.distance[1]] } : one);
+  return withoutSharedLatency(ranked[0].score >= fitsWell ? ranked : ordered(candidates.map(waived), answers), candidates);
+}
+
+/** Whether a service or a quorum answers, which cannot be in every region. */
+const isCentral = ({ on, decides }: Option): boolean => on !== undefined || decides === 'majority';
+
+/** Every option on a service pays the same for several regions, unless it answers near the caller. */
+function distanceOf({ background }: Kind, option: Option, { regions, reads }: Answers): Objection | undefined {
+  const { far, on, local } = option;
+  if (!regions || (background && isCentral(option))) return undefined;
+  if (far !== undefined) return [3, far];
+  if (!on || local === 'requests' || (local === 'reads' && reads === 'often')) return undefined;
+  return [3, `A call from another region waits for ${namesOf(option)}: 50 to 200 ms.`];
+}
+
+/** A cost that the winner pays too does not explain why another option lost. */
+function withoutSharedLatency([first, ...others]: Ranking, candidates: readonly Candidate[]): Ranking {
+  const latencyOf = (one: Ranked) => candidates.find(({ id, option }) => id === one.option && isCentral(option))?.distance?.[1];
+  const explained = (one: Ranked) =>
+    latencyOf(one) !== undefined && one.drawbacks[0] === latencyOf(one) ? { ...one, why: one.drawbacks[1] ?? one.reason } : one;
+  return [first, ...(latencyOf(first) === undefined ? others : others.map(explained))];
+}
+
+function ordered(candidates: readonly Candidate[], answers: Answers): Ranking {
   const lighter = lighterOption(candidates, answers);
   const running = runningOption(candidates, answers) ?? inMemoryOption(candidates, answers);
   const ranked = candidates
@@ -95,14 +127,17 @@ function behind(running: Ranked, one: Ranked): Ranked {
 }
 
 /** `lighter` names an option that makes this one unnecessary. */
-function scored({ id, option, fit, reason }: Candidate, answers: Answers, lighter?: string): Ranked {
+function scored({ id, option, fit, reason, distance }: Candidate, answers: Answers, lighter?: string): Ranked {
   const { name } = option;
   const ruledOut = ruleOut(option, answers);
   if (ruledOut !== undefined) return { option: id, name, score: 0, why: ruledOut, reason, drawbacks: [ruledOut], ruledOut: true };
   const excess: readonly Objection[] =
     lighter === undefined ? [] : [[3, `Duplicates are harmless and nothing must survive a deploy, so “${lighter}” is enough.`]];
   const unmet = unmetRequirements(option, answers);
-  const against = [...unmet, ...[...objections(option, answers), ...excess].sort(([one], [other]) => other - one)];
+  const against = [
+    ...unmet,
+    ...[...objections(option, answers), ...(distance ? [distance] : []), ...excess].sort(([one], [other]) => other - one),
+  ];
   const drawbacks = against.map(([, why]) => why);
   const score = against.reduce((left, [points]) => left - points, fit);
   const [worst] = drawbacks;
@@ -167,7 +202,7 @@ function unmetRequirements(option: Option, answers: Answers): readonly Objection
 
 /** What speaks against an option here, in points. */
 function objections(option: Option, answers: Answers): readonly Objection[] {
-  const { on, decides, keeps, far, near, apart, least } = option;
+  const { on, decides, keeps, near, apart, least } = option;
   const { runs = [], twice, survives, regions, alone, reads, held } = answers;
   const isMissing = on && !on.some((service) => runs.includes(service));
   return applying([
@@ -194,7 +229,6 @@ function objections(option: Option, answers: Answers): readonly Objection[] {
     [reads === 'often', 4, option.busy],
     [held !== undefined, 4, held && option.held?.[held]],
     [keeps === 'copies' && survives, 2, 'The replicas are in memory only: restarting all nodes at once loses them.'],
-    [regions, 3, far],
     [regions === false, 4, near],
     [alone === false, 4, apart],
     ...limitsOf(least).flatMap(([id, limit, why]) => {

@@ -2,6 +2,7 @@
 
 import { capital } from '../../core/text/words';
 import { codeFor } from '../code/code';
+import { withStepsFor } from '../code/steps';
 import type { Code, ProjectFacts } from '../code/types';
 import { isUndecided, kindQuestion, optionFor, selectedIn, useOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
@@ -19,10 +20,12 @@ export interface Report {
 }
 
 /** Throws while the decision has no kind. */
-export function reportOf(decision: Decision, project: ProjectFacts): Report {
-  const selected = selectedIn(decision);
-  if (!selected) throw new Error('Choose what to design first.');
-  const code = offeredCode(decision, project);
+export function reportOf(decided: Decision, project: ProjectFacts): Report {
+  const [option, use] = [selectedIn(decided), useOf(decided.situation)];
+  if (!option || !use) throw new Error('Choose what to design first.');
+  const code = offeredCode(decided, project);
+  const selected = withStepsFor(code, use.kind, option);
+  const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
   return { decision, selected, code, evaluation: evaluate(decision, code, project) };
 }
 

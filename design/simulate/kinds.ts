@@ -51,6 +51,8 @@ function collection(guarantee: string, things: readonly string[], text: (thing: 
   };
 }
 
+const numbered = (thing: string): readonly string[] => Array.from({ length: 6 }, (_, index) => `${thing} ${index + 1}`);
+
 function count(guarantee: string, key: string, text: (who: string) => string): Kind {
   return {
     guarantee,
@@ -136,6 +138,14 @@ export const kinds: Readonly<Record<string, Kind>> = {
   metadata: value('All nodes agree in the end.', false, 'route', (next) => `the route moves to shard ${next}`),
   cache: value('All nodes agree in the end.', false, 'price', (next) => `the price becomes ${next}`),
   'last-seen': value('All nodes agree in the end.', false, 'position', (next) => `the van is at kilometre ${next}`),
+  idempotency: role('No request takes effect twice.', ['handles', 'handled'], 'webhook 6', 'webhook 7'),
+  place: exclusive('No room is overfilled.', ['takes the last place in', 'took the last place in'], 'room 4', 'room 5'),
+  concurrency: exclusive('No slot is given out twice.', ['takes the last', 'took the last'], 'import slot', 'export slot'),
+  'best-effort-lock': role('One node at a time builds each report.', ['locks', 'held the lock on'], 'report 4', 'report 5'),
+  revocation: collection('No revocation is lost.', numbered('token'), (token, who) => `${who} revokes ${token}`),
+  files: collection('No upload is lost.', numbered('photo'), (photo, who) => `${who} uploads ${photo}`),
+  measurements: count('Every reading is counted.', 'readings', () => 'the sensor sends a reading'),
+  leaderboard: count('Every point is counted.', 'points', () => 'Ann scores a point'),
   payments: {
     guarantee: 'Nobody pays twice.',
     check: checkPaidOnce,

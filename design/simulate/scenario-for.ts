@@ -1,5 +1,5 @@
 /** Which scenarios there are, and what happens in each. */
-import type { Decision } from '../decide/types';
+import type { Considered, Decision } from '../decide/types';
 import { fromFile } from './file/format';
 import { presetNamed } from './file/presets';
 import { fileKind, protocols } from './file/protocols';
@@ -16,9 +16,15 @@ export function scenarioFor(option: string, kind: string): Scenario | undefined 
   return wayOf(option)?.kinds.includes(kind) ? tell(option, kind) : undefined;
 }
 
-/** The scenario of the chosen option, with as many nodes as the design has, within the 2 to 9 that can be simulated. */
-export function scenarioOfDecision({ situation: { kind = '', nodes }, chosen, recommended }: Decision): Scenario | undefined {
-  const scenario = scenarioFor((chosen ?? recommended)?.option ?? '', kind);
+/** The selected option, or where the simulator has no model of it, the best one that it has. */
+export function simulatedIn({ situation: { kind = '' }, chosen, recommended, others }: Decision): Considered | undefined {
+  return [chosen, recommended, ...others].find((one) => one && wayOf(one.option)?.kinds.includes(kind));
+}
+
+/** The scenario of that option, with as many nodes as the design has, within the 2 to 9 that can be simulated. */
+export function scenarioOfDecision(decision: Decision): Scenario | undefined {
+  const { kind = '', nodes } = decision.situation;
+  const scenario = scenarioFor(simulatedIn(decision)?.option ?? '', kind);
   return scenario && typeof nodes === 'number' ? tell(scenario.way, kind, Math.min(9, Math.max(2, Math.round(nodes)))) : scenario;
 }
 

@@ -65,12 +65,26 @@ const processes = { asks: ['take'], eachSide: true } as const;
 const decisions: readonly (readonly [OptionId, Way])[] = [
   decided('ra', raft, { about: majority }),
   decided('khepri', raft, { about: majority }),
-  ...(['postgres', 'postgres-lock', 'oban', 'local-process', 'session-rows', 'stored-messages', 'redis', 'etcd', 'log'] as const).map(
-    (option) => decided(option, database, { about: outside }),
-  ),
+  ...(
+    [
+      'postgres',
+      'postgres-lock',
+      'oban',
+      'local-process',
+      'session-rows',
+      'stored-messages',
+      'redis',
+      'etcd',
+      'log',
+      'claim',
+      'key-value',
+    ] as const
+  ).map((option) => decided(option, database, { about: outside })),
   ...(['pubsub-cache', 'fun-with-flags', 'read-replicas'] as const).map((option) =>
     decided(option, database, { about: copies, options: { reads: 'copy' } }),
   ),
+  decided('raft-groups', raft, { about: `One of the groups is shown. ${majority}` }),
+  decided('shards', database, { about: `One of the databases is shown. ${outside}` }),
   // It copies the state of processes; which of them runs is up to others.
   decided('delta-crdt', deltaCrdt, { about: merge, without: 'entity' }),
   decided('yjs', deltaCrdt, { about: merge }),

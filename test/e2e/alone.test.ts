@@ -18,7 +18,7 @@ const example = /```elixir\n([^`]+)```/.exec(readFileSync('client/extension-page
 
 const step = story('alone', {
   settings: {},
-  viewport: { width: 1600, height: 900 },
+  viewport: { width: 1400, height: 900 },
   prepare() {
     writeFileSync(path.join(folder, 'lib/votes.ex'), votes);
     writeFileSync(path.join(folder, 'lib/example.ex'), example);
@@ -70,6 +70,16 @@ step('every step of the walkthrough shows its picture', async () => {
     await picture.evaluate((image) => (image as unknown as { decode(): Promise<void> }).decode());
     await workbench.picture(`walkthrough ${id}`);
   }
+});
+
+step('the first step opens an example, whose bug is underlined', async () => {
+  await workbench.page.getByRole('button', { name: 'Open an example with a bug', exact: true }).click();
+  const untitled = workbench.page.locator('.monaco-editor[data-uri^="untitled:"]');
+  await untitled.locator('.squiggly-error').first().waitFor();
+  await workbench.picture('walkthrough example');
+  await untitled.click();
+  await workbench.run('View: Revert and Close Editor');
+  await untitled.waitFor({ state: 'hidden' });
 });
 
 step('the design step opens the wizard with its use cases', async () => {

@@ -85,7 +85,7 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await line('"exclude"').getByText('"exclude"', { exact: true }).waitFor();
   },
   async workspace({ page, run, problems }) {
-    await run('Netsplit: Find Bugs in All Files');
+    await run('Netsplit: Check All Files');
     await problems().first().waitFor();
     await run('View: Toggle Maximized Panel');
     await page.locator('.part.editor').waitFor({ state: 'hidden' });

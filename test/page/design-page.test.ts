@@ -5,6 +5,7 @@ import { isToExtension, type ProjectView } from '../../client/webview/messages';
 import { decide } from '../../design/decide/decide';
 import { kindChoices } from '../../design/decide/kind-search';
 import { situationOf } from '../../design/decide/project';
+import { shortlist } from '../../design/decide/shortlist';
 import type { Situation } from '../../design/decide/types';
 import { capLabel, tradeOffPosition } from '../../design/evaluate/guarantee';
 import { reportOf } from '../../design/show/report';
@@ -127,14 +128,14 @@ test('for every kind the first screen has at most 500 words, and shows decision,
   }
 });
 
-test('every candidate is in the picture at its place on the axis, and no labels overlap, however narrow the editor', async () => {
+test('the shortlist is in the picture at its place on the axis, and no labels overlap, however narrow the editor', async () => {
   const page = await openPage();
   for (const width of [1280, 720, 320]) {
     await page.page.setViewportSize({ width, height: 800 });
     for (const { id: kind } of kindChoices) {
       await show(page, { kind });
       const name = `${kind} at ${width}`;
-      const { options } = reportFor({ kind }).evaluation;
+      const options = shortlist(decide({ kind }));
       const labels = await boxes(page, '.candidate > span');
       assert.equal(labels.length, 2 * options.length, name);
       for (const [index, one] of labels.entries()) {
@@ -198,7 +199,7 @@ test('another option is picked by keyboard or in the comparison; the page says s
   const { keyboard } = page.page;
   const standing = page.page.locator('.standing');
   const visited = new Set<string>();
-  const { options } = reportFor(fiveNodes).evaluation;
+  const options = shortlist(decide(fiveNodes));
   await page.page.getByRole('radio', { name: /^Raft with :ra: \d+ of 10, recommended; CP, linearizable$/, checked: true }).focus();
   for (const _ of options) {
     await keyboard.press('ArrowDown');

@@ -286,6 +286,7 @@ const expected: Record<KindId, Record<string, string>> = {
     'share-per-node': 'share-per-node/slots',
     redis: 'redis/slots',
     claim: 'claim/slots',
+    postgres: 'postgres/places',
   },
   ids: {
     ids: 'ids/schema',

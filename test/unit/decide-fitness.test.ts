@@ -1,15 +1,20 @@
 /** Whatever the answers, what is recommended does the job. The oracles read the guarantee and the generated code, not the score. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { decide, rivalIn, useOf, withoutEffect } from '../../design/decide/decide';
+import { decide, recommendedFor, rivalIn, useOf, withoutEffect } from '../../design/decide/decide';
 import type { KindId } from '../../design/decide/ids';
 import { generalQuestions, kindHint, offeredKinds } from '../../design/decide/kind-search';
 import { kinds } from '../../design/decide/kinds/index';
+import { absentFor } from '../../design/decide/option';
 import { type Answers, questions } from '../../design/decide/questions';
+import { optionFor, rank } from '../../design/decide/rank';
+import { shortlist } from '../../design/decide/shortlist';
 import { readSituation } from '../../design/decide/situation';
 import type { Considered, Situation } from '../../design/decide/types';
+import { tradeOffPosition } from '../../design/evaluate/guarantee';
 import { answerMarkdown } from '../../design/show/answer';
 import { offeredCode, reportOf } from '../../design/show/report';
+import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 import { randomFrom } from '../support/random-changes';
 
 const project = { dependencies: [], files: new Map<string, string>() };
@@ -49,7 +54,7 @@ const needed: Record<KindId, RegExp> = {
   'last-seen': /def (?:put|report|update|call)\(/,
   measurements: /def (?:add|insert|record|publish)\(/,
   'rate-limit': /def (?:check|take|use|spend)\(/,
-  concurrency: /def take\([\s\S]*def release\(/,
+  concurrency: /def take\([\s\S]*def release\(|def join\([\s\S]*def leave\(/,
   ids: /version: 7|def next\b/,
   cluster: /libcluster|partisan/,
   idempotency: /def once\(/,
@@ -80,7 +85,7 @@ function broken(
     numbering: kind === 'ids' && !['time', '64-bit'].includes(answers.numbering!) && consistency !== 'linearizable',
     'across requests':
       isLock && !['moment', 'job', 'process'].includes(answers.held!) && among('postgres-lock', 'global', 'hash-ring', 'log'),
-    'freed after a crash': isLock && among('postgres'),
+    'freed after a crash': (isLock || (kind === 'concurrency' && answers.held !== 'indefinitely')) && among('postgres'),
     'no expiry': kind === 'inventory' && answers.held === 'indefinitely' && among('claim', 'redis'),
   };
   return Object.entries(faults).flatMap(([requirement, isBroken]) => (isBroken ? [requirement] : []));
@@ -153,8 +158,19 @@ test('a search finds a kind by other words, or else offers the general questions
     'best effort lock': 'best-effort-lock',
     lock: 'lock',
     leader: 'leader',
+    leaders: 'leader',
+    leaderb: 'leaderboard',
+    'nightly invoice': 'job',
+    'invoice numbers': 'ids',
+    invoices: 'money',
+    'locker slots': 'inventory',
+    'caching of prices': 'cache',
+    'login attempts': 'rate-limit',
+    'concurrent uploads': 'concurrency',
+    'chat rooms': 'messaging',
+    ...Object.fromEntries(Object.entries(kinds).flatMap(([id, { text }]) => [id, text].map((name) => [name, id]))),
   };
-  for (const [word, kind] of Object.entries(words)) assert.equal(offeredKinds(word)[0]?.id, kind);
+  for (const [word, kind] of Object.entries(words)) assert.equal(offeredKinds(word)[0]?.id, kind, word);
   assert.deepEqual(offeredKinds('qqq'), [generalQuestions]);
   assert.match(kindHint('webhook'), /`idempotency`.*`state` asks the general questions/);
 });
@@ -188,4 +204,87 @@ test('load does not replace a short lock with a claim, which costs more', () => 
 
 test('answers without an effect are named, and only those', () => {
   assert.deepEqual(withoutEffect({ kind: 'concurrency', ordered: true, twice: 'damage', purge: true }), ['purge']);
+});
+
+test('steps name only code that is generated, or that they first tell the user to write', () => {
+  const faults = new Set<string>();
+  const seen = new Set<string>();
+  const single = Object.entries(questions).flatMap(([id, { usual }]) => usual.map(([value]) => ({ [id]: value })));
+  const situations = Object.entries(kinds).flatMap(([kind, { normal }]) =>
+    single
+      .filter((answer) => Object.keys(answer).some((id) => id in normal || id === 'network'))
+      .map((answer): Situation => ({ kind, ...answer })),
+  );
+  for (const situation of [...situations, ...decisions.map((decision) => decision.situation)]) {
+    const use = useOf(situation)!;
+    for (const [place, ranked] of rank(kinds[use.kind], use.answers).entries()) {
+      const option = optionFor(kinds[use.kind], ranked.option, use.answers);
+      const variant = String([use.kind, ranked.option, place === 0, option.recipe, option.steps, absentFor(option, use.answers)]);
+      if (seen.has(variant)) continue;
+      seen.add(variant);
+      const recommended = recommendedFor(use, ranked);
+      const decision = { situation, recommended, ...(place > 0 && { chosen: { ...recommended } }), others: [], assumed: [] };
+      const code = offeredCode(decision, project);
+      const selected = code.files.length > 0 ? recommended : reportOf(decision, project).selected;
+      const steps = selected.steps.join(' ');
+      const base = /^Generate .*?`kind: (.*?)`/.exec(steps)?.[1];
+      const { files } = base ? offeredCode(decide({ ...situation, kind: base, option: ranked.option }), project) : code;
+      const source = files.map(({ text }) => text).join();
+      const toWrite = /^Write `.*?` yourself.*?\./.exec(steps)?.[0] ?? '';
+      const lacks = (what: string) => faults.add(`${use.kind}, ${ranked.option}: ${what}`);
+      if (files.length === 0 && /\bgenerated\b|^Generate /.test(steps)) lacks('code');
+      for (const [name] of steps.matchAll(/(?<=`)(?:[a-z_]+[?!]?(?=\/\d`)|@\w+)/g))
+        if (!toWrite.includes(name) && ![`${name}(`, `def ${name}`, `\n  ${name} `].some((text) => source.includes(text))) lacks(name);
+    }
+  }
+  assert.deepEqual([...faults], []);
+});
+
+test('the first screen says why the obvious choice lost', () => {
+  assert.match(screenFor({ kind: 'presence', count: 500_000 }), /Why not .*Presence.*500,000/);
+  for (const kind of ['entity', 'leader'])
+    for (const name of [/Why not .*Horde/, /Why not .*:global/]) assert.match(screenFor({ kind }), name);
+  for (const kind of Object.keys(kinds).filter((id) => id !== 'cluster'))
+    assert.match(screenFor({ kind, runs: ['postgres', 'redis'] }), /^\*\*(?:Score|Runner-up|Why not).*Redis/m, kind);
+});
+
+test('several regions cost Postgres what they cost Redis', () => {
+  for (const kind of ['presence', 'concurrency', 'best-effort-lock', 'lock', 'place', 'leaderboard', 'leader', 'job', 'idempotency']) {
+    const situation = { kind, runs: ['postgres', 'redis'], network: 'none', twice: 'refused' };
+    const { recommended, others } = decide({ ...situation, regions: true });
+    if (recommended?.guarantee.service === undefined) continue;
+    assert.equal(recommended.option, decide(situation).recommended?.option, kind);
+    for (const { why } of others) assert.doesNotMatch(why, /another region/, kind);
+  }
+  assert.equal(decide({ kind: 'presence', count: 500_000, regions: true }).nothingFits, undefined);
+});
+
+test('billions of rows are the first warning', () => {
+  const keys = { kind: 'idempotency', writesPerSecond: 2_000 };
+  assert.match(decide(keys).recommended!.watch[0]!, /30 days of retention \(assumed\) give up to 5\.2 billion rows/);
+  for (const small of [{ ...keys, days: 1 }, { ...keys, kind: 'data', days: 30 }, { kind: 'money' }])
+    assert.doesNotMatch(screenFor(small), /billion/);
+});
+
+test('work outside the database is asked for, and does not run in the transaction of its key', () => {
+  const keys = { kind: 'idempotency', runs: ['postgres', 'redis'] };
+  assert.equal(decide(keys).next?.id, 'external');
+  assert.match(screenFor({ ...keys, external: true }), /only inserts a job/);
+  assert.equal(decide({ ...keys, external: true, twice: 'refused' }).recommended?.option, 'redis');
+});
+
+test('the picture leaves out poor fits but Raft and the CRDT, and does not put Mnesia beside Khepri', () => {
+  const decision = decide({ kind: 'inventory' });
+  assert.deepEqual(
+    shortlist(decision).map(({ option }) => option),
+    ['postgres', 'claim', 'ra', 'delta-crdt'],
+  );
+  const position = (id: string) => tradeOffPosition(decision.others.find(({ option }) => option === id)!.guarantee);
+  assert.notEqual(position('mnesia'), position('khepri'));
+});
+
+test('whatever the answers, a decision about state can be simulated', () => {
+  for (const decision of decisions)
+    assert.ok(decision.situation.kind === 'cluster' || scenarioOfDecision(decision), decision.situation.kind);
+  assert.equal(scenarioOfDecision(decide({ kind: 'inventory', held: 'minutes' }))?.way, 'claim');
 });

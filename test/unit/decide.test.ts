@@ -220,6 +220,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'rate-limit', survives: true }, 'postgres'],
     [{ kind: 'rate-limit', runs: ['postgres', 'redis'], twice: 'damage' }, 'postgres'],
     [{ kind: 'rate-limit', network: 'none' }, 'share-per-node'],
+    [{ kind: 'rate-limit', twice: 'harmless', late: 'now' }, 'hash-ring'],
     [{ kind: 'rate-limit', nodes: 200 }, 'share-per-node'],
     [{ kind: 'rate-limit', runs: ['postgres', 'redis'], late: 'now' }, 'redis'],
   ],
@@ -327,6 +328,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
   ],
   'what is held until someone leaves has no expiry': [
     [{ kind: 'place' }, 'postgres'],
+    [{ kind: 'concurrency', held: 'indefinitely' }, 'postgres'],
     [{ kind: 'place', survives: false }, 'claim'],
     [{ kind: 'lock', held: 'indefinitely' }, 'claim'],
     [{ kind: 'lock', held: 'process' }, 'postgres-lock'],

@@ -1,4 +1,4 @@
-/** Find the Cause of a Symptom: from a symptom to its possible causes and what the rules find, on the page of a diagnosis. */
+/** Doctor: Find the Cause of a Symptom: from a symptom to its possible causes and what the rules find, on the page of a diagnosis. */
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { investigateSymptom } from '../../../design/investigate/investigation';
 import { symptoms } from '../../../design/investigate/symptoms';

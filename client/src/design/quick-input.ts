@@ -17,13 +17,14 @@ export async function askOne<Value>(placeHolder: string, items: readonly Item<Va
   return chosen?.value;
 }
 
-/** Like `askOne`, where `search` finds and ranks the items for what is typed. VS Code still moves items whose label matches to the top. */
+/** Like `askOne`, where `search` finds and ranks the items for what is typed. */
 export function askBySearch<Value>(placeholder: string, search: (query: string) => readonly Item<Value>[]): Promise<Value | undefined> {
   const pick = window.createQuickPick<Item<Value>>();
   const list = (query: string) => {
     pick.items = search(query).map((item) => ({ ...item, alwaysShow: true }));
   };
-  Object.assign(pick, { placeholder, matchOnDescription: true, ignoreFocusOut: true });
+  // By default VS Code puts the shortest matching label first. `sortByLabel` is missing from its stable typings.
+  Object.assign(pick, { placeholder, sortByLabel: false, matchOnDescription: true, ignoreFocusOut: true });
   list('');
   return new Promise((resolve) => {
     pick.onDidChangeValue(list);

@@ -1,4 +1,4 @@
-/** Find the Cause of a Cluster Problem: asks what to read, and shows the diagnosis. */
+/** Doctor: asks what to read, and shows the diagnosis. */
 import { type CancellationToken, commands, Disposable, type TextEditor, Uri, ViewColumn, window, workspace } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Diagnosis } from '../../../design/investigate/diagnosis';

@@ -1,18 +1,18 @@
 /** The decision, its CAP label and its buttons, above the tabs of the first screen and of the full evaluation. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { rivalIn } from '../../../design/decide/decide';
+import { obviousLosers } from '../../../design/decide/shortlist';
 import type { Considered } from '../../../design/decide/types';
-import { sidesOf } from '../../../design/evaluate/guarantee';
 import { keptExplanation, keptTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
-import { scenarioOfDecision } from '../../../design/simulate/scenario-for';
-import { eyebrow, listSection, section, title } from '../parts';
+import { simulatedIn } from '../../../design/simulate/scenario-for';
+import { eyebrow, listSection, section, sign, title } from '../parts';
 import { prose, steps } from '../prose';
 import { codeView } from './code';
 import { evaluationTabs } from './evaluation';
 import type { DecidedPage } from './model';
 import { partitionFigure } from './partition';
-import { capBadge, definitions } from './parts';
+import { capBadge } from './parts';
 import { tabsView } from './tabs';
 import { tradeOffFigure } from './trade-off';
 
@@ -45,14 +45,16 @@ function standing({ decision: { nothingFits }, selected, recommended, pick, focu
   </p>`;
 }
 
-function actions({ decision, code, ask }: DecidedPage): TemplateResult {
+function actions({ decision, selected, code, ask }: DecidedPage): TemplateResult {
   const hasFiles = code.files.length > 0;
-  const canSimulate = scenarioOfDecision(decision) !== undefined;
+  const simulated = simulatedIn(decision);
+  const standIn = html`<span class="note">Not modelled: the simulator shows ${simulated ? html`“${prose(simulated.name)}”` : 'its examples'}.</span>`;
   const request = (type: 'create-files' | 'save' | 'simulate') => () => ask({ type, answers: decision.situation });
   return html`<div class="actions">
     ${hasFiles ? html`<vscode-button @click=${request('create-files')}>Create the files</vscode-button>` : nothing}
     <vscode-button ?secondary=${hasFiles} @click=${request('save')}>Save the decision</vscode-button>
-    ${canSimulate ? html`<vscode-button secondary @click=${request('simulate')}>Simulate a partition</vscode-button>` : nothing}
+    <vscode-button secondary @click=${request('simulate')}>Simulate a partition</vscode-button>
+    ${simulated?.option === selected.option ? nothing : standIn}
   </div>`;
 }
 
@@ -63,26 +65,19 @@ function firstScreen(page: DecidedPage): TemplateResult {
   const [risk] = selected.watch;
   const scores = html`<ul class="plain scores">
     ${scored(selected)} ${rival ? scored(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
+    ${obviousLosers(decision, rival).map(({ name, why }) => html`<li>${sign('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
   </ul>`;
-  // Below this many candidates the reasons would be out of view, so they go into the other column.
-  const isCrowded = decision.others.length > 11;
   return html`
     <div class="figures">
-      <div>${tradeOffFigure(page)} ${isCrowded ? nothing : scores}</div>
+      <div>${tradeOffFigure(page)} ${scores}</div>
       <div>
         ${partitionFigure(page)}
-        <dl class="costs">
-          <dt>Cost in a partition</dt><dd>${prose(selected.guarantee.partitionCost)}</dd>
-          <dt>Normal latency</dt><dd>${prose(selected.guarantee.latency)}</dd>
-        </dl>
-        ${isCrowded ? scores : nothing}
+        <p class="costs">${prose(selected.guarantee.partitionCost)}</p>
+        <p class="costs"><strong>Normal latency:</strong> ${prose(selected.guarantee.latency)}</p>
       </div>
     </div>
     ${risk === undefined ? nothing : html`<p class="callout caution"><strong>What goes wrong:</strong> ${prose(risk)}</p>`}
-    <div class="columns">
-      ${section('Steps', steps(selected.steps))}
-      ${section('Each side of a partition', definitions(sidesOf(selected).map(([label, text]) => ({ label, text }))))}
-    </div>
+    ${section('Steps', steps(selected.steps))}
     ${listSection(keptTitle, decision.situation.kept ?? [], keptView)}
     ${codeView(page)}
   `;

@@ -1,5 +1,6 @@
 /** The full evaluation, as the tabs behind the first screen. */
 import { html, nothing, type TemplateResult } from 'lit';
+import { sidesOf } from '../../../design/evaluate/guarantee';
 import type { ConsistencyModel, Listing, Quorum } from '../../../design/evaluate/types';
 import { listing, listSection, section } from '../parts';
 import { bullets, prose, steps, table } from '../prose';
@@ -58,9 +59,10 @@ function consistencyView({ evaluation }: DecidedPage): TemplateResult {
   `;
 }
 
-function failuresView({ evaluation }: DecidedPage): TemplateResult {
+function failuresView({ evaluation, selected }: DecidedPage): TemplateResult {
   const failures = evaluation.failures.map(({ when, result }) => [prose(when), prose(result)]);
   return html`
+    ${section('Each side of a partition', definitions(sidesOf(selected).map(([label, text]) => ({ label, text }))))}
     ${section('Quorum', quorumView(evaluation.quorum))}
     ${listSection('Failure modes', failures, (rows) => html`<div class="failures">${table('Failure modes', ['When', 'Result'], rows)}</div>`)}
     ${listSection('Partition handling', evaluation.partitionHandling, definitions)}

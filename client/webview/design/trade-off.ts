@@ -2,13 +2,14 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import { repeat } from 'lit/directives/repeat.js';
+import { shortlist } from '../../../design/decide/shortlist';
 import type { Considered } from '../../../design/decide/types';
 import { capLabel, tradeOffPosition } from '../../../design/evaluate/guarantee';
 import { prose } from '../prose';
 import type { DecidedPage } from './model';
 
 export function tradeOffFigure(page: DecidedPage): TemplateResult {
-  const all = [page.recommended, ...page.decision.others];
+  const all = shortlist(page.decision);
   const onAxis = all.filter((one) => tradeOffPosition(one.guarantee) !== undefined);
   const offAxis = all.filter((one) => !onAxis.includes(one));
   const rows = (options: readonly Considered[]) =>
@@ -18,7 +19,7 @@ export function tradeOffFigure(page: DecidedPage): TemplateResult {
       (one) => candidate(page, one),
     );
   return html`<div class="trade-off" role="radiogroup" aria-labelledby="trade-off-title">
-    <h2 id="trade-off-title">Options <span class="quiet">by fit score; pick one to see it</span></h2>
+    <h2 id="trade-off-title">Shortlist <span class="quiet">by fit score; pick one to see it</span></h2>
     ${
       onAxis.length > 0
         ? html`<div class="axis" aria-hidden="true"><span>Consistency <strong>CP</strong></span><span><strong>AP</strong> Availability</span></div>

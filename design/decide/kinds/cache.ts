@@ -38,6 +38,7 @@ export const cache = kindFrom(page, {
   requires: ['Eventual', 'A stale copy expires, and the source stays authoritative.'],
   it: 'the copies',
   normal: { runs: ['postgres'], late: 'minutes', survives: false, costly: false, purge: false, outage: false },
+  obvious: ['local-cache'],
   fits: {
     'local-cache': [
       10,
@@ -56,7 +57,7 @@ export const cache = kindFrom(page, {
         ...(costly && { against: [1, eachPays] }),
       }),
     ],
-    redis: [8, 'One copy for all nodes, which survives a deploy.', ({ outage }) => outage && needsSource],
+    redis: [8, 'One copy for all nodes, which survives a deploy, but each read is a round trip.', ({ outage }) => outage && needsSource],
     pubsub: [
       8,
       'One node pays for a miss, and all read from memory.',

@@ -1,13 +1,14 @@
 import type { Option } from '../option';
 import { kindFrom } from '../option-page';
 import { postgres } from '../options/postgres';
+import { asFor } from '../variants';
 import page from './concurrency.md';
 
 const renew = 'Renew the slot every 20 seconds during the work, and stop if the renewal fails.';
 const release = 'Release it when the work ends.';
 const crash = 'The slots of a crashed node stay taken until they expire: a minute.';
 const unordered = 'It refuses work over the limit, and here that must wait in order.';
-const lapses = { lacks: 'A slot expires unless it is renewed. For one that lasts until it is released, use the kind `place`.' };
+const lapses = { lacks: 'A slot expires unless it is renewed, and here it must last until it is released.' };
 const oban = 'The `limit` of an Oban queue holds for each node. Only Oban Pro has one for the cluster.';
 
 const queue: Partial<Option> = {
@@ -40,7 +41,7 @@ export const concurrency = kindFrom(page, {
     ],
     redis: [
       9,
-      'One count for all nodes, and slots that nobody releases expire.',
+      'One count for all nodes, and slots that nobody releases expire, but each is a round trip.',
       ({ twice, held }) => ({
         ...(held === 'indefinitely' && lapses),
         unordered,
@@ -63,6 +64,15 @@ export const concurrency = kindFrom(page, {
         watch: [oban],
         ...(ordered && queue),
       }),
+    ],
+    postgres: [
+      8,
+      'A slot is a row: it lasts through crashes and deploys, with nothing to renew.',
+      asFor('place', { fits: {} }, 'postgres', ({ held }) => ({
+        name: 'A row for each holder in Postgres',
+        unordered,
+        ...(held !== 'indefinitely' && { lacks: 'Nothing frees the slot of a holder that has crashed.' }),
+      })),
     ],
   },
 });

@@ -10,6 +10,7 @@ export const configuration: Kind = {
   requires: ['Eventual', 'Every node ends up with the latest value.'],
   it: 'the settings',
   normal: { runs: ['postgres'], nodes: 3, late: 'seconds', reads: 'often' },
+  notRedis: 'Each read would be a round trip. For flags, FunWithFlags puts a cache in front of it.',
   fits: {
     'pubsub-cache': [10, 'Each node reads its own copy; a broadcast invalidates it, and the TTL covers a lost broadcast.', cached],
     polling: [9, 'No coordination: each node has a copy, and keeps it while the source is down.', cached],

@@ -9,6 +9,7 @@ export const data: Kind = {
   requires: ['Strong', 'A write never silently overwrites one that it has not seen.'],
   it: 'the data',
   normal: { runs: ['postgres'], reads: 'seldom', late: 'seconds', regions: false, writesPerSecond: 100 },
+  notRedis: 'It has no constraints or joins, and a failover can lose acknowledged writes.',
   fits: {
     postgres: [
       10,

@@ -7,6 +7,7 @@ export const document: Kind = {
   requires: ['Causal', 'An edit never appears before the edits that it builds on.'],
   it: 'documents',
   normal: { runs: ['postgres'], nodes: 3 },
+  notRedis: 'It does not merge edits: the later write replaces the earlier one.',
   fits: {
     yjs: [10, 'Edits merge character by character, even after a lost connection.'],
     'local-process': [7, 'One process orders the edits, but nobody can edit while it is unreachable.'],

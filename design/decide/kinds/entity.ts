@@ -120,6 +120,7 @@ export const entity = kindFrom(page, {
   implied: ({ runs = [], lives, twice, alone, regions }) => ({
     survives: runs.includes('postgres') && lives === 'on-demand' && twice !== 'merges' && !alone && !regions,
   }),
+  obvious: ['horde', 'global'],
   fits: {
     'every-node': [
       10,
@@ -155,7 +156,7 @@ export const entity = kindFrom(page, {
     ],
     redis: [
       8,
-      'The state outlives the nodes, and only its owner can save.',
+      'The state outlives the nodes, and only its owner can save, but a failover can lose the last saves.',
       ({ lives, twice, runs }) => ({
         ...inRedis,
         ...(lives === 'always' && kept(inRedis)),

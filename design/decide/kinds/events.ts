@@ -6,7 +6,7 @@ export const events = kindFrom(page, {
   keywords: ['Kafka', 'RabbitMQ', 'Broadway', 'outbox', 'stream', 'queue', 'broker'],
   requires: ['Eventual', 'Every consumer catches up with the producer.'],
   it: 'events',
-  normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, late: 'seconds', ordered: false },
+  normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, late: 'seconds', ordered: false, days: 7 },
   fits: {
     log: [10, 'Consumers read at their own pace, and can replay.'],
     oban: [

@@ -8,6 +8,7 @@ export const files = kindFrom(page, {
   requires: ['None', 'A file is written once, and every node can serve it.'],
   it: 'the files',
   normal: { runs: ['postgres', 'store'] },
+  notRedis: 'It would hold every file in memory.',
   fits: {
     'key-value': [
       10,

@@ -8,6 +8,8 @@ export const job = kindFrom(page, {
   it: 'the jobs',
   normal: { runs: ['postgres'], twice: 'harmless', alone: false, writesPerSecond: 10 },
   implied: ({ twice, survives }) => (twice === 'harmless' && survives === false ? { alone: true } : {}),
+  obvious: ['oban'],
+  background: true,
   fits: {
     oban: [10, 'It has schedules, retries and history, and the nodes need no connection to each other.'],
     'every-node': [10, 'A timer on each node needs no scheduler, no queue and no election.'],

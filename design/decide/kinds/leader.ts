@@ -21,6 +21,8 @@ export const leader = kindFrom(page, {
   it: 'the role',
   normal: { runs: ['postgres'], twice: 'damage', nodes: 3, alone: false },
   implied: ({ twice }) => ({ alone: twice === 'harmless' }),
+  obvious: ['global', 'horde'],
+  background: true,
   fits: {
     'every-node': [10, 'Each node can do the work itself, so no election is needed.', moves],
     'postgres-lock': [

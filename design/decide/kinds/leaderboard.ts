@@ -22,7 +22,7 @@ export const leaderboard = kindFrom(page, {
   it: 'the scores',
   normal: { runs: ['postgres'], count: 10_000, writesPerSecond: 100, late: 'seconds', reads: 'seldom', survives: true },
   fits: {
-    redis: [10, 'A sorted set returns any rank in logarithmic time.'],
+    redis: [10, 'A sorted set returns any rank in logarithmic time, but each read is a round trip.'],
     postgres: [9, 'An index returns the top, and points commit with what earned them.', inRows],
     'pubsub-cache': [
       10,
@@ -38,7 +38,11 @@ export const leaderboard = kindFrom(page, {
         ...inRows(answers),
       }),
     ],
-    batches: [7, 'Points are summed in memory, so a burst is one write for each player.', asFor('counter', counter, 'batches')],
+    batches: [
+      7,
+      'Points are summed in memory, so a burst is one write for each player.',
+      asFor('counter', counter, 'batches', { local: undefined }),
+    ],
     'delta-crdt': [7, 'Every node sorts its own copy, without a database. Each player needs a single writer.', { readEverywhere: true }],
   },
 });

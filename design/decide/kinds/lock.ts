@@ -81,6 +81,7 @@ export const lock = kindFrom(page, {
     writesPerSecond: 100,
   },
   implied: ({ held }) => (held === 'process' ? { count: 10, writesPerSecond: 1 } : {}),
+  obvious: ['global'],
   fits: {
     'postgres-lock': [
       10,

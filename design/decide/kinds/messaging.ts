@@ -6,7 +6,8 @@ export const messaging = kindFrom(page, {
   keywords: ['PubSub', 'broadcast', 'chat', 'notifications', 'LiveView', 'channels', 'websocket'],
   requires: ['Eventual', 'Messages reach those who are connected.'],
   it: 'messages',
-  normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, nodes: 3, regions: false },
+  normal: { runs: ['postgres'], survives: true, writesPerSecond: 100, nodes: 3, regions: false, days: 365 },
+  obvious: ['pubsub'],
   fits: {
     relay: [
       9,
@@ -24,7 +25,7 @@ export const messaging = kindFrom(page, {
     shards: [7, 'Each room lives in one database: only worth it when one primary cannot keep up.'],
     redis: [
       8,
-      'It carries broadcasts between nodes that cannot connect to each other, and keeps nothing.',
+      'It carries broadcasts between nodes that cannot connect to each other, but adds a hop and keeps nothing.',
       {
         name: 'Phoenix.PubSub with the Redis adapter',
         keeps: 'memory',

@@ -16,6 +16,7 @@ export const metadata = kindFrom(page, {
     survives: false,
     reads: 'seldom',
   },
+  obvious: ['mnesia'],
   fits: {
     khepri: [9, 'Small, written by a majority and read from memory on every member; RabbitMQ keeps its own there.'],
     'pubsub-cache': [10, 'The database is the source of truth, and each node reads its cached copy.'],
@@ -31,7 +32,7 @@ export const metadata = kindFrom(page, {
     'key-value': [7, 'It outlives the nodes, and carries more changes than one database.'],
     redis: [
       7,
-      'One table outside of the nodes, which outlives them and changes fast.',
+      'One table outside of the nodes, which outlives them and changes fast, but each lookup is a round trip.',
       ({ writesPerSecond = 0, survives }) =>
         (survives || writesPerSecond <= 5_000) && { against: [1, 'A failover loses the last changes.'] },
     ],

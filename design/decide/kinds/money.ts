@@ -7,7 +7,7 @@ export const money: Kind = {
   keywords: ['payment', 'balance', 'ledger', 'wallet', 'account', 'transaction', 'billing', 'CP'],
   requires: ['Strong', 'No amount is spent twice, and no confirmed transfer is lost.'],
   it: 'the ledger',
-  normal: { runs: ['postgres'], writesPerSecond: 100 },
+  normal: { runs: ['postgres'], writesPerSecond: 100, days: 365 },
   fits: {
     postgres: [
       10,

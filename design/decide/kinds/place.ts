@@ -25,7 +25,7 @@ export const place = kindFrom(page, {
     ],
     redis: [
       9,
-      'A connection renews its place, and Redis frees those that are not renewed.',
+      'A connection renews its place, and Redis frees those that are not renewed, but a failover can overfill a room.',
       asFor('concurrency', concurrency, 'redis', (answers) => ({ ...renewed(answers), ...redisDecides(answers) })),
     ],
     'key-value': [8, 'One record lists the holders, and a conditional write rejects a join that raced.', stored],

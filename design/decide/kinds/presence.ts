@@ -8,6 +8,7 @@ export const presence = kindFrom(page, {
   requires: ['Eventual', 'The list converges on those who are connected.'],
   it: 'who is online',
   normal: { runs: ['postgres'], writesPerSecond: 100, count: 10_000, nodes: 3 },
+  obvious: ['presence'],
   fits: {
     presence: [10, 'Entries end with their process, and crashed nodes are noticed.'],
     redis: [8, 'Expiring entries scale to many users and need no cluster, but a crash is noticed late.'],
@@ -15,6 +16,8 @@ export const presence = kindFrom(page, {
       7,
       'Only joins and leaves are written, so it scales to many users and needs no cluster.',
       {
+        // Each lookup is a query.
+        local: undefined,
         least: {},
         keeps: 'shared',
         without: {},

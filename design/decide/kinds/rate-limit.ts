@@ -15,7 +15,7 @@ export const rateLimit = kindFrom(page, {
   fits: {
     redis: [
       10,
-      'One count for all nodes, in one round trip, with an expiry.',
+      'One count for all nodes, with an expiry, but each request waits for a round trip.',
       ({ twice }) => ({
         ...(twice === 'harmless' && { against: [2, 'Each request waits for Redis, although an approximate count would do.'] }),
         ...(twice === 'damage' && { against: [3, 'A failover or an outage lets too many pass.'] }),
@@ -35,7 +35,7 @@ export const rateLimit = kindFrom(page, {
       }),
     ],
     'share-per-node': [9, 'Near enough behind an even load balancer, and no request waits.', rough],
-    'hash-ring': [5, 'One owner counts each client, and each request asks it.'],
+    'hash-ring': [6, 'One owner counts each client, and each request asks it.'],
     'delta-crdt': [4, 'The sum arrives after the requests that it should have stopped.'],
     postgres: [
       10,

@@ -15,7 +15,7 @@ export const revocation = kindFrom(page, {
     ],
     redis: [
       9,
-      'One lookup for each request, and an entry expires with its token.',
+      'An entry expires with its token, but each check is a round trip, and a failover can undo a revocation.',
       ({ twice }) => twice === 'damage' && { lacks: 'A Redis failover can make a revoked token valid again.' },
     ],
     'pubsub-cache': [

@@ -9,6 +9,7 @@ export const state: Kind = {
   it: 'the state',
   normal: { runs: [], twice: 'damage', offline: false, nodes: 3, regions: false, writesPerSecond: 100, gigabytes: 1 },
   implied: ({ offline }) => (offline ? { twice: 'merges' } : {}),
+  notRedis: 'A failover can lose acknowledged writes, and a node that is cut off cannot write.',
   fits: {
     postgres: [10, 'The database orders all writes, so the nodes need no consensus of their own.'],
     ra: [9, 'One replicated log orders all changes, and a minority cannot accept any.'],

@@ -5,6 +5,7 @@ export const funWithFlags = optionFrom(page, {
   on: ['postgres', 'redis'],
   decides: 'outside',
   sends: 'Changes are announced between the nodes: one that misses that serves its cached flag until it expires.',
+  local: 'reads',
   keeps: 'disk',
   most: { writesPerSecond: [100, 'every change is broadcast to every node'] },
   without: {

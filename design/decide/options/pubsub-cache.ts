@@ -10,6 +10,7 @@ export const pubsubCache = optionFrom(page, {
   on: ['postgres', 'store'],
   decides: 'outside',
   sends: 'Invalidations travel between the nodes: one that is cut off serves its old copies.',
+  local: 'reads',
   keeps: 'disk',
   late: ['seconds', 'A node may briefly return a stale copy.'],
   most: limits,

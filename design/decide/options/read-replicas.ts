@@ -4,6 +4,7 @@ import page from './read-replicas.md';
 export const readReplicas = optionFrom(page, {
   on: ['postgres'],
   decides: 'outside',
+  local: 'requests',
   keeps: 'disk',
   late: ['seconds', 'A replica lags behind the primary.'],
   near: 'With users in one region, a replica is no closer than the primary.',

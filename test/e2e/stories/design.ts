@@ -40,6 +40,7 @@ step('the palette finds the wizard, and its picker the kind, by the words that p
     ['Raft', 'Replicated state'],
     ['singleton', 'Leader or singleton process'],
     ['CRDT', 'Replicated state'],
+    ['leader', 'Leader or singleton process'],
     ['cron', 'Scheduled or queued job'],
     ['offline cart', 'Shopping cart'],
   ] as const) {
@@ -133,7 +134,7 @@ step('a saved decision is opened again, with the option that was picked', async 
 });
 
 step('two leaders: the investigation has the causes, and what the rules find as evidence', async () => {
-  await workbench.run('Netsplit: Find the Cause of a Cluster Problem');
+  await workbench.run('Netsplit: Doctor');
   await workbench.pick('A symptom');
   await workbench.page.getByPlaceholder('Which symptom do you see?').waitFor();
   await workbench.pick('Two leaders, or a singleton runs twice');

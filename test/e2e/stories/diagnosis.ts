@@ -38,7 +38,7 @@ const position = (line: number) => workbench.page.locator('[id="status.editor.se
 
 async function diagnoseFromExplorer(name: string): Promise<void> {
   await workbench.page.locator('.explorer-folders-view .monaco-list-row', { hasText: name }).click({ button: 'right' });
-  const item = workbench.page.getByRole('menuitem', { name: 'Find the Cause in This Log' });
+  const item = workbench.page.getByRole('menuitem', { name: 'Doctor: Find the Cause in This Log' });
   await item.hover();
   await workbench.page.keyboard.press('Enter');
 }
@@ -49,7 +49,7 @@ step('selected lines of a log give the cause, with evidence from the log and fro
   await workbench.underlined('error').waitFor();
   await workbench.open('app.log');
   for (const key of ['ArrowDown', 'Control+Shift+End']) await workbench.page.keyboard.press(key);
-  await workbench.run('Netsplit: Find the Cause of a Cluster Problem');
+  await workbench.run('Netsplit: Doctor');
   await workbench.page.locator('.quick-input-list .monaco-list-row', { hasText: 'The selection' }).waitFor();
   await workbench.picture('diagnosis-picker');
   await workbench.page.keyboard.press('Enter');
@@ -91,7 +91,7 @@ step('the page and its links are there again when the window comes back', async 
 step('the clipboard is read, and its copy has the secrets masked', async () => {
   await workbench.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await workbench.page.evaluate(`navigator.clipboard.writeText(${JSON.stringify(log)})`);
-  await workbench.run('Netsplit: Find the Cause of a Cluster Problem');
+  await workbench.run('Netsplit: Doctor');
   await workbench.pick('The clipboard');
   await shown().getByText('Diagnosis of the log in the clipboard').waitFor();
   await shown().locator('.cause[open]').getByRole('button', { name: 'Line 3 of the log' }).click();
@@ -109,12 +109,12 @@ step('a large log is streamed from the explorer’s menu, gzip is read, and a da
 });
 
 step('without a log the project’s files are diagnosed, and the probe can be copied', async () => {
-  await workbench.run('Netsplit: Find the Cause of a Cluster Problem');
+  await workbench.run('Netsplit: Doctor');
   await workbench.pick('Only the project');
   await shown().getByText('Diagnosis of the project’s files').waitFor();
   await workbench.run('View: Toggle Maximize Editor Group');
   await workbench.picture('diagnosis-project');
-  await workbench.run('Netsplit: Find the Cause of a Cluster Problem');
+  await workbench.run('Netsplit: Doctor');
   await workbench.pick('Copy the probe');
   await workbench.pick('On the host');
   await workbench.messages().filter({ hasText: 'Copied' }).waitFor();

@@ -14,7 +14,7 @@ function shown(): FrameLocator {
 
 step('the review begins with the verdict and what to do', async () => {
   await workbench.open('quorum.ex');
-  await workbench.run('Netsplit: Show What a Partition Does to This Project');
+  await workbench.run('Netsplit: Review the Cluster');
   await shown()
     .getByRole('heading', { level: 1, name: /^Split brain/ })
     .waitFor();
