@@ -2,7 +2,7 @@
 import { ViewColumn, window, workspace } from 'vscode';
 
 const content = `defmodule MyApp.Quorum do
-  # Four nodes split 2 | 2. Which side has a quorum?
+  # Four nodes split 2 | 2. Who has a quorum?
   # Hover over the underline, then apply the fix.
   def reached?(acks, cluster_size) do
     quorum = div(cluster_size, 2)

@@ -2,7 +2,7 @@
 import { bullets, codeSpan, fenced, joinLines, languageOf, numbered, proseMarkdown } from '../../core/text/markdown';
 import type { Code } from '../code/types';
 import { isUndecided, mostAsked, rivalIn } from '../decide/decide';
-import { obviousLosers } from '../decide/shortlist';
+import { whyNot } from '../decide/shortlist';
 import type { Considered, Decision } from '../decide/types';
 import { capLabel, sidesOf } from '../evaluate/guarantee';
 import { excerpt, shownCode } from './code';
@@ -55,7 +55,7 @@ function written({ decision, selected }: Report, code: readonly string[], most: 
     `**Score**: ${scored(selected)}`,
     '',
     ...(rival ? [`**${chosen ? 'Recommended instead' : 'Runner-up'}**: ${scored(rival)}`, ''] : []),
-    ...obviousLosers(decision, rival).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
+    ...whyNot(decision).flatMap(({ name, why }) => [`**Why not ${proseMarkdown(name)}**: ${proseMarkdown(why)}`, '']),
     ...(nothingFits ? ['**Not recommended**: no option fits these answers well.', ''] : []),
     `**CAP**: ${capLabel(guarantee)}. ${proseMarkdown(guarantee.scope)}`,
     '',

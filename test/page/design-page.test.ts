@@ -66,7 +66,12 @@ function boxes({ page }: DesignPage, selector: string) {
 for (const theme of themeNames) {
   test(`in ${theme} axe finds nothing on any tab, with the recommended option or one that is ruled out`, async () => {
     const page = await openPage({ theme, ...editor });
-    for (const [name, answers] of Object.entries({ cart, picked: { ...fiveNodes, disks: false, option: 'ra' }, inventory: fiveNodes })) {
+    for (const [name, answers] of Object.entries({
+      cart,
+      losers: { kind: 'presence', count: 500_000 },
+      picked: { ...fiveNodes, disks: false, option: 'ra' },
+      inventory: fiveNodes,
+    })) {
       await show(page, answers);
       assert.deepEqual(await violations(page.page), [], name);
       await page.picture(`design ${theme} ${name}`);

@@ -13,7 +13,6 @@ import { counted } from '../../../core/text/words';
 import { fixAsOffer } from '../../../core/workspace/fixing';
 import { decide as decisionFor } from '../../../design/decide/decide';
 import { situationOf } from '../../../design/decide/project';
-import { obviousLosers } from '../../../design/decide/shortlist';
 import { optionError } from '../../../design/decide/situation';
 import type { Question, Situation } from '../../../design/decide/types';
 import { capLabel, sidesOf } from '../../../design/evaluate/guarantee';
@@ -110,7 +109,6 @@ export async function decide(cwd: string, situation: Situation, full = false): P
     sentence,
     `${name}, ${score} of 10: ${why}`,
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,
-    ...obviousLosers(decision, undefined).map((loser) => `Why not ${loser.name}: ${loser.why}`),
     `CAP: ${capLabel(guarantee)}. ${guarantee.scope} ${guarantee.latency}`,
     '',
     'In a partition:',

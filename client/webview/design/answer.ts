@@ -1,7 +1,7 @@
 /** The decision, its CAP label and its buttons, above the tabs of the first screen and of the full evaluation. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { rivalIn } from '../../../design/decide/decide';
-import { obviousLosers } from '../../../design/decide/shortlist';
+import { whyNot } from '../../../design/decide/shortlist';
 import type { Considered } from '../../../design/decide/types';
 import { keptExplanation, keptTitle } from '../../../design/show/answer';
 import { titleOf } from '../../../design/show/report';
@@ -65,7 +65,7 @@ function firstScreen(page: DecidedPage): TemplateResult {
   const [risk] = selected.watch;
   const scores = html`<ul class="plain scores">
     ${scored(selected)} ${rival ? scored(rival, isPicked ? 'Recommended: ' : 'Runner-up: ') : nothing}
-    ${obviousLosers(decision, rival).map(({ name, why }) => html`<li>${sign('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
+    ${whyNot(decision).map(({ name, why }) => html`<li>${sign('bad')} <span>Why not <strong>${prose(name)}</strong>? ${prose(why)}</span></li>`)}
   </ul>`;
   return html`
     <div class="figures">
