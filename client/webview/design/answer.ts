@@ -48,7 +48,7 @@ function standing({ decision: { nothingFits }, selected, recommended, pick, focu
 function actions({ decision, selected, code, ask }: DecidedPage): TemplateResult {
   const hasFiles = code.files.length > 0;
   const simulated = simulatedIn(decision);
-  const standIn = html`<span class="note">Not modelled: the simulator shows ${simulated ? html`“${prose(simulated.name)}”` : 'its examples'}.</span>`;
+  const standIn = html`<span class="note">The simulator has no model of this option, and shows ${simulated ? html`“${prose(simulated.name)}”` : 'its examples'}.</span>`;
   const request = (type: 'create-files' | 'save' | 'simulate') => () => ask({ type, answers: decision.situation });
   return html`<div class="actions">
     ${hasFiles ? html`<vscode-button @click=${request('create-files')}>Create the files</vscode-button>` : nothing}
