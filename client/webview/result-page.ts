@@ -9,12 +9,14 @@ interface ResultPage<Shown> {
   view(shown: Shown, ask: Line['say']): unknown;
   /** The result of a run can arrive while the user types elsewhere. */
   readonly arrivesUnasked: boolean;
+  /** Leaves out what a reload of the window ends. */
+  toKeep?(shown: Shown): Shown;
 }
 
-export function runResultPage<Shown>(root: HTMLElement, { type, isShown, view, arrivesUnasked }: ResultPage<Shown>): void {
+export function runResultPage<Shown>(root: HTMLElement, { type, isShown, view, arrivesUnasked, toKeep }: ResultPage<Shown>): void {
   const line = openLine((message) => {
     if (message.type !== type || !isShown(message.shown)) return;
-    line.keep(message.shown);
+    line.keep(toKeep?.(message.shown) ?? message.shown);
     render(view(message.shown, line.say), root);
     window.scrollTo(0, 0);
     if (!arrivesUnasked || document.hasFocus()) root.querySelector<HTMLElement>('h1')?.focus({ preventScroll: true });

@@ -5,7 +5,7 @@ import type { NumberedStep } from './chart';
 import { figureOf } from './figure';
 import { heading, prose, sign } from './look';
 import style from './picture.css';
-import type { Failure, Picture, Place, Scenario, Status, Step } from './types';
+import type { Failure, Picture, Place, PossibleCause, Scenario, Status, Step } from './types';
 
 export const pictureStyle: string = style;
 
@@ -13,6 +13,7 @@ export const pictureStyle: string = style;
 export interface Host {
   place(place: Place): string;
   rule(id: string): string;
+  fix?(cause: PossibleCause): string;
 }
 
 const statuses: Readonly<Record<Status, { readonly sign: string; readonly word: string }>> = {
@@ -51,25 +52,41 @@ function findingsIn(failures: readonly Failure[]): string {
   return [...(errors > 0 ? [counted(errors, 'error')] : []), ...(warnings > 0 ? [counted(warnings, 'warning')] : [])].join(' and ');
 }
 
+const errorsFirst = ({ failures }: Picture): readonly Failure[] =>
+  [...failures].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
+
+/** A drill that failed is titled with what happened. */
 export function headerOf(picture: Picture, host: Host): string {
   const { name, status, nodes, place, stopped } = picture;
-  const facts = ['Drill', counted(nodes, 'node'), ...(place ? [host.place(place)] : [])];
+  const headline = errorsFirst(picture)[0]?.headline;
+  const facts = [headline ? `Drill “${escaped(name)}”` : 'Drill', counted(nodes, 'node'), ...(place ? [host.place(place)] : [])];
   const isOpen = status === 'survived' || status === 'inconclusive';
   return [
-    heading('Prove', facts, escaped(name), signOf(status)),
+    heading('Prove', facts, escaped(headline ?? name), signOf(status)),
     `<p class="verdict${isOpen ? ' callout caution' : ''}"><strong>${verdictOf(picture)}</strong></p>`,
     stopped === undefined ? '' : `<p class="callout caution">${prose(stopped)}</p>`,
   ].join('');
 }
 
 export function bodyOf(picture: Picture, host: Host): string {
-  const { failures, scenarios, coverage, status } = picture;
+  const { scenarios, coverage, status } = picture;
+  const featured = status === 'passed' ? featuredOf(scenarios) : undefined;
+  const scene = picture.scenes[featured?.scene ?? -1];
   const watched = coverage.length > 0 ? `<section><h2>What was and was not watched</h2>${bullets(coverage)}</section>` : '';
   const parts = [
-    ...byScene(failures).map((shown, index) => failuresView(picture, shown, index < openScenes, host)),
-    `<section><h2>Scenarios</h2>${scenarios.map((scenario) => scenarioView(picture, scenario)).join('')}</section>`,
+    featured && scene
+      ? `<section><h2>The nodes during ${escaped(featured.name)}</h2>${figureOf(scene, [], `The nodes during ${featured.name}`)}</section>`
+      : '',
+    ...byScene(errorsFirst(picture)).map((shown, index) => failuresView(picture, shown, index, host)),
+    `<section><h2>Scenarios</h2>${scenarios.map((scenario) => scenarioView(picture, scenario, scenario === featured)).join('')}</section>`,
   ];
   return (status === 'survived' ? [watched, ...parts] : [...parts, watched]).join('\n');
+}
+
+/** The scenario whose drawing stands for a pass. */
+function featuredOf(scenarios: readonly Scenario[]): Scenario | undefined {
+  const drawn = scenarios.filter(({ scene }) => scene !== undefined);
+  return ['deploy', 'cut', 'kill'].flatMap((wanted) => drawn.filter(({ name }) => name === wanted))[0] ?? drawn.at(-1);
 }
 
 /** Failures of the same run share its drawing. */
@@ -79,7 +96,7 @@ function byScene(failures: readonly Failure[]): readonly (readonly Failure[])[] 
   return [...groups.values()];
 }
 
-function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen: boolean, host: Host): string {
+function failuresView({ scenes }: Picture, failures: readonly Failure[], index: number, host: Host): string {
   const scene = scenes[failures[0]?.scene ?? -1];
   const before = scenes[failures.find(({ sceneBefore }) => sceneBefore !== undefined)?.sceneBefore ?? -1];
   const scenario = failures[0]?.scenario;
@@ -87,8 +104,8 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen:
   const isEarlier = ({ at }: Step) => scene !== undefined && before !== undefined && at < scene.from;
   const numbered = (some: typeof steps) => some.map((step, index) => ({ ...step, number: index + 1 }));
   const [earlier, own] = [numbered(steps.filter(isEarlier)), numbered(steps.filter((step) => !isEarlier(step)))];
+  const figure = scene ? figureOf(scene, own, `The nodes during ${scenario}`) : '';
   const story = [
-    scene ? figureOf(scene, own, `The nodes during ${scenario}`) : '',
     stepList(own, host),
     before
       ? fold(
@@ -97,7 +114,10 @@ function failuresView({ scenes }: Picture, failures: readonly Failure[], isOpen:
         )
       : '',
   ].join('');
-  return `<section class="failure">${failures.map((failure) => headlineOf(failure, host)).join('')}${isOpen ? story : fold('Timeline and steps', story)}</section>`;
+  const headlines = failures.map((failure) => headlineOf(failure, host)).join('');
+  // The page's title has said what the first drawing shows.
+  if (index === 0) return `<section class="failure first">${figure}${headlines}${story}</section>`;
+  return `<section class="failure">${headlines}${index < openScenes ? figure + story : fold('Timeline and steps', figure + story)}</section>`;
 }
 
 function headlineOf(
@@ -111,15 +131,16 @@ function headlineOf(
   const [details, last] = scenario === 'deploy' ? [all.slice(0, -3), all.slice(-3)] : [all, []];
   const shown = details.length > openDetails + 1 ? openDetails : details.length;
   return [
-    `<div class="headline callout ${severity === 'warning' ? 'caution' : 'bad'}"><h2>${prose(message)}</h2><p>${facts.join(' · ')}</p>`,
+    `<div class="headline callout ${severity === 'warning' ? 'caution' : 'bad'}"><h2>${prose(message)}</h2>`,
+    ...possibleCauses.map(
+      (cause) =>
+        `<p><strong>Possible cause:</strong> ${host.place(cause.place)} · ${host.rule(cause.rule)}<br>${prose(cause.message)}</p>${sourceView(cause.place, cause.source)}${(cause.hasEdit && host.fix?.(cause)) || ''}`,
+    ),
+    `<p>${possibleCauses.length > 0 ? 'Seen at ' : ''}${facts.join(' · ')}</p>`,
     sourceView(place, source),
     list(details.slice(0, shown)),
     shown < details.length ? `<details><summary>${details.length - shown} more</summary>${list(details.slice(shown))}</details>` : '',
     list(last),
-    ...possibleCauses.map(
-      (cause) =>
-        `<p><strong>Possible cause:</strong> ${host.place(cause.place)} · ${host.rule(cause.rule)}<br>${prose(cause.message)}</p>${sourceView(cause.place, cause.source)}`,
-    ),
     '</div>',
   ].join('');
 }
@@ -144,12 +165,16 @@ function stepList(steps: readonly NumberedStep[], host: Host): string {
   return items.length > 0 ? `<ol class="story" aria-label="Steps">${items.join('')}</ol>` : '';
 }
 
-function scenarioView({ scenes }: Picture, { name, status, runs, notes, durationMs, scene: index }: Scenario): string {
+function scenarioView(
+  { scenes }: Picture,
+  { name, status, runs, notes, durationMs, scene: index }: Scenario,
+  isDrawnAbove: boolean,
+): string {
   const scene = scenes[index ?? -1];
   const times = runs.of < 2 ? '' : status === 'failed' ? ` in ${runs.failed} of ${runs.of} runs` : ` in ${runs.of} runs`;
   const outcome = `${statuses[status].word}${times}${status === 'not-run' ? '' : ` · ${seconds(durationMs)}`}`;
   const summary = `${signOf(status)}<strong>${escaped(name)}</strong> <span class="outcome">${outcome}${notes.map((note) => `<br>${prose(note)}`).join('')}</span>`;
-  return scene ? fold(summary, figureOf(scene, [], `The nodes during ${name}`)) : `<div class="unfolded">${summary}</div>`;
+  return scene && !isDrawnAbove ? fold(summary, figureOf(scene, [], `The nodes during ${name}`)) : `<div class="unfolded">${summary}</div>`;
 }
 
 function fold(summary: string, content: string): string {

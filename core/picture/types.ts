@@ -101,6 +101,8 @@ export interface PossibleCause {
   readonly rule: string;
   readonly message: string;
   readonly place: Place;
+  /** It has a fix or a suggestion. */
+  readonly hasEdit?: boolean;
   readonly source?: string;
 }
 
@@ -108,6 +110,8 @@ export interface Failure {
   readonly rule: string;
   /** A stored picture may have none. It is then an error. */
   readonly severity?: string;
+  /** What happened, in a few words: `Two leaders: a and d`. */
+  readonly headline?: string;
   readonly message: string;
   readonly place: Place;
   /** The text of that line, if it could be read. */

@@ -16,6 +16,8 @@ import type { DrillResult, ScenarioOutcome } from './result';
 import { trafficCoverage } from './traffic-coverage';
 
 export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage' | 'caveat'> {
+  /** What weakens a pass. */
+  readonly gaps: readonly string[];
   /** Whether there was anything of the user's own to check, besides that the application stays up. */
   readonly checked: boolean;
   /** Why a check that the user asked for could not be made. */
@@ -112,6 +114,16 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
       items.map((item) => shortened(item, 60)),
       4,
     );
+  const uncounted =
+    notOwn.length > 0 && `Not counted as your own code: ${some(notOwn)}. An expression counts if it calls or names one of your modules.`;
+  const uncalled = [...(history.explored?.leftOut ?? []), ...(history.explored?.dropped ?? [])].map(({ name }) => name);
+  const unreadInvariants = invariants.flatMap(({ name }) => (unread.some((what) => what.includes(name)) ? `"${name}"` : []));
+  const gaps = [
+    amounts.length === 0 && uncounted,
+    acknowledged > 0 && writes.unchecked === acknowledged && 'No write was read back after the last fault, so a loss would not show.',
+    unreadInvariants.length > 0 && `Could not be read at times: ${some(unreadInvariants)}.`,
+    uncalled.length > 0 && `Not called: ${some(uncalled)}.`,
+  ].filter((line) => typeof line === 'string');
   const coverage = [
     traffic.caveat,
     'Watched: boots, exits and shutdowns, connections, deadlocks, and crashes that a single node does not have.',
@@ -124,7 +136,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     views.length > 0 && `Compared across nodes: ${some(views)}.`,
     foreign.length > 0 &&
       `Of these, ${foreign.length === 1 ? 'one belongs' : `${foreign.length} belong`} to dependencies: ${some(foreign)}.`,
-    notOwn.length > 0 && `Not counted as your own code: ${some(notOwn)}. An expression counts if it calls or names one of your modules.`,
+    uncounted,
     constant?.length && `Checked at every look: ${some(constant)}.`,
     eventual?.length && `Checked whenever the cluster had settled: ${some(eventual)}.`,
     expressions.write && attempts.length > 0 && writesText(writes),
@@ -164,6 +176,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   return {
     watched: { names, views, own, ...(expressions.write && { writes }) },
     coverage,
+    gaps,
     ...(traffic.caveat && { caveat: traffic.caveat }),
     // What the user wrote beside the explored calls still counts.
     checked: traffic.caveat

@@ -1,6 +1,6 @@
 /** A cause as it is reported: its rule, its message, its place and the steps that led to it. */
 
-import { counted, shortened } from '../../core/text/words';
+import { counted, enumerated, shortened } from '../../core/text/words';
 import { consoleLabel, type DrillEvent, type DrillHistory, type Report, type Timeline } from '../history/drill';
 import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
@@ -27,10 +27,13 @@ export function describeFailure(history: DrillHistory, timeline: Timeline, cause
   const details = withCrashesOnce([...new Set(detailed.flatMap(({ problem }) => problem.details))]);
   const sameKind = problems.filter((problem) => problem.kind === kind);
   const nodes = [...new Set(sameKind.flatMap(({ nodes }) => nodes))].sort();
+  const subjects = new Set(sameKind.map(({ subject }) => subject)).size;
+  const written = timeline.events.filter((event) => event.type === 'write' && event.outcome === 'acknowledged' && event.at <= first.at);
   return {
     rule: kind === 'unknown' ? '' : ruleOf[kind],
     severity: kind === 'crash' || problems.every(({ doubtful }) => doubtful) ? 'warning' : 'error',
-    message: messageOf({ ...first.problem, nodes }, new Set(sameKind.map(({ subject }) => subject)).size, occasionOf(first)),
+    headline: headlineOf({ ...first.problem, nodes }, subjects, written.length, history.drill.expressions.observe?.text),
+    message: messageOf({ ...first.problem, nodes }, subjects, occasionOf(first)),
     place,
     scenario: first.scenario,
     at: first.at,
@@ -97,6 +100,27 @@ function messageOf(problem: Problem, subjects: number, occasion: string): string
   return shortened(message.replace(/^the /, 'The '), longestMessage);
 }
 
+/** Each node may lack other writes. */
+const lacking = (nodes: readonly string[]): string => (nodes.length > 1 ? 'at least one node' : nodesText(nodes));
+
+/** The message up to its occasion, unless the field has a shorter name for it. */
+function headlineOf(problem: Problem, subjects: number, written: number, observe = 'the state'): string {
+  const { kind, nodes, count = 0 } = problem;
+  const subject = shortened(problem.subject, 60);
+  if ((kind === 'overlap' || kind === 'true-twice') && nodes.length > 1) {
+    const what = /leader/i.test(subject) ? 'leaders' : `nodes claim ${subject}`;
+    return `${nodes.length === 2 ? 'Two' : nodes.length} ${what}: ${enumerated(nodes)}`;
+  }
+  if (kind === 'write-missing' || kind === 'write-lost') {
+    const where = kind === 'write-lost' ? 'every running node' : lacking(nodes);
+    return `${count} of ${counted(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${shortened(observe, 60)} on ${where}`;
+  }
+  if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
+  const [before = '', after = ''] = sentenceOf({ ...problem, subject }, subjects, '\0').split(' \0');
+  const named = [subject, problem.module].find((name) => name && after.includes(name) && !before.includes(name));
+  return `${before.replace(/^the /, 'The ').replace(/\.$/, '')}${named ? `: ${named}` : ''}`;
+}
+
 function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = [] }: Problem, subjects: number, occasion: string): string {
   const on = nodesText(nodes);
   const many = subjects > 1;
@@ -152,7 +176,7 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
       if (dead.length > 0) return `${writes} missing ${occasion}: no running node has ${count === 1 ? 'it' : 'them'}.`;
       return `${writes} lost ${occasion}: no node has ${count === 1 ? 'it' : 'them'}.`;
     case 'write-missing':
-      return `${writes} missing on ${on} ${occasion}: the replicas do not converge.`;
+      return `${writes} missing on ${lacking(nodes)} ${occasion}: the replicas do not converge.`;
     case 'write-duplicated':
       return `${counted(count, 'write')} of ${subject} ${count === 1 ? 'is' : 'are'} applied more than once ${occasion}.`;
     case 'state-lost':

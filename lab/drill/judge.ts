@@ -42,6 +42,7 @@ export function judge(history: DrillHistory): DrillResult {
     watched: covered.watched,
     ...(covered.caveat && { caveat: covered.caveat }),
     coverage: [...covered.coverage, ...adviceOn(scenarios)],
+    gaps: failures.length > 0 ? history.notes : [...covered.gaps, ...history.notes],
   };
 }
 

@@ -20,11 +20,15 @@ export interface PossibleCause {
   readonly rule: string;
   readonly message: string;
   readonly place: Place;
+  /** It has a fix or a suggestion. */
+  readonly hasEdit?: boolean;
 }
 
 export interface DrillFailure {
   readonly rule: string;
   readonly severity: Severity;
+  /** What happened, in a few words: `Two leaders: a and d`. */
+  readonly headline?: string;
   readonly message: string;
   readonly place: Place;
   readonly scenario: ScenarioName;
@@ -71,6 +75,8 @@ export interface DrillResult {
   readonly caveat?: string;
   /** Sentences on what was watched and what was not. */
   readonly coverage: readonly string[];
+  /** What this run left open, and the user can close. */
+  readonly gaps?: readonly string[];
 }
 
 export type DrillProgress =

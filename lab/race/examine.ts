@@ -2,7 +2,7 @@
 import type { NodeCount, Run, Step, Store } from '../history/race';
 import { isHarmless, tiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
-import { outcomesOf, sides } from '../oracles/race/outcome';
+import { outcomesOf, sides, tagOf } from '../oracles/race/outcome';
 import { createHider } from '../oracles/race/secrets';
 import type { Failed, FailureKind } from '../oracles/race/verdict';
 import { answersAre, isAccepted, isExcused } from './accepted';
@@ -56,7 +56,7 @@ export class Examination {
     return this.#trials.doubt;
   }
 
-  get summary(): Pick<ScenarioResult, 'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notes'> {
+  get summary(): Pick<ScenarioResult, 'failures' | 'accepted' | 'schedules' | 'switches' | 'nodes' | 'notes' | 'returned'> {
     const { masked } = outcomesOf(this.#trials.history);
     const notes = [
       ...this.#trials.notes,
@@ -71,6 +71,7 @@ export class Examination {
       switches,
       nodes: this.#explored,
       notes,
+      ...returnedIn(this.#trials.history.runs),
     };
   }
 
@@ -253,6 +254,12 @@ export class Examination {
     }
     return ties.length > 0;
   }
+}
+
+function returnedIn(runs: readonly Run[]): Pick<ScenarioResult, 'returned'> {
+  const { a, b } = runs.find(({ order }) => order === 'ab')?.answers ?? {};
+  if (!a || !b || !('value' in a && 'value' in b)) return {};
+  return { returned: { a: tagOf(a.value) ?? 'a value', b: tagOf(b.value) ?? 'a value' } };
 }
 
 /** Throws if a call or `observe` raises in every serial order. */

@@ -113,7 +113,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     const results = examined.results.map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );
-    const report = { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked };
+    const report = { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked, hasDatabase: Boolean(lab.database) };
     const targets = await options.toFix?.(report);
     return targets ? { ...report, ...(await fixRaces(targets, { lanes, results, sightings }, options)) } : report;
   } finally {

@@ -1,5 +1,5 @@
 /** What `netsplit race` found: plain data for the reports and the editor. Types only. */
-import type { NodeCount } from '../history/race';
+import type { NodeCount, Side } from '../history/race';
 import type { Fix } from './proof/edit';
 import type { RaceFailure } from './reported';
 import type { Change, FailureKind, Plan, Scenario, WriteGroup } from './scenario';
@@ -24,6 +24,8 @@ export interface ScenarioResult {
   readonly crashes?: number;
   /** The numbers of nodes on which interleavings were tried. */
   readonly nodes: readonly NodeCount[];
+  /** What the calls returned when `a` ran before `b`, without any data: `{:ok, _}`, or `a value`. */
+  readonly returned?: Readonly<Record<Side, string>>;
   /** What qualifies the result, such as values that were not compared. */
   readonly notes: readonly string[];
   readonly durationMs: number;
@@ -67,6 +69,8 @@ export interface RaceReport extends Pick<Plan, 'unexercised'> {
   readonly results: readonly ScenarioResult[];
   readonly notes: readonly string[];
   readonly checked: Coverage;
+  /** Whether there is an Ecto Repo. Absent if no scenario ran. */
+  readonly hasDatabase?: boolean;
   /** The user turned crashes off for the whole run. */
   readonly areCrashesOff?: boolean;
   /** One for each finding that was chosen to be fixed, in that order. */

@@ -12,7 +12,8 @@ import { directory, fixture, fixtures, inProcess, netsplit, read, write } from '
 import { validSarif } from './sarif';
 
 const saved = read(fixtures, 'drill/history-1.json');
-const render = ['--render', 'history-1.json'];
+const brief = ['--render', 'history-1.json'];
+const render = [...brief, '--verbose'];
 
 const run = (cwd: string, args: readonly string[], isTTY = false) => inProcess(drill, args, cwd, isTTY);
 
@@ -39,7 +40,7 @@ test('a history of version 1 is reported in every format, without Elixir', async
   assert.match(stdout, /^ {2}The drill waited 12\.1 s for recovery\. Use --settle to wait longer\.$/m);
   assert.match(stdout, /^ {2}scenario: kill \(1 of 1 run\)$/m);
   assert.match(stdout, /^ledger: 3 nodes, split 2 \| 1\n {2}boot +passed +8\.0 s\n {2}kill +failed +13\.2 s {2}1 of 1 run\nWatched/m);
-  assert.match(stdout, /\n1 error\. 2 scenarios: 1 failed, 1 passed\.\n$/);
+  assert.match(stdout, /\n1 error\. 2 scenarios: 1 failed, 1 passed\.\nTimeline: out\.html\n$/);
 
   const { version, findings, drills, summary } = JSON.parse(read(cwd, 'out.json'));
   const { rule, path: file, line, scenario, runs, drills: ids } = findings[0].drill;
@@ -64,6 +65,28 @@ test('a history of version 1 is reported in every format, without Elixir', async
   assert.match(read(cwd, 'out.junit'), /<testcase name="drill-process-lost".+<failure /s);
   assert.match(read(cwd, 'out.concise'), /^lib\/ledger\/book\.ex:8:5: /);
   assert.match(read(cwd, 'out.html'), /^<!DOCTYPE html>.+case GenServer\.start_link.+<svg/s);
+});
+
+test('the summary is a row for each scenario, the verdict with the timeline, and what to do next', async (t) => {
+  const cwd = fixture(t, 'drill');
+  const end = async (...args: string[]) => (await run(cwd, [...brief, ...args])).stdout.split('\n\n').slice(-2).join('\n\n');
+  assert.equal(
+    await end('--html', 'out.html'),
+    `  passed  boot   8 s
+  failed  kill  13 s  Ledger.Book has no registered process
+
+The drill failed. Timeline: out.html
+After your fix, run the drill again.
+`,
+  );
+  assert.match(await end('--write-baseline', 'known.json'), /known {3}kill.+\nNo new failure \(1 in the baseline\)\.\n/s);
+  write(cwd, {
+    'history-1.json': changed((history) => onlyBoot(Object.assign(history, { drill: { ...history.drill, scenarios: ['boot'] } }))),
+  });
+  assert.match(
+    await end(),
+    /^ {2}passed {2}boot {2}8 s {2}all \d+ checked writes are in .+\n\nThe drill passed, in one run\.\nOnly boot ran: .+\n$/,
+  );
 });
 
 test('places keep their lines without the sources, and are relative to the working directory', async (t) => {
@@ -120,10 +143,10 @@ test('a run that stopped early is no pass and writes no baseline, but a scenario
   write(cwd, {
     'unstarted.json': changed((history) => Object.assign(history, { stopped: JSON.parse(stopped).drills[0].stopped, clusters: [] })),
   });
-  assert.match((await run(cwd, ['--render', 'unstarted.json'])).stdout, /kill +not run +no time\.\n\n2 scenarios: 2 not run/);
+  assert.match((await run(cwd, ['--render', 'unstarted.json', '--verbose'])).stdout, /kill +not run +no time\.\n\n2 scenarios: 2 not run/);
   const excused = await run(cwd, ['--render', 'skipped.json']);
   assert.equal(excused.status, 0, excused.stderr);
-  assert.match(excused.stdout, /kill +not run +not here\./);
+  assert.match(excused.stdout, /not run +kill +not here\./);
 });
 
 test('with no names and no workload it does not say "passed", and names the flags that watch more', async (t) => {
@@ -144,8 +167,9 @@ test('with no names and no workload it does not say "passed", and names the flag
     assert.match(stdout + stderr, /survived.+--setup.+--observe/s);
     assert.doesNotMatch(stdout + stderr, /--from-tests/);
   }
+  assert.match((await run(cwd, brief)).stdout, /^ {2}survived {2}boot {2}8 s\n\nNot a pass: .+\nAdd `--explore` .+\n$/);
   const phoenix = directory(t, { 'history-1.json': idle, 'mix.exs': '[{:phoenix, "~> 1.8"}]' });
-  assert.match((await run(phoenix, render)).stdout, /`netsplit drill --from-tests` serves/);
+  for (const args of [brief, render]) assert.match((await run(phoenix, args)).stdout, /`netsplit drill --from-tests` serves/);
 });
 
 test('on a terminal a failure gets its picture in the cache, unless --html names a file', async (t) => {
@@ -153,7 +177,7 @@ test('on a terminal a failure gets its picture in the cache, unless --html names
   await run(cwd, render);
   await run(cwd, [...render, '--html', 'out.html'], true);
   assert.ok(!existsSync(path.join(cwd, 'cache')));
-  const file = /\/.+\.html$/m.exec((await run(cwd, render, true)).stderr)?.[0] ?? '';
+  const file = /\/.+\.html$/m.exec((await run(cwd, brief, true)).stdout)?.[0] ?? '';
   assert.equal(path.dirname(file), path.join(cwd, 'cache/netsplit/pictures'));
   assert.equal(read('/', file), read(cwd, 'out.html'));
 });

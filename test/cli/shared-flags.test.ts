@@ -71,7 +71,12 @@ test('the same mistake gets the same error, exit status 2 and no report', async 
 const reports = [
   { name: 'check', args: '--project app --no-cache', rule: 'clock-wall-elapsed', place: 'app/lib/elapsed.ex:5:5' },
   { name: 'doctor', args: '--project app app.log', rule: 'short-name-dials-long', place: 'app.log:2:1' },
-  { name: 'drill', args: '--project app --render app/history-1.json', rule: 'drill-process-lost', place: 'app/lib/ledger/book.ex:8:5' },
+  {
+    name: 'drill',
+    args: '--project app --render app/history-1.json --verbose',
+    rule: 'drill-process-lost',
+    place: 'app/lib/ledger/book.ex:8:5',
+  },
 ];
 
 for (const { name, args, rule, place } of reports) {

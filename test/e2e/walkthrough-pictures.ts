@@ -100,7 +100,7 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await run('View: Close All Editors');
     await run('Netsplit: Open a Drill History');
     await page.locator('.quick-input-list').getByText('history.json').click();
-    await webview(page).getByRole('heading', { level: 1, name: 'one leader' }).waitFor();
+    await webview(page).getByRole('heading', { level: 1, name: 'Two leaders' }).waitFor();
   },
 };
 

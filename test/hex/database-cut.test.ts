@@ -46,7 +46,7 @@ test('Oban, and a process that crashes without the database and recovers, are no
   const root = writeProject({ ...starting(oban, 'Shop.Poller'), ...poller(2000, 5000) }, project('oban', 'items', 'drill'));
   renameSync(path.join(root, 'priv/repo/migrations/1_oban.exs'), path.join(root, 'priv/repo/migrations/2_oban.exs'));
   const flags = ['--write', 'Shop.Ledger.add(i)', '--observe', 'Shop.Ledger.all()', '--history', 'history.json'];
-  assert.match(await drill(root, [...cut, '--repeat', '3', ...flags], 0), /database-cut +passed/);
+  assert.match(await drill(root, [...cut, '--repeat', '3', ...flags], 0), /passed +database-cut/);
   assert.match(
     readFileSync(path.join(root, 'history.json'), 'utf8'),
     /"kind": ?"crash",\s*"module": ?"Shop.Poller"|"Shop.Poller",[^}]*"crash"/,
@@ -86,5 +86,5 @@ for (const [option, kind] of [
     const children = (recipe.children ?? []).map((child) => (child.startsWith('{Oban') ? oban : child.replaceAll('MyApp', 'Shop')));
     const root = option === 'oban' ? project('oban') : project();
     writeProject({ ...Object.fromEntries(own.map((file) => [file.path, file.text])), ...starting(...children) }, root);
-    assert.match(await drill(root, option === 'oban' ? ['--repeat', '3'] : [], 0), /database-cut +passed/);
+    assert.match(await drill(root, option === 'oban' ? ['--repeat', '3'] : [], 0), /passed +database-cut/);
   });

@@ -52,7 +52,7 @@ test('--fix leaves a suppressed finding alone, and writes nothing if a file chan
   const before = treeOf(root);
   const fixed = await race(root, '--fix');
   assert.equal(fixed.status, 0, fixed.stderr);
-  assert.match(fixed.stdout, /^Fixed lib\/stock\.ex:5: [\s\S]*^Fixed 1 finding in 1 file\. None left \(1 suppressed\)\./m);
+  assert.match(fixed.stdout, /^Fixed lib\/stock\.ex:5: [\s\S]*^Fixed 1 finding in 1 file\. No other failure \(1 suppressed\)[.;]/m);
   assert.deepEqual(changesOf(before, treeOf(root)), ['lib/stock.ex']);
 });
 

@@ -27,7 +27,7 @@ export const project = (...layers: readonly string[]) => createProject(libraries
 export async function run(root: string, args: readonly string[], expectedStatus: number) {
   const file = path.join(temporaryDirectory(), 'report.json');
   const before = treeOf(root);
-  const { status, stdout, stderr } = await netsplit(root, [...args, '--output-file', `json:${file}`], { env });
+  const { status, stdout, stderr } = await netsplit(root, [...args, '--verbose', '--output-file', `json:${file}`], { env });
   const text = `${stdout}${stderr}`;
   const isSaved = (name: string) => args.includes('--save') && !before.has(name) && name.startsWith('test/netsplit');
   const changes = changesOf(before, treeOf(root));

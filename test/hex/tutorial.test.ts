@@ -24,6 +24,6 @@ test('every command of the tutorial prints what it shows, on Phoenix and Postgre
   // What the workflow runs: the saved files, after `mix format`.
   assert.match(
     succeeds('mix test && mix netsplit race && mix netsplit drill', project, { ...base, MIX_ARCHIVES }),
-    /1 passed[\s\S]*1 passed/,
+    /The saved race passed[\s\S]*The drill passed/,
   );
 });

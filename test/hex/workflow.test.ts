@@ -41,5 +41,5 @@ test("the manual's Phoenix workflow finds the race of a pull request in exactly 
     logs,
   );
   assert.equal(jobs.filter(({ summary }) => summary.includes('## Netsplit check: failed')).length, 1, logs);
-  assert.deepEqual(logs.match(/(?<=^ +)[a-z-]+(?= +survived)/gm)?.sort(), defaultChains.flat().sort(), logs);
+  assert.deepEqual(logs.match(/(?<=^ +survived +)[a-z-]+/gm)?.sort(), defaultChains.flat().sort(), logs);
 });

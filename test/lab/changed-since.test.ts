@@ -17,7 +17,7 @@ const repository = temporaryDirectory();
 const root = path.join(repository, 'backend');
 const git = (...args: readonly string[]) =>
   execFileSync('git', ['-c', 'user.name=Ann', '-c', 'user.email=ann@example.com', ...args], { cwd: repository, stdio: 'pipe' });
-const race = (...args: readonly string[]) => netsplit(root, ['race', ...args], { env: postgres.env });
+const race = (...args: readonly string[]) => netsplit(root, ['race', '--verbose', ...args], { env: postgres.env });
 
 const log = (value: string) => `Shop.Repo.query!("INSERT INTO log VALUES ($1)", [to_string(${value})]).num_rows`;
 

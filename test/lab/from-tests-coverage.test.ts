@@ -106,7 +106,7 @@ const root = writeProject({
 });
 
 async function race(args: readonly string[], env = {}) {
-  const { status, stdout, stderr } = await netsplit(root, ['race', '--output-file', 'json:report.json', ...args], {
+  const { status, stdout, stderr } = await netsplit(root, ['race', '--verbose', '--output-file', 'json:report.json', ...args], {
     env: { ...postgres.env, ...env },
   });
   assert.notEqual(stdout, '', stderr);

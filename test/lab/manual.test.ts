@@ -33,7 +33,7 @@ test('a new user sees a race, applies the fix and sees it pass', () => {
   const [, write] = /This confirms `ets-read-modify-write` at (\S+)\.\n/.exec(raced) ?? [];
   assert.match(checked, new RegExp(`^${write}:\\d+: warning\\[ets-read-modify-write]`));
   assert.match(readFileSync(path.join(cwd, 'examples/polls/lib/polls/tally.ex'), 'utf8'), /:ets\.update_counter\(/);
-  assert.match(pass, /^No findings/);
+  assert.match(pass, /^The saved race passed/m);
   assert.equal(passed.slice(0, pass.length), pass);
 });
 

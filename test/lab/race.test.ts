@@ -32,7 +32,7 @@ const root = writeProject({
   'deps/meter/lib/meter.ex': 'defmodule Meter do\n  def count(table),\n    do: :ets.insert(table, {:ets.info(table, :size)})\nend\n',
   'lib/bank.ex': bank(lostUpdate),
 });
-const race = (...args: string[]) => netsplit(root, ['race', ...args]);
+const race = (...args: string[]) => netsplit(root, ['race', '--verbose', ...args]);
 const onAccount = ['--setup', 'account = Bank.open()', '--observe', 'Bank.balance(account)'];
 const read = (file: string) => readFileSync(path.join(root, file), 'utf8');
 

@@ -43,6 +43,29 @@ test('it says when the last run had no result, and survives a reload', async () 
   await page.getByRole('heading', { name: /Split brain/ }).waitFor();
 });
 
+test('what happened, the picture and the fix are on the first screen, in that order', async () => {
+  const drawn = draw(twoLeaders());
+  const cause = { rule: 'election-without-quorum', message: 'No quorum.', place: { path: 'lib/a.ex', line: 4 }, hasEdit: true };
+  const failures = [{ ...drawn.failures[0], headline: 'Two leaders: a and b', possibleCauses: [cause] }];
+  const { page, said, asked } = await open({ ...shown(twoLeaders()), picture: { ...drawn, failures } }, { width: 760, height: 850 });
+  const fix = page.getByRole('button', { name: 'Apply the fix' });
+  const parts = [page.getByRole('heading', { level: 1, name: 'Two leaders' }), page.locator('figure').first(), fix];
+  const tops = [...(await Promise.all(parts.map(async (part) => (await part.boundingBox())!.y))), 820];
+  assert.deepEqual(tops, [...tops].sort((a, b) => a - b));
+  await fix.click();
+  await asked('fix-cause');
+  assert.deepEqual(said.filter(isDrillRequest), [{ type: 'fix-cause', rule: cause.rule, ...cause.place }]);
+});
+
+test('a pass has its picture, and says that a drill is running until a reload ends that', async () => {
+  const { page, tell, reload } = await open(undefined);
+  await tell({ type: 'drill', shown: { ...shown(storyOf([scenario(0, 'cut'), node(0, 'a', 'up'), look(5000, {})])), isRunning: true } });
+  await page.getByRole('status').getByText('A drill is running.').waitFor();
+  await reload();
+  await page.locator('figure').waitFor();
+  assert.equal(await page.getByText('A drill is running.').count(), 0);
+});
+
 test('a drill that checked nothing offers to explore, unless it has', async () => {
   const survived = (more = {}) => ({ ...shown(twoLeaders()), item: '', picture: { ...draw(twoLeaders()), status: 'survived', ...more } });
   const { page, tell, asked } = await open(survived());

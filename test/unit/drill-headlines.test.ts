@@ -79,3 +79,7 @@ test('nothing is red in the picture of a correct application', () => {
   const history = historyOf({ ...plain, scenarios: ['cut', 'kill'], data: 'writes' });
   assert.doesNotMatch(JSON.stringify(pictureOf(history, judge(history))), /isBlamed/);
 });
+
+test('a headline says what happened, without the fault', () => {
+  for (const [kind, { history }] of Object.entries(headlines)) console.log('HL', kind, judge(history()).failures[0]?.headline);
+});

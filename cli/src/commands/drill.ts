@@ -11,19 +11,23 @@ import { explained, judged, occurrencesOf, problemsOf, stopOf } from '../drill/f
 import { runFromTests } from '../drill/from-tests/run';
 import { jsonDrills } from '../drill/json';
 import { sourceLinks } from '../drill/links';
+import { nextStep } from '../drill/next-command';
 import { checkRenderFlags, checkTestFlags, drillFilesOf, ownFlags, readExplore, readExpressions, readOverrides } from '../drill/options';
 import { type Candidate, findCandidates } from '../drill/possible-causes';
 import { drillNarration } from '../drill/progress';
+import { formatSummary, gapsOf, verdictOf } from '../drill/summary';
 import { coverageOf, describeRun, formatDrill } from '../drill/text';
 import { shownFrom } from '../files/shown-paths';
-import { type LabRun, labCommand } from '../lab/command';
+import { type LabRun, labCommand, type Wording } from '../lab/command';
 import { readRunOptions, sharedLabFlags } from '../lab/flags';
+import { type Ending, endWith } from '../lab/next-command';
 import { writeEvent } from '../lab/progress';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
 import { describeRows, type Parsed } from '../options/arguments';
 import { flagsAndStatus } from '../options/shared-flags';
 import type { ExitStatus, Host } from '../terminal/host';
+import { oneLine } from '../terminal/text';
 
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
 Or run your tests with their steps on two nodes, and report state that only one node has (docs/two-nodes.md).
@@ -95,9 +99,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
     return lab.drill(planner, { ...asked, ...options, explore });
   });
   if (parsed.has('explore-list')) return 0;
-  const status = await report(result, parsed, host, labRun, candidates);
-  if (parsed.has('save')) saveFiles('drill', (result.specs ?? []).map(lab.drillFileOf), result.root, host);
-  return status;
+  return report(result, parsed, host, labRun, candidates);
 }
 
 /** The list is shown even with `--no-progress`. */
@@ -111,13 +113,13 @@ async function confirm(survey: Survey, parsed: Parsed, host: Host, root: string,
 }
 
 async function report(
-  { root, histories }: DrillRun,
+  { root, histories, specs = [] }: DrillRun,
   parsed: Parsed,
   host: Host,
   { lab, report: reporter }: LabRun,
   known?: readonly Candidate[],
 ): Promise<ExitStatus> {
-  const unwritten = [...writeAsked(parsed, 'history', () => historyText(histories), host.cwd)];
+  const unwritten = writeAsked(parsed, 'history', () => historyText(histories), host.cwd);
   const verdicts = histories.map((history) => judged(history, root, lab));
   const hasFailed = verdicts.some(({ result }) => result.failures.length > 0);
   const candidates = known ?? (hasFailed ? await findCandidates(root, parsed.value('config'), host) : []);
@@ -128,20 +130,31 @@ async function report(
       drills.map(({ picture }) => picture()),
       sourceLinks(host, root),
     );
-  unwritten.push(...writeAsked(parsed, 'html', html, host.cwd));
+  const undrawn = writeAsked(parsed, 'html', html, host.cwd);
+  const written = undrawn.length === 0 ? parsed.value('html') : undefined;
+  const timeline = hasFailed && host.stdout.isTTY && !parsed.has('html') ? cachePicture(html(), root, host.env) : written;
+  const pointer = timeline ? [`Timeline: ${oneLine(timeline)}`] : [];
+  const long: Wording = {
+    ran: describeRun(results),
+    coverage: () => [...coverageOf(results), ...pointer],
+    pretty: (all, shown, colours) => formatDrill(all, results, shown, colours) + pointer.map((line) => `${line}\n`).join(''),
+  };
+  const short: Wording = {
+    ran: (all) => verdictOf(all, results),
+    coverage: () => [...gapsOf(results), ...pointer],
+    pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
+  };
   const { report: found, status } = await reporter({
     root,
     isSaved: parsed.has('render'),
     occurrences: occurrencesOf(drills),
-    problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten],
+    problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten, ...undrawn],
     hasStopped: stopOf(drills) !== undefined,
-    ran: describeRun(results),
-    coverage: () => coverageOf(results),
-    pretty: (all, shown, colours) => formatDrill(all, results, shown, colours),
+    ...(parsed.has('verbose') ? long : short),
     json: (all, shown) => jsonDrills(all, drills, shown),
   });
-  const hasFindings = found.results.some(({ findings }) => findings.length > 0);
-  const picture = hasFindings && host.stdout.isTTY && !parsed.has('html') && cachePicture(html(), root, host.env);
-  if (picture) host.note(`the picture shows what happened on each node: ${picture}`);
+  const saved = parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : [];
+  const ending: Ending = { kind: 'drill', parsed, host, root, saved };
+  endWith(nextStep(found, drills, ending), ending);
   return status;
 }

@@ -2,8 +2,9 @@
 
 import type { RaceFailure, RaceReport } from '../../../lab/race/result';
 import { shownFrom } from '../files/shown-paths';
-import { type LabRun, labCommand, type Outcome } from '../lab/command';
+import { type LabRun, labCommand, type Outcome, type Wording } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
+import { type Ending, endWith } from '../lab/next-command';
 import { runInLab } from '../lab/run';
 import { saveFiles } from '../lab/save';
 import type { Parsed } from '../options/arguments';
@@ -15,8 +16,10 @@ import { readFixing } from '../race/fix/flags';
 import { reportFixes, type Tried } from '../race/fix/report';
 import { foldOf } from '../race/fold';
 import { jsonRace } from '../race/json';
+import { nextStep } from '../race/next-command';
 import { ownFlags, plannerOf, readRaceOptions } from '../race/options';
 import { raceNarration } from '../race/progress';
+import { formatSummary, gapsOf, summarise, verdictOf } from '../race/summary';
 import { coverage, describeRun, formatRace } from '../race/text';
 import { openWarnings } from '../race/warnings';
 import type { ExitStatus, Host } from '../terminal/host';
@@ -60,22 +63,31 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   const fixing = readFixing(parsed, host.cwd);
   const warnings = openWarnings(parsed.value('config'), host);
   const planner = plannerOf(parsed, labRun, host.cwd, () => warnings.functionsIn(project.requireRoot()));
+  const width = host.stdout.columns || 140;
+  let tried: Tried | undefined;
   const outcomeOf = async (ran: RaceReport): Promise<Outcome> => {
     const result = { ...ran, areCrashesOff: asked.crashes === false };
     const { unchecked } = result.checked;
+    const long: Wording = {
+      ran: describeRun(result),
+      coverage: (shown) => coverage(result, shown),
+      pretty: (found, shown, colours) => formatRace(found, result, shown, colours, width),
+    };
+    const short: Wording = {
+      ran: (found) => verdictOf(summarise(result, found, tried?.found)),
+      coverage: (shown) => gapsOf(result, shown),
+      pretty: (found, shown, colours) => formatSummary(summarise(result, found, tried?.found), shown, colours, width),
+    };
     return {
       root: result.root,
       occurrences: occurrencesOf(result),
       fold: await foldOf(result, warnings, host.cwd),
       problems: unchecked ? [{ message: unchecked }] : problemsOf(result, parsed.has('shard')),
       hasStopped: result.stopped !== undefined,
-      ran: describeRun(result),
-      coverage: (shown) => coverage(result, shown),
-      pretty: (found, shown, colours) => formatRace(found, result, shown, colours, host.stdout.columns || 140),
+      ...(parsed.has('verbose') ? long : short),
       json: (found, shown) => jsonRace(found, result, shown),
     };
   };
-  let tried: Tried | undefined;
   const toFix =
     fixing &&
     (async (ran: RaceReport) => {
@@ -92,7 +104,9 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   // A run without scenarios ends before it asks.
   if (!tried) await toFix?.(ran);
   const { report, status } = tried ? await reportFixes(ran, tried, labRun, host) : await labRun.report(await outcomeOf(ran));
-  if (parsed.has('save')) save(tried?.found ?? report, ran.root, host);
+  const saved = parsed.has('save') ? save(tried?.found ?? report, ran.root, host) : [];
+  const ending: Ending = { kind: 'race', parsed, host, root: ran.root, saved };
+  endWith(nextStep(summarise(ran, report, tried?.found), ending), ending);
   return status;
 }
 
@@ -104,7 +118,7 @@ function pairsOf({ occurrences }: RaceFinding): readonly RaceFailure[] {
 }
 
 /** Writes a race file for each pair of calls that fails in an interleaving, and for each call that fails after a crash. */
-function save(report: Report, root: string, host: Host): void {
+function save(report: Report, root: string, host: Host): readonly string[] {
   const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
     return pairsOf(finding).flatMap(({ raceFile, place }) => {
@@ -115,5 +129,5 @@ function save(report: Report, root: string, host: Host): void {
       return raceFile ?? [];
     });
   });
-  saveFiles('race', files, root, host);
+  return saveFiles('race', files, root, host);
 }

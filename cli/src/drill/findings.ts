@@ -25,18 +25,21 @@ export interface Judged {
 export function judged(history: DrillHistory, root: string, lab: typeof Lab): Judged {
   const verdict = lab.judge(history);
   // A drill that was stopped before its first scenario says nothing about the application.
-  const result = verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [] } : withPointer(verdict, root);
+  const result = verdict.status === 'not-run' && history.stopped ? { ...verdict, coverage: [], gaps: [] } : withPointer(verdict, root);
   let picture: Picture | undefined;
   return { history, result, picture: () => (picture ??= lab.pictureOf(history, result, (place) => lineAt(place, root))) };
 }
 
-/** The workload of a Phoenix application is its requests, which only its tests make. */
-function withPointer(result: DrillResult, root: string): DrillResult {
-  const namesPhoenix = (file: string) => {
+export function usesPhoenix(root: string): boolean {
+  return ['mix.exs', 'mix.lock'].some((file) => {
     const source = disk.read(path.join(root, file));
     return source.kind === 'text' && /\{:phoenix,|"phoenix":/.test(source.text);
-  };
-  if (!result.scenarios.some(({ status }) => status === 'survived') || !['mix.exs', 'mix.lock'].some(namesPhoenix)) return result;
+  });
+}
+
+/** The workload of a Phoenix application is its requests, which only its tests make. */
+function withPointer(result: DrillResult, root: string): DrillResult {
+  if (!result.scenarios.some(({ status }) => status === 'survived') || !usesPhoenix(root)) return result;
   const pointer =
     'This drill made no requests. `netsplit drill --from-tests` serves the requests and LiveViews of your tests from two nodes.';
   return { ...result, coverage: [...result.coverage, pointer] };

@@ -65,6 +65,7 @@ const runFlags: Flags = {
 export const ownFlags: Flags = {
   ...runFlags,
   html: { value: 'PATH', help: 'write the picture, a lane per node, as one self-contained HTML file' },
+  verbose: { help: 'say in full what was and was not watched' },
   render: { value: 'HISTORY', help: 'report a saved history; runs nothing and needs no Elixir' },
 };
 
@@ -82,7 +83,7 @@ export function readFromTests(parsed: Parsed): { readonly rolling: boolean } {
   refuseTogether(
     parsed,
     'from-tests',
-    Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario')),
+    Object.keys(ownFlags).filter((flag) => !(flag in testFlags || flag in limitFlags || flag === 'scenario' || flag === 'verbose')),
   );
   const other = parsed.values('scenario').find((name) => name !== 'rolling');
   if (other !== undefined) throw new Failure(`\`--scenario\` must be rolling with \`--from-tests\`; got \`${other}\`.`);

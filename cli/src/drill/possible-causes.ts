@@ -41,12 +41,13 @@ async function lint(root: string, configuration: string | undefined, cwd: string
     if (!target || !document) return [];
     const { modules } = run.workspace.projects.sourceOf(target.settings.root, target.settings.path, document.text).facts();
     const lineOf = (offset: number) => positionAt(document.starts, offset).line;
-    return findings.map(({ rule, message, range: { start } }) => {
+    return findings.map(({ rule, message, range: { start }, fix, suggestions }) => {
       const around = modules.filter(({ range }) => range.start <= start && start < range.end).at(-1)?.range;
       return {
         rule: rule.id,
         message,
         place: { path: relativePath(root, target.file), line: lineOf(start) },
+        ...((fix || suggestions?.()[0]) && { hasEdit: true }),
         module: { from: lineOf(around?.start ?? 0), to: lineOf(around?.end ?? document.text.length) },
       };
     });
@@ -58,5 +59,5 @@ export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, 
   const { path: file, line } = failure.place;
   const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));
   const near = fitting.filter(({ place, module }) => place.path === file && module.from <= line && line <= module.to);
-  return (fitting.length === 1 ? fitting : near).slice(0, mostCauses).map(({ rule, message, place }) => ({ rule, message, place }));
+  return (fitting.length === 1 ? fitting : near).slice(0, mostCauses).map(({ module: _, ...cause }) => cause);
 }

@@ -1,8 +1,9 @@
-/** A run of `netsplit drill` for people: each failure with what led to it, then each drill's scenarios and what was watched. */
+/** A run of `netsplit drill --verbose`: each failure with what led to it, then each drill's scenarios and what was watched. */
 
 import { counted, seconds } from '../../../core/text/words';
 import type { DrillFailure, DrillResult, DrillStatus } from '../../../lab/drill/result';
 import type { Shown } from '../files/shown-paths';
+import { paragraphs } from '../lab/summary';
 import { amountsOf, describeAmounts, findingHead, withoutMiddle } from '../lab/text';
 import { type Report, severities } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
@@ -12,7 +13,13 @@ export const statuses: readonly DrillStatus[] = ['failed', 'passed', 'survived',
 
 const mostSteps = 30;
 
-export function formatDrill(report: Report, results: readonly DrillResult[], shown: Shown, colours: Colours): string {
+/** The findings, after any caveat that empties a pass. */
+export function findingBlocks(
+  report: Report,
+  results: readonly DrillResult[],
+  shown: Shown,
+  colours: Colours,
+): readonly (readonly string[])[] {
   const findings = [...drillFindingsOf(report)]
     .sort((a, b) => severities.indexOf(a.finding.severity) - severities.indexOf(b.finding.severity))
     .map(({ path, finding }) => [
@@ -21,13 +28,15 @@ export function formatDrill(report: Report, results: readonly DrillResult[], sho
       ...story(finding, results.length > 1, shown, colours),
     ]);
   const caveats = [...new Set(results.flatMap(({ caveat }) => caveat ?? []))].map((text) => [colours.yellow(oneLine(text))]);
-  const blocks = [
-    ...caveats,
-    ...findings,
+  return [...caveats, ...findings];
+}
+
+export function formatDrill(report: Report, results: readonly DrillResult[], shown: Shown, colours: Colours): string {
+  return paragraphs([
+    ...findingBlocks(report, results, shown, colours),
     ...results.map((result) => summaryOf(result, shown, colours)),
     [colours.bold(report.conclusion ?? '')],
-  ];
-  return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+  ]);
 }
 
 export const describeRuns = ({ failed, of }: DrillFailure['runs']): string => `${failed} of ${counted(of, 'run')}`;

@@ -39,6 +39,9 @@ export interface Outcome extends Occurrences {
   json(report: Report, shown: Shown): object;
 }
 
+/** The part of an outcome that `--verbose` changes. */
+export type Wording = Pick<Outcome, 'ran' | 'coverage' | 'pretty'>;
+
 /** What a command gets besides its flags. */
 export interface LabRun {
   readonly lab: typeof Lab;

@@ -6,27 +6,23 @@ import { placeOf, writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { writing } from '../options/output-paths';
 import type { Host } from '../terminal/host';
-import { ignoreFilterAdvice } from './ignore-filter';
 
-/** Writes files into `test/netsplit`. A name that another text has gets a number. */
+/** Writes files into `test/netsplit`. A name that another text has gets a number. Returns those that are new. */
 export function saveFiles(
   kind: 'race' | 'drill',
   files: readonly { readonly name: string; readonly text: string }[],
   root: string,
   host: Host,
-): void {
-  let hasSaved = false;
+): readonly string[] {
+  const saved: string[] = [];
   for (const { name, text } of files) {
     const numbered = (n: number) => path.join(root, 'test', 'netsplit', n === 1 ? name : name.replace('.', `_${n}.`));
     writing(`the ${kind} file`, numbered(1), host.cwd, () => {
       let n = 1;
       while (existsSync(numbered(n)) && readFileSync(numbered(n), 'utf8') !== text) n++;
       mkdirSync(path.dirname(placeOf(numbered(n), root)), { recursive: true });
-      if (!writeFile(numbered(n), text, 'nothing', root)) return;
-      host.note(`saved ${relativePath(host.cwd, numbered(n))}.`);
-      hasSaved = true;
+      if (writeFile(numbered(n), text, 'nothing', root)) saved.push(relativePath(host.cwd, numbered(n)));
     });
   }
-  const advice = hasSaved && ignoreFilterAdvice(root, kind);
-  if (advice) host.note(advice);
+  return saved;
 }

@@ -28,7 +28,7 @@ const reasons: Readonly<Record<LeftOutReason, string>> = {
   fixture: 'the tests make them themselves',
 };
 
-const because = ({ reason, library }: WriteGroup) => (library === undefined ? reasons[reason] : `they go through ${library}`);
+export const because = ({ reason, library }: WriteGroup) => (library === undefined ? reasons[reason] : `they go through ${library}`);
 const sum = (groups: readonly WriteGroup[]) => groups.reduce((total, { statements }) => total + statements, 0);
 
 /** For the headline: `12 of 19 writes were not raced`. Those of fixtures are not counted. */

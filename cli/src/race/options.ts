@@ -38,6 +38,7 @@ export const ownFlags: Flags = {
   'max-schedules': { value: 'N', help: 'schedules in one scenario (default: 1000)' },
   'max-rows': { value: 'N', help: 'rows in the scratch database (default: 10000)' },
   ...bootFlags,
+  verbose: { help: 'say in full what the run did and did not cover' },
 };
 
 export function readRaceOptions(parsed: Parsed): Omit<RaceOptions, 'cwd' | 'env' | 'cache'> {

@@ -1,4 +1,4 @@
-/** A run of `netsplit race` for people: each failure with its two columns of steps, then what was and was not covered. */
+/** A run of `netsplit race --verbose`: each failure with its two columns of steps, then what was and was not covered. */
 
 import { counted } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
@@ -15,10 +15,14 @@ import { toFindFixes } from './fix/next-command';
 
 const mostListed = 10;
 
-export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours, width: number): string {
-  const texts = [...raceFindingsOf(report)]
+export function findingTexts(report: Report, shown: Shown, colours: Colours, width: number): readonly string[] {
+  return [...raceFindingsOf(report)]
     .sort((a, b) => a.finding.failure.rank - b.finding.failure.rank)
-    .map(({ path, finding }) => `${findingText(report, path, finding, shown, colours, width)}\n\n`);
+    .map(({ path, finding }) => findingText(report, path, finding, shown, colours, width));
+}
+
+export function formatRace(report: Report, race: RaceReport, shown: Shown, colours: Colours, width: number): string {
+  const texts = findingTexts(report, shown, colours, width).map((text) => `${text}\n\n`);
   // Whoever has fixed the bug of a race file looks for its name.
   const passed = race.results.flatMap(({ status, scenario: { name, place } }) =>
     status === 'passed' && place?.path.endsWith('.race.exs') ? [oneLine(`Passed: ${name} (${shown(place.path)}:${place.line})`)] : [],
@@ -85,7 +89,7 @@ const failuresOfKind: Readonly<Record<string, string>> = {
 };
 
 /** What went wrong in scenarios that did not fail for it. A fix can add such a failure, so the scenarios are named. */
-function acceptedLines(results: readonly ScenarioResult[]): readonly string[] {
+export function acceptedLines(results: readonly ScenarioResult[]): readonly string[] {
   const unfailed = results.filter(({ status }) => status !== 'failed');
   return [...new Set(unfailed.flatMap(({ accepted }) => accepted))].sort().map((kind) => {
     const names = [...new Set(unfailed.flatMap(({ accepted, scenario }) => (accepted.includes(kind) ? scenario.name : [])))];
@@ -94,7 +98,7 @@ function acceptedLines(results: readonly ScenarioResult[]): readonly string[] {
   });
 }
 
-const maskedPrefix = 'Not compared, because they differ from run to run: ';
+export const maskedPrefix = 'Not compared, because they differ from run to run: ';
 
 /** Each note once. Scenarios mask different values, and these are joined into one list. */
 function scenarioNotes(results: readonly ScenarioResult[]): readonly string[] {

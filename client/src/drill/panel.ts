@@ -1,5 +1,5 @@
 /** The one panel that shows the picture of a drill, and does what its links and buttons ask. */
-import { commands, type ExtensionContext, Uri } from 'vscode';
+import { commands, type ExtensionContext, languages, Uri, type ViewColumn, window, workspace } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import { createRunPanel, type RunPanel } from '../lab/panel';
@@ -20,6 +20,8 @@ export function createDrillPanel(context: ExtensionContext, run: RunAgain): Dril
       switch (message.type) {
         case 'open-place':
           return openLine(Uri.joinPath(Uri.parse(shown.root, true), message.path), message.line, column);
+        case 'fix-cause':
+          return offerFixes(Uri.joinPath(Uri.parse(shown.root, true), message.path), message, column);
         case 'run-drill':
           return run(shown.item, name, from === undefined ? undefined : { from, explores: isExplored });
         case 'explore':
@@ -31,4 +33,19 @@ export function createDrillPanel(context: ExtensionContext, run: RunAgain): Dril
       }
     },
   });
+}
+
+/** Opens the light bulb of the finding, which may have moved since the drill. Most of these edits need the user's choice. */
+async function offerFixes(
+  uri: Uri,
+  { rule, line }: { readonly rule: string; readonly line: number },
+  viewColumn: ViewColumn,
+): Promise<void> {
+  const document = await workspace.openTextDocument(uri);
+  const [selection = document.lineAt(Math.min(line, document.lineCount) - 1).range] = languages
+    .getDiagnostics(uri)
+    .flatMap(({ code, range }) => ((typeof code === 'object' ? code.value : code) === rule ? range : []))
+    .sort((a, b) => Math.abs(a.start.line + 1 - line) - Math.abs(b.start.line + 1 - line));
+  await window.showTextDocument(document, { viewColumn, selection });
+  await commands.executeCommand('editor.action.quickFix');
 }

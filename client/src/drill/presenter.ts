@@ -92,6 +92,8 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     choiceOf: ({ picture }) => ({ label: picture.name, detail: picture.status.replace('-', ' ') }),
     show,
     update,
+    setRunning: (root, isRunning) =>
+      update((shown) => (shown.root === root && Boolean(shown.isRunning) !== isRunning ? { ...shown, isRunning } : undefined)),
     nameOf: ({ picture }) => picture.name,
     pageAfter: (_, origin, result) => pageOf(origin, result),
   };

@@ -9,7 +9,7 @@ import { createResults, type Views } from './results';
 import { argumentsOf } from './settings';
 import type { Squiggles } from './squiggles';
 import { exploreFlag } from './tools';
-import type { Tree } from './tree';
+import { rootOf, type Tree } from './tree';
 
 export interface Ending {
   /** Opens the page of the first finding, or else of the first result that has one. */
@@ -62,8 +62,11 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
       const explores = job.args.includes(exploreFlag);
       if (explores) progress('Finding the functions to call');
       const consent = !explores || (await confirmCalls(invocation, run.token));
-      if (consent === true) await cli.run(invocation, handle, run.token);
-      else if (consent) handle(inEditorWords({ type: 'error', message: consent.error }, invocation));
+      if (consent === true) {
+        const root = rootOf(job.project).toString();
+        presenter.setRunning?.(root, true);
+        await cli.run(invocation, handle, run.token).finally(() => presenter.setRunning?.(root, false));
+      } else if (consent) handle(inEditorWords({ type: 'error', message: consent.error }, invocation));
       else for (const item of job.targets) run.skipped(item);
       // A run that was cancelled opens a page only for a finding.
       const [page] = [...outcome.findings, ...(run.token.isCancellationRequested ? [] : outcome.pages)];

@@ -14,6 +14,7 @@ export interface ShownDrill {
   readonly picture: Picture;
   /** Why this is not the picture of the drill's last run. */
   readonly outdated?: string;
+  readonly isRunning?: boolean;
 }
 
 /** Raise it when `ShownDrill` changes: a page that was kept in another format is closed. */
@@ -21,11 +22,13 @@ export const shownFormat = 2;
 
 export type DrillRequest =
   | OpenPlace
+  | { readonly type: 'fix-cause'; readonly rule: string; readonly path: string; readonly line: number }
   | { readonly type: 'run-drill' | 'explore' }
   | { readonly type: 'explain-drill'; readonly rule: string };
 
 export function isDrillRequest(value: unknown): value is DrillRequest {
   const { type, rule } = Object(value) as Readonly<Record<string, unknown>>;
+  if (type === 'fix-cause') return typeof rule === 'string' && isOpenPlace({ ...Object(value), type: 'open-place' });
   return isOpenPlace(value) || type === 'run-drill' || type === 'explore' || (type === 'explain-drill' && typeof rule === 'string');
 }
 

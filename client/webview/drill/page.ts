@@ -10,34 +10,47 @@ import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from
 const host: Host = {
   place: ({ path, line }) => linkButton(`${path}:${line}`, { type: 'open-place', path, line }),
   rule: (rule) => linkButton(`Explain ${rule}`, { type: 'explain-drill', rule }),
+  fix: ({ rule, place }) =>
+    `<div class="actions"><vscode-button ${asking({ type: 'fix-cause', rule, ...place })}>Apply the fix…</vscode-button></div>`,
 };
 
+const asking = (request: DrillRequest): string => `data-request="${escaped(JSON.stringify(request))}"`;
+
 function linkButton(text: string, request: DrillRequest): string {
-  return `<button type="button" class="link" data-request="${escaped(JSON.stringify(request))}">${escaped(text)}</button>`;
+  return `<button type="button" class="link" ${asking(request)}>${escaped(text)}</button>`;
 }
 
 export function runDrill(root: HTMLElement): void {
-  runResultPage(root, { type: 'drill', isShown: isShownDrill, view: pageView, arrivesUnasked: true });
+  runResultPage(root, {
+    type: 'drill',
+    isShown: isShownDrill,
+    view: pageView,
+    arrivesUnasked: true,
+    toKeep: ({ isRunning: _, ...shown }) => shown,
+  });
 }
 
 /** `core/picture` escapes every text of the drill. */
-function pageView({ picture, item, outdated }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
+function pageView({ picture, item, outdated, isRunning = false }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
   const follow = ({ target }: Event): void => {
     const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
     if (isDrillRequest(request)) ask(request);
   };
   const canExplore = picture.status === 'survived' && !picture.isExplored;
+  const canFix = picture.failures.some(({ possibleCauses }) => possibleCauses?.some(({ hasEdit }) => hasEdit));
   const buttons = [
     ...(canExplore ? [html`<vscode-button @click=${() => ask({ type: 'explore' })}>Explore the application</vscode-button>`] : []),
     ...(item === ''
       ? []
-      : [html`<vscode-button ?secondary=${canExplore} @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`]),
+      : [
+          html`<vscode-button ?secondary=${canExplore || canFix} ?disabled=${isRunning} @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`,
+        ]),
   ];
   return html`<main class="page drill" @click=${follow}>
     <header>
       ${unsafeHTML(headerOf(picture, host))}
       ${buttons.length > 0 ? html`<div class="actions">${buttons}</div>` : nothing}
-      ${outdatedNotice(outdated)}
+      ${outdatedNotice(isRunning ? 'A drill is running.' : outdated)}
     </header>
     ${unsafeHTML(bodyOf(picture, host))}
   </main>`;

@@ -78,6 +78,7 @@ export function pictureOf(history: DrillHistory, result: DrillResult, lineAt?: (
     const hasEarlier = run && shown && failure.steps.some(({ at }) => at < shown.from);
     return {
       ...{ rule, severity, message, place, scenario, runs: failure.runs, ...withLastStep(failure) },
+      ...(failure.headline && { headline: failure.headline }),
       ...sourceAt(place),
       ...(possibleCauses && { possibleCauses }),
       ...(run && { scene: draw(run, true, shown) }),

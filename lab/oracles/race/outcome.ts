@@ -209,7 +209,7 @@ function kindOf(answer: Answer | undefined, path: string, scalar: Leaf): string 
 }
 
 /** A transaction wraps the answer in `{:ok, _}`, so a tag inside that counts too. */
-function tagOf(term: Term | undefined): string | undefined {
+export function tagOf(term: Term | undefined): string | undefined {
   if (typeof term !== 'object' || isList(term)) return undefined;
   if ('map' in term) return '%{}';
   if (!('tuple' in term)) return atomOf(term);

@@ -33,7 +33,7 @@ const step = story('drill', {
   },
 });
 
-const heading = (text: string) => shown().getByRole('heading', { level: 1, name: text });
+const heading = () => shown().getByRole('heading', { level: 1, name: /^Two leaders: \w and \w$/ });
 
 step('Run this on real nodes writes a second drill file, and runs nothing before the confirmation', async () => {
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
@@ -54,7 +54,8 @@ step('Run this on real nodes writes a second drill file, and runs nothing before
 
 step('two leaders are a failed test, a squiggle with its steps, and a picture that the light bulb opens again', async () => {
   await dialog().getByRole('button', { name: 'Run', exact: true }).click();
-  await heading(name).waitFor(slow);
+  await heading().waitFor(slow);
+  await shown().getByText(name).waitFor();
   await expand('election_leader_2.drill.exs');
   await row(/has one leader.*Failed/).waitFor();
   await workbench.picture('drill-failure');
@@ -65,7 +66,14 @@ step('two leaders are a failed test, a squiggle with its steps, and a picture th
   await workbench.underlined('error').click({ force: true });
   await workbench.picture('drill-squiggle');
   await workbench.quickFix('Show the result of this drill');
-  await heading(name).waitFor();
+  await heading().waitFor();
+});
+
+step('Apply the fix opens the light bulb of the cause', async () => {
+  await shown().getByRole('button', { name: 'Apply the fix' }).first().click();
+  await workbench.page.locator('.action-widget').getByText('(review)').first().waitFor();
+  await workbench.picture('drill-fix');
+  await workbench.page.keyboard.press('Escape');
 });
 
 step('saving the file has shown the line that mix.exs lacks', async () => {
@@ -82,5 +90,5 @@ step('a saved history opens as the same page', async () => {
   await input.fill(history);
   await workbench.page.locator('.quick-input-list').getByText('history.json').waitFor();
   await input.press('Enter');
-  await heading(name).waitFor();
+  await heading().waitFor();
 });

@@ -6,6 +6,9 @@ defmodule Mix.Netsplit.Command do
   @set_by_erl [~c"BINDIR", ~c"EMU", ~c"PROGNAME", ~c"ROOTDIR"]
   @resize_interval 500
 
+  # The commands that a summary advises then begin with `mix`.
+  @under_mix {~c"NETSPLIT_UNDER_MIX", ~c"1"}
+
   @doc "Returns the exit status."
   @spec run(Path.t(), [String.t()]) :: non_neg_integer()
   def run(node, args) do
@@ -20,7 +23,7 @@ defmodule Mix.Netsplit.Command do
           packet: 4,
           busy_limits_port: :disabled,
           args: [priv("run.sh"), bytes(node), priv("dist/cli.js") | Enum.map(args, &bytes/1)],
-          env: [Input.variable() | Enum.map(@set_by_erl, &{&1, false})]
+          env: [@under_mix, Input.variable() | Enum.map(@set_by_erl, &{&1, false})]
         ])
 
       with {:os_pid, pid} <- Port.info(port, :os_pid), do: Guard.tell(guard, "watch #{pid}")

@@ -1,0 +1,35 @@
+/** What a terminal advises after a drill. No event has this line, so an editor never shows it. */
+import { enumerated } from '../../../core/text/words';
+import { afterYourFix, commandFor, type Ending } from '../lab/next-command';
+import type { Report } from '../output/report';
+import { drillFindingsOf, type Judged, stopOf, usesPhoenix } from './findings';
+
+const faults = { cut: 'cut', kill: 'kill', freeze: 'freeze', rolling: 'redeploy' } as const;
+
+export function nextStep(report: Report, drills: readonly Judged[], ending: Ending): string {
+  const { parsed, root } = ending;
+  const results = drills.map(({ result }) => result);
+  const again = parsed.has('render') ? 'After your fix, run the drill again.' : afterYourFix(ending);
+  if (drillFindingsOf(report).length > 0) return again;
+  const stop = stopOf(drills);
+  if (stop) return stop.why === 'time-budget' ? 'Raise `--time-budget` to run the rest.' : 'Run it again for the rest.';
+  if (results.some(({ status }) => status === 'inconclusive')) return `Remove what made it inconclusive. ${again}`;
+  if (results.every(({ status }) => status === 'not-run'))
+    return parsed.has('shard') ? 'Without `--shard`, all drills run.' : 'Choose another `--scenario`.';
+  const idle = drills.find(({ result }) => result.status === 'survived');
+  if (idle) {
+    const byHand = 'create state with `--setup`, and read it with `--observe`.';
+    if (usesPhoenix(root))
+      return `${commandFor(ending, 'drill', '--from-tests')} serves the requests of your tests from two nodes. Or ${byHand}`;
+    return `${idle.history.explored ? 'Add a function with `--explore-with`' : 'Add `--explore` to find calls'}. Or ${byHand}`;
+  }
+  const tried = [...new Set(results.flatMap(({ drill }) => drill.scenarios))];
+  const untried = Object.entries(faults).flatMap(([name, verb]) => (tried.some((each) => each === name) ? [] : verb));
+  if (untried.length > 0 && !tried.includes('deploy') && !parsed.has('shard')) {
+    const isInFile = !parsed.has('scenario') && results.some(({ drill }) => drill.place);
+    return `Only ${enumerated(tried)} ran: remove ${isInFile ? '`scenarios` from the file' : '`--scenario`'} to ${enumerated(untried)} too.`;
+  }
+  if (results.every(({ drill }) => !drill.expressions.observe && !drill.calls))
+    return 'No state was compared: add `--explore`, or `--write` and `--observe`.';
+  return `${results.some(({ drill }) => drill.repeat === 1) ? '`--repeat 5` looks for failures that depend on timing; ' : ''}\`--verbose\` says what a pass covers.`;
+}

@@ -1,0 +1,46 @@
+/** The last line of a race or a drill in a terminal: what was saved, and what to run next. */
+import { isWithin } from '../../../host/paths';
+import { relativePath } from '../files/shown-paths';
+import { formatOf, type Parsed } from '../options/arguments';
+import type { Host } from '../terminal/host';
+import { oneLine, quoted } from '../terminal/text';
+import { bootFlags, labFormats } from './flags';
+import { ignoreFilterAdvice } from './ignore-filter';
+import { firstOf } from './summary';
+
+export interface Ending {
+  readonly kind: 'race' | 'drill';
+  readonly parsed: Parsed;
+  readonly host: Pick<Host, 'cwd' | 'env' | 'stdout' | 'note'>;
+  readonly root: string;
+  /** The files that were written for `--save`, as they are shown. */
+  readonly saved: readonly string[];
+}
+
+const typed = (words: readonly string[], env: Host['env']): string =>
+  `\`${env.NETSPLIT_UNDER_MIX ? 'mix ' : ''}netsplit ${words.map(quoted).join(' ')}\``;
+
+/** A command for the same project, with the flags that say how its nodes may run. */
+export function commandFor({ parsed, host: { cwd, env }, root }: Ending, ...words: readonly string[]): string {
+  const kept = Object.entries(bootFlags).flatMap(([name, { value }]) =>
+    value ? parsed.values(name).flatMap((each) => [`--${name}`, each]) : parsed.has(name) ? `--${name}` : [],
+  );
+  return typed([...words, ...kept, ...(isWithin(root, cwd) ? [] : ['--project', relativePath(cwd, root)])], env);
+}
+
+export function afterYourFix(ending: Ending): string {
+  const { kind, parsed, host, saved } = ending;
+  if (saved.length > 0) return `After your fix, run ${commandFor(ending, kind)}.`;
+  const same = typed([kind, ...parsed.args], host.env);
+  // An expression may hold a secret.
+  return `After your fix, run ${same.length > 80 || same.includes("'") ? 'the same command again' : same}.`;
+}
+
+/** Where stdout has no short summary, only the saved files are named, on stderr. */
+export function endWith(next: string, { kind, parsed, host, root, saved }: Ending): void {
+  if (formatOf(parsed, labFormats, 'pretty') !== 'pretty' || parsed.has('verbose') || parsed.has('diff'))
+    for (const file of saved) host.note(`saved ${file}.`);
+  else host.stdout.write(`${oneLine(`${saved.length > 0 ? `Saved ${firstOf(saved, 3)}. ` : ''}${next}`)}\n`);
+  const advice = saved.length > 0 && ignoreFilterAdvice(root, kind);
+  if (advice) host.note(advice);
+}

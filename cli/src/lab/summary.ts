@@ -1,0 +1,44 @@
+/** The short summary of a race or a drill: a row for each scenario, the gaps of this run, and the verdict. */
+import type { Report } from '../output/report';
+import { type Colours, oneLine } from '../terminal/text';
+
+export interface Row {
+  readonly status: string;
+  readonly name: string;
+  readonly remark?: string | undefined;
+  /** A line each, below the row. */
+  readonly notes?: readonly string[];
+}
+
+/** A longer name does not push the remarks of the other rows aside. */
+const widestName = 50;
+
+export function rowLines(rows: readonly Row[], colours: Colours): readonly string[] {
+  const paints: Record<string, Colours['dim']> = {
+    failed: colours.red,
+    passed: colours.green,
+    fixed: colours.green,
+    inconclusive: colours.yellow,
+  };
+  const statusWidth = Math.max(0, ...rows.map(({ status }) => status.length));
+  const nameWidth = Math.max(0, ...rows.map(({ name }) => (name.length > widestName ? 0 : name.length)));
+  return rows.flatMap(({ status, name, remark = '', notes = [] }) => [
+    `  ${(paints[status] ?? String)(status.replace('-', ' ').padEnd(statusWidth))}  ${oneLine(name).padEnd(nameWidth)}  ${oneLine(remark)}`.trimEnd(),
+    ...notes.map((note) => `${' '.repeat(statusWidth + 4)}${colours.dim(oneLine(note))}`),
+  ]);
+}
+
+/** Empty blocks are left out. */
+export const paragraphs = (blocks: readonly (readonly string[])[]): string =>
+  `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
+
+/** `a, b and 3 more`. */
+export function firstOf(names: readonly string[], most: number): string {
+  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+}
+
+/** ` (1 in the baseline)`, or nothing. */
+export function hiddenIn({ summary: { suppressed, inBaseline } }: Report): string {
+  const parts = [suppressed > 0 && `${suppressed} suppressed`, inBaseline > 0 && `${inBaseline} in the baseline`].filter(Boolean);
+  return parts.length > 0 ? ` (${parts.join(', ')})` : '';
+}

@@ -1,0 +1,22 @@
+/** What a terminal advises after a race. No event has this line, so an editor never shows it. */
+import { afterYourFix, commandFor, type Ending } from '../lab/next-command';
+import { toFindFixes } from './fix/next-command';
+import type { RaceSummary } from './summary';
+
+export function nextStep({ race, report, results }: RaceSummary, ending: Ending): string {
+  const { writes, writers, change, unchecked } = race.checked;
+  const has = (wanted: RaceSummary['results'][number]['status']) => results.some(({ status }) => status === wanted);
+  if (has('failed'))
+    return `${!race.fixes && toFindFixes(report).length > 0 ? 'Add `--fix` to try an edit and prove it. ' : ''}${afterYourFix(ending)}`;
+  if (has('fixed')) return 'Review the edits, and commit them.';
+  if (race.stopped === 'time-budget') return 'Raise `--time-budget` to run the rest.';
+  if (race.stopped) return 'Run it again for the rest.';
+  if (unchecked) return 'Name calls of your application with `--call`.';
+  if (has('inconclusive')) return `Remove what made it inconclusive. ${afterYourFix(ending)}`;
+  if (results.length === 0) return `Without \`${change ? '--changed-since' : '--shard'}\`, all races run.`;
+  const covers = '`--verbose` says what a pass covers.';
+  const others = writers.total - writers.raced;
+  if (others === 0 || change || ending.parsed.has('shard')) return covers;
+  if (writes || !race.hasDatabase) return `\`--call\` races another function; ${covers}`;
+  return `${commandFor(ending, 'race', '--from-tests')} looks for races in the other ${others === 1 ? 'function that writes' : `${others} functions that write`}; ${covers}`;
+}
