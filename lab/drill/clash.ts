@@ -89,7 +89,14 @@ export function describeClashes(history: DrillHistory, timeline: Timeline, clash
       place: crossing.place,
       steps: [...failure.steps, ...crossing.steps.map((step) => ({ ...step, at: failure.at }))],
     };
-    return { ...failure, ...placed, rule: 'drill-versions-clash', message: `Only with two versions: ${failure.message}`, details };
+    return {
+      ...failure,
+      ...placed,
+      rule: 'drill-versions-clash',
+      headline: `Only with two versions: ${failure.headline}`,
+      message: `Only with two versions: ${failure.message}`,
+      details,
+    };
   };
   // A change that one module drops in silence has nothing to do with another module's exception.
   const isApart = ({ problem }: Suspect) =>

@@ -1,5 +1,5 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
-import type { NodeCount, Run, Step, Store } from '../history/race';
+import type { NodeCount, Run, Step, Store, Term } from '../history/race';
 import { isHarmless, tiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides, tagOf } from '../oracles/race/outcome';
@@ -259,7 +259,8 @@ export class Examination {
 function returnedIn(runs: readonly Run[]): Pick<ScenarioResult, 'returned'> {
   const { a, b } = runs.find(({ order }) => order === 'ab')?.answers ?? {};
   if (!a || !b || !('value' in a && 'value' in b)) return {};
-  return { returned: { a: tagOf(a.value) ?? 'a value', b: tagOf(b.value) ?? 'a value' } };
+  const shapeOf = (value: Term) => tagOf(value)?.replace('%{}', '%{...}') ?? 'a value';
+  return { returned: { a: shapeOf(a.value), b: shapeOf(b.value) } };
 }
 
 /** Throws if a call or `observe` raises in every serial order. */

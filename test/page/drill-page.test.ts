@@ -51,7 +51,10 @@ test('what happened, the picture and the fix are on the first screen, in that or
   const fix = page.getByRole('button', { name: 'Apply the fix' });
   const parts = [page.getByRole('heading', { level: 1, name: 'Two leaders' }), page.locator('figure').first(), fix];
   const tops = [...(await Promise.all(parts.map(async (part) => (await part.boundingBox())!.y))), 820];
-  assert.deepEqual(tops, [...tops].sort((a, b) => a - b));
+  assert.deepEqual(
+    tops,
+    [...tops].sort((a, b) => a - b),
+  );
   await fix.click();
   await asked('fix-cause');
   assert.deepEqual(said.filter(isDrillRequest), [{ type: 'fix-cause', rule: cause.rule, ...cause.place }]);

@@ -81,5 +81,11 @@ test('nothing is red in the picture of a correct application', () => {
 });
 
 test('a headline says what happened, without the fault', () => {
-  for (const [kind, { history }] of Object.entries(headlines)) console.log('HL', kind, judge(history()).failures[0]?.headline);
+  for (const [kind, expected] of [
+    ['overlap', 'Two leaders: b and c'],
+    ['write-missing', '2 of 15 writes are missing from all() on node c'],
+    ['state-lost', 'State is lost: all()'],
+    ['twin', 'Billing runs twice'],
+  ] as const)
+    assert.equal(judge(headlines[kind]!.history()).failures[0]?.headline, expected);
 });

@@ -26,23 +26,32 @@ function endingOf(args: readonly string[], more: Partial<Ending> = {}, env = {})
 function textOf(results: readonly ScenarioResult[], more: Partial<RaceReport> = {}): string {
   const report = { results: [], summary: {} } as unknown as Report;
   const summary = summarise({ root: '/shop', results, notes: [], checked, ...more }, report);
-  return formatSummary({ ...summary, report: { ...report, conclusion: verdictOf(summary) } }, String, plain, 120) + nextStep(summary, endingOf([]));
+  return (
+    formatSummary({ ...summary, report: { ...report, conclusion: verdictOf(summary) } }, String, plain, 120) +
+    nextStep(summary, endingOf([]))
+  );
 }
 
 test('a pass says what the calls returned, and advises the tests only where they can be recorded', () => {
   const pay = result('pay', { returned: { a: ':ok', b: '{:error, _}' } });
-  assert.match(textOf([pay]), /^ {2}passed {2}pay {2}6 orders; the calls returned :ok and \{:error, _\}\n\nThe race passed\.\n`--call` .+$/);
+  assert.match(
+    textOf([pay]),
+    /^ {2}passed {2}pay {2}6 orders; the calls returned :ok and \{:error, _\}\n\nThe race passed\.\n`--call` .+$/,
+  );
   assert.match(textOf([pay], { hasDatabase: true }), /\n`netsplit race --from-tests` .+ other 2 functions/);
 });
 
 test('a long run lists what did not pass, and the gaps that the user can close', () => {
   const group = { statements: 1, tables: [], reason: 'process' } as const;
   const leftOut = [{ ...group, name: 'Shop.sync/0' }, { ...group, name: 'Shop.seed/0', reason: 'other-shard' } as const];
-  const text = textOf([...[...'abcdefghij'].map((name) => result(name)), result('ship', { status: 'inconclusive', reason: 'it raises.\nmore' })], {
-    checked: { ...checked, writes: { total: 3, raced: 1, leftOut, fixtures: [] } },
-    unexercised: [{ name: 'Shop.log/1', path: 'lib/shop.ex', line: 1 }],
-    notes: ['Recorded 5 writing calls in 3 tests.', 'Shop.Cache has no pauses.'],
-  });
+  const text = textOf(
+    [...[...'abcdefghij'].map((name) => result(name)), result('ship', { status: 'inconclusive', reason: 'it raises.\nmore' })],
+    {
+      checked: { ...checked, writes: { total: 3, raced: 1, leftOut, fixtures: [] } },
+      unexercised: [{ name: 'Shop.log/1', path: 'lib/shop.ex', line: 1 }],
+      notes: ['Recorded 5 writing calls in 3 tests.', 'Shop.Cache has no pauses.'],
+    },
+  );
   assert.deepEqual(text.split('\n').slice(0, -1), [
     '  inconclusive  ship  it raises.',
     '',
