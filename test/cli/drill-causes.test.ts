@@ -46,6 +46,7 @@ test('two leaders in examples/election are traced to the election, which is in a
     causes.map(({ rule, place }) => `${rule} ${place.path}:${place.line}`),
     ['election-without-quorum lib/election/leader.ex:54'],
   );
+  assert.equal(causes[0]?.hasEdit, true);
 });
 
 test('of several findings, at most two of a fitting rule in the module of the failure are named', () => {

@@ -34,20 +34,20 @@ async function lint(root: string, configuration: string | undefined, cwd: string
   const wanted = new Set(Object.values(possibleCauseRules).flat());
   const run = await openWorkspace(cwd, [root], { configuration });
   const { targets } = await findTargets([root], run.workspace, { levels: new Map() }, cwd);
-  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => wanted.has(id)), cwd });
+  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => wanted.has(id)), cwd, suggesting: true });
   return after.results.flatMap(({ path: shown, findings }) => {
     const target = targets.find((each) => each.shown === shown);
     const document = after.documents.get(shown);
     if (!target || !document) return [];
     const { modules } = run.workspace.projects.sourceOf(target.settings.root, target.settings.path, document.text).facts();
     const lineOf = (offset: number) => positionAt(document.starts, offset).line;
-    return findings.map(({ rule, message, range: { start }, fix, suggestions }) => {
+    return findings.map(({ rule, message, range: { start }, fix, offers }) => {
       const around = modules.filter(({ range }) => range.start <= start && start < range.end).at(-1)?.range;
       return {
         rule: rule.id,
         message,
         place: { path: relativePath(root, target.file), line: lineOf(start) },
-        ...((fix || suggestions?.()[0]) && { hasEdit: true }),
+        ...((fix || offers?.[0]) && { hasEdit: true }),
         module: { from: lineOf(around?.start ?? 0), to: lineOf(around?.end ?? document.text.length) },
       };
     });
