@@ -8,6 +8,7 @@ import { relativePath } from '../files/shown-paths';
 import { findTargets } from '../lint/find-targets';
 import { lintTargets } from '../lint/lint-targets';
 import { openWorkspace } from '../lint/open-workspace';
+import type { ReportedFinding } from '../output/report';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 import { possibleCauseRules } from './explaining-rules';
@@ -41,7 +42,7 @@ async function lint(root: string, configuration: string | undefined, cwd: string
     if (!target || !document) return [];
     const { modules } = run.workspace.projects.sourceOf(target.settings.root, target.settings.path, document.text).facts();
     const lineOf = (offset: number) => positionAt(document.starts, offset).line;
-    return findings.map(({ rule, message, range: { start }, fix, offers }) => {
+    return findings.map(({ rule, message, range: { start }, fix, offers }: ReportedFinding) => {
       const around = modules.filter(({ range }) => range.start <= start && start < range.end).at(-1)?.range;
       return {
         rule: rule.id,
