@@ -79,3 +79,13 @@ test('nothing is red in the picture of a correct application', () => {
   const history = historyOf({ ...plain, scenarios: ['cut', 'kill'], data: 'writes' });
   assert.doesNotMatch(JSON.stringify(pictureOf(history, judge(history))), /isBlamed/);
 });
+
+test('a headline says what happened, without the fault', () => {
+  for (const [kind, expected] of [
+    ['overlap', 'Two leaders: b and c'],
+    ['write-missing', '2 of 15 writes are missing from all() on node c'],
+    ['state-lost', 'State is lost: all()'],
+    ['twin', 'Billing runs twice'],
+  ] as const)
+    assert.equal(judge(headlines[kind]!.history()).failures[0]?.headline, expected);
+});

@@ -8,6 +8,7 @@ import { relativePath } from '../files/shown-paths';
 import { findTargets } from '../lint/find-targets';
 import { lintTargets } from '../lint/lint-targets';
 import { openWorkspace } from '../lint/open-workspace';
+import type { ReportedFinding } from '../output/report';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 import { possibleCauseRules } from './explaining-rules';
@@ -34,19 +35,20 @@ async function lint(root: string, configuration: string | undefined, cwd: string
   const wanted = new Set(Object.values(possibleCauseRules).flat());
   const run = await openWorkspace(cwd, [root], { configuration });
   const { targets } = await findTargets([root], run.workspace, { levels: new Map() }, cwd);
-  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => wanted.has(id)), cwd });
+  const { after } = await lintTargets({ ...run, targets, rules: rules.filter(({ id }) => wanted.has(id)), cwd, suggesting: true });
   return after.results.flatMap(({ path: shown, findings }) => {
     const target = targets.find((each) => each.shown === shown);
     const document = after.documents.get(shown);
     if (!target || !document) return [];
     const { modules } = run.workspace.projects.sourceOf(target.settings.root, target.settings.path, document.text).facts();
     const lineOf = (offset: number) => positionAt(document.starts, offset).line;
-    return findings.map(({ rule, message, range: { start } }) => {
+    return findings.map(({ rule, message, range: { start }, fix, offers }: ReportedFinding) => {
       const around = modules.filter(({ range }) => range.start <= start && start < range.end).at(-1)?.range;
       return {
         rule: rule.id,
         message,
         place: { path: relativePath(root, target.file), line: lineOf(start) },
+        ...((fix || offers?.[0]) && { hasEdit: true }),
         module: { from: lineOf(around?.start ?? 0), to: lineOf(around?.end ?? document.text.length) },
       };
     });
@@ -58,5 +60,5 @@ export function possibleCausesOf(failure: Pick<DrillFailure, 'rule' | 'place'>, 
   const { path: file, line } = failure.place;
   const fitting = (possibleCauseRules[failure.rule] ?? []).flatMap((id) => all.filter(({ rule }) => rule === id));
   const near = fitting.filter(({ place, module }) => place.path === file && module.from <= line && line <= module.to);
-  return (fitting.length === 1 ? fitting : near).slice(0, mostCauses).map(({ rule, message, place }) => ({ rule, message, place }));
+  return (fitting.length === 1 ? fitting : near).slice(0, mostCauses).map(({ module: _, ...cause }) => cause);
 }
