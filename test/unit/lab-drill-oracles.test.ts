@@ -175,7 +175,9 @@ for (const [seed, [name, rule, module, plant, needs]] of faults.entries()) {
 }
 
 test('each rule of a drill has a planted fault', () => {
-  const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') ? [id] : []));
+  // The faults of these two need real nodes, and are planted in test/lab/drill-from-tests.test.ts.
+  const ofTests = ['drill-state-on-one-node', 'drill-state-lost-at-deploy'];
+  const ids = labRules.flatMap(({ id }) => (id.startsWith('drill-') && !ofTests.includes(id) ? [id] : []));
   const withCalls = (['state-reset', 'change-unheard'] as const).flatMap((kind) => judge(headlines[kind]!.history()).failures);
   assert.deepEqual([...new Set([...faults.map(([, rule]) => `drill-${rule}`), ...withCalls.map(({ rule }) => rule)])].sort(), ids);
 });

@@ -21,7 +21,7 @@ const typed = (words: readonly string[], env: Host['env']): string =>
   `\`${env.NETSPLIT_UNDER_MIX ? 'mix ' : ''}netsplit ${words.map(quoted).join(' ')}\``;
 
 /** A command for the same project, with the flags that say how its nodes may run. */
-export function commandFor({ parsed, host: { cwd, env }, root }: Ending, ...words: readonly string[]): string {
+export function commandFor({ parsed, host: { cwd, env }, root }: Omit<Ending, 'kind' | 'saved'>, ...words: readonly string[]): string {
   const kept = Object.entries(bootFlags).flatMap(([name, { value }]) =>
     value ? parsed.values(name).flatMap((each) => [`--${name}`, each]) : parsed.has(name) ? `--${name}` : [],
   );

@@ -10,7 +10,9 @@ import { designKindFor } from './remedy';
 export interface Asked {
   readonly rolling?: boolean;
   readonly since?: string | undefined;
-  readonly project?: string | undefined;
+  readonly isVerbose: boolean;
+  /** A command for the same project, as the user would type it. */
+  readonly netsplit: (...words: string[]) => string;
   readonly isShard?: boolean;
 }
 

@@ -2,11 +2,9 @@
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { Shown } from '../../files/shown-paths';
 import type { Report } from '../../output/report';
-import { quoted } from '../../terminal/text';
 import { type Asked, storeFindingsOf } from './findings';
 
-export function nextStep(report: Report, run: TestDrillReport, { rolling, project }: Asked, shown: Shown): string {
-  const netsplit = (...words: string[]) => `\`netsplit ${[...words, ...(project ? ['--project', project] : [])].map(quoted).join(' ')}\``;
+export function nextStep(report: Report, run: TestDrillReport, { rolling, netsplit }: Asked, shown: Shown): string {
   const again = (...words: string[]) => netsplit('drill', '--from-tests', ...(rolling ? ['--scenario', 'rolling'] : []), ...words);
   const failures = storeFindingsOf(report).map(({ finding }) => finding.failure);
   const files = [...new Set(failures.map(({ test }) => shown(test.path)))];

@@ -1,5 +1,6 @@
 import type { TestDrillReport } from '../../../../lab/two-nodes/result';
 import type { LabRun, Outcome } from '../../lab/command';
+import { commandFor } from '../../lab/next-command';
 import type { Parsed } from '../../options/arguments';
 import { readFixing } from '../../race/fix/flags';
 import { reportFixes } from '../../race/fix/report';
@@ -15,7 +16,8 @@ export async function reportTestDrill(ran: TestDrillReport, parsed: Parsed, host
   const asked = {
     ...readFromTests(parsed),
     since: parsed.value('changed-since'),
-    project: parsed.value('project'),
+    isVerbose: parsed.has('verbose'),
+    netsplit: (...words: string[]) => commandFor({ parsed, host, root: ran.root }, ...words),
     isShard: parsed.has('shard'),
   };
   const width = host.stdout.columns || 140;

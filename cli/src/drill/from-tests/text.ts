@@ -12,8 +12,6 @@ import { type Asked, isCrossed, type ShownStore, type StoreFinding, storeFinding
 import { nextStep } from './next-command';
 import { remedyFor } from './remedy';
 
-const mostReasons = 3;
-
 const at = ({ path, line }: Place, shown: Shown) => `${shown(path)}:${line}`;
 
 export function formatTestDrill(report: Report, run: TestDrillReport, asked: Asked, shown: Shown, colours: Colours, width: number): string {
@@ -22,7 +20,7 @@ export function formatTestDrill(report: Report, run: TestDrillReport, asked: Ask
   const blocks = [
     ...findings.flatMap(({ path, finding }) => [findingHead(report, path, finding, colours), ...story(finding, shown, colours, width)]),
     storeLines(storesOf(report, run), shown, colours),
-    gapLines(run, shown),
+    gapLines(run, shown, asked.isVerbose ? Infinity : undefined),
     [colours.bold(report.conclusion ?? ''), oneLine(nextStep(report, run, asked, shown))],
   ];
   return `${blocks.flatMap((lines) => lines.join('\n') || []).join('\n\n')}\n`;
@@ -79,7 +77,11 @@ function storeLines(stores: readonly ShownStore[], shown: Shown, colours: Colour
 }
 
 /** The tests that showed nothing, and the notes of the run. */
-function gapLines({ tests: { ran, failing, inconclusive, notRun }, notes, stopped }: TestDrillReport, shown: Shown): readonly string[] {
+function gapLines(
+  { tests: { ran, failing, inconclusive, notRun }, notes, stopped }: TestDrillReport,
+  shown: Shown,
+  mostReasons = 3,
+): readonly string[] {
   const byReason = (title: string, tests: readonly TestWithReason[]) => {
     const groups = [...groupBy(tests, ({ reason }) => shortened(reason.trim().split('\n')[0] ?? '', 200))].sort(
       ([, a], [, b]) => b.length - a.length,
@@ -93,7 +95,7 @@ function gapLines({ tests: { ran, failing, inconclusive, notRun }, notes, stoppe
           ([reason, [first, ...others]]) =>
             `  ${oneLine(`${first && at(first, shown)}${others.length > 0 ? ` and ${others.length} more` : ''}: ${reason}`)}`,
         ),
-      ...(more > 0 ? [`  … and ${more} more, which --format json lists.`] : []),
+      ...(more > 0 ? [`  … and ${more} more, which --verbose lists.`] : []),
     ];
   };
   return [
