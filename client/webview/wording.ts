@@ -71,7 +71,7 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/ git ref with --from/g, ' git ref with `from` in the drill file'],
   [/, or without --from\./g, '.'],
   [/ another --seed/g, ' another value of --seed'],
-  [/, which --format json lists/g, ''],
+  [/, which --(?:format json|verbose) lists/g, ''],
   [/ what to compare: netsplit race --call .*/g, ' what to compare in a race file.'],
   [/ --pause-in or pause_in/g, ' `pause_in` or the setting `netsplit.race.pauseIn`'],
   [/ dependencies without --pause-in/g, ' dependencies that are not paused'],

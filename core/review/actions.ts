@@ -72,6 +72,11 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   ];
   const splitBrain = `Split brain: ${mayRunAlone(cluster) ? 'in a cluster, ' : ''}two nodes can lead, own or write at once.`;
   const splits = under('bad', splitBrain, causes.filter((cause) => !isAboutViews(cause)).flatMap(ofFinding));
+  // Where the manifests are kept elsewhere, a role that is not in the files says nothing.
+  const hasManifests = facts.deployments.some(({ rows }) =>
+    rows.some(({ label, value }) => label === 'Platform' && /kubernetes/i.test(value)),
+  );
+  const doubts = checks.filter(({ id }) => id !== 'rbac-missing' || hasManifests);
   const ranked: readonly Priority[] = [
     ...(splits.length > 0 ? splits.slice(0, 1) : ofParts('bad', hazardsIn(untold))),
     ...under(
@@ -96,7 +101,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...under('caution', 'Found no discovery topology for production.', ofDiscovery(facts)),
     ...ofParts('caution', concerns),
     ...toFix(reported),
-    ...[...untold.flatMap(ofPart), ...checks.flatMap(ofCheck)].map((action) => ({ action })),
+    ...[...untold.flatMap(ofPart), ...doubts.flatMap(ofCheck)].map((action) => ({ action })),
   ];
   const keys = ranked.map(({ action }) => action.rule ?? action.title);
   return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, most);

@@ -30,13 +30,18 @@ function outlookOf({ cluster, parts }: ReviewFacts, most: number): string {
   const effects = mildEffects.flatMap(([key, effect]) =>
     proven.some(({ kind, consistency }) => kind === key || consistency === key) ? effect : [],
   );
-  return effects.length > 0 ? inPartition(cluster, effects.slice(0, most).join(', and ')) : 'What a partition would do is unknown.';
+  if (effects.length === 0) return 'What a partition would do is unknown.';
+  const gap =
+    parts.every(({ consistency }) => !consistency || consistency === 'outside') && effects.every((effect) => effect === ofDatabase);
+  return `${inPartition(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
 }
+
+const ofDatabase = 'queries work wherever the database is reachable';
 
 /** By kind or consistency. */
 const mildEffects = [
   ['majority', 'replicated commits need a majority'],
-  ['outside', 'queries work wherever the database is reachable'],
+  ['outside', ofDatabase],
   ['pubsub', 'broadcasts stay on their side'],
   ['remote-call', 'calls to the other side fail'],
   ['merged', 'each side keeps its own view until they merge'],

@@ -368,6 +368,21 @@ test('a topology for development alone is something to confirm', async (t) => {
   assert.doesNotMatch(await first('config/config.exs'), /connect in production/);
 });
 
+test('a missing RBAC role is something to confirm only beside the manifests', async (t) => {
+  const topology = 'strategy: Cluster.Strategy.Kubernetes, config: [kubernetes_selector: "app=app", kubernetes_node_basename: "app"]';
+  const files = {
+    ...discovering(),
+    'config/config.exs': `import Config\nconfig :libcluster, topologies: [k8s: [${topology}]]\n`,
+    'lib/repo.ex': 'defmodule App.Repo do\n  use Ecto.Repo, otp_app: :app, adapter: Ecto.Adapters.Postgres\nend\n',
+  };
+  const pod = '{metadata: {labels: {app: app}}, spec: {containers: [{name: app, image: app}]}}';
+  const manifest = `apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: app}\nspec: {replicas: 2, template: ${pod}}\n`;
+  const without = await review(directory(t, files));
+  assert.doesNotMatch(without, /RBAC/);
+  assert.match(without, /What the nodes send each other was not recognised/);
+  assert.match(await review(directory(t, { ...files, 'k8s/app.yaml': manifest })), /Confirm that an RBAC role/);
+});
+
 test('a path dependency that a function of mix.exs builds is read', async (t) => {
   const helper = '  defp own(app, dir), do: if(File.dir?(dir), do: {app, path: dir}, else: {app, github: "a/b"})\nend\n';
   const cwd = directory(t, {
