@@ -46,7 +46,8 @@ const flags: Flags = {
 
 const [kindQuestion, ...furtherQuestions] = allQuestions;
 
-const help = `The CAP design wizard. Recommends a CP or AP design for one component, with its behaviour in a partition, a plan and code.
+const help = `The CAP design wizard. Recommends a design for one component (CP, AP or neither), with its behaviour in a partition,
+a plan and code.
 
 Usage: netsplit decide [FLAG…]
 
