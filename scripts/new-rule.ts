@@ -21,7 +21,7 @@ const isLab = /^(?:race|drill)-/.test(id);
 const next = isLab ? beginLabRule() : beginRule();
 writeFileSync(path.join(root, page), pageTemplate());
 process.exitCode = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/generate.ts'], { cwd: root, stdio: 'inherit' }).status ?? 1;
-console.log(`\n${next}\n\ndocs/contributing.md has the remaining steps.`);
+console.log(`\n${next}\n\ndocs/contributing/README.md has the remaining steps.`);
 
 /** Returns what to do next. */
 function beginRule(): string {

@@ -82,7 +82,7 @@ export interface Trace {
 /** Of several conditions one must hold. */
 export type When = Condition | readonly Condition[];
 
-/** Without `is` and `isNot`, that the thing is there. docs/libraries.md has an example of each. */
+/** Without `is` and `isNot`, that the thing is there. docs/contributing/libraries.md has an example of each. */
 export type Condition = { readonly is?: string; readonly isNot?: string } & (
   | { readonly given: string | number }
   | { readonly setting: string }

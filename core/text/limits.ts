@@ -1,4 +1,4 @@
-/** The limits on what a user gives Netsplit. A flag and a file share one, and docs/limits.md is generated from this table. */
+/** The limits on what a user gives Netsplit. A flag and a file share one, and docs/cli.md lists this table. */
 
 export interface Limit {
   /** What is limited, as Markdown. */

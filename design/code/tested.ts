@@ -1,4 +1,4 @@
-/** How far each recipe was tested: the page, the saved evaluation and docs/recipes.md say it. */
+/** How far each recipe was tested: the page, the terminal and the saved evaluation say it. */
 import type { OptionId } from '../decide/ids';
 
 export interface Tested {

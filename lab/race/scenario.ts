@@ -132,7 +132,7 @@ export interface Code {
 /** Why a recorded call cannot be replayed. */
 export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
 
-/** Why a write is in no raced call. docs/from-tests.md explains each. */
+/** Why a write is in no raced call. docs/race-reference.md explains each. */
 export type LeftOutReason =
   | ('fixture' | 'library' | 'web' | 'process' | 'startup' | 'unrecorded' | 'raised' | 'refused')
   | SkipReason

@@ -11,16 +11,14 @@ import { rules } from '../../core/rules/index';
 import { provingCommands } from '../../test/proofs/list';
 import { root } from '../root';
 import { cliPage } from './cli-page';
-import { conceptsPage } from './concepts-page';
+import { designPage } from './design-page';
 import { formatted } from './formatted';
 import { namesSource } from './known-names';
-import { limitsPage } from './limits-page';
 import { lists } from './lists';
 import { qualityPage } from './quality-page';
-import { recipesPage } from './recipes-page';
 import { rulesPage } from './rules-page';
 import { schema, withSetting } from './settings';
-import { readSnippets, snippetsPage } from './snippets/index';
+import { readSnippets } from './snippets/index';
 import { wrapped } from './wrap';
 
 const isChecking = process.argv.includes('--check');
@@ -33,10 +31,7 @@ const pages = new Map<string, string>([
   ['docs/rules/quality.md', qualityPage()],
   ['docs/rules/README.md', rulesPage()],
   ['docs/cli.md', cliPage()],
-  ['docs/concepts.md', conceptsPage()],
-  ['docs/limits.md', limitsPage()],
-  ['docs/recipes.md', recipesPage()],
-  ['docs/snippets.md', snippetsPage(snippets)],
+  ['docs/design-reference.md', designPage(snippets)],
 ]);
 
 /** Content by path. */
@@ -70,7 +65,7 @@ function read(file: string): string | undefined {
 /** The page with its generated parts made again. */
 function pageText(rule: Rule): string {
   if (read(`docs/rules/${rule.id}.md`) !== undefined) return explain(rule, { ...pageOf(rule), proof: proofOf(rule) }, pageMarker);
-  console.error(`Write docs/rules/${rule.id}.md: see docs/contributing.md.`);
+  console.error(`Write docs/rules/${rule.id}.md: see docs/contributing/README.md.`);
   process.exit(1);
 }
 

@@ -1,4 +1,4 @@
-/** What docs/libraries.md promises, done in a copy of the repository. */
+/** What docs/contributing/libraries.md promises, done in a copy of the repository. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { directory, netsplit, write } from './netsplit';
 
-const [, documented = ''] = /```yaml\n([^`]+)```/.exec(readFileSync('docs/simulator.md', 'utf8')) ?? [];
+const [, documented = ''] = /## Scenario files[\s\S]*?```yaml\n([^`]+)```/.exec(readFileSync('docs/formats.md', 'utf8')) ?? [];
 
 test('a story is picked for a way', async (t) => {
   const cwd = directory(t, {});

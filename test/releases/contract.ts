@@ -1,4 +1,4 @@
-/** The releases in this folder, and what each one promised. docs/formats.md says how to add one. */
+/** The releases in this folder, and what each one promised. docs/contributing/README.md says how to add one. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';

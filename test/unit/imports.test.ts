@@ -1,4 +1,4 @@
-/** Who may import what: the borders that docs/architecture.md describes. */
+/** Who may import what: the borders that docs/contributing/architecture.md describes. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { circlesIn, type Import, importsIn, readSources, unusedExportsIn } from '../support/imports';

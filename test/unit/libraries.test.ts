@@ -140,8 +140,8 @@ test('the parts are found without reading a file that has none of their words', 
   assert.deepEqual(read, ['lib/a.ex']);
 });
 
-test('the table of docs/libraries.md names rows and rules that exist', () => {
-  const lines = readFileSync('docs/libraries.md', 'utf8')
+test('the table of docs/contributing/libraries.md names rows and rules that exist', () => {
+  const lines = readFileSync('docs/contributing/libraries.md', 'utf8')
     .split('\n')
     .map((line) => line.split('|'));
   const column = (at: number) => lines.flatMap((cells) => (cells.length === 6 ? (cells[at]?.match(/(?<=`)\w[\w -]+(?=`)/g) ?? []) : []));

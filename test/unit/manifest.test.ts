@@ -86,7 +86,7 @@ test('the palette has at most thirteen entries, and the manual says where each c
   const hidden = commands.filter(({ command }) => menus.commandPalette?.some((entry) => entry.command === command));
   const shown = commands.filter((command) => !hidden.includes(command));
   assert.ok(shown.length <= 13);
-  const manual = readFileSync('docs/vscode.md', 'utf8');
+  const manual = readFileSync('docs/editors.md', 'utf8');
   for (const { title } of shown) assert.ok(manual.includes(`| *${title.replace(/ \(.*/, '')}* |`), title);
   for (const { command } of hidden) assert.ok(manual.includes(`\`${command}\``), command);
 });

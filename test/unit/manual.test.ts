@@ -5,7 +5,7 @@ import path from 'node:path';
 import test from 'node:test';
 
 const pagesIn = (folder: string) => readdirSync(folder).flatMap((name) => (name.endsWith('.md') ? `${folder}/${name}` : []));
-const pages = ['README.md', 'CHANGELOG.md', ...pagesIn('docs'), ...pagesIn('docs/rules')];
+const pages = ['README.md', 'CHANGELOG.md', ...pagesIn('docs'), ...pagesIn('docs/contributing'), ...pagesIn('docs/rules')];
 const proseOf = (page: string) => readFileSync(page, 'utf8').replace(/^ *(`{3,})[\s\S]*?^ *\1$/gm, '');
 const linksOf = (page: string) =>
   proseOf(page)
@@ -31,11 +31,13 @@ test('every link leads to a file and a heading that exist', () => {
 });
 
 test('the contents list every page', () => {
-  const listed = new Set(linksOf('docs/README.md'));
-  assert.deepEqual(
-    pagesIn('docs').filter((page) => !listed.has(path.basename(page))),
-    ['docs/README.md'],
-  );
+  for (const folder of ['docs', 'docs/contributing']) {
+    const listed = new Set(linksOf(`${folder}/README.md`));
+    assert.deepEqual(
+      pagesIn(folder).filter((page) => !listed.has(path.basename(page))),
+      [`${folder}/README.md`],
+    );
+  }
 });
 
 test('prose wraps at 120 columns, not counting the targets of links', () => {

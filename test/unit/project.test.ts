@@ -113,7 +113,7 @@ test('generated files are up to date', () => {
 });
 
 test('the architecture names every folder, and only files that exist', () => {
-  const named = [...readFileSync('docs/architecture.md', 'utf8').matchAll(/`([\w./-]+)`/g)].map(([, name = '']) => name);
+  const named = [...readFileSync('docs/contributing/architecture.md', 'utf8').matchAll(/`([\w./-]+)`/g)].map(([, name = '']) => name);
   const all = ['core', 'design', 'doctor', 'host', 'lab', 'server', 'cli', 'client', 'test'].flatMap(sources);
   // The tree has one row for all families of rules, and one for the code of all options.
   const folders = new Set(all.filter((file) => !/^(?:test|core\/rules|design\/code)\//.test(file)).map(path.posix.dirname));

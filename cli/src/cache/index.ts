@@ -1,4 +1,4 @@
-/** The cache of `netsplit check`: after an edit only what it can change is computed again. `docs/analysis.md` says how. */
+/** The cache of `netsplit check`: after an edit only what it can change is computed again. `docs/contributing/analysis.md` says how. */
 import type { CacheFiles } from './files';
 import { createProjectCache, type ProjectCache } from './project';
 import { nothingStored } from './stored';

@@ -30,7 +30,7 @@ import type { ExitStatus, Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 
 const help = `Run your application as a cluster of real nodes, cut it, kill and restart its nodes, and report what does not recover.
-Or run your tests with their steps on two nodes, and report state that only one node has (docs/two-nodes.md).
+Or run your tests with their steps on two nodes, and report state that only one node has.
 
 Usage: netsplit drill [FLAG…] --from-tests [TEST_FILE[:LINE]…]
        netsplit drill [FLAG…] [FILE[:LINE]…]

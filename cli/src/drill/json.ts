@@ -1,4 +1,4 @@
-/** A run of `netsplit drill` for programs: the JSON of `check` with the drills added. See docs/lab-json.md. */
+/** A run of `netsplit drill` for programs: the JSON of `check` with the drills added. See docs/formats.md. */
 
 import type { DrillFailure } from '../../../lab/drill/result';
 import type { Outline } from '../../../lab/history/drill';

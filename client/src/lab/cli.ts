@@ -1,4 +1,4 @@
-/** `--format events` of `netsplit race` and `netsplit drill`, as far as the editor reads both alike. See docs/lab-json.md. */
+/** `--format events` of `netsplit race` and `netsplit drill`, as far as the editor reads both alike. See docs/formats.md. */
 import type { CancellationToken } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import type { Survey } from '../drill/survey';

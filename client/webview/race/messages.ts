@@ -15,7 +15,7 @@ export interface Step extends Partial<Place> {
   readonly isRestart?: boolean;
 }
 
-/** A failure of `--format json`, at the read that went stale, or else at the write. See docs/lab-json.md. */
+/** A failure of `--format json`, at the read that went stale, or else at the write. See docs/formats.md. */
 export interface Failure extends Place {
   readonly rule: string;
   readonly severity?: string;
@@ -42,7 +42,7 @@ export interface Failure extends Place {
   };
 }
 
-/** What *Find a fix* has found. See docs/lab-json.md. */
+/** What *Find a fix* has found. See docs/formats.md. */
 export interface Fix {
   readonly title?: string;
   readonly caveats?: readonly string[];

@@ -1,4 +1,4 @@
-/** What the page of a rule says, and a case of its tests. Both are written in Markdown: see docs/contributing.md. Types only. */
+/** What the page of a rule says, and a case of its tests. Both are written in Markdown: see docs/contributing/README.md. Types only. */
 import type { Range } from '../../text/positions';
 import type { Severity } from '../rule';
 

@@ -1,4 +1,6 @@
-/** The snippets of VS Code and their documentation page. `npm run generate` writes both. */
+/** The snippets of VS Code and their section of the manual. `npm run generate` writes both. */
+
+import { groupBy } from '../../../core/elixir/facts';
 import { packageOf } from '../../../core/libraries/functions';
 import type { Snippet } from '../../../design/code/snippets';
 import { bodyOf } from './body';
@@ -7,7 +9,7 @@ import { sourceDrafts } from './sources';
 import { templateDrafts } from './templates';
 
 /** By title, which VS Code shows beside the prefix. */
-type Snippets = Readonly<Record<string, Snippet>>;
+export type Snippets = Readonly<Record<string, Snippet>>;
 
 /** All snippets, sorted by prefix. A file in snippets/source replaces the template with the same prefix. */
 export function readSnippets(root: string): Snippets {
@@ -33,28 +35,20 @@ function snippetOf({ prefix, description, needs, code, folder }: Draft): Snippet
   return { ...snippet, exclude: ['**/config/*.exs', 'mix.exs'] };
 }
 
-/** docs/snippets.md. */
-export function snippetsPage(snippets: Snippets): string {
-  const all = Object.entries(snippets).map(([title, { prefix }]) => ({
-    family: prefix.replace(/-.*/, ''),
-    item: `- \`${prefix}\`: ${title}`,
-  }));
-  const isLarge = (name: string) => all.filter(({ family }) => family === name).length >= 5;
-  const list = (title: string, has: (family: string) => boolean) =>
-    [`### ${title}`, '', ...all.filter(({ family }) => has(family)).map(({ item }) => item)].join('\n');
-  const large = [...new Set(all.map(({ family }) => family))].filter(isLarge);
-  const lists = [...large.map((name) => list(`\`${name}-…\``, (family) => family === name)), list('Others', (family) => !isLarge(family))];
-  return `# Snippets
+export function snippetsSection(snippets: Snippets): string {
+  const families = groupBy(Object.values(snippets), ({ prefix }) => prefix.replace(/-.*/, ''));
+  const prefixes = [...families].map(([family, members]) => `\`${members.length > 1 ? `${family}-…` : members[0]?.prefix}\``);
+  return `## Snippets
 
-To insert code that is easy to get wrong, type a prefix such as \`ra-cluster\` in an Elixir file in VS Code, accept the completion, and press Tab to move through the names and values. A module is named after its file.
-Configuration is offered only in \`config/*.exs\`, migrations only in \`migrations/\`, and tests only in \`test/\`.
+In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
+The completion's details say what the snippet does and which packages it needs. The prefixes are:
 
-A snippet includes the helper modules that it calls. The names of your application, repo and processes are tab stops.
-They start with the project's name as the file's path has it: the folder below \`lib/\` or \`test/\`, or else the
-project's folder. Where the project declares other names, the completion list has a second entry, marked
-\`for :your_app\`, which has those. Snippets come with the VS Code extension; the language server offers none.
+${prefixes.join(', ')}.
 
-## Start a \`:ra\` cluster
+A snippet includes its helper modules, and takes its names from the file's path. If your project declares other names, pick the entry marked \`for :your_app\`.
+Configuration is offered only in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`. Other editors get no snippets.
+
+### Start a \`:ra\` cluster
 
 1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Add \`MyApp.Raft\` to the supervision tree.
 2. In \`config/runtime.exs\`, insert \`ra-config\` and name the three nodes. In production, set \`RA_DATA_DIR\` to an
@@ -69,16 +63,10 @@ project's folder. Where the project declares other names, the completion list ha
 To write the module yourself, insert \`ra-machine\` in \`lib/my_app/machine.ex\`, and \`ra-start-cluster\`, \`ra-restart\`, \`ra-command\` and \`ra-query\` in a module
 of your own. \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` fit into either.
 
-## Connect nodes with libcluster
+### Connect nodes with libcluster
 
 Insert \`libcluster-topology\` in \`config/runtime.exs\`, and \`libcluster-supervisor\` as the first child of the application. For another discovery strategy, use
 its own \`libcluster-\` snippet in place of \`libcluster-topology\`.
 Until the supervisor is there, Netsplit reports that the topology is unused.
-
-## All snippets
-
-The details of each completion say what the snippet does, what it goes with, and which packages it needs.
-
-${lists.join('\n\n')}
 `;
 }

@@ -1,4 +1,4 @@
-/** A run of `netsplit drill --from-tests` for programs: the JSON of `check` with the stores and tests added. See docs/lab-json.md. */
+/** A run of `netsplit drill --from-tests` for programs: the JSON of `check` with the stores and tests added. See docs/formats.md. */
 
 import type { Store, Test } from '../../../../lab/history/steps';
 import type { StoreFailure, TestDrillReport } from '../../../../lab/two-nodes/result';

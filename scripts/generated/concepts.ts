@@ -1,4 +1,4 @@
-/** docs/concepts.md: what the wizard's tabs teach, and a saved decision only mentions. */
+/** The manual's sections on what the wizard's tabs teach, and a saved decision only mentions. */
 import { bullets, joinLines } from '../../core/text/markdown';
 import { capital } from '../../core/text/words';
 import { decide } from '../../design/decide/decide';
@@ -14,7 +14,7 @@ const tools = {
   'Watch the clocks': clockSkew,
 };
 
-export function conceptsPage(): string {
+export function conceptsSections(): string {
   const { consistency, algorithms } = reportOf(decide({ kind: 'state' }), { dependencies: [], files: new Map() }).evaluation;
   const levels = consistency.flatMap(({ level, meaning, implementation, cost, useWhen }) =>
     section(3, capital(level), [
@@ -24,14 +24,12 @@ export function conceptsPage(): string {
     ]),
   );
   return joinLines([
-    '# Terms and tools of a decision',
-    '',
-    '<!-- Written by `npm run generate` from design/evaluate and design/shared. -->',
-    '',
-    'Look up a consistency level, an algorithm or a way to test a cluster that [`netsplit decide`](design.md) names.',
-    '',
     ...section(2, 'Consistency levels', levels),
     ...section(2, 'Algorithms', bullets(algorithms.map(({ name, summary }) => `**${name}**: ${summary}`))),
-    ...Object.entries(tools).flatMap(([title, text]) => section(2, title, [text, ''])),
+    ...section(
+      2,
+      'Tools for a real cluster',
+      Object.entries(tools).flatMap(([title, text]) => section(3, title, [text, ''])),
+    ),
   ]);
 }

@@ -1,0 +1,16 @@
+/** The manual's table of limits. */
+import { amountOf, type Limit, limits } from '../../core/text/limits';
+
+function rowOf(limit: Limit): string {
+  const range = limit.least === undefined ? amountOf(limit) : `${amountOf(limit, limit.least)} to ${amountOf(limit)}`;
+  return `| ${limit.of} | ${range} | ${limit.past ?? 'Refused'} |`;
+}
+
+export const limitsSection = (): string => `## Input limits
+
+Refused input ends the command with exit status 2. The settings in race and drill files are checked after the project is compiled.
+
+| Input | Limit | Past it |
+| --- | --- | --- |
+${Object.values<Limit>(limits).map(rowOf).join('\n')}
+`;
