@@ -42,7 +42,7 @@ export const limits = {
   workload: { of: 'Lines `start`, `change` and `read` of a drill', most: 1000 },
   keys: { of: '`keys`', least: 1, most: 50 },
   seed: { of: '`drill --seed`', least: 0, most: 2 ** 31 - 1 },
-  simulatedNodes: { of: '`simulate --nodes` and `nodes` in a scenario', least: 2, most: 9 },
+  simulatedNodes: { of: '`simulate --nodes` and `nodes` in a scenario without a `protocol`', least: 2, most: 9 },
   scenarioList: { of: 'The length of a list in a scenario', most: 1000 },
   jobs: { of: '`check --jobs`', least: 1, most: 9999 },
 } as const satisfies Record<string, Limit>;

@@ -37,13 +37,11 @@ function snippetOf({ prefix, description, needs, code, folder }: Draft): Snippet
 
 export function snippetsSection(snippets: Snippets): string {
   const families = groupBy(Object.values(snippets), ({ prefix }) => prefix.replace(/-.*/, ''));
-  const prefixes = [...families].map(([family, members]) => `\`${members.length > 1 ? `${family}-…` : members[0]?.prefix}\``);
+  const items = [...families.values()].map((members) => `- ${members.map(({ prefix }) => `\`${prefix}\``).join(', ')}`);
   return `## Snippets
 
 In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
-The completion's details say what the snippet does and which packages it needs. The prefixes are:
-
-${prefixes.join(', ')}.
+The completion's details say what the snippet does and which packages it needs.
 
 A snippet includes its helper modules, and takes its names from the file's path. If your project declares other names, pick the entry marked \`for :your_app\`.
 Configuration is offered only in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`. Other editors get no snippets.
@@ -68,5 +66,9 @@ of your own. \`ra-add-member\`, \`ra-remove-member\` and \`ra-query-stale\` fit 
 Insert \`libcluster-topology\` in \`config/runtime.exs\`, and \`libcluster-supervisor\` as the first child of the application. For another discovery strategy, use
 its own \`libcluster-\` snippet in place of \`libcluster-topology\`.
 Until the supervisor is there, Netsplit reports that the topology is unused.
+
+### All prefixes
+
+${items.join('\n')}
 `;
 }
