@@ -1,4 +1,4 @@
-/** The limits on what a user gives Netsplit. A flag and a file share one, and docs/limits.md is generated from this table. */
+/** The limits on what a user gives Netsplit. A flag and a file share one, and docs/cli.md lists this table. */
 
 export interface Limit {
   /** What is limited, as Markdown. */
@@ -42,7 +42,7 @@ export const limits = {
   workload: { of: 'Lines `start`, `change` and `read` of a drill', most: 1000 },
   keys: { of: '`keys`', least: 1, most: 50 },
   seed: { of: '`drill --seed`', least: 0, most: 2 ** 31 - 1 },
-  simulatedNodes: { of: '`simulate --nodes` and `nodes` in a scenario', least: 2, most: 9 },
+  simulatedNodes: { of: '`simulate --nodes` and `nodes` in a scenario without a `protocol`', least: 2, most: 9 },
   scenarioList: { of: 'The length of a list in a scenario', most: 1000 },
   jobs: { of: '`check --jobs`', least: 1, most: 9999 },
 } as const satisfies Record<string, Limit>;
