@@ -76,7 +76,9 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   const hasManifests = facts.deployments.some(({ rows }) =>
     rows.some(({ label, value }) => label === 'Platform' && /kubernetes/i.test(value)),
   );
-  const doubts = checks.filter(({ id }) => id !== 'rbac-missing' || hasManifests);
+  const doubts = checks.filter(({ id }) =>
+    id === 'rbac-missing' ? hasManifests : id !== 'discovery-off' || cluster.connects.length === 0,
+  );
   const ranked: readonly Priority[] = [
     ...(splits.length > 0 ? splits.slice(0, 1) : ofParts('bad', hazardsIn(untold))),
     ...under(
@@ -101,7 +103,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...under('caution', 'Found no discovery topology for production.', ofDiscovery(facts)),
     ...ofParts('caution', concerns),
     ...toFix(reported),
-    ...[...untold.flatMap(ofPart), ...doubts.flatMap(ofCheck)].map((action) => ({ action })),
+    ...[...untold.flatMap(ofPart), ...untold.flatMap(ofRemoteCalls), ...doubts.flatMap(ofCheck)].map((action) => ({ action })),
   ];
   const keys = ranked.map(({ action }) => action.rule ?? action.title);
   return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, most);
@@ -126,6 +128,14 @@ function ofPart(part: ReviewedPart): readonly Action[] {
   if (!concern || !at) return [];
   const { effect, isOpen: _isOpen, ...task } = concern;
   return [{ ...task, why: `${labelOf(part)}: ${effect}.`, at }];
+}
+
+function ofRemoteCalls(part: ReviewedPart): readonly Action[] {
+  const [at] = mainPlacesOf(part);
+  if (part.kind !== 'remote-call' || !at) return [];
+  const why = 'A call to a node that is cut off fails or times out, though it may have run there.';
+  const fix = 'Callers need a timeout, and must not take a failed call to mean that the work was not done.';
+  return [{ title: 'Check what callers do when another node is unreachable', why, fix, at }];
 }
 
 function ofPerNode(part: ReviewedPart): readonly Priority[] {

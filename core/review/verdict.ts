@@ -41,8 +41,8 @@ const ofDatabase = 'queries work wherever the database is reachable';
 /** By kind or consistency. */
 const mildEffects = [
   ['majority', 'replicated commits need a majority'],
+  ['remote-call', 'calls to the other side fail'],
   ['outside', ofDatabase],
   ['pubsub', 'broadcasts stay on their side'],
-  ['remote-call', 'calls to the other side fail'],
   ['merged', 'each side keeps its own view until they merge'],
 ] as const;

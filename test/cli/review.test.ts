@@ -383,6 +383,21 @@ test('a missing RBAC role is something to confirm only beside the manifests', as
   assert.match(await review(directory(t, { ...files, 'k8s/app.yaml': manifest })), /Confirm that an RBAC role/);
 });
 
+test('code that connects and calls nodes itself outranks the generated discovery and PubSub', async (t) => {
+  const children = '[{DNSCluster, query: System.get_env("QUERY") || :ignore}, {Phoenix.PubSub, name: App.PubSub}]';
+  const text = await review(
+    directory(t, {
+      'mix.exs': mix.replace('deps: []', 'deps: [{:dns_cluster, "~> 0.2"}, {:phoenix_pubsub, "~> 2.1"}]'),
+      'lib/a.ex': `defmodule A do
+  def start, do: Supervisor.start_link(${children}, strategy: :one_for_one)
+  def ask(peer), do: Node.connect(peer) == true and :erpc.call(peer, Device, :state, [], 1000)
+end\n`,
+    }),
+  );
+  assert.match(text, /In a partition, calls to the other side fail.*1\. \*\*Check what callers do.*connects to or pings nodes itself/s);
+  assert.doesNotMatch(text, /confirm that discovery is on/);
+});
+
 test('a path dependency that a function of mix.exs builds is read', async (t) => {
   const helper = '  defp own(app, dir), do: if(File.dir?(dir), do: {app, path: dir}, else: {app, github: "a/b"})\nend\n';
   const cwd = directory(t, {

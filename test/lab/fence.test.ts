@@ -12,7 +12,7 @@ import { netsplit } from '../support/race';
 const root = writeProject(shop(['routes'], 'Depot'));
 
 /** A boot connects to the store. Anything else that arrives is listed. */
-async function world(t: TestContext) {
+async function world(t: TestContext, more = {}) {
   const arrived: string[] = [];
   const outside = writeProject({ kept: 'mine', other: 'mine' });
   const listener = (name: string) => createServer(() => arrived.push(name));
@@ -24,7 +24,7 @@ async function world(t: TestContext) {
   await Promise.all(servers.map((server) => once(server, 'listening')));
   t.after(() => servers.map((server) => server.close()));
   const [HOOK, STORE, METRICS] = [hook, store, metrics].map((server) => String((server.address() as AddressInfo).port));
-  const env = { HOOK, STORE, METRICS, OUTSIDE: outside };
+  const env = { HOOK, STORE, METRICS, OUTSIDE: outside, ...more };
   const before = stateOf(outside);
   const run = async (...args: string[]) => {
     const { status, stdout, stderr } = await netsplit(root, [...args, '--format', 'json'], { env });
@@ -36,7 +36,7 @@ async function world(t: TestContext) {
 
 describe('the fence', () => {
   test('an explored call that meets it is dropped and named, unless --explore-with names it', async (t) => {
-    const { env, run } = await world(t);
+    const { env, run } = await world(t, { TELL_NODEDOWN: '1' });
     const flags = '--explore --explore-without Routes --explore-with Depot.note --scenario kill --nodes 2';
     const { status, report, effects } = await run('drill', ...flags.split(' '));
     const [{ explored, calls, scenarios }] = report.drills;

@@ -85,8 +85,9 @@ function briefOf(cluster: ReviewedCluster): string {
   });
   const otherwise =
     connects.length > 0 ? 'The code connects to or pings nodes itself.' : 'How the nodes find each other was not recognised.';
+  const mayBeOwn = connects.length > 0 && discovery.every(({ state }) => state !== 'started');
   const size = scale ? `; ${continued(scaleText(scale))}` : '';
-  return `${kind}${size}. ${finders.length > 0 ? `Discovery: ${[...new Set(finders)].join('; ')}.` : otherwise}`;
+  return `${kind}${size}. ${finders.length > 0 ? `Discovery: ${[...new Set(finders)].join('; ')}.${mayBeOwn ? ` ${otherwise}` : ''}` : otherwise}`;
 }
 
 function clustered(cluster: ReviewedCluster): Told {

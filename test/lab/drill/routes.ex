@@ -79,7 +79,8 @@ defmodule Depot do
   defp hidden(module, name, arguments), do: apply(String.to_atom(module), String.to_atom(name), arguments)
 
   def init(_) do
-    :net_kernel.monitor_nodes(true)
+    # The nodes of any run end one after the other, and `--offline` leaves a boot's connection open.
+    if System.get_env("TELL_NODEDOWN"), do: :net_kernel.monitor_nodes(true)
     {:ok, store} = Routes.connect("STORE")
     {:ok, :rows} = :dets.open_file(:rows, file: String.to_charlist(Routes.file("rows.dets")))
     {:ok, %{store: store, log: File.open!(Routes.file("boot.log"), [:append]), kept: []}}
