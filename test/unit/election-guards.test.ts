@@ -177,3 +177,10 @@ for (const line of unrelated) {
     }
   });
 }
+
+test('what a state machine does as the leader is no takeover', () => {
+  const onTimeout = (state: string) =>
+    `def ${state}(:info, :election_timeout, data) do\nsend_append_entries(data)\n{:next_state, :leader, data}\nend\ndefp send_append_entries(data), do: data`;
+  assert.deepEqual(judge(onTimeout('leader'), '').reported, []);
+  assert.deepEqual(judge(onTimeout('follower'), '').reported, ['election-without-quorum']);
+});

@@ -26,7 +26,7 @@ const testFlags: Flags = {
   finding: { value: 'PATH:LINE', help: 'with --fix or --diff: only the findings with their write, read, store or test at this line' },
 };
 
-const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the tests'), ...bootFlags };
+const limitFlags: Flags = { ...budgetFlags('drills and scenarios, or of the stores'), ...bootFlags };
 
 const runFlags: Flags = {
   ...testFlags,

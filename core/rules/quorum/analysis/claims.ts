@@ -51,7 +51,7 @@ export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   return [...claims];
 });
 
-function isClaim(file: FileFacts, e: Expr): boolean {
+export function isClaim(file: FileFacts, e: Expr): boolean {
   if (claimedField(file, e) || storedLeader(file, e)) return true;
   if (e.kind === 'call') return isClaimingCall(file, e);
   if (e.kind !== 'tuple') return false;

@@ -41,7 +41,7 @@ import {
   tupleItems,
 } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import { claimsIn, isThisNode, mentionsRole, role } from './claims';
+import { claimsIn, isClaim, isThisNode, mentionsRole, role } from './claims';
 
 export interface Takeover {
   readonly claim: Expr;
@@ -74,9 +74,16 @@ export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { re
 
 /** A state machine that is in the state `leader` and returns it again takes nothing over. */
 function staysLeader(file: FileFacts, site: Expr): boolean {
-  const [own, next] = [functionClauseOf(file, site), tagOf(site) === 'next_state' ? atomOrTagOf(tupleItems(site)[1]) : undefined];
-  return next !== undefined && own !== undefined && (own.def.name === next || own.clause.patterns.some((pattern) => isAtom(pattern, next)));
+  const own = functionClauseOf(file, site);
+  return own !== undefined && keepsLeading(own, file);
 }
+
+const keepsLeading = onceFor(({ def, clause }: FunctionClause, file: FileFacts): boolean =>
+  [...descendants(clause.body)].some((e) => {
+    const next = tagOf(e) === 'next_state' && isClaim(file, e) ? atomOrTagOf(tupleItems(e)[1]) : undefined;
+    return next !== undefined && (def.name === next || clause.patterns.some((pattern) => isAtom(pattern, next)));
+  }),
+);
 
 /** Each claim walks them all, so their number bounds the work. */
 const maxCauses = 100;
