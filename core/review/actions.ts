@@ -133,8 +133,8 @@ function ofPart(part: ReviewedPart): readonly Action[] {
 function ofRemoteCalls(part: ReviewedPart): readonly Action[] {
   const [at] = mainPlacesOf(part);
   if (part.kind !== 'remote-call' || !at) return [];
-  const why = 'A call to a node that is cut off fails or times out, though it may have run there.';
-  const fix = 'Callers need a timeout, and must not take a failed call to mean that the work was not done.';
+  const why = 'A call to such a node fails though it may have run, and a cast is lost without an error.';
+  const fix = 'Give calls a timeout. After a failed call or a cast, treat the outcome as unknown.';
   return [{ title: 'Check what callers do when another node is unreachable', why, fix, at }];
 }
 

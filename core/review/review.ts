@@ -87,7 +87,7 @@ export function reviewProject(input: ReviewInput): Review {
   const components = all
     .filter(({ kind }) => !kind.onlyInCluster || cluster.evidence !== 'none' || runsSeveral(project))
     // The findings about an election are a component of their own.
-    .filter(({ kind, at }) => kind.id !== 'own-election' || !elections.some(({ path }) => path === at.path));
+    .filter(({ kind, at }) => !/^(?:own|guarded)-election$/.test(kind.id) || !elections.some(({ path }) => path === at.path));
   const present = new Set(components.map(({ kind }) => kind.id));
   const placed = findings.map((finding) => ({ home: sectionOf(finding.rule.id, present), finding: reviewed(finding, own) }));
   const at = (home: string): readonly ReviewFinding[] => placed.flatMap((one) => (one.home === home ? one.finding : []));

@@ -31,18 +31,15 @@ function outlookOf({ cluster, parts }: ReviewFacts, most: number): string {
     proven.some(({ kind, consistency }) => kind === key || consistency === key) ? effect : [],
   );
   if (effects.length === 0) return 'What a partition would do is unknown.';
-  const gap =
-    parts.every(({ consistency }) => !consistency || consistency === 'outside') && effects.every((effect) => effect === ofDatabase);
+  const gap = parts.every(({ consistency }) => consistency === 'outside');
   return `${inPartition(cluster, effects.slice(0, most).join(', and '))}${gap ? ' What the nodes send each other was not recognised.' : ''}`;
 }
-
-const ofDatabase = 'queries work wherever the database is reachable';
 
 /** By kind or consistency. */
 const mildEffects = [
   ['majority', 'replicated commits need a majority'],
   ['remote-call', 'calls to the other side fail'],
-  ['outside', ofDatabase],
+  ['outside', 'queries work wherever the database is reachable'],
   ['pubsub', 'broadcasts stay on their side'],
   ['merged', 'each side keeps its own view until they merge'],
 ] as const;

@@ -398,6 +398,23 @@ end\n`,
   assert.doesNotMatch(text, /confirm that discovery is on/);
 });
 
+test('an idle topology that no code reads is nothing to fix first', async (t) => {
+  const files = { ...discovering(), 'config/config.exs': gossip.replace('Gossip', 'Epmd') };
+  const own = files['lib/a.ex'].replace('Application.get_env(:libcluster, :topologies)', 'A.Peers.topologies()');
+  assert.match(await review(directory(t, files)), /Missing libcluster option/);
+  assert.doesNotMatch(await review(directory(t, { ...files, 'lib/a.ex': own })), /Missing libcluster option/);
+});
+
+test('an election that a finding calls unguarded is not listed as guarded too', async (t) => {
+  const leader = `defmodule B do
+  def ready?, do: length(Node.list()) + 1 > div(5, 2)
+  def leader?, do: node() == Enum.min([node() | Node.list()])
+end\n`;
+  const text = await review(directory(t, { ...discovering(), 'config/config.exs': gossip, 'lib/b.ex': leader }));
+  assert.match(text, /election-by-node-order/);
+  assert.doesNotMatch(text, /beside a quorum check/);
+});
+
 test('a path dependency that a function of mix.exs builds is read', async (t) => {
   const helper = '  defp own(app, dir), do: if(File.dir?(dir), do: {app, path: dir}, else: {app, github: "a/b"})\nend\n';
   const cwd = directory(t, {

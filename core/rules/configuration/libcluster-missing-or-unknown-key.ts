@@ -9,7 +9,7 @@ import { suggestionOf } from '../../lint/edits/lists';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';
-import { isNeverRun, type TopologyExpr, topologiesIn } from '../../project/topologies';
+import { isNeverRun, isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { isForRunningAlone } from './analysis/topology-stage';
 import { movedIntoConfig, movedOutOfConfig, renameKey, withKeys, withoutKey, withValue } from './edits/topology';
@@ -202,10 +202,9 @@ function missingKeys(
   const outcome = isIdle
     ? `Missing libcluster option: without ${keys}, \`${name}\` never connects any nodes.`
     : `Missing libcluster option: \`${name}\` crashes at boot without ${keys}.`;
+  const severity = isUnread(file, topology, context.project) ? 'info' : 'warning';
   const suggestions = () => withKeys(file, topology, missing, context.project);
-  return [
-    { range: pair.value.range, message: `${outcome} Add ${keys} under \`config:\`.`, ...(isIdle && { severity: 'warning' }), suggestions },
-  ];
+  return [{ range: pair.value.range, message: `${outcome} Add ${keys} under \`config:\`.`, ...(isIdle && { severity }), suggestions }];
 }
 
 /** In the mode `:hostname` the name of a node is made with that of the service. */
