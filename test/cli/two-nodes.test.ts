@@ -62,7 +62,7 @@ test('a failure has its steps by node, its remedy, a line for each store, the ve
   2                                 redeem? misses  lib/codes.ex:3
 
   It passes with the table shared.
-  remedy: Keep the state in a store that all nodes share, such as the database or Redis.
+  remedy: Keep the state in a shared store, such as the database or Redis; for pids, use a cluster-wide registry.
   design: netsplit decide --kind data --name Shop.Codes
   store: the ETS table :codes (lib/shop.ex:3)
   test: redeems a code (test/codes_test.exs:4)

@@ -132,7 +132,7 @@ test('only an edit that passes every check is proven, on top of the earlier ones
     /^no lock: it still fails: Shop\.sell\/1 races with itself/,
     /^label: the test at apps\/shop\/test\/shop_test\.exs:3 starts to fail\.$/,
     /^restock: in another scenario, Shop\.restock\/1 with itself, a failure begins/,
-    /^proven atomic: The race passes in all \d+ schedules; .*; 5 tests pass, and 1 fails as before; the 3 other scenarios through it are no worse\.$/,
+    /^proven atomic: The race passes in all \d+ orders; .*; 5 tests pass, and 1 fails as before; the 3 other scenarios through it are no worse\.$/,
     /^cured by 0$/,
     /^no column: its migration fails: .*missing/,
     /^unhandled: a call raises .*, which did not happen before\.$/,

@@ -136,7 +136,7 @@ test('a pass replaces the failure with what it covered, and nothing else is gree
   const { page, tell, reload, complaints } = await open(shown);
   const count = (selector: string) => page.locator(selector).count();
   await tell({ type: 'race', shown: passedRace });
-  await page.locator('.callout.good').getByText('14 schedules ran').waitFor();
+  await page.locator('.callout.good').getByText('ran in 14 orders').waitFor();
   await reload();
   assert.deepEqual(await page.locator('li').allTextContents(), [
     'Not compared: orders.token.',

@@ -68,7 +68,7 @@ export const passedRace: ShownRace = {
   ...withoutFailure,
   outcome: {
     status: 'passed',
-    tried: ['14 schedules ran: all with up to 2 forced switches, on two nodes.'],
+    tried: ['The two calls ran in 14 orders, on two nodes.'],
     coverage: ['Not covered: other arguments and starting states.', 'Not compared: orders.token.'],
   },
 };

@@ -87,14 +87,12 @@ function pageOf({ root, item }: Origin, { name, notes, path, line }: RaceResult)
   return { format: shownFormat, root, item, scenario, isSaved: kindOf({ id: item }) === 'race' };
 }
 
-function triedIn({ status, schedules, switches, crashes, nodes, accepted }: RaceResult): readonly string[] {
+function triedIn({ status, schedules, crashes, nodes, accepted }: RaceResult): readonly string[] {
   if (status !== 'passed') return [];
   const where = nodes.map((count) => (count === 1 ? 'on one node' : 'on two nodes')).join(' and ');
   return [
-    ...(nodes.length > 0
-      ? [`${counted(schedules, 'schedule')} ran: all with up to ${switches} forced ${switches === 1 ? 'switch' : 'switches'}, ${where}.`]
-      : []),
-    describeCrashes(crashes),
+    ...(nodes.length > 0 ? [`The two calls ran in ${counted(schedules, 'order')}, ${where}.`] : []),
+    ...(crashes ? [describeCrashes(crashes)] : []),
     ...(accepted.length > 0 ? [`These kinds of failure occurred, and are accepted: ${accepted.join(', ')}.`] : []),
   ];
 }

@@ -198,7 +198,7 @@ export class RaceJudge implements Judge<RaceTarget> {
     const points = sum(({ crashes = 0 }) => crashes);
     const crashing = points > 0 ? `the call survives ${counted(points, 'crash point')}` : 'the call can no longer die halfway';
     return [
-      target.occurrences[0]?.failure.isRetry ? crashing : `${subject} in all ${sum(({ schedules }) => schedules)} schedules`,
+      target.occurrences[0]?.failure.isRetry ? crashing : `${subject} in all ${sum(({ schedules }) => schedules)} orders`,
       'each call alone answers and writes as before',
     ];
   }

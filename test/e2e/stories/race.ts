@@ -154,7 +154,7 @@ step(
     await workbench.line(':ets.update_counter').waitFor();
     await shown().getByRole('button', { name: 'Run again' }).click();
     await row(/Hits.hit\/1 with itself.*Passed/).waitFor(slow);
-    await shown().locator('.callout.good').getByText('schedules ran').waitFor();
+    await shown().locator('.callout.good').getByText('The two calls ran in').waitFor();
     await shown().getByText('Not covered:').waitFor();
     assert.doesNotMatch(String(await shown().locator('main').textContent()), /races with itself|--[a-z]/);
     await workbench.picture('race-passed');

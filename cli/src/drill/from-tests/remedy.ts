@@ -30,6 +30,6 @@ export function remedyFor(failure: StoreFailure): string {
     remedies[designKindFor(failure)] ??
     (kind === 'process'
       ? 'Keep the state in the database, or run the process once in the cluster under a cluster-wide name.'
-      : 'Keep the state in a store that all nodes share, such as the database or Redis.')
+      : 'Keep the state in a shared store, such as the database or Redis; for pids, use a cluster-wide registry.')
   );
 }
