@@ -92,7 +92,7 @@ function triedIn({ status, schedules, crashes, nodes, accepted }: RaceResult): r
   const where = nodes.map((count) => (count === 1 ? 'on one node' : 'on two nodes')).join(' and ');
   return [
     ...(nodes.length > 0 ? [`The two calls ran in ${counted(schedules, 'order')}, ${where}.`] : []),
-    ...(crashes ? [describeCrashes(crashes)] : []),
+    ...(crashes ? [`A call was killed at ${counted(crashes, 'point')}, and retried.`] : []),
     ...(accepted.length > 0 ? [`These kinds of failure occurred, and are accepted: ${accepted.join(', ')}.`] : []),
   ];
 }
@@ -100,12 +100,6 @@ function triedIn({ status, schedules, crashes, nodes, accepted }: RaceResult): r
 function sizeOf(schedules: number, crashes = 0): string {
   const points = counted(crashes, 'crash point');
   return schedules === 0 ? points : `${schedules} runs${crashes > 0 ? ` and ${points}` : ''}`;
-}
-
-function describeCrashes(points: number | undefined): string {
-  if (points === undefined) return 'Crashes were not tried in this scenario.';
-  if (points === 0) return 'No crash point was tried. A call is killed only between two commits, writes or effects.';
-  return `${counted(points, 'crash point')} ${points === 1 ? 'was' : 'were'} tried, with a retry.`;
 }
 
 function summaryOf({ coverage, unexercised }: RaceReport): readonly string[] {
