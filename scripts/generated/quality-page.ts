@@ -14,16 +14,14 @@ export function qualityPage(): string {
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
   const heldBack = incidents.filter(({ half }) => half === 'held back');
-  const added = table('new-findings.tsv').filter(({ sample }) => sample !== '1');
-  const unseen = added.filter(({ sample }) => sample?.endsWith('unseen'));
+  const unseen = table('new-findings.tsv').filter(({ sample }) => sample?.endsWith('unseen'));
+  const reviews = table('reviews.tsv').filter(({ sample }, _, all) => sample === all.at(-1)?.sample);
+  const statements = (label: string) => sum(reviews.map((one) => Number(one[label])));
   const figures: Readonly<Record<string, string | number>> = {
     labelled: findings.length,
     shares: shares(findings),
     repositories: repositories.length,
     millionLines: (lines / 1e6).toFixed(1),
-    added: added.length,
-    addedRight: tally(added, 'verdict', 'right'),
-    addedWrong: tally(added, 'verdict', 'wrong'),
     unseenRight: share(unseen, 'verdict', 'right'),
     heldBack: recall(heldBack),
     audited: recall(audited),
@@ -37,6 +35,12 @@ export function qualityPage(): string {
     infoEdits: tally(edits, 'severity', 'info'),
     decidedRight: share(decided, 'right', 'yes'),
     expressible: share(decided, 'expressible', 'yes'),
+    decidedRightInRerun: tally(decided, 'rerunRight', 'yes'),
+    reviews: reviews.length,
+    statements: sum(['true', 'misleading', 'false'].map(statements)),
+    falseStatements: statements('false'),
+    misleadingStatements: statements('misleading'),
+    agreed: share(reviews, 'agrees', 'yes'),
   };
   const page = readFileSync(path.join(root, 'scripts/generated/quality-page.md'), 'utf8');
   return page.replace(/\{\{(\w+)\}\}/g, (whole, name: string) => String(figures[name] ?? whole));
