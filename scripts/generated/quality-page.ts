@@ -25,7 +25,7 @@ export function qualityPage(): string {
     unseenRight: share(unseen, 'verdict', 'right'),
     heldBack: recall(heldBack),
     audited: recall(audited),
-    lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length,
+    lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length || 'none',
     edits: edits.length,
     editVerdicts: [
       tally(edits, 'verdict', 'merge'),

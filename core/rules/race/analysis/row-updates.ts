@@ -10,7 +10,7 @@ import { bindingOf, parameterOf, pathOf } from '../../../analysis/values/binding
 import { definitionOf, dependenciesOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../../analysis/values/flow/backward';
 import { returnedBy } from '../../../analysis/values/flow/containers';
-import { comesOnlyFrom } from '../../../analysis/values/origins';
+import { comesOnlyFrom, originsOf } from '../../../analysis/values/origins';
 import { callsIn, collect, type FileFacts, findModule, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, pairsOf, stringValue } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
@@ -82,7 +82,7 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
         if (!sum || (isHanded && (value.id === undefined || !isRunByMany(code, file, update)))) return [];
         const source = readOf(code, file, row);
         const read = source && functionClauseOf(file, source) === functionClauseOf(file, update) ? source : undefined;
-        return source || isHanded || isHandedIn(file, row)
+        return source || isHanded || isHandedIn(file, row) || isAssociation(file, row)
           ? { update, row, field, isMoney: sum.isMoney, value: file.byId[written], read }
           : [];
       }),
@@ -114,6 +114,13 @@ export const readsOf = (file: FileFacts, row: Expr): readonly Expr[] =>
 
 /** As it was read: whoever made the row would not add to what it holds. */
 const isHandedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');
+
+/** `drop.prize` was loaded with its owner. A field of an `Ecto.Multi`'s changes is the result of a step instead. */
+const isAssociation = (file: FileFacts, row: Expr): boolean =>
+  resolve(file, row).kind === 'field' &&
+  originsOf(file, row).some(
+    (origin) => origin.kind === 'call' && origin.path.at(-1)?.step === 'key' && !/^(?:insert|create|transact|new)/.test(origin.at.name),
+  );
 
 /** What a call adds to a field of a row, or takes from it; of another row than the one that is given. */
 export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, project: ProjectFacts | undefined): Addition | undefined {
