@@ -88,7 +88,9 @@ export async function examine(
       else if (crossing) causes.push({ ...crossing, trial: without.trial, symptom: without.symptom });
     }
     if (causes.length > 0 && (await observe(cured.trial.placement)).symptom) throw new Unproven('it passes and fails at random');
-    return { causes, crossed: crossedIn(cured.trial) };
+    // A broadcast that the lab has passed on may be all that kept the other stores alike.
+    const isRelayed = shared.some((store) => usage.stores.get(store)?.kind === 'broadcast');
+    return { causes, crossed: isRelayed ? [] : crossedIn(cured.trial) };
   } catch (error) {
     if (error instanceof Unproven) return { inconclusive: error.message };
     throw error;
@@ -100,11 +102,14 @@ const seenBy = ({ index, store }: Crossing['read'], { steps }: Trial): string | 
     .flatMap((touch) => (touch.store === store && touch.node === steps[index]?.node ? [touch.saw ?? touch.does] : []))
     .join();
 
-/** The written stores. A library or a server comes first, so that it is cleared where it only wraps a table. */
+/** The written stores. What may only carry a write to another store comes first, so that it is cleared. */
 function suspectsIn(trial: Trial, usage: Usage): readonly string[] {
   const kindOf = (store: string) => usage.stores.get(store)?.kind;
   const written = usage.accessesIn(trial).flatMap(({ does, store }) => (does === 'write' ? [store] : []));
-  const wraps = (store: string) => Number(kindOf(store) === 'library' || kindOf(store) === 'process');
+  const wraps = (store: string) =>
+    kindOf(store) === 'broadcast' && !crossingsIn(trial, usage).has(store)
+      ? 2
+      : Number(kindOf(store) === 'library' || kindOf(store) === 'process');
   return [...new Set(written)]
     .filter((store) => trial.placement.restartAt !== undefined || kindOf(store) !== 'cluster')
     .sort((one, other) => wraps(other) - wraps(one));

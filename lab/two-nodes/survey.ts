@@ -115,10 +115,10 @@ export class Survey {
       const failed = [...this.causes.values()].map(({ write }) => write);
       const cause = failed.find((write) => write.store === store.name);
       if (cause) return [{ ...result, written: cause.place ?? first.place, status: 'failed' }];
-      // A server and its table are one thing to their author.
+      // A store and the server or broadcast that writes it are one thing to their author.
       const isBeside = ({ step, place }: Crossing['write']) =>
         step.touches.some((touch) => touch.store === store.name && touch.place?.path === place?.path);
-      if (store.kind === 'process' && failed.some(isBeside)) return [];
+      if ((store.kind === 'process' || store.kind === 'broadcast') && failed.some(isBeside)) return [];
       if (doubt) return [{ ...result, status: 'inconclusive', reason: doubt }];
       if (this.#crossed.has(store.name)) return [{ ...result, status: 'passed' }];
       if (planned.has(store.name))

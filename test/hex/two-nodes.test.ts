@@ -15,7 +15,12 @@ test('requests, LiveViews, channels and jobs keep their sandbox and mocks, and r
   );
   assert.deepEqual(
     stores.map(({ status, name }) => `${status}: ${name}`).sort(),
-    [...marked.map((name) => `failed: ${name}`), 'local: the ETS table :metrics', 'local: the ETS table :rates'].sort(),
+    [
+      ...marked.map((name) => `failed: ${name}`),
+      'local: the ETS table :metrics',
+      'local: the ETS table :rates',
+      'passed: the process Shop.News',
+    ].sort(),
     text,
   );
   assert.doesNotMatch(text, /inconclusive|prove/i);

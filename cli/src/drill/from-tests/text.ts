@@ -132,7 +132,7 @@ function whyUnchecked({ stopped, tests }: TestDrillReport, stores: readonly Show
   if (stopped) return 'the run stopped early';
   if (tests.ran === 0) return since === undefined ? 'no test ran' : `no test reaches what has changed since ${since}`;
   if (tests.failing.length === tests.ran) return 'every test already fails on one node';
-  if (has('inconclusive') || tests.inconclusive.length > 0) return 'the tests that cross a store were inconclusive';
-  if (has('local')) return 'the tests cross only stores that are local on purpose';
-  return `no test${isShard ? ' of this shard' : ''} writes node-local state in one step, and reads that in another`;
+  if (has('inconclusive') || tests.inconclusive.length > 0) return 'the tests that use node-local state were inconclusive';
+  if (has('local')) return 'the tests use only state that is local on purpose';
+  return `no test${isShard ? ' of this shard' : ''} was seen to write node-local state in one step and read it in another`;
 }

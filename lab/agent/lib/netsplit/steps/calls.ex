@@ -44,7 +44,7 @@ defmodule Netsplit.Steps.Calls do
           (module == Registry or Netsplit.Steps.Libraries.of(module) != nil) ->
         :start
 
-      Stores.family(module, function) not in [nil, :start, :repo, :source] ->
+      Stores.family(module, function) not in [nil, :start, :repo, :source, :publish] ->
         :look
 
       true ->

@@ -59,7 +59,24 @@ defmodule Netsplit.Steps.Gate do
       else: apply(module, function, arguments)
   end
 
-  defp pass(family, {module, function, arguments} = call) do
+  # A broadcast writes to each server whose state it changes.
+  defp pass(family, {_, function, arguments} = call) when family in [:broadcast, :publish] do
+    before =
+      for store <- Stores.subscribers(arguments), do: {store, version(:server, store, function)}
+
+    result = access(family, call)
+
+    for {store, {:state, _} = old} <- before,
+        {:state, _} = now <- [version(:server, store, function)],
+        now !== old,
+        do: record(store, :write, redo(store, call, now))
+
+    result
+  end
+
+  defp pass(family, call), do: access(family, call)
+
+  defp access(family, {module, function, arguments} = call) do
     store = Stores.of(family, module, function, arguments)
 
     cond do

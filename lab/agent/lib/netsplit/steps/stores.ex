@@ -10,6 +10,7 @@ defmodule Netsplit.Steps.Stores do
   @messages ~w(call cast get update get_and_update stop whereis)a
   @keyed ~w(lookup lookup_element member delete take update_counter update_element)a
   @pubsub [Phoenix.PubSub, Phoenix.Channel.Server]
+  @broadcasts ~w(broadcast broadcast! broadcast_from broadcast_from!)a
   @writes ~w(insert insert_new delete delete_object delete_all_objects match_delete select_delete
              select_replace take update_counter update_element put erase add add_get sub sub_get exchange
              compare_exchange put_env delete_env register unregister update_value dispatch
@@ -40,6 +41,8 @@ defmodule Netsplit.Steps.Stores do
 
   def family(m, f) when m in @pubsub and f in [:local_broadcast, :local_broadcast_from],
     do: :broadcast
+
+  def family(m, f) when m in @pubsub and f in @broadcasts, do: :publish
 
   # Most modules read their configuration, and few applications change it.
   def family(Application, f) when f in ~w(put_env delete_env get_env fetch_env fetch_env!)a,
@@ -99,6 +102,18 @@ defmodule Netsplit.Steps.Stores do
   def server(pid) when is_pid(pid), do: server(State.on(node(pid), fn -> name_of(pid) end))
   def server(nil), do: nil
   def server(name), do: with(%{} = store <- named(name), do: Map.put(store, :server, name))
+
+  @doc "The application's named servers on this node that get a broadcast with these arguments."
+  @spec subscribers(list) :: [Journal.store()]
+  def subscribers([pubsub | rest]) do
+    topic = Enum.find(rest, &is_binary/1)
+
+    for {pid, _} <- State.attempt(fn -> Registry.lookup(pubsub, topic) end, []),
+        {:registered_name, name} when is_atom(name) <- [Process.info(pid, :registered_name)],
+        module = module_of(pid),
+        Program.file(module) != nil and function_exported?(module, :handle_info, 2),
+        do: server(name)
+  end
 
   defp named({:global, name}), do: store(:cluster, "the global process", name)
   defp named({:via, :global, name}), do: named({:global, name})

@@ -13,6 +13,8 @@ defmodule Shop.Application do
       {Horde.Registry, name: Shop.Rooms, keys: :unique, members: :auto},
       Shop.Presence,
       Shop.Board,
+      Shop.Bans,
+      Shop.News,
       Shop.Endpoint
     ]
 

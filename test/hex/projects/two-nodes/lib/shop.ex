@@ -15,6 +15,16 @@ defmodule Shop.Board do
   def votes, do: Agent.get(__MODULE__, & &1)
 end
 
+for {module, topic} <- [{Shop.Bans, "bans"}, {Shop.News, "news"}] do
+  defmodule module do
+    use GenServer
+    def start_link(_), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
+    def init(nil), do: {Phoenix.PubSub.subscribe(Shop.PubSub, unquote(topic)), nil}
+    def handle_call(:latest, _, latest), do: {:reply, latest, latest}
+    def handle_info(latest, _), do: {:noreply, latest}
+  end
+end
+
 defmodule Shop.Report do
   use Oban.Worker
   def perform(_), do: {:ok, :ets.insert(:reports, {:latest, "ready"})} # the ETS table :reports
@@ -52,6 +62,10 @@ defmodule Shop.Controller do
   end
 
   def ship(conn, _), do: json(conn, Shop.Endpoint.local_broadcast("room:1", "shipped", %{})) # the local broadcast
+  def ban(conn, %{"id" => id}), do: json(conn, Phoenix.PubSub.local_broadcast(Shop.PubSub, "bans", id)) # the process Shop.Bans
+  def bans(conn, _), do: json(conn, GenServer.call(Shop.Bans, :latest))
+  def publish(conn, %{"id" => id}), do: json(conn, Phoenix.PubSub.broadcast(Shop.PubSub, "news", id))
+  def news(conn, _), do: json(conn, GenServer.call(Shop.News, :latest))
   def open(conn, _), do: json(conn, elem(Agent.start(fn -> 1 end, name: {:via, Horde.Registry, {Shop.Rooms, 1}}), 0))
   def room(conn, _), do: json(conn, Agent.get({:via, Horde.Registry, {Shop.Rooms, 1}}, & &1))
 end
@@ -88,7 +102,8 @@ defmodule Shop.Router do
   use Phoenix.Router
   import Phoenix.LiveView.Router
   for name <- ~w(issue redeem reprice ship open)a, do: post("/#{name}", Shop.Controller, name)
-  for name <- ~w(report stats price rate room)a, do: get("/#{name}", Shop.Controller, name)
+  for name <- ~w(report stats price rate room bans news)a, do: get("/#{name}", Shop.Controller, name)
+  for name <- ~w(ban publish)a, do: post("/#{name}/:id", Shop.Controller, name)
   live "/board", Shop.Live
 end
 

@@ -34,6 +34,14 @@ defmodule ShopTest do
     assert_email_sent(subject: "Hello")
   end
 
+  for {write, read} <- [{"/ban", "/bans"}, {"/publish", "/news"}] do
+    test "a server's copy follows the broadcast of #{write}" do
+      id = "#{System.unique_integer([:positive])}"
+      tell("#{unquote(write)}/#{id}")
+      assert ask(unquote(read)) == id
+    end
+  end
+
   test "an inline job" do
     Oban.Testing.with_testing_mode(:inline, fn ->
       tell("/issue")
