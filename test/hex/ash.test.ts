@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { copyLayers } from './project';
-import { fromTests, project, type Result, run, statuses, statusOf } from './run';
+import { fromTests, isBefore, project, type Result, run, statuses, statusOf } from './run';
 
 test('actions are raced however they are called, and their saved races pass after the fixes', async (t) => {
   const root = project('ash-actions', 'ash-styles');
@@ -16,7 +16,8 @@ test('actions are raced however they are called, and their saved races pass afte
     'error lib/counter.ex update :double do',
     'error lib/event.ex event = Ash.get!(__MODULE__, input.arguments.id, load: :taken)',
     'error lib/unused.ex taken? = Enum.any?(Ash.read!(Shop.Member), &(&1.email == email))',
-    'error lib/voucher.ex validate attribute_equals(:state, :open)',
+    // Older versions do not record the line of a validation.
+    `error lib/voucher.ex ${isBefore('spark', '2.3.0') ? 'update :redeem do' : 'validate attribute_equals(:state, :open)'}`,
   ];
   const found = await fromTests(root, 1, '--save');
 

@@ -8,10 +8,9 @@ import { recipes } from '../../design/code/recipes';
 import { writeProject } from '../support/lab';
 import { startPostgres } from '../support/postgres';
 import { netsplit } from '../support/race';
-import { env, libraries, project } from './run';
+import { env, isBefore, project } from './run';
 
-const obanVersion = /:oban, "(.*?)"/.exec(readFileSync(path.join(libraries, 'mix.lock'), 'utf8'))?.[1] ?? '';
-const withOban = { skip: obanVersion.localeCompare('2.23.1', 'en', { numeric: true }) < 0 && 'Oban before 2.23.1 can keep two leaders' };
+const withOban = { skip: isBefore('oban', '2.23.1') && 'Oban before 2.23.1 can keep two leaders' };
 
 const cut = ['--scenario', 'database-cut'];
 

@@ -50,3 +50,8 @@ export type Result = Awaited<ReturnType<typeof run>>;
 export const statuses = ({ scenarios }: Result) => scenarios.map(({ status }) => status);
 export const statusOf = ({ scenarios }: Result, call: string) => scenarios.find(({ name }) => name.includes(call))?.status;
 export const places = ({ findings }: Result) => findings.map(({ severity, rule, path }) => `${severity} ${rule} ${path}`);
+
+export function isBefore(library: string, version: string): boolean {
+  const locked = new RegExp(`:hex, :${library}, "(.*?)"`).exec(readFileSync(path.join(libraries, 'mix.lock'), 'utf8'))?.[1] ?? '';
+  return locked.localeCompare(version, 'en', { numeric: true }) < 0;
+}
