@@ -57,7 +57,7 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
     const [likeliest] = changes;
     return likeliest && share >= worthAsking ? [{ id, likeliest, regret }] : [];
   });
-  telling.sort((one, other) => other.regret - one.regret);
+  telling.sort((one, other) => Number(other.id === kind.asksFirst) - Number(one.id === kind.asksFirst) || other.regret - one.regret);
   const next = telling.find(({ id }) => known[id] === undefined);
   return {
     situation: known,

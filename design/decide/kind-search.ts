@@ -29,7 +29,7 @@ export function kindHint(query: string): string {
 }
 
 /** The kinds that match a word of the query, the best match first; all kinds for an empty query. */
-function searchKinds(query: string): readonly KindChoice[] {
+export function searchKinds(query: string): readonly KindChoice[] {
   const terms = wordsOf(query);
   if (terms.length === 0) return kindChoices;
   // Alone, a filler is the start of what is being typed.

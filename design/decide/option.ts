@@ -106,6 +106,8 @@ export interface Kind {
   readonly background?: true;
   /** A question that is asked even where it changes only the steps. */
   readonly asks?: QuestionId;
+  /** A question that comes before the others, if it can change the result. */
+  readonly asksFirst?: QuestionId;
   /** How well each option suits it, 0 to 10, with the one reason, and what of the option is different here. */
   readonly fits: Readonly<Partial<Record<OptionId, readonly [number, string, Difference?]>>>;
 }

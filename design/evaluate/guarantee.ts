@@ -34,10 +34,10 @@ export function accessText({ reads, writes }: Access): { readonly reads: string;
 
 /**
  * From 0, the strongest consistency, to 1, full availability: the mean of how weak the level is and how much the cut-off side can still do.
- * Undefined for an option that has no place between the two.
+ * Without a level the CAP label decides, and an option that is neither has no place.
  */
-export function tradeOffPosition({ consistency, sides }: Guarantee): number | undefined {
-  if (consistency === 'none' || sides === undefined) return undefined;
+export function tradeOffPosition({ cap, consistency, sides }: Guarantee): number | undefined {
+  if (consistency === 'none' || sides === undefined) return { CP: 0, AP: 1, neither: undefined }[cap];
   const weakness = consistencyLevels.indexOf(consistency) / (consistencyLevels.length - 1);
   const { reads, writes } = sides.minority;
   const availability = (reads === 'fail' ? 0 : 0.25) + { fail: 0, buffered: 0.5, accepted: 0.75 }[writes];

@@ -329,8 +329,8 @@ test('what it is gives the answer; each reply may change it, can be given with t
   await headline(page).getByText('Postgres').waitFor();
   await page.page.getByRole('checkbox', { name: 'Postgres' }).locator('xpath=..').click();
   await headline(page).filter({ hasNotText: 'Postgres' }).waitFor();
-  await page.page.getByRole('button', { name: 'None of these' }).click();
-  await page.page.locator('.answered', { hasText: 'None of these' }).waitFor();
+  await page.page.getByRole('button', { name: 'No database or service' }).click();
+  await page.page.locator('.answered', { hasText: 'No database or service' }).waitFor();
 });
 
 test('the empty page offers every use case, and the keyboard continues at the decision', async () => {

@@ -189,7 +189,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'messaging', survives: false, network: 'none' }, 'redis'],
     [{ kind: 'session', anonymous: true, runs: ['postgres', 'redis'] }, 'signed-cookie'],
   ],
-  'thousands of jobs a second need a queue': [[{ kind: 'job', writesPerSecond: 10_000 }, 'redis']],
+  'thousands of jobs a second need a queue': [[{ kind: 'job', writesPerSecond: 10_000, twice: 'harmless' }, 'redis']],
   'with a database, processes save their state unless it may be lost': [
     [{ kind: 'entity' }, 'local-process'],
     [{ kind: 'entity', survives: false }, 'syn'],
@@ -391,7 +391,7 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'leader', runs: ['none'], twice: 'harmless', alone: false }, 'global'],
     [{ kind: 'leader', runs: ['postgres'], twice: 'harmless', alone: false }, 'global'],
     [{ kind: 'leader', runs: ['postgres'], twice: 'harmless', alone: false, network: 'none' }, 'postgres-lock'],
-    [{ kind: 'job', runs: ['none'], network: 'none' }, 'one-instance'],
+    [{ kind: 'job', runs: ['none'], twice: 'harmless', network: 'none' }, 'one-instance'],
     [{ kind: 'events', runs: ['postgres'], survives: false }, 'pubsub'],
   ],
   'what each node can do for itself needs no leader and no cluster': [
@@ -469,4 +469,11 @@ test('a routing table with 10,000 changes a second is no plain table in Postgres
   assert.equal(decide(busy).recommended?.option, 'redis');
   assert.equal(decide({ ...busy, twice: 'harmless' }).recommended?.option, 'gossip');
   assert.doesNotMatch(decide({ kind: 'job', writesPerSecond: 10_000, twice: 'damage' }).recommended!.sentence, /If you run no database/);
+});
+
+test('a job is assumed to do damage if it runs twice, and that is asked first where it matters', () => {
+  for (const runs of ['none', 'embedded', 'redis']) {
+    const { next, others } = decide({ kind: 'job' }, { runs: [runs] });
+    assert.deepEqual([next?.id, others.find(({ option }) => option === 'global')?.ruledOut], ['twice', true], runs);
+  }
 });

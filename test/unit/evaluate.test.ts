@@ -85,7 +85,7 @@ test('a reason names the weakness of its option, or the answer that counts again
   const why = (option: string, answers: Situation) => evaluationOf(answers).options.find((one) => one.option === option)!.why;
   assert.match(why('mnesia', { kind: 'inventory' }), /must restart Mnesia.*beside your database/);
   assert.match(why('delta-crdt', { kind: 'state' }), /Both sides of a partition.*duplicates do damage/);
-  assert.match(why('oban', { kind: 'job', survives: false }), /nothing must survive a deploy, so “.+” is enough/);
+  assert.match(why('oban', { kind: 'job', twice: 'harmless', survives: false }), /nothing must survive a deploy, so “.+” is enough/);
   assert.match(why('libcluster', { kind: 'cluster', nodes: 120 }), /^120 nodes are above/);
 });
 
@@ -109,6 +109,11 @@ test('Raft is at the consistent end of the axis, a CRDT at the available one, an
     [position({ kind: 'state' }), position({ kind: 'state', offline: true }), position({ kind: 'cluster' })],
     [0, 1, undefined],
   );
+});
+
+test('whatever is labelled CP or AP is on the axis', () => {
+  for (const { selected } of reports)
+    if (selected.guarantee.cap !== 'neither') assert.notEqual(tradeOffPosition(selected.guarantee), undefined, selected.option);
 });
 
 test('common operations are the public functions of the generated module, and no callbacks', () => {

@@ -1,5 +1,5 @@
 /** The design page before the first answer: the use cases to pick from. */
-import { html, type TemplateResult } from 'lit';
+import { html, nothing, type TemplateResult } from 'lit';
 import { kindQuestion } from '../../../design/decide/decide';
 import { type KindChoice, kindChoices } from '../../../design/decide/kind-search';
 import { eyebrow, section, title } from '../parts';
@@ -16,7 +16,7 @@ export function startView(page: Page, isLoading: boolean): TemplateResult {
   };
   return html`<header>
       ${eyebrow('Design', 'Consistency or availability for a replicated component')} ${title('CAP Design Wizard')}
-      <p>Pick a use case to see whether it should stay consistent or available in a partition, what that costs, and the code.</p>
+      ${isLoading ? nothing : html`<p>Pick a use case to see whether it should stay consistent or available in a partition, what that costs, and the code.</p>`}
     </header>
     ${isLoading ? html`<p class="quiet">Reading the project…</p>` : section('Use cases', html`<div class="use-cases">${kindChoices.map(useCase)}</div>`)}`;
 }

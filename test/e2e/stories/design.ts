@@ -67,7 +67,7 @@ step('with a database it is Postgres, without one Raft, and the partition of tha
   await postgres.click();
   await design().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
   await postgres.click();
-  await runs.getByRole('button', { name: 'None of these' }).click();
+  await runs.getByRole('button', { name: 'No database or service' }).click();
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   await design().getByRole('button', { name: 'Simulate a partition' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'Partition Simulator' }).waitFor();

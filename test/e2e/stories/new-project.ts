@@ -100,7 +100,7 @@ function stories(): void {
     await workbench.open('shop.ex');
     await workbench.status.waitFor();
     await openWizard('inventory', 'Stock, seats, quotas', 'stock');
-    await answer('What do you already run?', 'None of these');
+    await answer('What do you already run?', 'No database or service');
     const nodes = (await question('How many nodes will there be?')).getByRole('textbox');
     await nodes.fill('5');
     await nodes.press('Enter');
