@@ -11,30 +11,31 @@ type ShowPlace = (spot: Spot) => string;
 
 const plainPlace: ShowPlace = ({ path, line }) => codeSpan(`${path}:${line}`);
 
-/** With `whole` the evidence follows. `rowsOf` lays out the table of the cut. */
+/** With `whole` the evidence follows. `terminalRows` lays out the table for a terminal, which shows the end: the verdict then comes last. */
 export function reviewMarkdown(
   document: ReviewDocument,
   whole: boolean,
   place: ShowPlace = plainPlace,
-  rowsOf: (cut: Cut, place: ShowPlace) => readonly string[] = cutTable,
+  terminalRows?: (cut: Cut) => readonly string[],
 ): string {
   const { title, cut, answers } = document;
   const others = cut.others.map(({ label }) => label).join(', ');
   return joinLines([
     `# ${proseMarkdown(title)}`,
     '',
-    ...firstLines(document, place),
+    ...(terminalRows ? [] : firstLines(document, place)),
     ...(cut.rows.length > 0
       ? [
           `## In a partition: ${cut.caption}`,
           '',
-          ...rowsOf(cut, place),
+          ...(terminalRows?.(cut) ?? cutTable(cut, place)),
           ...bullets(cut.rows.flatMap(({ caveats }) => caveats.map(proseMarkdown))),
         ]
       : []),
     ...(others ? [`On each node: ${proseMarkdown(others)}.`, ''] : []),
     ...answers.flatMap((answer) => briefLines(answer, place, whole)),
-    ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.']),
+    ...(whole ? evidenceLines(document, place) : ['More: `netsplit review --evidence`.', '']),
+    ...(terminalRows ? ['## Verdict', '', ...firstLines(document, place)] : []),
   ]);
 }
 

@@ -12,7 +12,7 @@ import { sectionsOf } from '../../design/shared/learnings';
 import { ways } from '../../design/simulate/ways';
 import { symptoms } from '../../doctor/symptoms';
 import { storedAnswers } from '../support/stored-answers';
-import { bundle, directory, elapsed, netsplit, outcomeOf, read, start, write } from './netsplit';
+import { bundle, directory, elapsed, mix, netsplit, outcomeOf, read, start, write } from './netsplit';
 import { nobody } from './unprivileged';
 
 const inventory = path.resolve('examples/answers/inventory.yaml');
@@ -162,6 +162,8 @@ test('wrong answers are named at their places, with what was expected', async (t
   assert.match(await failure('--answers', 'h.yaml'), /`h\.yaml` does not specify a use case: add `kind: …`/);
   assert.match(await failure('--answers', 'missing.yaml'), /`missing\.yaml` cannot be read: does not exist/);
   assert.match(await failure('--kind', 'crat'), /`--kind crat`: expected one of .* Did you mean `cart`\?/);
+  assert.match(await failure('--kind', 'cart', '--set', 'nodes'), /`--set nodes`: expected KEY=VALUE/);
+  assert.match(await failure('--kind', 'cart', '--set', 'nodes=many'), /expected a number/);
   assert.match(await failure('cart'), /takes no arguments, got `cart`\. To select a use case, use `--kind cart`/);
   assert.match(await failure(), /no use case given\. Use `--kind KIND`/);
   assert.deepEqual(
@@ -288,9 +290,15 @@ test('--code creates what is missing, leaves what exists and shows how it would 
 const hasTerminal = process.platform === 'linux' && spawnSync('script', ['--version']).status === 0;
 
 /** Runs `netsplit ARGS` in a terminal of its own; each line is typed when its prompt has appeared, and `before` is told of it first. */
-async function inTerminal(args: readonly string[], cwd: string, lines: readonly string[], before: (line: string) => void = () => {}) {
+async function inTerminal(
+  args: readonly string[],
+  cwd: string,
+  lines: readonly string[],
+  before: (line: string) => void = () => {},
+  redirect = '> stdout',
+) {
   const command = [process.execPath, bundle, ...args].map((word) => `'${word}'`).join(' ');
-  const child = spawn('script', ['-qec', `${command} > stdout`, '/dev/null'], { cwd, env: { ...process.env, TERM: 'xterm' } });
+  const child = spawn('script', ['-qec', `${command} ${redirect}`, '/dev/null'], { cwd, env: { ...process.env, TERM: 'xterm' } });
   let typed = 0;
   let seen = '';
   child.stdout.on('data', (chunk: Buffer) => {
@@ -324,6 +332,23 @@ test('asked in a terminal: the answer at once, a few more questions, and the rep
   const count = Object.keys(further).length;
   assert.ok(count >= 1 && count <= 5, seen);
   assert.deepEqual(Object.values(further), Array(count).fill('unknown'));
+});
+
+test('words list only their matches, and the last command writes the code for the replies', { skip: !hasTerminal }, async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix });
+  const { seen } = await inTerminal(
+    ['decide'],
+    cwd,
+    ['nightly invoice\r', '6\r', 'harmless\r', ...Array<string>(5).fill('\r')],
+    undefined,
+    '',
+  );
+  assert.match(seen, /What is it\?(?:[^\n]*\n){1,20}These match[^\n]*\n +6 +Scheduled(?:[^\n]*\n){1,5}> 6/);
+  const [, decision = '', command = ''] = /(Decision: .*)\s+No code was written.*`netsplit (.*)`\.\s*$/.exec(seen) ?? assert.fail(seen);
+  assert.equal(command, 'decide --kind job --set twice=harmless --code . --apply');
+  const { stdout, stderr } = await netsplit(command.split(' '), { cwd });
+  assert.ok(stdout.startsWith(decision));
+  assert.match(stderr, /wrote [1-9]/);
 });
 
 test('stopped in a terminal: status 2, and nothing is written', { skip: !hasTerminal }, async (t) => {

@@ -14,6 +14,7 @@ import { explainLine, readLine } from '../check/explain-line';
 import { explainProject } from '../check/explain-project';
 import { flags, help, type Options, readOptions } from '../check/options';
 import { patchOf } from '../check/patch';
+import { whereToStart } from '../check/where-to-start';
 import { Failure } from '../failure';
 import { removeLeftovers } from '../files/atomic-write';
 import type { RunDisk } from '../files/disk-snapshot';
@@ -35,7 +36,7 @@ import { writeOutputs } from '../output/destinations';
 import { statusOf } from '../output/exit-status';
 import { describeNote, describeSummary, type Findings, findingsOf, type Note, type Report } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
-import { coloursFor, oneLine, plain, printableLines } from '../terminal/text';
+import { asTyped, coloursFor, oneLine, plain, printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 export const check = defineCommand({ summary: 'lint Elixir files (default: the working directory)', help, flags, run });
@@ -107,7 +108,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     host,
   );
   const report = reportOf(linted, compared, notes, start, options, host);
-  timings.measure('report', () => writeReport(report, linted, options, host));
+  timings.measure('report', () => writeReport(report, linted, targets, options, host));
   if (parsed.has('timings')) host.note(`timings:\n${timings.describe()}`);
   if (linted.skipped === targets.length) throw new Failure('no file could be linted.');
   return statusOf(report, options.failOn);
@@ -180,9 +181,13 @@ async function explainProjects(targets: readonly Target[], { workspace, disk }: 
   }
 }
 
-function writeReport(report: Report, linted: LintRun, options: Options, host: Host): void {
+function writeReport(report: Report, linted: LintRun, targets: readonly Target[], options: Options, host: Host): void {
   if (options.diff) host.stdout.write(linted.fixes.map((fix) => patchOf(fix, host)).join(''));
-  else host.stdout.write(formats[options.format](report, coloursFor(host.stdout, host.env)));
+  else {
+    const text = formats[options.format](report, coloursFor(host.stdout, host.env));
+    const isForPerson = host.stdout.isTTY && options.format === 'pretty';
+    host.stdout.write(isForPerson ? asTyped(text + whereToStart(text, report, targets), host.env) : text);
+  }
   writeOutputs(options, host, (format) => formats[format](report, plain));
   if (!options.diff && options.format === 'pretty') return;
   host.note(describeSummary(report));

@@ -3,12 +3,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { plain } from '../../../core/text/markdown';
-import { decide as decided, withoutEffect } from '../../../design/decide/decide';
+import { decide as decided, isUndecided, withoutEffect } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
 import { kindHint } from '../../../design/decide/kind-search';
 import { situationOf } from '../../../design/decide/project';
-import { allQuestions, answerTo, nameField, optionError } from '../../../design/decide/situation';
+import { allQuestions, answerTo, nameField, optionError, unknown } from '../../../design/decide/situation';
 import type { Decision, Situation } from '../../../design/decide/types';
 import { answerMarkdown } from '../../../design/show/answer';
 import { decisionRecord, decisionSection, documentMarkdown, partMarkdown } from '../../../design/show/document';
@@ -23,7 +23,7 @@ import { writeCode } from '../design/write-code';
 import { Failure } from '../failure';
 import { describeFlags, describeRows, type Flags, formatOf, helpFlag, type Parsed, requireWith } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
-import { type Colours, coloursFor, highlighted, printableLines, quoted } from '../terminal/text';
+import { asTyped, type Colours, coloursFor, highlighted, printableLines, quoted } from '../terminal/text';
 import { defineCommand } from './command';
 
 const formatNames = ['text', 'markdown', 'madr', 'json'] as const;
@@ -33,6 +33,7 @@ const flags: Flags = {
   name: { value: 'NAME', help: 'what it is called, or the module that does it today; the generated code is named after it' },
   project: { value: 'DIR', help: 'the Mix project that it is for (default: that of --code, else the working directory)' },
   answers: { value: 'FILE', help: 'read the answers from a .json or .yaml file, or from a saved decision: FILE.md#decision/ID' },
+  set: { value: 'KEY=VALUE', repeatable: true, help: 'give one answer, such as nodes=5; see Answers below' },
   option: { value: 'ID', help: 'evaluate this option instead of the recommended one: ra, delta-crdt, postgres, …' },
   format: {
     value: 'FORMAT',
@@ -81,7 +82,9 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const named = nameIn(parsed);
   const project = await mixProjectAt(root);
   const given = givenIn(parsed, host);
-  const asked = given ? given.situations.map((one) => decided(one, situationOf(project))) : [await askDecision(situationOf(project), host)];
+  const set = setIn(parsed);
+  const known = { ...situationOf(project), ...set };
+  const asked = given ? given.situations.map((one) => decided({ ...one, ...set }, known)) : [await askDecision(known, host)];
   const reports = asked.map((one) => reportOf(withFlags(one, named, parsed.value('option')), project));
   const [first, ...others] = reports;
   if (!first) throw new Failure('the answers contain no component to decide on.');
@@ -95,8 +98,10 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   for (const { situation, next } of given && !knowledgeBase ? reports.map(({ decision }) => decision) : [])
     if (next)
       host.note(`the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}`);
-  for (const id of given && !design && !given.isSaved ? given.situations.flatMap(withoutEffect) : [])
+  for (const id of given && !design && !given.isSaved ? given.situations.flatMap((one) => withoutEffect({ ...one, ...set })) : [])
     host.note(`the answer \`${id}\` has no effect on this recommendation.`);
+  if (host.stdout.isTTY && format === 'text' && !design && directory === undefined)
+    host.stdout.write(ending(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host));
   // Last, so that a decision that took many answers is kept whatever becomes of the code.
   if (directory === undefined) return 0;
   const created = new Set<string>();
@@ -105,6 +110,36 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   for (const { decision } of others)
     await writeCode(offeredCode(decision, await mixProjectAt(root)), directory, host, parsed.has('apply'), created);
   return 0;
+}
+
+/** A terminal shows the end of the report: the decision again, and the command that writes its code. */
+function ending({ decision, selected, code }: Report, args: readonly string[], parsed: Parsed, { stdout, env }: Host): string {
+  const command = [...args, '--code', parsed.value('project') ?? '.', '--apply'].map(quoted).join(' ');
+  const next = isUndecided(decision)
+    ? 'Relax a requirement, or evaluate an option with `--option ID`.'
+    : code.files.length > 0
+      ? `No code was written. ${code.refused ?? `To write it, run \`netsplit decide ${command}\`.`}`
+      : (code.refused ?? `First step: ${selected.steps[0]}`);
+  return `\n${coloursFor(stdout, env).bold(printableLines(`Decision: ${selected.sentence}`))}\n${asTyped(printableLines(next), env)}\n`;
+}
+
+/** The code depends on the replies, so the command that writes it repeats them. */
+function repliesAsFlags(situation: Situation, known: Situation): readonly string[] {
+  const replied = furtherQuestions.filter(({ id }) => known[id] === undefined && (situation[id] ?? unknown) !== unknown);
+  return ['--kind', String(situation.kind), ...replied.flatMap(({ id }) => ['--set', `${id}=${situation[id]}`])];
+}
+
+function setIn(parsed: Parsed): Situation {
+  const entries = parsed.values('set').map((text) => {
+    const [, key, value] = /^(\w+)=(.+)$/.exec(text) ?? [];
+    const question = furtherQuestions.find(({ id }) => id === key);
+    const read = question
+      ? answerTo(question, value)
+      : { expected: 'KEY=VALUE with the key of a question, such as `nodes=5`. `--help` lists them.' };
+    if ('expected' in read) throw new Failure(`\`--set ${text}\`: expected ${read.expected}`);
+    return [key, read.value];
+  });
+  return Object.fromEntries(entries);
 }
 
 /** The folder of the project. Generated code edits the files that it was made for, so it goes nowhere else. */

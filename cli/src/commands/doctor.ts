@@ -19,7 +19,7 @@ import { flagsAndStatus, lintProgressOf, sharedFlags, statusLineOf } from '../op
 import { openConfigured, openReporter } from '../output/publish-findings';
 import { findingsOf } from '../output/report';
 import type { ExitStatus, Host } from '../terminal/host';
-import { printableLines } from '../terminal/text';
+import { asTyped, printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 /** A log that shows a fault often allows only possible causes. */
@@ -100,7 +100,8 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
       pretty(report, colours) {
         const reported = new Set(findingsOf(report).map(({ finding }) => finding.rule.id));
         const left = { ...diagnosis, causes: diagnosis.causes.filter(({ id }) => reported.has(id)) };
-        return diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), describeDiagnosis(diagnosis, report.summary, true));
+        const text = diagnosisText(withShownPaths(left, shown), colours, parsed.has('all'), report.conclusion);
+        return host.stdout.isTTY ? asTyped(text, host.env) : text;
       },
       // JSON escapes the control characters below the space, but not the others.
       json(report) {

@@ -19,7 +19,7 @@ import { lintProgressOf, projectFlags } from '../options/shared-flags';
 import { findingsOf, foldedByCause } from '../output/report';
 import { columns } from '../terminal/columns';
 import type { ExitStatus, Host } from '../terminal/host';
-import { coloursFor, highlighted, printable, printableLines } from '../terminal/text';
+import { asTyped, coloursFor, highlighted, printable, printableLines } from '../terminal/text';
 import { defineCommand } from './command';
 
 const formatNames = ['markdown', 'json', 'mermaid'] as const;
@@ -127,5 +127,7 @@ function onTerminal(reviewed: Review, evidence: boolean, { stdout, stderr, env }
       stderr.columns || 100,
     ),
   );
-  return highlighted(printableLines(text), colours, (line) => line.replace(/\*\*(.+?)\*\*/, (_, strong: string) => colours.bold(strong)));
+  return highlighted(asTyped(printableLines(text), env), colours, (line) =>
+    line.replace(/\*\*(.+?)\*\*/, (_, strong: string) => colours.bold(strong)),
+  );
 }

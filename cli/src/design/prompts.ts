@@ -1,7 +1,8 @@
 /** Asks in the terminal what is to be decided, and shows the answer after every reply. */
 import { createInterface } from 'node:readline/promises';
+import { didYouMean } from '../../../core/text/nearest';
 import { askedNext, decide, fits } from '../../../design/decide/decide';
-import { kindHint } from '../../../design/decide/kind-search';
+import { type KindChoice, kindChoices, searchKinds } from '../../../design/decide/kind-search';
 import { answerTo, type Read, unknown } from '../../../design/decide/situation';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import { capLabel } from '../../../design/evaluate/guarantee';
@@ -20,7 +21,7 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
   let decision = decide(answers, project);
   let shown: string | undefined;
   const ask = (question: Question): void => {
-    stderr.write(`\n${questionText(question, colours)}\n`);
+    stderr.write(`\n${question.id === 'kind' ? kindMenu(question, stderr.columns || 80, colours) : questionText(question, colours)}\n`);
     lines.prompt();
   };
   try {
@@ -30,8 +31,12 @@ export async function askDecision(project: Situation, host: Host): Promise<Decis
       const { next: question } = decision;
       if (!question) return decision;
       const read = readLine(question, line);
-      if ('expected' in read)
-        stderr.write(`${colours.yellow(printable(`Expected ${read.expected}${question.id === 'kind' ? kindHint(line) : ''}`))}\n`);
+      if ('expected' in read && question.id === 'kind') {
+        stderr.write(`${matchesText(line.trim(), colours)}\n`);
+        lines.prompt();
+        continue;
+      }
+      if ('expected' in read) stderr.write(`${colours.yellow(printable(`Expected ${read.expected}`))}\n`);
       else {
         answers = { ...answers, [question.id]: read.value };
         decision = decide(answers, project);
@@ -54,20 +59,43 @@ function shortAnswer({ sentence, name, score, guarantee }: Recommendation, colou
   return `${colours.bold(printable(sentence))}\n${name}, ${score} of 10. ${capLabel(guarantee)}.`;
 }
 
-function questionText({ id, text, help, kind, choices = [], range }: Question, colours: Colours): string {
-  const width = Math.max(0, ...choices.map((choice) => choice.text.length));
+const kindHelp = `(1 to ${kindChoices.length}, or describe it in a few words)`;
+
+/** In two columns and without the details, so that the question stays on the screen. */
+function kindMenu({ text: question }: Question, columns: number, colours: Colours): string {
+  const width = Math.min(46, Math.floor(columns / 2));
+  const cells = kindChoices
+    .map(({ text }, index) => `${String(index + 1).padStart(4)}  ${text}`)
+    .map((cell) => (cell.length > width ? `${cell.slice(0, width - 1)}…` : cell));
+  const half = Math.ceil(cells.length / 2);
+  const rows = cells.slice(0, half).map((cell, index) => cell.padEnd(width) + (cells[half + index] ?? ''));
+  return [colours.bold(question), ...rows, colours.dim(kindHelp)].join('\n');
+}
+
+/** The matches keep their numbers, since the menu is still in sight. */
+function matchesText(typed: string, colours: Colours): string {
+  if (!/\p{L}/u.test(typed)) return colours.yellow(kindHelp);
+  const matches = searchKinds(typed).slice(0, 5);
+  if (matches.length > 0) return [colours.bold('These match; type a number:'), ...choiceLines(matches, kindChoices, colours)].join('\n');
+  const ids = kindChoices.map(({ id }) => id);
+  return colours.yellow(`Nothing matches.${didYouMean(typed, ids)} If no use case fits, \`state\` asks the general questions.`);
+}
+
+function choiceLines(shown: readonly KindChoice[], all: readonly KindChoice[], colours: Colours): readonly string[] {
+  const width = Math.max(0, ...shown.map(({ text }) => text.length));
+  return shown.map((one) => `${String(all.indexOf(one) + 1).padStart(4)}  ${one.text.padEnd(width)}  ${colours.dim(one.detail)}`);
+}
+
+function questionText({ text, help, kind, choices = [], range }: Question, colours: Colours): string {
   const expected = {
     one: `1 to ${choices.length}`,
     many: `1 to ${choices.length}, several separated by commas`,
     'yes-no': 'y or n',
     number: `a number, ${range?.unit}`,
   }[kind];
-  return [
-    colours.bold(text),
-    ...(id === 'kind' ? [] : [help]),
-    ...choices.map((choice, index) => `${String(index + 1).padStart(4)}  ${choice.text.padEnd(width)}  ${colours.dim(choice.detail)}`),
-    colours.dim(`(${expected}${id === 'kind' ? '' : '; Enter if you do not know'})`),
-  ].join('\n');
+  return [colours.bold(text), help, ...choiceLines(choices, choices, colours), colours.dim(`(${expected}; Enter if you do not know)`)].join(
+    '\n',
+  );
 }
 
 /** What a line says in answer to a question: choices by number or id. */

@@ -33,10 +33,10 @@ function withoutCause({ source, checked }: Diagnosis): string {
 }
 
 /** The summary line: `1 error, 2 info. 3 causes.` */
-export function describeDiagnosis(diagnosis: Diagnosis, summary: Summary, isRanked = false): string {
+export function describeDiagnosis(diagnosis: Diagnosis, summary: Summary): string {
   if (diagnosis.causes.length === 0) return withoutCause(diagnosis);
   const reported = severities.reduce((sum, severity) => sum + summary[severity], 0);
-  return `${describeFindings(summary)}${reported > 0 ? ` ${counted(reported, 'cause')}${isRanked && reported > 1 ? ', the most likely first' : ''}.` : ''}`;
+  return `${describeFindings(summary)}${reported > 0 ? ` ${counted(reported, 'cause')}.` : ''}`;
 }
 
 /** The diagnosis with the paths of the project as a report shows them. */
@@ -60,7 +60,7 @@ export function diagnosisText(diagnosis: FullDiagnosis, colours: Colours, showsA
   const list = (heading: string, items: readonly string[]) =>
     items.length > 0 ? [[colours.bold(heading), ...items.map((item) => `  - ${oneLine(item)}`)]] : [];
   const undecided = undecidedText(diagnosis);
-  const summary = [(causes.length + unknown.length > 0 || checked?.isNothing ? colours.bold : colours.green)(conclusion)];
+  const summary = (causes.length + unknown.length > 0 || checked?.isNothing ? colours.bold : colours.green)(conclusion);
   const details = [
     ...(undecided ? [[colours.bold(undecided)]] : []),
     ...inFull.map((cause, index) => causeLines(cause, index + 1, colours)),
@@ -72,8 +72,20 @@ export function diagnosisText(diagnosis: FullDiagnosis, colours: Colours, showsA
     ...list('Nodes', nodes.map(nodeText)),
     ...deployments.map((deployment) => deploymentLines(deployment, colours)),
   ];
-  const blocks = causes.length > 0 ? [...details, summary] : [summary, ...details];
+  const [top] = causes;
+  const blocks = top ? [...details, [`${summary} ${topCause(top, undecided !== undefined, colours)}`]] : [[summary], ...details];
   return `${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`;
+}
+
+/** The first cause has scrolled away by the end of the report. */
+function topCause({ title, likelihood = 'certain', fix }: Cause, isTied: boolean, colours: Colours): string {
+  const label =
+    likelihood === 'certain'
+      ? 'Top cause'
+      : isTied
+        ? 'Several causes fit; confirm this one first'
+        : `Top cause (${likelihood}; confirm it first)`;
+  return `${colours.bold(`${label}: ${oneLine(title)}.`)} ${oneLine(fix)}`;
 }
 
 function deploymentLines({ title, rows }: DeploymentSummary, colours: Colours): readonly string[] {

@@ -45,6 +45,10 @@ export function oneLine(text: string): string {
 /** One argument as a POSIX shell reads it, without expanding anything. */
 export const quoted = (word: string): string => (/^[\w=/.,:@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
+/** The text with its commands as the user types them: under Mix, `netsplit` may not be on the PATH. */
+export const asTyped = (text: string, env: Readonly<Record<string, string | undefined>>): string =>
+  env.NETSPLIT_UNDER_MIX ? text.replace(/(?<=`)netsplit [a-z]|(?<=: )netsplit decide /g, 'mix $&') : text;
+
 /** Markdown with headings and code set apart; the text itself stays, but for what `prose` makes of lines that are neither. */
 export function highlighted(markdown: string, colours: Colours, prose: (line: string) => string = (line) => line): string {
   let fence: string | undefined;

@@ -1,0 +1,21 @@
+/** The end of a report that is longer than a screen. */
+import { isWithin } from '../../../host/paths';
+import { relativePath } from '../files/shown-paths';
+import type { Target } from '../lint/find-targets';
+import { findingsOf, type Report, regionOf, severities } from '../output/report';
+import { oneLine, quoted } from '../terminal/text';
+
+const screenLines = 24;
+
+/** The first finding of the highest severity, and `review` where it has several to rank. Empty if `text` fits on a screen. */
+export function whereToStart(text: string, report: Report, targets: readonly Target[]): string {
+  const [first, second] = severities.flatMap((severity) => findingsOf(report).filter(({ finding }) => finding.severity === severity));
+  if (!first || text.split('\n', screenLines + 1).length <= screenLines) return '';
+  const { path, finding } = first;
+  const place = `${path}:${regionOf(report, path, finding.range).start.line}`;
+  const root = targets.find(({ shown }) => shown === path)?.settings.root;
+  if (root === undefined || !second || !['error', 'warning'].includes(second.finding.severity))
+    return `${oneLine(`Start at ${place}: ${finding.message}`)}\n`;
+  const project = isWithin(root, report.cwd) ? '' : ` ${quoted(relativePath(report.cwd, root))}`;
+  return `${oneLine(`Start with \`netsplit review${project}\`, which names the worst, or at the first ${finding.severity}: ${place}`)}\n`;
+}
