@@ -52,7 +52,7 @@ function findingsIn(failures: readonly Failure[]): string {
   return [...(errors > 0 ? [counted(errors, 'error')] : []), ...(warnings > 0 ? [counted(warnings, 'warning')] : [])].join(' and ');
 }
 
-const errorsFirst = ({ failures }: Picture): readonly Failure[] =>
+export const errorsFirst = ({ failures }: Picture): readonly Failure[] =>
   [...failures].sort((a, b) => Number(a.severity === 'warning') - Number(b.severity === 'warning'));
 
 /** A drill that failed is titled with what happened. */

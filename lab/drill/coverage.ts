@@ -4,18 +4,19 @@ import { counted, enumerated, shortened } from '../../core/text/words';
 import type { DrillHistory, Look } from '../history/drill';
 import { availabilityOf } from '../oracles/drill/availability';
 import { type Baseline, viewKey } from '../oracles/drill/baseline';
+import { splitReads } from '../oracles/drill/exclusive-reads';
 import type { Examination } from '../oracles/drill/index';
 import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
 import { ownCodeOf, reachesOwnCode } from '../oracles/drill/own-code';
 import { isRole, stateOf } from '../oracles/drill/state';
-import { listOf } from '../oracles/drill/text';
+import { calledIn, listOf, nodesText } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
 import type { DrillResult, ScenarioOutcome } from './result';
 import { trafficCoverage } from './traffic-coverage';
 
-export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage' | 'caveat'> {
+export interface Coverage extends Pick<DrillResult, 'watched' | 'coverage' | 'caveat' | 'splitRead'> {
   /** What weakens a pass. */
   readonly gaps: readonly string[];
   /** Whether there was anything of the user's own to check, besides that the application stays up. */
@@ -117,14 +118,21 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
   const uncounted =
     notOwn.length > 0 && `Not counted as your own code: ${some(notOwn)}. An expression counts if it calls or names one of your modules.`;
   const uncalled = [...(history.explored?.leftOut ?? []), ...(history.explored?.dropped ?? [])].map(({ name }) => name);
-  const unreadInvariants = invariants.flatMap(({ name }) => (unread.some((what) => what.includes(name)) ? `"${name}"` : []));
+  const splits = [...splitReads(history)];
+  const predicate = splits.find(({ text }) => calledIn(text).endsWith('?'));
+  const split = predicate ?? splits[0];
+  const twoLeaders =
+    split &&
+    `Two leaders during a partition: ${calledIn(split.text)} held on ${nodesText(split.nodes)}. Unless your design allows that, forbid it with --at-most-one.`;
   const gaps = [
+    twoLeaders,
     amounts.length === 0 && uncounted,
     acknowledged > 0 && writes.unchecked === acknowledged && 'No write was read back after the last fault, so a loss would not show.',
-    unreadInvariants.length > 0 && `Could not be read at times: ${some(unreadInvariants)}.`,
+    ...invariants.map(({ name }) => unreadGap(name, unread)),
     uncalled.length > 0 && `Not called: ${some(uncalled)}.`,
   ].filter((line) => typeof line === 'string');
   const coverage = [
+    twoLeaders,
     traffic.caveat,
     'Watched: boots, exits and shutdowns, connections, deadlocks, and crashes that a single node does not have.',
     !history.control.events.some((event) => event.type === 'node' && event.state === 'up') &&
@@ -168,7 +176,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
       `Not watched for a takeover: ${counted(names.length - lasting.length, 'name')} held for less than a second.`,
     tooling.length > 0 && `Not watched: the names of dependencies that production does not have, ${some(tooling)}.`,
     unshared.length > 0 && `Not compared, because they never spanned nodes: ${some(unshared)}.`,
-    unread.length > 0 && `Could not be read at times: ${some(unread)}.`,
+    unread.length > 0 && `Skipped on a node while it could not be read there: ${some(unread)}.`,
     ...doubts,
     ...history.notes,
   ].filter((line) => typeof line === 'string');
@@ -177,6 +185,7 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     watched: { names, views, own, ...(expressions.write && { writes }) },
     coverage,
     gaps,
+    ...(split && { splitRead: predicate?.text ?? `${split.text} in [true, node(), :leader, :primary, :master]` }),
     ...(traffic.caveat && { caveat: traffic.caveat }),
     // What the user wrote beside the explored calls still counts.
     checked: traffic.caveat
@@ -184,6 +193,13 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
       : amounts.length > 0,
     doubt: doubts[0],
   };
+}
+
+/** The user can correct an invariant that raises or returns no boolean. One that is slow during a fault is to be expected. */
+function unreadGap(name: string, unread: readonly string[]): string | undefined {
+  const prefix = `the invariant ${JSON.stringify(name)}: `;
+  const why = unread.find((what) => what.startsWith(prefix) && what !== `${prefix}no answer`)?.slice(prefix.length);
+  return why && `"${name}" was not checked while it failed (${shortened(why, 100)}). Make it return true or false then too.`;
 }
 
 /** One clean `boot-together` says little: a race between booting nodes shows only in some runs. */

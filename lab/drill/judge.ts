@@ -41,6 +41,7 @@ export function judge(history: DrillHistory): DrillResult {
     failures,
     watched: covered.watched,
     ...(covered.caveat && { caveat: covered.caveat }),
+    ...(covered.splitRead && { splitRead: covered.splitRead }),
     coverage: [...covered.coverage, ...adviceOn(scenarios)],
     gaps: failures.length > 0 ? history.notes : [...covered.gaps, ...history.notes],
   };

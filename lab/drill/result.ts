@@ -73,6 +73,8 @@ export interface DrillResult {
   };
   /** Set if `--explore` called nothing or wrote nothing. It is also the first sentence of `coverage`. */
   readonly caveat?: string;
+  /** An expression for `--at-most-one`, from a read that showed two leaders during a partition. */
+  readonly splitRead?: string;
   /** Sentences on what was watched and what was not. */
   readonly coverage: readonly string[];
   /** What this run left open, and the user can close. */

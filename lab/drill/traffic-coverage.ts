@@ -71,7 +71,7 @@ export function trafficCoverage(history: DrillHistory): TrafficCoverage {
     ...omitted('Left out', explored?.leftOut),
     ...omitted('Dropped in the rehearsal', explored?.dropped),
     checked.length > 0 && `Watched for raises and exits: ${listOf([...new Set(checked.map(calledIn))], 6)}.`,
-    exclusive.length > 0 && `Watched for two leaders: ${listOf(exclusive, 4)}.`,
+    exclusive.length > 0 && `Watched for two leaders that outlast a fault: ${listOf(exclusive, 4)}.`,
     outcomes.length > 0 &&
       (states > 0
         ? `Watched for a return to the first state: ${counted(states, 'cluster-wide name')}. A partial loss needs --write and --observe.`

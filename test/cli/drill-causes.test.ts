@@ -33,6 +33,7 @@ test('a possible cause is in the report, the JSON and the picture of a saved his
   const { stdout } = await netsplit(args, { cwd });
   const [, line] = /^ {2}Possible cause: ledger\/book\.ex:(\d+) \(global-singleton-no-takeover\): \w/m.exec(stdout) ?? assert.fail(stdout);
   assert.match(read(cwd, 'ledger/book.ex').split('\n')[Number(line) - 1] ?? '', /already_started|:ignore/);
+  assert.ok(stdout.includes(`\n\`netsplit check --apply-suggestion ledger/book.ex:${line}\` edits the possible cause.`), stdout);
   const [{ drill, related }] = JSON.parse(read(cwd, 'out.json')).findings;
   assert.deepEqual([drill.possibleCauses[0].path, drill.possibleCauses[0].line], ['ledger/book.ex', Number(line)]);
   assert.match(related.at(-1).message, /^Possible cause \(global-singleton-no-takeover\)/);

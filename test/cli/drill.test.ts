@@ -76,7 +76,7 @@ test('the summary is a row for each scenario, the verdict with the timeline, and
   failed  kill  13 s  Ledger.Book has no registered process
 
 The drill failed. Timeline: out.html
-After your fix, run the drill again.
+\`netsplit check --apply-suggestion lib/ledger/book.ex:9\` edits the possible cause. After your fix, run the drill again.
 `,
   );
   assert.match(await end('--write-baseline', 'known.json'), /known {3}kill.+\nNo new failure \(1 in the baseline\)\.\n/s);

@@ -43,13 +43,13 @@ test('it says when the last run had no result, and survives a reload', async () 
   await page.getByRole('heading', { name: /Split brain/ }).waitFor();
 });
 
-test('what happened, the picture and the fix are on the first screen, in that order', async () => {
+test('what happened, the fix and the picture are on the first screen, in that order', async () => {
   const drawn = draw(twoLeaders());
   const cause = { rule: 'election-without-quorum', message: 'No quorum.', place: { path: 'lib/a.ex', line: 4 }, hasEdit: true };
   const failures = [{ ...drawn.failures[0], headline: 'Two leaders: a and b', possibleCauses: [cause] }];
-  const { page, said, asked } = await open({ ...shown(twoLeaders()), picture: { ...drawn, failures } }, { width: 760, height: 850 });
+  const { page, said, asked, tell } = await open({ ...shown(twoLeaders()), picture: { ...drawn, failures } }, { width: 760, height: 850 });
   const fix = page.getByRole('button', { name: 'Apply the fix' });
-  const parts = [page.getByRole('heading', { level: 1, name: 'Two leaders' }), page.locator('figure').first(), fix];
+  const parts = [page.getByRole('heading', { level: 1, name: 'Two leaders' }), fix, page.locator('figure').first()];
   const tops = [...(await Promise.all(parts.map(async (part) => (await part.boundingBox())!.y))), 820];
   assert.deepEqual(
     tops,
@@ -58,6 +58,12 @@ test('what happened, the picture and the fix are on the first screen, in that or
   await fix.click();
   await asked('fix-cause');
   assert.deepEqual(said.filter(isDrillRequest), [{ type: 'fix-cause', rule: cause.rule, ...cause.place }]);
+
+  const choices = page.getByRole('button', { name: 'Apply this fix' });
+  assert.equal(await choices.count(), 0);
+  const withTwo = [{ ...drawn.failures[0]!, possibleCauses: [cause, { ...cause, rule: 'leader-never-steps-down' }] }];
+  await tell({ type: 'drill', shown: { ...shown(twoLeaders()), picture: { ...drawn, failures: withTwo } } });
+  await choices.nth(1).waitFor();
 });
 
 test('a pass has its picture, and says that a drill is running until a reload ends that', async () => {

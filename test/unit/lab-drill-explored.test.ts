@@ -18,9 +18,25 @@ test('a read must not stay true on two nodes, if it was true on only one', () =>
     'Split brain after a partition heals: Election.leader? stays true on nodes a and c, but on only one node before the fault.',
   ]);
   assert.deepEqual(messagesOf(withLeaders('a', 'c')), []);
-  assert.ok(judge(withLeaders('a', 'c')).coverage.includes('Watched for two leaders: Election.leader?.'));
+  assert.ok(judge(withLeaders('a', 'c')).coverage.includes('Watched for two leaders that outlast a fault: Election.leader?.'));
   assert.deepEqual(messagesOf(withLeaders('ab', 'abc')), []);
   assert.deepEqual(messagesOf(withLeaders('', 'abc')), []);
+});
+
+test('two leaders that end with the partition fail nothing, but are named first, with their invariant', () => {
+  const during = (text: string) => {
+    const history = withLeaders('a', 'a', [{ role: 'read', text }]);
+    const events = [...history.clusters[0]!.events];
+    const cut = events.findIndex(({ type }) => type === 'links');
+    const { at } = events[cut]!;
+    events.splice(cut + 1, 0, { type: 'calls', at, since: at, node: 'c', outcomes: [{ call: 0, key: 1, isTrue: true }] });
+    return judge({ ...history, drill: { ...history.drill, invariants: [] }, clusters: [{ repetition: 1, events }] });
+  };
+  const { failures, gaps, coverage, splitRead } = during('Election.leader?()');
+  assert.deepEqual([failures, gaps?.[0], splitRead], [[], coverage[0], 'Election.leader?()']);
+  assert.match(coverage[0]!, /^Two leaders during a partition: Election\.leader\? held on nodes a and c\..*--at-most-one/);
+  assert.match(during('Election.leader()').splitRead ?? '', /^Election\.leader\(\) in \[true, node\(\)/);
+  assert.equal(during('Ring.owner(key)').splitRead, undefined);
 });
 
 test('a read that changes without a fault follows the writes, and is no election', () => {

@@ -248,3 +248,13 @@ test('a write that only a stopped node had is lost only if its restart does not 
     ['error: 1 acknowledged write of add(i) is missing after node a stops gracefully: no running node has it.', 1, false],
   ]);
 });
+
+test('an invariant that fails weakens a pass, and one that is slow does not', () => {
+  const gapsWith = (why: string) => {
+    const history = historyOf(plain);
+    const unread = JSON.stringify([`the invariant "${history.drill.invariants[0]?.name}": ${why}`]);
+    return judge({ ...history, clusters: JSON.parse(JSON.stringify(history.clusters).replace('"unread":[]', `"unread":${unread}`)) }).gaps;
+  };
+  assert.deepEqual(gapsWith('no answer'), []);
+  assert.match(String(gapsWith('it returned :follower')), /was not checked while it failed \(it returned :follower\)\. Make it/);
+});

@@ -31,7 +31,7 @@ export function jsonOutline({ id, name, place }: Outline, shown: Shown): object 
   return { id, name, ...jsonPlace(place, shown) };
 }
 
-export function jsonDrill({ history, result: { drill, failures, ...rest }, picture }: Judged, shown: Shown): object {
+export function jsonDrill({ history, result: { drill, failures, splitRead: _, ...rest }, picture }: Judged, shown: Shown): object {
   return {
     ...jsonOutline(drill, shown),
     nodes: drill.nodes,

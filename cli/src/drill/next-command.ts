@@ -1,21 +1,30 @@
 /** What a terminal advises after a drill. No event has this line, so an editor never shows it. */
 import { enumerated } from '../../../core/text/words';
-import { afterYourFix, commandFor, type Ending } from '../lab/next-command';
+import { shownFrom } from '../files/shown-paths';
+import { afterYourFix, commandFor, type Ending, typed } from '../lab/next-command';
+import { firstOf } from '../lab/summary';
 import type { Report } from '../output/report';
 import { drillFindingsOf, type Judged, stopOf, usesPhoenix } from './findings';
 
 const faults = { cut: 'cut', kill: 'kill', freeze: 'freeze', rolling: 'redeploy' } as const;
 
 export function nextStep(report: Report, drills: readonly Judged[], ending: Ending): string {
-  const { parsed, root } = ending;
+  const { parsed, root, host } = ending;
+  const shown = shownFrom(host.cwd, root);
   const results = drills.map(({ result }) => result);
   const again = parsed.has('render') ? 'After your fix, run the drill again.' : afterYourFix(ending);
-  if (drillFindingsOf(report).length > 0) return again;
+  const findings = drillFindingsOf(report);
+  const cause = findings.flatMap(({ finding }) => finding.failure.possibleCauses ?? []).find(({ hasEdit }) => hasEdit)?.place;
+  if (cause)
+    return `${typed(['check', '--apply-suggestion', `${shown(cause.path)}:${cause.line}`], host.env)} edits the possible cause. ${again}`;
+  if (findings.length > 0) return again;
   const stop = stopOf(drills);
   if (stop) return stop.why === 'time-budget' ? 'Raise `--time-budget` to run the rest.' : 'Run it again for the rest.';
   if (results.some(({ status }) => status === 'inconclusive')) return `Remove what made it inconclusive. ${again}`;
   if (results.every(({ status }) => status === 'not-run'))
     return parsed.has('shard') ? 'Without `--shard`, all drills run.' : 'Choose another `--scenario`.';
+  const leader = results.find(({ splitRead }) => splitRead)?.splitRead;
+  if (leader) return `${commandFor(ending, 'drill', '--scenario', 'cut', '--at-most-one', leader)} fails on the two leaders.`;
   const idle = drills.find(({ result }) => result.status === 'survived');
   if (idle) {
     const byHand = 'create state with `--setup`, and read it with `--observe`.';
@@ -26,8 +35,8 @@ export function nextStep(report: Report, drills: readonly Judged[], ending: Endi
   const tried = [...new Set(results.flatMap(({ drill }) => drill.scenarios))];
   const untried = Object.entries(faults).flatMap(([name, verb]) => (tried.some((each) => each === name) ? [] : verb));
   if (untried.length > 0 && !tried.includes('deploy') && !parsed.has('shard')) {
-    const isInFile = !parsed.has('scenario') && results.some(({ drill }) => drill.place);
-    return `Only ${enumerated(tried)} ran: remove ${isInFile ? '`scenarios` from the file' : '`--scenario`'} to ${enumerated(untried)} too.`;
+    const files = parsed.has('scenario') ? [] : [...new Set(results.flatMap(({ drill }) => (drill.place ? shown(drill.place.path) : [])))];
+    return `Only ${enumerated(tried)} ran: remove ${files.length > 0 ? `\`scenarios\` from ${firstOf(files, 2)}` : '`--scenario`'} to ${enumerated(untried)} too.`;
   }
   if (results.every(({ drill }) => !drill.expressions.observe && !drill.calls))
     return 'No state was compared: add `--explore`, or `--write` and `--observe`.';

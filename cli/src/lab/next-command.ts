@@ -17,7 +17,7 @@ export interface Ending {
   readonly saved: readonly string[];
 }
 
-const typed = (words: readonly string[], env: Host['env']): string =>
+export const typed = (words: readonly string[], env: Host['env']): string =>
   `\`${env.NETSPLIT_UNDER_MIX ? 'mix ' : ''}netsplit ${words.map(quoted).join(' ')}\``;
 
 /** A command for the same project, with the flags that say how its nodes may run. */

@@ -56,21 +56,20 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
     reasonOf: ({ status, scenarios }) =>
       (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
     durationOf: ({ scenarios }) => scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0),
-    linesOf: ({ name, status, scenarios, failures, coverage, caveat }) => [
-      `${name}: ${status === 'survived' && !caveat ? 'survived, but no name, group or state of your own was checked' : status.replace('-', ' ')}`,
-      ...(caveat ? [caveat] : []),
+    linesOf: ({ name, scenarios, failures, coverage }) => [
+      name,
+      ...coverage,
       ...scenarios.flatMap((outcome) => [
         outcomeLine(outcome),
         ...failures.flatMap(({ scenario, message }) => (scenario === outcome.scenario ? `  ${message}` : [])),
         ...outcome.notes.map((note) => `  ${note}`),
       ]),
-      ...coverage.filter((text) => text !== caveat),
     ],
     detailsOf: ({ details, steps }) => [
       ...(details.length > 0 ? [...details, ''] : []),
       ...steps.map((step) => `${stepText(step)}${step.path === undefined ? '' : `  ${step.path}:${step.line}`}`),
     ],
-    summaryOf: () => [],
+    summaryOf: ({ drills }) => drills.map(verdictLine),
     causeOf: ({ drill }) => ({ failure: drill, scenarios: drill.drills }),
     // A fault has no place in the code, but it is what led to the failure, so it is listed at the finding's own line.
     relatedOf: ({ drill, path, range }) => [
@@ -101,6 +100,11 @@ export function createDrillPresenter(context: ExtensionContext, runAgain: RunAga
 
 const stepText = ({ at, node, text }: Step): string =>
   `At ${(at / 1000).toFixed(1)} s${node === undefined ? '' : ` on node ${node}`}: ${text}`;
+
+function verdictLine({ name, status, caveat }: DrillResult): string {
+  const unchecked = caveat ? 'exploring wrote nothing' : 'no name, group or state of your own was checked';
+  return `${name}: ${status === 'survived' ? `survived, but ${unchecked}` : status.replace('-', ' ')}`;
+}
 
 function outcomeLine({ scenario, status, reason, runs }: Outcome): string {
   const often = status === 'failed' && runs.of > 1 ? ` in ${runs.failed} of ${runs.of} runs` : '';

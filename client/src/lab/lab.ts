@@ -19,7 +19,7 @@ import { createRuns } from './runs';
 import { saveForFinding } from './save';
 import { createSquiggles } from './squiggles';
 import { type RunKind, runKinds, type ToolName, toolNames, tools } from './tools';
-import { childrenOf, createTree, isWritten, toolOf, unwrittenId, withDescendants } from './tree';
+import { childrenOf, createTree, isWritten, rootOf, toolOf, unwrittenId, withDescendants } from './tree';
 
 const commandsOf = {
   race: { files: 'netsplit.race', unwritten: 'netsplit.raceFromTests', show: showRaceCommand },
@@ -110,11 +110,14 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
     return undefined;
   }
 
-  async function chooseUnwritten(tool: RunKind): Promise<readonly TestItem[] | undefined> {
+  async function chooseInProject(tool: RunKind): Promise<readonly TestItem[] | undefined> {
     const { kind, label } = tools[tool].unwritten;
     const choices = tree.mixProjects().map((project) => ({ label: project.label, description: project.obstacles[kind] ?? '', project }));
     const chosen = choices.length === 1 ? choices[0] : await window.showQuickPick(choices, { title: label, placeHolder: 'Which project?' });
     if (!chosen) return undefined;
+    // As `netsplit drill` does.
+    const files = entriesOf('drill').filter((item) => isWritten(item) && `${rootOf(item)}` === `${chosen.project.root}`);
+    if (tool === 'drill' && files.length > 0) return files;
     const id = unwrittenId(kind, chosen.project.root);
     if (!itemWith(id)) {
       // The files are read as text, so a project that computes its configuration may run all the same.
@@ -147,7 +150,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
       itemWith: (id) => tree.settled().then(() => itemWith(id)),
     }),
     ...toolNames.map((tool) => commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool)))),
-    ...runKinds.map((tool) => commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseUnwritten(tool)))),
+    ...runKinds.map((tool) => commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseInProject(tool)))),
     commands.registerCommand(drillFindingCommand, drillFinding),
     commands.registerCommand(openHistoryCommand, async (file?: unknown) => {
       await tree.settled();

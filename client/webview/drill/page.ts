@@ -1,7 +1,8 @@
 /** The page of a drill: its picture, with links to the code and buttons to run it again and to explore. */
 import { html, nothing, type TemplateResult } from 'lit';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import { bodyOf, type Host, headerOf } from '../../../core/picture/page';
+import { bodyOf, errorsFirst, type Host, headerOf } from '../../../core/picture/page';
+import type { PossibleCause } from '../../../core/picture/types';
 import { escaped } from '../../../core/text/svg';
 import { outdatedNotice } from '../parts';
 import { runResultPage } from '../result-page';
@@ -10,11 +11,14 @@ import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from
 const host: Host = {
   place: ({ path, line }) => linkButton(`${path}:${line}`, { type: 'open-place', path, line }),
   rule: (rule) => linkButton(`Explain ${rule}`, { type: 'explain-drill', rule }),
-  fix: ({ rule, place }) =>
-    `<div class="actions"><vscode-button ${asking({ type: 'fix-cause', rule, ...place })}>Apply the fix…</vscode-button></div>`,
 };
 
 const asking = (request: DrillRequest): string => `data-request="${escaped(JSON.stringify(request))}"`;
+
+const fixing = ({ rule, place }: PossibleCause): DrillRequest => ({ type: 'fix-cause', rule, ...place });
+
+const fixButton = (cause: PossibleCause): string =>
+  `<div class="actions"><vscode-button secondary ${asking(fixing(cause))}>Apply this fix…</vscode-button></div>`;
 
 function linkButton(text: string, request: DrillRequest): string {
   return `<button type="button" class="link" ${asking(request)}>${escaped(text)}</button>`;
@@ -37,13 +41,16 @@ function pageView({ picture, item, outdated, isRunning = false }: ShownDrill, as
     if (isDrillRequest(request)) ask(request);
   };
   const canExplore = picture.status === 'survived' && !picture.isExplored;
-  const canFix = picture.failures.some(({ possibleCauses }) => possibleCauses?.some(({ hasEdit }) => hasEdit));
+  const fixable = errorsFirst(picture).flatMap(({ possibleCauses = [] }) => possibleCauses.filter(({ hasEdit }) => hasEdit));
+  const [cause] = fixable;
+  const hasChoice = new Set(fixable.map((each) => asking(fixing(each)))).size > 1;
   const buttons = [
+    ...(cause ? [html`<vscode-button @click=${() => ask(fixing(cause))}>Apply the fix…</vscode-button>`] : []),
     ...(canExplore ? [html`<vscode-button @click=${() => ask({ type: 'explore' })}>Explore the application</vscode-button>`] : []),
     ...(item === ''
       ? []
       : [
-          html`<vscode-button ?secondary=${canExplore || canFix} ?disabled=${isRunning} @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`,
+          html`<vscode-button ?secondary=${canExplore || cause !== undefined} ?disabled=${isRunning} @click=${() => ask({ type: 'run-drill' })}>Run again</vscode-button>`,
         ]),
   ];
   return html`<main class="page drill" @click=${follow}>
@@ -52,6 +59,6 @@ function pageView({ picture, item, outdated, isRunning = false }: ShownDrill, as
       ${buttons.length > 0 ? html`<div class="actions">${buttons}</div>` : nothing}
       ${outdatedNotice(isRunning ? 'A drill is running.' : outdated)}
     </header>
-    ${unsafeHTML(bodyOf(picture, host))}
+    ${unsafeHTML(bodyOf(picture, hasChoice ? { ...host, fix: fixButton } : host))}
   </main>`;
 }

@@ -1,8 +1,8 @@
 /** A read that is true on exactly one node of a sound cluster, as `leader?/0` is, is not true on two once a fault is over. */
-import type { DrillHistory } from '../../history/drill';
+import type { DrillHistory, Label } from '../../history/drill';
 import type { CallRecord, ClusterState } from './cluster-state';
 import type { LookOracle, Problem } from './problem';
-import { upNodes } from './state';
+import { replay, upNodes } from './state';
 import { calledIn, nodesText, takesKey } from './text';
 
 /** The keys for which this read is true on one node only. */
@@ -17,6 +17,21 @@ export function exclusiveIn({ drill: { calls = [], nodes } }: DrillHistory, stat
     all.some((other) => other.key === key && calls[other.call]?.role === 'start' && other.firstOn === onlyOn);
   const isElsewhere = nodes === 2 && calls.some(({ role }) => role === 'start') && !own.some(followsStart);
   return takesKey(calls[call].text) && (own.every(followsStart) || isElsewhere) ? [] : own;
+}
+
+/** Such reads that were true on several nodes at the end of a partition. An AP design allows that, so it is no failure. */
+export function* splitReads(history: DrillHistory): Iterable<{ readonly text: string; readonly nodes: readonly Label[] }> {
+  const { calls, invariants } = history.drill;
+  if (!calls || invariants.some(({ kind }) => kind === 'at-most-one')) return;
+  for (const timeline of history.clusters) {
+    for (const [event, state] of replay(timeline)) {
+      if (event.type !== 'links' || event.state !== 'open' || (state.scenario !== 'cut' && state.scenario !== 'kill-in-cut')) continue;
+      for (const [call, { text }] of calls.entries()) {
+        const nodes = [...(exclusiveIn(history, state, call)[0]?.trueOn ?? [])].sort();
+        if (nodes.length > 1 && !takesKey(text)) yield { text, nodes };
+      }
+    }
+  }
 }
 
 export const exclusiveReads: LookOracle = ({ history, state }) =>

@@ -123,6 +123,13 @@ step('a new run of the drill that survived takes that mark off its name', async 
   await progress().waitFor({ ...slow, state: 'hidden' });
 });
 
+step('the command of the palette runs the drill file instead', async () => {
+  await workbench.run('Netsplit: Drill the Application');
+  await row(/poll\.drill\.exs.*(?:Queued|Running)/).waitFor();
+  await workbench.run('Test: Cancel Test Run');
+  await progress().waitFor({ ...slow, state: 'hidden' });
+});
+
 step('a deploy starts from the tag that is picked, and asks only about a new function', async () => {
   // A deploy that loses nothing needs no controls, which is quicker.
   const local = ':"poll #{inspect(id)}"';
