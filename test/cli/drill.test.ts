@@ -289,3 +289,10 @@ test('a finding names all the scenarios that have it', async (t) => {
   for (const format of ['pretty', 'concise', 'github', 'sarif', 'junit', 'json'])
     assert.match((await run(cwd, [...render, '--format', format])).stdout, /calls to it fail\. Also in: rolling\./, format);
 });
+
+test('a report in a file ends with the next step, as in a terminal', async (t) => {
+  const cwd = fixture(t, 'drill');
+  const { stdout } = await run(cwd, [...brief, '--output-file', 'pretty:out.txt']);
+  assert.match(stdout, /After your fix, run the drill again\.\n$/);
+  assert.equal(read(cwd, 'out.txt'), stdout);
+});

@@ -143,6 +143,7 @@ async function report(
     ran: (all) => verdictOf(all, results),
     coverage: () => [...gapsOf(results), ...pointer],
     pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
+    next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: [] })),
   };
   const { report: found, status } = await reporter({
     root,

@@ -77,6 +77,7 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
       ran: (found) => verdictOf(summarise(result, found, tried?.found)),
       coverage: (shown) => gapsOf(result, shown),
       pretty: (found, shown, colours) => formatSummary(summarise(result, found, tried?.found), shown, colours, width),
+      next: (found) => nextStep(summarise(result, found, tried?.found), { kind: 'race', parsed, host, root: result.root, saved: [] }),
     };
     return {
       root: result.root,

@@ -36,11 +36,13 @@ export interface Outcome extends Occurrences {
   /** What was and was not covered, for stderr, where the format has no room for it. */
   coverage(shown: Shown, report: Report): readonly string[];
   pretty(report: Report, shown: Shown, colours: Colours): string;
+  /** What to do next, for a report in a file. */
+  next?(report: Report): string;
   json(report: Report, shown: Shown): object;
 }
 
 /** The part of an outcome that `--verbose` changes. */
-export type Wording = Pick<Outcome, 'ran' | 'coverage' | 'pretty'>;
+export type Wording = Pick<Outcome, 'ran' | 'coverage' | 'pretty' | 'next'>;
 
 /** What a command gets besides its flags. */
 export interface LabRun {
@@ -116,6 +118,7 @@ async function openLabReporter(
         },
         remarks: (report) => outcome.coverage(shown, report),
         pretty: (report, colours) => outcome.pretty(report, shown, colours),
+        next: outcome.next,
         json: (report) => `${JSON.stringify(outcome.json(report, shown), null, 2)}\n`,
       },
       format === 'events' || outcome.isReplaced ? undefined : format,

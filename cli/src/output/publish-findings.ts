@@ -30,6 +30,8 @@ export interface Outcome {
   /** What follows that line on stderr, where the format has no room for it. */
   readonly remarks?: (report: Report) => readonly string[];
   pretty(report: Report, colours: Colours): string;
+  /** The last line of `pretty` in a file. On stdout the command writes its own. */
+  readonly next?: ((report: Report) => string) | undefined;
   json(report: Report): string;
 }
 
@@ -61,7 +63,7 @@ export function openReporter(
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },
     preview,
-    write({ findings, problems = [], hasStopped, fold, conclusion, remarks = () => [], pretty, json }, format) {
+    write({ findings, problems = [], hasStopped, fold, conclusion, remarks = () => [], pretty, next, json }, format) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
       const counted = preview(findings, fold, problems);
       const report = { ...counted, conclusion: conclusion(counted.summary, counted) };
@@ -70,7 +72,7 @@ export function openReporter(
       for (const { path: file, position, message } of problems) host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
       if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
-      writeOutputs(reporting, host, (name) => textOf(name, plain));
+      writeOutputs(reporting, host, (name) => textOf(name, plain) + (name === 'pretty' && next ? `${next(report)}\n` : ''));
       // A failure that was shown stands, whatever else could not run.
       return { report, status: statusOf({ ...report, notes: [] }, reporting.failOn) || (problems.length > 0 ? 2 : 0) };
     },
