@@ -172,6 +172,8 @@ function ruleOut(option: Option, answers: Answers): string | undefined {
     return `${option.quorumSetting ? `With \`${option.quorumSetting}\` it` : 'It'} stops writes on the minority side of a partition, and here both sides must continue.`;
   if (option.decides === 'majority' && answers.disks === false)
     return 'Its members need stable names and disks, and your deploys replace both.';
+  if (option.decides === 'each-node' && answers.alone && answers.twice === 'damage' && answers.nodes !== 1)
+    return 'Every node would do the work, and here duplicates do damage.';
   if (option.decides === 'each-node' && !answers.alone) return 'Every node would do the work, and here the nodes must coordinate.';
   if (option.on && answers.runs?.includes('embedded')) return `It needs ${namesOf(option)}, and you cannot add a service.`;
   for (const [id, limit, why] of limitsOf(option.most)) {

@@ -398,6 +398,10 @@ const laws: Readonly<Record<string, readonly (readonly [Situation, string])[]>> 
     [{ kind: 'leader', alone: true }, 'every-node'],
     [{ kind: 'cluster', nodes: 2, alone: true }, 'no-cluster'],
   ],
+  'work whose duplicates do damage never runs on every node': [
+    [{ kind: 'job', runs: ['postgres'], twice: 'damage', alone: true }, 'oban'],
+    [{ kind: 'leader', runs: ['postgres'], twice: 'damage', alone: true }, 'postgres-lock'],
+  ],
   'the state of many devices is written in batches, whatever it is called': [
     [{ kind: 'last-seen', count: 1_000_000, writesPerSecond: 10_000 }, 'batches'],
     [{ kind: 'entity', count: 1_000_000, writesPerSecond: 10_000, survives: true }, 'batches'],

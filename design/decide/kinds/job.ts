@@ -8,7 +8,8 @@ export const job = kindFrom(page, {
   it: 'the jobs',
   normal: { runs: ['postgres'], twice: 'damage', alone: false, writesPerSecond: 10 },
   asksFirst: 'twice',
-  implied: ({ twice, survives }) => (twice === 'harmless' && survives === false ? { alone: true } : {}),
+  implied: ({ twice, survives, alone }) =>
+    alone ? { twice: 'harmless' } : twice === 'harmless' && survives === false ? { alone: true } : {},
   obvious: ['oban'],
   background: true,
   fits: {

@@ -20,7 +20,7 @@ export const leader = kindFrom(page, {
   requires: ['Strong', 'At most one node acts in the role at a time.'],
   it: 'the role',
   normal: { runs: ['postgres'], twice: 'damage', nodes: 3, alone: false },
-  implied: ({ twice }) => ({ alone: twice === 'harmless' }),
+  implied: ({ twice, alone }) => (alone ? { twice: 'harmless' } : { alone: twice === 'harmless' }),
   obvious: ['global', 'horde'],
   background: true,
   fits: {
