@@ -1,5 +1,5 @@
 /** The one panel that shows the picture of a drill, and does what its links and buttons ask. */
-import { commands, type ExtensionContext, languages, Uri, type ViewColumn, window, workspace } from 'vscode';
+import { commands, type ExtensionContext, languages, type Range, Uri, type ViewColumn, window } from 'vscode';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import { createRunPanel, type RunPanel } from '../lab/panel';
@@ -41,11 +41,29 @@ async function offerFixes(
   { rule, line }: { readonly rule: string; readonly line: number },
   viewColumn: ViewColumn,
 ): Promise<void> {
-  const document = await workspace.openTextDocument(uri);
-  const [selection = document.lineAt(Math.min(line, document.lineCount) - 1).range] = languages
-    .getDiagnostics(uri)
-    .flatMap(({ code, range }) => ((typeof code === 'object' ? code.value : code) === rule ? range : []))
-    .sort((a, b) => Math.abs(a.start.line + 1 - line) - Math.abs(b.start.line + 1 - line));
-  await window.showTextDocument(document, { viewColumn, selection });
+  await openLine(uri, line, viewColumn);
+  const [selection] = (await rangesOf(rule, uri)).sort((a, b) => Math.abs(a.start.line + 1 - line) - Math.abs(b.start.line + 1 - line));
+  if (!selection) return void window.showInformationMessage(`This file has no finding of ${rule} now. Run the drill again.`);
+  await window.showTextDocument(uri, { viewColumn: window.activeTextEditor?.viewColumn ?? viewColumn, selection });
   await commands.executeCommand('editor.action.quickFix');
+}
+
+const checkTimeoutMs = 5000;
+
+/** A file that has just been opened is not checked yet. */
+function rangesOf(rule: string, uri: Uri): Promise<Range[]> {
+  return new Promise((resolve) => {
+    const look = (isLast: boolean) => {
+      const ranges = languages
+        .getDiagnostics(uri)
+        .flatMap(({ code, range }) => ((typeof code === 'object' ? code.value : code) === rule ? range : []));
+      if (ranges.length === 0 && !isLast) return;
+      listener.dispose();
+      clearTimeout(timer);
+      resolve(ranges);
+    };
+    const listener = languages.onDidChangeDiagnostics(() => look(false));
+    const timer = setTimeout(() => look(true), checkTimeoutMs);
+    look(false);
+  });
 }

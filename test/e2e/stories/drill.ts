@@ -69,7 +69,8 @@ step('two leaders are a failed test, a squiggle with its steps, and a picture th
   await heading().waitFor();
 });
 
-step('Apply the fix opens the light bulb of the cause', async () => {
+step('Apply the fix opens the light bulb of the cause, also in a file that is closed', async () => {
+  await workbench.page.getByRole('tab', { name: /^leader\.ex/ }).click({ button: 'middle' });
   await shown().getByRole('button', { name: 'Apply the fix' }).first().click();
   await workbench.page.locator('.action-widget').getByText('(review)').first().waitFor();
   await workbench.picture('drill-fix');
