@@ -15,7 +15,7 @@ const shown = async (command: string, cwd: string, isTTY = true) =>
 
 test('a long check says where to start, and names review only in a project', async (t) => {
   const cwd = directory(t, project);
-  assert.match(await shown('check --no-cache', cwd), /\nStart with `mix netsplit review shop`.*: shop\/lib\/A\.ex:3\n$/);
+  assert.match(await shown('check --no-cache', cwd), / at shop\/lib\/A\.ex:3: Quorum.*\nStart with `mix netsplit review shop`.*\n$/);
   assert.match(await shown('check --no-cache', directory(t, sources)), /\nStart at shop\/lib\/A\.ex:3: Quorum.*\n$/);
   assert.doesNotMatch(await shown('check --no-cache shop/lib/A.ex', cwd), /^Start/m);
   assert.doesNotMatch(await shown('check --no-cache --format pretty', cwd, false), /^Start/m);

@@ -170,3 +170,8 @@ test('check and the review honour it, for that store only', async (t) => {
   const { stdout } = await netsplit(['review', '--format=json'], { cwd: declared });
   assert.deepEqual(stdout.match(/Local on purpose[^"]*|cache-cleared/g), ['Local on purpose: sticky sessions']);
 });
+
+test('a pass says that it tried no partition', async (t) => {
+  const { stdout } = await report(directory(t, files), { stores: [passed] });
+  assert.match(stdout, /1 store passed.*\nNo partition was tried: `netsplit drill --scenario cut`.*what a deploy loses\.\n$/);
+});

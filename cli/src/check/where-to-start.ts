@@ -17,5 +17,5 @@ export function whereToStart(text: string, report: Report, targets: readonly Tar
   if (root === undefined || !second || !['error', 'warning'].includes(second.finding.severity))
     return `${oneLine(`Start at ${place}: ${finding.message}`)}\n`;
   const project = isWithin(root, report.cwd) ? '' : ` ${quoted(relativePath(report.cwd, root))}`;
-  return `${oneLine(`Start with \`netsplit review${project}\`, which names the worst, or at the first ${finding.severity}: ${place}`)}\n`;
+  return `${oneLine(`First ${finding.severity}, at ${place}: ${finding.message}`)}\n${oneLine(`Start with \`netsplit review${project}\`, which names the worst.`)}\n`;
 }

@@ -16,6 +16,9 @@ export function nextStep(report: Report, run: TestDrillReport, { rolling, netspl
   if (tests.failing.length === tests.ran) return `See that \`mix test\` passes, then run ${again()}.`;
   const missed = stores.find(({ status }) => status === 'not-crossed');
   if (missed) return `Add a test that writes ${missed.name} in one request and reads it in the next, then run ${again()}.`;
-  if (!rolling && stores.some(({ status }) => status === 'passed')) return `${again('--scenario', 'rolling')} shows what a deploy loses.`;
+  if (stores.some(({ status }) => status === 'passed')) {
+    const cut = `No partition was tried: ${netsplit('drill', '--scenario', 'cut')} with \`--write\` and \`--observe\` does that.`;
+    return rolling ? cut : `${cut} ${again('--scenario', 'rolling')} shows what a deploy loses.`;
+  }
   return `${netsplit('race', '--from-tests')} runs the calls of your tests at the same time.`;
 }
