@@ -23,6 +23,10 @@ defmodule Proofs.Promoter do
     end
   end
 
+  # Two nodes that announce at the same moment must not both give way.
+  def handle_info({:new_leader, other}, %{leader: own} = state) when own == node() and own < other,
+    do: {:noreply, state}
+
   def handle_info({:new_leader, leader}, state), do: {:noreply, %{state | leader: leader}}
 
   defp promote_self(state) do
