@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import test, { after } from 'node:test';
-import { mixExs, writeProject } from '../support/lab';
+import { mixExs, temporaryDirectory, writeProject } from '../support/lab';
 import { ectoFiles, migration, psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
 import { netsplit } from '../support/race';
@@ -12,6 +12,9 @@ import { netsplit } from '../support/race';
 const postgres = await startPostgres();
 after(() => postgres.stop());
 psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
+
+// In the shared cache, the run a year later would remove the builds of running tests as expired.
+const XDG_CACHE_HOME = temporaryDirectory();
 
 const source = `defmodule Shop do
   alias Shop.Repo
@@ -107,7 +110,7 @@ const root = writeProject({
 
 async function race(args: readonly string[], env = {}) {
   const { status, stdout, stderr } = await netsplit(root, ['race', '--verbose', '--output-file', 'json:report.json', ...args], {
-    env: { ...postgres.env, ...env },
+    env: { ...postgres.env, XDG_CACHE_HOME, ...env },
   });
   assert.notEqual(stdout, '', stderr);
   return { status, stdout, stderr, report: JSON.parse(readFileSync(path.join(root, 'report.json'), 'utf8')) };
