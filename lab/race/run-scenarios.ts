@@ -42,7 +42,6 @@ export async function runScenarios(
     let crashes: Crashes | undefined;
     let runs = 0;
     const met: string[] = [];
-    if (runner.fence) runner.fence.onMet = (_node, target, isBoot) => void (isBoot || met.push(target));
     const result = (status: Status, reason?: string): ScenarioResult => {
       const raced = examination?.summary ?? { failures: [], accepted: [], schedules: 0, switches: 0, nodes: [], notes: [] };
       const found = crashes?.addedTo(raced) ?? raced;
@@ -80,6 +79,7 @@ export async function runScenarios(
     if (scenario.crashes && !mayCrash) return result('skipped', 'crashes are turned off.');
     const undecided = scenario.optional ? 'skipped' : 'inconclusive';
     try {
+      await runner.watchFence((target) => met.push(target));
       const loaded = await stage(scenario, limits);
       if (scenario.crashes) crashes = new Crashes(scenario, limits, beforeRun);
       if (scenario.crashes !== 'only') examination = new Examination(scenario, crashes?.watching(loaded) ?? loaded, limits, beforeRun);

@@ -111,16 +111,13 @@ export class Runner {
   #running = 0;
   /** The rows with those that the application wrote when it started. */
   #started: Snapshot | undefined;
+  #hasMetFence = false;
   readonly #paths = new Map<string, string>();
 
   private constructor(
     readonly lab: Lab,
     readonly nodes: readonly [LabNode, ...LabNode[]],
   ) {}
-
-  get fence(): Lab['fence'] {
-    return this.lab.fence;
-  }
 
   /** Boots two nodes, or one for SQLite. One scheduler each makes the order in which woken processes run repeatable. */
   static async boot(lab: Lab): Promise<Runner> {
@@ -164,6 +161,19 @@ export class Runner {
     await Promise.all(this.nodes.map((node) => node.call(clean, {})));
     this.#running = 0;
     await this.lab.stop();
+  }
+
+  /** Tells what the fence refuses from now on. An application that has met it is stopped first: it may still be retrying or crashing. */
+  async watchFence(onMet: (target: string) => void): Promise<void> {
+    const { fence } = this.lab;
+    if (!fence) return;
+    if (this.#hasMetFence) await this.stop();
+    this.#hasMetFence = false;
+    fence.onMet = (_node, target, isBoot) => {
+      if (isBoot) return;
+      this.#hasMetFence = true;
+      onMet(target);
+    };
   }
 
   async stage(scenario: Scenario, limits: Limits): Promise<Stage> {

@@ -67,9 +67,16 @@ describe('the fence', () => {
   test('with --offline a race whose call meets it is inconclusive, and another passes', async (t) => {
     const { run } = await world(t);
     const race = (name: string) => `race "${name}" do\n  a Depot.${name}(1)\n  b Depot.${name}(1)\nend\n`;
-    writeProject({ 'test/netsplit/depot.race.exs': race('post') + race('keep') }, root);
+    // Like a client that goes on trying after its race has ended.
+    const retrying =
+      'race "retry" do\n  a {Routes.connect(), :timer.send_interval(2, Process.whereis(Depot), :flush)}\n  b Depot.keep(1)\nend\n';
+    writeProject({ 'test/netsplit/depot.race.exs': race('post') + retrying + race('keep') }, root);
     const { report, effects } = await run('race', '--offline');
     const statuses = report.scenarios.map(({ status }: { status: string }) => status);
-    assert.deepEqual([effects, report.findings, statuses], [[], [], ['inconclusive', 'passed']], JSON.stringify(report.scenarios));
+    assert.deepEqual(
+      [effects, report.findings, statuses],
+      [[], [], ['inconclusive', 'inconclusive', 'passed']],
+      JSON.stringify(report.scenarios),
+    );
   });
 });
