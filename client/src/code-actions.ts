@@ -41,9 +41,7 @@ export const codeActionsOf =
       const home = await workspace.openTextDocument(uri).then(undefined, () => undefined);
       if (!home || line >= home.lineCount) return [];
       const actions = await ask(home, home.lineAt(line).range, { diagnostics: [], only: [CodeActionKind.QuickFix] });
-      return actions.filter(
-        ({ title, edit, diagnostics }) => edit && !title.startsWith('Disable ') && diagnostics?.some(({ code }) => code === rule),
-      );
+      return actions.filter((action) => isFixOf(rule, action));
     };
     const wantsFixes = context.only?.contains(EditorKind.QuickFix) ?? true;
     const [own, ...behind] = await Promise.all([
@@ -57,6 +55,9 @@ export const codeActionsOf =
   };
 
 export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);
+
+export const isFixOf = (rule: string, { title, edit, diagnostics = [] }: SentAction): boolean =>
+  edit !== undefined && !title.startsWith('Disable ') && diagnostics.some(({ code }) => code === rule);
 
 export async function asCodeAction({ protocol2CodeConverter: convert }: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
   const sent = given.edit && given.command ? { ...given, command: withoutArguments(given.command) } : given;

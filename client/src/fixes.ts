@@ -5,13 +5,15 @@ import {
   type CodeAction,
   CodeActionKind,
   CodeActionRequest,
+  type Diagnostic,
   DocumentDiagnosticRequest,
   Range,
 } from 'vscode-languageclient';
 import type { FixArguments } from '../../core/workspace/protocol';
-import { asCodeAction, isAction } from './code-actions';
+import { asCodeAction, isAction, isFixOf } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
+const notRunning = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
 
 /** Registers *Apply All Safe Fixes*. It always says what it did: from the walkthrough the file is not in sight. */
 export function registerFixAll(client: BaseLanguageClient): Disposable {
@@ -35,24 +37,24 @@ async function fixAll(client: BaseLanguageClient, lastActive: Uri | undefined): 
   const document = window.activeTextEditor?.document ?? (await elixirTab(lastActive));
   if (!document || (document.languageId !== 'elixir' && !client.getFeature(CodeActionRequest.method).getProvider(document)))
     return 'Open an Elixir file first, then apply its safe fixes.';
-  if (!client.isRunning()) return 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
+  if (!client.isRunning()) return notRunning;
   const name = document.uri.path.split('/').at(-1);
   if (!window.visibleTextEditors.some((editor) => editor.document === document))
     await window.showTextDocument(document, { viewColumn: ViewColumn.Beside, preserveFocus: true });
   const uri = client.code2ProtocolConverter.asUri(document.uri);
   const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
   if (!action) return `No safe fixes in ${name}. Unsafe fixes and suggestions, if any, are in the light bulb menu.`;
-  const before = await findingCount(client, uri);
+  const before = await findingsIn(client, uri);
   if (!(await apply(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
   // The action is one edit, made in as many passes as the fixes needed.
-  const count = before - (await findingCount(client, uri));
+  const count = before.length - (await findingsIn(client, uri)).length;
   return count > 0 ? `Fixed ${count} ${count === 1 ? 'finding' : 'findings'} in ${name}.` : `Applied the safe fixes in ${name}.`;
 }
 
 /** Asked of the server, because the editor shows findings with a delay. With `netsplit.run` at `onSave` it is that of the saved text. */
-async function findingCount(client: BaseLanguageClient, uri: string): Promise<number> {
+async function findingsIn(client: BaseLanguageClient, uri: string): Promise<readonly Diagnostic[]> {
   const report = await client.sendRequest(DocumentDiagnosticRequest.type, { textDocument: { uri } });
-  return report.kind === 'full' ? report.items.length : 0;
+  return report.kind === 'full' ? report.items : [];
 }
 
 /** The Elixir file that was active last if it still has a tab, else any in a tab, those in sight first. */
@@ -68,6 +70,32 @@ export async function applyFix(client: BaseLanguageClient, { uri, line, characte
   const actions = await actionsAt(client, uri, Range.create(line, character, line, character), CodeActionKind.QuickFix);
   const action = actions.find((each) => each.title === title);
   if (action) await apply(client, action);
+}
+
+/**
+ * Offers the edits of the rule's finding that is nearest to a line, and applies the chosen one. The light bulb cannot do this: VS Code drops
+ * the request for its menu when the diagnostics of the opened file arrive.
+ */
+export async function chooseFix(
+  client: BaseLanguageClient,
+  file: Uri,
+  { rule, line }: { readonly rule: string; readonly line: number },
+  viewColumn: ViewColumn,
+): Promise<void> {
+  if (!client.isRunning()) return void window.showErrorMessage(notRunning);
+  const editor = await window.showTextDocument(file, { viewColumn });
+  const uri = client.code2ProtocolConverter.asUri(file);
+  const distance = ({ range }: Diagnostic) => Math.abs(range.start.line + 1 - line);
+  const [finding] = (await findingsIn(client, uri)).filter(({ code }) => code === rule).sort((a, b) => distance(a) - distance(b));
+  const fixes = (finding ? await actionsAt(client, uri, finding.range, CodeActionKind.QuickFix) : []).filter((each) => isFixOf(rule, each));
+  if (!finding || fixes.length === 0)
+    return void window.showInformationMessage(`This file has no fix for ${rule} now. Run the drill again.`);
+  const selection = client.protocol2CodeConverter.asRange(finding.range);
+  await window.showTextDocument(file, { viewColumn: editor.viewColumn ?? viewColumn, selection });
+  const choices = fixes.map((action) => ({ label: action.title, action }));
+  const chosen = await window.showQuickPick(choices, { title: `Fix ${rule}`, placeHolder: 'Which edit?', ignoreFocusOut: true });
+  if (chosen && !(await apply(client, chosen.action)))
+    void window.showErrorMessage('The fix was not applied: the file is read-only or has changed.');
 }
 
 /** Asks the server directly, so that an edit arrives as it was sent: with its tab stops and the version that it is for. */

@@ -1,5 +1,6 @@
 /** The results of `netsplit drill` as texts and as the picture page. See docs/drill.md. */
 import type { ExtensionContext } from 'vscode';
+import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Place } from '../../../core/picture/types';
 import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
 import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
@@ -47,8 +48,8 @@ export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 
 export const pageOf = (origin: Origin, { picture }: DrillResult): ShownDrill => ({ format: shownFormat, ...origin, picture });
 
-export function createDrillPresenter(context: ExtensionContext, runAgain: RunAgain): DrillPresenter {
-  const { show, update } = createDrillPanel(context, runAgain);
+export function createDrillPresenter(context: ExtensionContext, client: BaseLanguageClient, runAgain: RunAgain): DrillPresenter {
+  const { show, update } = createDrillPanel(context, client, runAgain);
   return {
     tool: 'drill',
     showCommand: showDrillCommand,

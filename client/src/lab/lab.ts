@@ -68,7 +68,7 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
       void commands.executeCommand('setContext', `netsplit.${tool}.hasFiles`, entriesOf(tool).some(isWritten));
     }
   });
-  const drills = createDrillPresenter(context, runAgain('drill'));
+  const drills = createDrillPresenter(context, client, runAgain('drill'));
   const confirmCalls = createExploreConsent(context.workspaceState, cli);
   const races = createRacePresenter(context, runAgain('race'));
   const raceSquiggles = createSquiggles<ShownRace>('race', {

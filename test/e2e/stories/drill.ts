@@ -69,12 +69,14 @@ step('two leaders are a failed test, a squiggle with its steps, and a picture th
   await heading().waitFor();
 });
 
-step('Apply the fix opens the light bulb of the cause, also in a file that is closed', async () => {
+step('Apply the fix makes the chosen edit for the cause, also in a file that is closed', async () => {
   await workbench.page.getByRole('tab', { name: /^leader\.ex/ }).click({ button: 'middle' });
   await shown().getByRole('button', { name: 'Apply the fix' }).first().click();
-  await workbench.page.locator('.action-widget').getByText('(review)').first().waitFor();
+  await workbench.page.locator('.quick-input-list').getByText('(review)').first().waitFor();
   await workbench.picture('drill-fix');
-  await workbench.page.keyboard.press('Escape');
+  await workbench.pick('(review)');
+  await workbench.page.locator('.tab.dirty', { hasText: 'leader.ex' }).waitFor();
+  await workbench.picture('drill-fixed');
 });
 
 step('saving the file has shown the line that mix.exs lacks', async () => {
