@@ -41,8 +41,17 @@ export interface Workbench {
   picture(name: string): Promise<void>;
 }
 
-/** Milliseconds before VS Code is asked again. It often drops the first request, so that wait is short. */
-const patience = (times: number): number => 2500 * times ** 2;
+/** Asks VS Code up to four times. It often drops the first request, so that timeout is short. */
+async function insist(ask: (timeout: number) => Promise<void>, reset: () => Promise<void>): Promise<void> {
+  for (let times = 1; ; times++) {
+    try {
+      return await ask(2500 * times ** 2);
+    } catch (error) {
+      if (times === 4) throw error;
+      await reset();
+    }
+  }
+}
 
 export function workbenchOf(page: Page): Workbench {
   const editor = page.locator('.editor-group-container.active .editor-instance .monaco-editor').first();
@@ -59,41 +68,45 @@ export function workbenchOf(page: Page): Workbench {
     await page.mouse.move(0, 0);
   }
 
+  const dismiss = () => page.keyboard.press('Escape');
+
+  // A page that is still loading takes no keys.
+  const palette = () =>
+    insist(
+      async (timeout) => {
+        await page.keyboard.press('F1');
+        await input.waitFor({ timeout });
+      },
+      () => page.locator('.part.statusbar').focus(),
+    );
+
   async function search(query: string, row: string): Promise<void> {
-    await page.keyboard.press('F1');
+    await palette();
     await take(query, row);
   }
 
   const hover = () => page.locator('.monaco-hover:visible');
 
-  async function point(at: Locator, ...seen: readonly Locator[]): Promise<void> {
-    for (let times = 1; ; times++) {
-      await at.hover({ force: true });
-      try {
-        for (const part of seen) await part.waitFor({ timeout: patience(times) });
-        return;
-      } catch (error) {
-        if (times === 4) throw error;
+  const point = (at: Locator, ...seen: readonly Locator[]) =>
+    insist(
+      async (timeout) => {
+        await at.hover({ force: true });
+        for (const part of seen) await part.waitFor({ timeout });
+      },
+      async () => {
         await page.mouse.move(0, 0);
         await hover().first().waitFor({ state: 'hidden' });
-      }
-    }
-  }
+      },
+    );
 
   const action = (title: string) => page.locator('.action-widget .action', { hasText: title }).first();
 
-  async function quickFix(title: string): Promise<void> {
-    for (let times = 1; ; times++) {
+  const quickFix = (title: string) =>
+    insist(async (timeout) => {
       await page.keyboard.press('Control+.');
-      try {
-        await action(title).waitFor({ timeout: patience(times) });
-        return await action(title).click({ timeout: 15_000 });
-      } catch (error) {
-        if (times === 4) throw error;
-        await page.keyboard.press('Escape');
-      }
-    }
-  }
+      await action(title).waitFor({ timeout });
+      await action(title).click({ timeout: 15_000 });
+    }, dismiss);
 
   return {
     page,

@@ -1,5 +1,7 @@
-/** The tests on two nodes in VS Code's window: from the palette to a squiggle and its page. */
+/** The tests on two nodes in VS Code's window: from the palette to a squiggle, its page and a fix. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { labEnv, writeProject } from '../../support/lab';
 import { twoNodesProject } from '../../support/two-nodes-project';
 import { design as shown } from '../design-window';
@@ -15,7 +17,7 @@ const settings = {
 };
 
 const step = story('two nodes', {
-  settings: {},
+  settings: { 'workbench.colorTheme': 'Light Modern' },
   viewport: { width: 1500, height: 900 },
   empty: true,
   prepare: () =>
@@ -35,4 +37,14 @@ step('a run underlines the write, and opens its steps by node', async () => {
   await shown().getByRole('button', { name: 'Find a fix' }).waitFor();
   await workbench.underlined('error').waitFor();
   await workbench.picture('two-nodes');
+});
+
+step('Find a fix proves an edit on two nodes, and applies it', async () => {
+  await shown().getByRole('button', { name: 'Find a fix' }).click();
+  await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
+  await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
+  await workbench.picture('two-nodes-fix');
+  await workbench.page.getByRole('button', { name: 'Apply the fix' }).click();
+  await shown().getByRole('heading', { name: 'Applied fix' }).waitFor();
+  assert.match(readFileSync(path.join(folder, 'lib/plans.ex'), 'utf8'), /:erpc\.multicast/);
 });
