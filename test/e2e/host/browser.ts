@@ -15,6 +15,18 @@ const cheap = ['--disable-smooth-scrolling', '--js-flags=--no-turbofan --single-
 /** VS Code starts most of its parts when the page is idle, which takes minutes on a busy machine. Without these, as in Safari, it starts them at once. */
 const withoutIdling = 'delete window.requestIdleCallback; delete window.cancelIdleCallback;';
 
+/**
+ * A webview polls whether it has the focus. Its report can arrive after a link in it has focused a file, and VS Code then activates the wrong
+ * editor group. This drops a report that is no longer true.
+ */
+const withoutStaleFocus = `if (window === top) {
+  const { set } = Object.getOwnPropertyDescriptor(MessagePort.prototype, 'onmessage');
+  const isStale = ({ data }) => data?.channel === 'did-focus' && !document.activeElement?.matches('iframe');
+  Object.defineProperty(MessagePort.prototype, 'onmessage', {
+    set(receive) { set.call(this, receive && ((event) => isStale(event) || receive.call(this, event))); },
+  });
+}`;
+
 /** Starts it without a window. It reaches nothing but this machine. */
 export async function startBrowser(flags: readonly string[] = []): Promise<Browser> {
   const executablePath = findChromium();
@@ -25,7 +37,7 @@ export async function startBrowser(flags: readonly string[] = []): Promise<Brows
     // With this flag, frames and messages pass through files on the disk.
     ignoreDefaultArgs: hasSharedMemory() ? ['--disable-dev-shm-usage'] : [],
   });
-  browser.on('context', (context) => context.addInitScript(withoutIdling));
+  browser.on('context', (context) => context.addInitScript(withoutIdling + withoutStaleFocus));
   return browser;
 }
 

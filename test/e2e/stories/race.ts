@@ -132,8 +132,7 @@ step('a failure is a failed test, a squiggle on the stale read, and a page whose
   await shown().getByRole('heading', { level: 1, name: 'Hits.hit/1 races with itself' }).waitFor();
   await shown().getByRole('cell', { name: 'The write' }).getByRole('button', { name: 'lib/hits.ex:7' }).waitFor();
   await shown().getByRole('cell', { name: 'Goes stale' }).getByRole('button', { name: 'lib/hits.ex:5' }).click();
-  // Not the status bar: on a busy machine VS Code hands the focus back to the page that was clicked.
-  await workbench.page.locator('.editor-instance .active-line-number', { hasText: /^5$/ }).waitFor();
+  await workbench.editor.locator('.active-line-number', { hasText: /^5$/ }).waitFor();
   await workbench.underlined('error').waitFor();
   await workbench.picture('race-failure');
   await workbench.run('View: Focus Problems');
