@@ -11,6 +11,7 @@ import { folder, story, workbench } from '../window';
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
 const settings = {
+  'window.title': 'with the settings for two nodes',
   'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
   // The command would refuse it.
   'netsplit.drill.serial': true,
@@ -20,12 +21,14 @@ const step = story('two nodes', {
   settings: { 'workbench.colorTheme': 'Light Modern' },
   viewport: { width: 1500, height: 900 },
   empty: true,
-  prepare: () =>
-    void writeProject({ ...twoNodesProject, 'test/codes_test.exs': '', '.vscode/settings.json': JSON.stringify(settings) }, folder),
+  prepare: () => void writeProject({ ...twoNodesProject, 'test/codes_test.exs': '', '.vscode/settings.json': '{}' }, folder),
 });
 
 step('a run underlines the write, and opens its steps by node', async () => {
   await workbench.open('plans.ex');
+  // A confirmation holds for the settings that VS Code has read, which the window's title shows.
+  writeProject({ '.vscode/settings.json': JSON.stringify(settings) }, folder);
+  await workbench.page.locator('.part.titlebar').getByText(settings['window.title']).waitFor();
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
   await workbench.run('Netsplit: Run the Tests on Two Nodes');
