@@ -51,6 +51,12 @@ export async function install(neighbour: (scratch: string) => string): Promise<v
   await installExtension(neighbour(scratch), profile);
 }
 
+/** Replaces `.vscode/settings.json`, which `prepare` has to create. The window shows the new title when VS Code has read the file. */
+export async function setFolderSettings(title: string, settings: Settings): Promise<void> {
+  writeFileSync(path.join(folder, '.vscode/settings.json'), JSON.stringify({ 'window.title': title, ...settings }));
+  await workbench.page.locator('.part.titlebar').getByText(title).waitFor();
+}
+
 /** Begins a story, whose steps are named `TITLE: NAME`. Only the first story of a file sees the extension start. */
 export function story(title: string, options: StoryOptions): Step {
   let begun: Promise<void> | undefined;

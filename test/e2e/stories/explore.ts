@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { labEnv, mixExs, writeProject } from '../../support/lab';
 import { design as shown } from '../design-window';
 import { closeDrillPage, dialog, expand, row, runItem, slow } from '../testing-view';
-import { folder, story, workbench } from '../window';
+import { folder, setFolderSettings, story, workbench } from '../window';
 
 const poll = (name: string, more = '') => ({
   'lib/poll.ex': `defmodule Poll do
@@ -49,15 +49,11 @@ const step = story('explore', {
   },
 });
 
-/** The window's title shows when VS Code has read the settings. */
 async function setScenario(scenario: string): Promise<void> {
-  const settings = {
-    'window.title': `only ${scenario}`,
+  await setFolderSettings(`only ${scenario}`, {
     'netsplit.drill.arguments': ['--nodes', '2', '--settle', '4s', '--scenario', scenario, '--explore'],
     'netsplit.drill.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
-  };
-  writeProject({ '.vscode/settings.json': JSON.stringify(settings) }, folder);
-  await workbench.page.locator('.part.titlebar').getByText(settings['window.title']).waitFor();
+  });
 }
 
 const answer = (name: string) => dialog().getByRole('button', { name, exact: true }).click(slow);

@@ -6,12 +6,11 @@ import { labEnv, writeProject } from '../../support/lab';
 import { twoNodesProject } from '../../support/two-nodes-project';
 import { design as shown } from '../design-window';
 import { dialog, expand, row, slow } from '../testing-view';
-import { folder, story, workbench } from '../window';
+import { folder, setFolderSettings, story, workbench } from '../window';
 
 const { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS } = labEnv;
 
 const settings = {
-  'window.title': 'with the settings for two nodes',
   'netsplit.race.env': { XDG_CACHE_HOME, ELIXIR_ERL_OPTIONS },
   // The command would refuse it.
   'netsplit.drill.serial': true,
@@ -26,9 +25,7 @@ const step = story('two nodes', {
 
 step('a run underlines the write, and opens its steps by node', async () => {
   await workbench.open('plans.ex');
-  // A confirmation holds for the settings that VS Code has read, which the window's title shows.
-  writeProject({ '.vscode/settings.json': JSON.stringify(settings) }, folder);
-  await workbench.page.locator('.part.titlebar').getByText(settings['window.title']).waitFor();
+  await setFolderSettings('with the settings for two nodes', settings);
   await workbench.page.getByRole('tab', { name: /^Testing/ }).click();
   await expand('inventory');
   await workbench.run('Netsplit: Run the Tests on Two Nodes');
