@@ -27,25 +27,11 @@ const files = {
   end
 end
 `,
-  '.netsplit.json': `{
-  "rules": {
-    "rpc-infinite-timeout": "error",
-    "node-connect-result": "off"
-  },
-  "overrides": [
-    {
-      "files": ["lib/inventory/legacy/**"],
-      "rules": { "clock-wall-elapsed": "off" }
-    }
-  ],
-  "exclude": ["lib/generated/**"]
-}
-`,
 };
 
 const small = { width: 720, height: 390 };
 
-/** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship fourteen. */
+/** Width of a picture in pixels: sharp enough on a dense screen, and small enough to ship. */
 const pictureWidth = 800;
 
 const webview = (page: Page) => page.frameLocator('iframe.webview:visible').frameLocator('iframe#active-frame');
@@ -72,26 +58,8 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await bulb().click();
     await page.locator('.action-widget .action').first().waitFor();
   },
-  async rules({ page, run, pick }) {
-    await page.keyboard.press('Escape');
-    await run('Netsplit: Explain a Rule');
-    await pick('quorum-half-is-not-majority');
-    await webview(page).getByRole('heading', { name: 'quorum-half-is-not-majority' }).waitFor();
-  },
-  async configuration({ page, open, run, line }) {
-    await page.locator('.tab', { hasText: 'votes.ex' }).click();
-    await run('View: Close All Editors');
-    await open('.netsplit.json');
-    await line('"exclude"').getByText('"exclude"', { exact: true }).waitFor();
-  },
-  async workspace({ page, run, problems }) {
-    await run('Netsplit: Check All Files');
-    await problems().first().waitFor();
-    await run('View: Toggle Maximized Panel');
-    await page.locator('.part.editor').waitFor({ state: 'hidden' });
-  },
   async design({ page, run }) {
-    await run('View: Toggle Panel Visibility');
+    await page.keyboard.press('Escape');
     await run('View: Close All Editors');
     await page.setViewportSize({ width: 980, height: 640 });
     await openWizard(page, run);
