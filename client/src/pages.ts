@@ -26,13 +26,9 @@ export async function explainRule(context: ExtensionContext, rule: unknown): Pro
   }
 }
 
-interface Manifest {
-  readonly contributes: {
-    readonly configuration: {
-      readonly properties: {
-        readonly 'netsplit.rules': { readonly properties: Readonly<Record<string, { readonly description: string }>> };
-      };
-    };
+interface GeneralSettings {
+  readonly properties: {
+    readonly 'netsplit.rules': { readonly properties: Readonly<Record<string, { readonly description: string }>> };
   };
 }
 
@@ -44,8 +40,8 @@ export interface RuleSummary {
 
 /** From the setting that names every rule: in a browser the folder of the pages cannot be listed. */
 export function rulesOf(context: ExtensionContext): readonly RuleSummary[] {
-  const { contributes }: Manifest = context.extension.packageJSON;
-  const { properties } = contributes.configuration.properties['netsplit.rules'];
+  const general: GeneralSettings = context.extension.packageJSON.contributes.configuration[0];
+  const { properties } = general.properties['netsplit.rules'];
   return Object.entries(properties)
     .filter(([id]) => !retiredRule(id))
     .map(([id, { description }]) => ({ id, summary: description }));

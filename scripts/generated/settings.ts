@@ -6,20 +6,12 @@ import { retiredRules, retirementOf } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
 import { formatted } from './formatted';
 
-/** package.json with the setting `netsplit.rules`: an object from rule to severity, so that editors offer both. */
+/** package.json with every rule listed in the setting `netsplit.rules`, which is in the first group of settings. */
 export function withSetting(text: string): string {
-  const setting = {
-    type: 'object',
-    scope: 'resource',
-    markdownDescription: 'Severity of each rule, or `off`. Rules set in `.netsplit.json` take precedence.',
-    default: {},
-    additionalProperties: false,
-    properties: levelProperties(),
-  };
-  const place = ['contributes', 'configuration', 'properties', 'netsplit.rules'];
+  const place = ['contributes', 'configuration', 0, 'properties', 'netsplit.rules', 'properties'];
   return formatted(
     'package.json',
-    applyEdits(text, modify(text, place, setting, { formattingOptions: { insertSpaces: true, tabSize: 2 } })),
+    applyEdits(text, modify(text, place, levelProperties(), { formattingOptions: { insertSpaces: true, tabSize: 2 } })),
   );
 }
 

@@ -47,7 +47,7 @@ for (const release of releases) {
   test(`the JSON schema and the editor setting accept the configurations of ${release}`, () => {
     const json = (file: string) => JSON.parse(readFileSync(file, 'utf8').replace(/^\s*\/\/.*$/gm, ''));
     const ajv = new Ajv({ strict: false });
-    const setting = json('package.json').contributes.configuration.properties['netsplit.rules'];
+    const setting = json('package.json').contributes.configuration[0].properties['netsplit.rules'];
     for (const name of ['config-every-rule', 'config-keys']) {
       const configuration = json(`test/releases/${release}/${name}.json`);
       const { rules } = configuration;

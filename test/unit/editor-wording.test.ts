@@ -10,6 +10,7 @@ import { judge } from '../../lab/drill/judge';
 import { pictureOf } from '../../lab/drill/picture/picture';
 import { headlines } from '../support/drill-headlines';
 import { messagesIn } from '../support/messages';
+import { declaredSettings } from '../support/settings';
 
 const tools = ['race', 'drill'] as const;
 const flagsIn = (text: string, command: string) =>
@@ -103,15 +104,14 @@ test('a wrong value is reported where the user wrote it', () => {
 });
 
 test('each setting that is advised exists, needs a trusted workspace, and is passed as its flag', () => {
-  const { contributes, capabilities } = JSON.parse(readFileSync('package.json', 'utf8'));
-  const { properties } = contributes.configuration;
+  const { capabilities } = JSON.parse(readFileSync('package.json', 'utf8'));
   for (const tool of tools) {
     for (const [flag, { setting }] of Object.entries(ways[tool])) {
       if (!setting) continue;
-      assert.ok(properties[`netsplit.${setting}`] && flagsOfCommands[tool]?.includes(flag), flag);
+      assert.ok(declaredSettings[`netsplit.${setting}`] && flagsOfCommands[tool]?.includes(flag), flag);
       assert.ok(capabilities.untrustedWorkspaces.restrictedConfigurations.includes(`netsplit.${setting}`), setting);
     }
-    assert.deepEqual(settingsOf(tool, (setting) => properties[`netsplit.${setting}`].default).args, []);
+    assert.deepEqual(settingsOf(tool, (setting) => declaredSettings[`netsplit.${setting}`]?.default).args, []);
   }
   const values: Record<string, unknown> = {
     'lab.databaseHosts': ['db', '--save'],

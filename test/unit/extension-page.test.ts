@@ -5,6 +5,7 @@ import test from 'node:test';
 import { marked } from 'marked';
 import { extensionPage } from '../../client/extension-page';
 import { rules } from '../../core/rules/index';
+import { declaredSettings } from '../support/settings';
 
 const page = readFileSync('client/extension-page.md', 'utf8');
 const { contributes } = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -58,7 +59,7 @@ test('the commands, settings, rules and snippets that the page names exist', () 
   const isRule = (name: string) => rules.some(({ id }) => id === name);
   for (const [names, exists] of [
     [captured(/\*\*Netsplit: ([^*]+)\*\*/g), (title: string) => titles.includes(title)],
-    [captured(/`(netsplit\.\w+)`/g), (id: string) => id in contributes.configuration.properties],
+    [captured(/`(netsplit\.\w+)`/g), (id: string) => id in declaredSettings],
     [captured(/(?:"|next-line )(\w+(?:-\w+)+)/g), isRule],
     [captured(/`(\w+(?:-\w+)+)`/g), (prefix: string) => snippets.includes(`"${prefix}"`)],
   ] as const) {

@@ -1,6 +1,5 @@
 /** What the language server knows of race files and drill files: the one that it drafts for a finding, and what one declares. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { resultFor } from '../../client/src/lab/later-run';
 import { tools } from '../../client/src/lab/tools';
@@ -14,6 +13,7 @@ import { draftRaceFile } from '../../server/src/lab-files/race-draft';
 import { drillsIn, racesIn } from '../../server/src/lab-files/test-items';
 import { marksIn } from '../support/carets';
 import { casesOf } from '../support/rule-cases';
+import { declaredSettings } from '../support/settings';
 
 const extract = await createExtractor();
 const read = (text: string) => racesIn(extract('test/netsplit/a.race.exs', text));
@@ -216,8 +216,7 @@ test('test_ignore_filters is advised until mix.exs ignores that kind of file', (
 
 test('the confirmation and the setting name the Mix environment that a drill uses', () => {
   assert.equal(tools.drill.mixEnv, drillMixEnv);
-  const { properties } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.configuration;
-  assert.ok(properties['netsplit.drill.env'].markdownDescription.includes(`\`MIX_ENV\` is \`${drillMixEnv}\``));
+  assert.ok(declaredSettings['netsplit.drill.env']?.markdownDescription?.includes(`\`MIX_ENV\` is \`${drillMixEnv}\``));
 });
 
 test('an open page follows its item, or the worst scenario of its name once a fix has replaced that item', () => {

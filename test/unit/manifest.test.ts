@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import test from 'node:test';
+import { declaredSettings, settingGroups } from '../support/settings';
 
 interface Step {
   readonly title: string;
@@ -17,9 +18,6 @@ interface Manifest {
     readonly commands: readonly { readonly command: string; readonly title: string }[];
     readonly menus: Readonly<Record<string, readonly { readonly command: string }[]>>;
     readonly walkthroughs: readonly { readonly steps: readonly Step[] }[];
-    readonly configuration: {
-      readonly properties: Readonly<Record<string, { readonly markdownDescription?: string; readonly scope?: string }>>;
-    };
   };
 }
 
@@ -73,7 +71,7 @@ test('nothing starts before an Elixir file is opened, a notebook, a race file or
 });
 
 test('every setting says what it is and what it belongs to', () => {
-  for (const [id, { markdownDescription, scope }] of Object.entries(manifest.contributes.configuration.properties)) {
+  for (const [id, { markdownDescription, scope }] of Object.entries(declaredSettings)) {
     assert.match(id, /^netsplit\./);
     assert.match(markdownDescription ?? '', /\.$/, id);
     // A workspace must not be able to allow its own code to run.
@@ -81,12 +79,24 @@ test('every setting says what it is and what it belongs to', () => {
   }
 });
 
-test('the palette has at most thirteen entries, and the manual says where each command is', () => {
+test('the settings are shown in the order of the manifest, with the everyday ones first', () => {
+  assert.deepEqual(Object.keys(declaredSettings).slice(0, 3), ['netsplit.enable', 'netsplit.run', 'netsplit.rules']);
+  // VS Code sorts alphabetically where `order` is missing.
+  for (const list of [settingGroups, ...settingGroups.map(({ properties }) => Object.values(properties))])
+    assert.deepEqual(
+      list.map(({ order }) => order),
+      list.map((_, index) => index + 1),
+    );
+});
+
+test('the palette has at most fourteen entries, and the manual says where each command is', () => {
   const { commands, menus } = manifest.contributes;
   const hidden = commands.filter(({ command }) => menus.commandPalette?.some((entry) => entry.command === command));
   const shown = commands.filter((command) => !hidden.includes(command));
-  assert.ok(shown.length <= 13);
+  assert.ok(shown.length <= 14);
+  assert.ok(shown.some(({ command }) => command === 'netsplit.showLog'));
+  for (const { title } of commands) assert.doesNotMatch(title, /\(/);
   const manual = readFileSync('docs/editors.md', 'utf8');
-  for (const { title } of shown) assert.ok(manual.includes(`| *${title.replace(/ \(.*/, '')}* |`), title);
+  for (const { title } of shown) assert.ok(manual.includes(`| *${title}* |`), title);
   for (const { command } of hidden) assert.ok(manual.includes(`\`${command}\``), command);
 });

@@ -49,7 +49,7 @@ export function registerDiagnose(client: BaseLanguageClient, panel: DiagnosisPan
       progress.report({ message: 'checking the project' });
       // A log says much without the project.
       const answer = await readProject(client, file, [...doctorRules], token).catch(
-        () => 'The project’s files could not be checked. For details, open the log with `Netsplit: Troubleshoot the Extension`.',
+        () => 'The project’s files could not be checked. For details, run `Netsplit: Show Log`.',
       );
       const project = typeof answer === 'string' ? undefined : answer;
       return {

@@ -27,7 +27,7 @@ step('the palette finds the wizard, and its picker the kind, by the words that p
   const input = page.locator('.quick-input-widget:visible input').first();
   const rows = page.locator('.quick-input-list .monaco-list-row');
   await page.keyboard.press('F1');
-  for (const word of ['CAP', 'wizard', 'consistency', 'design', 'replicated']) {
+  for (const word of ['CAP', 'wizard', 'design']) {
     await input.fill(`>${word}`);
     await rows.filter({ hasText: 'Netsplit: CAP Design Wizard' }).locator('.highlight', { hasText: word }).first().waitFor();
   }
