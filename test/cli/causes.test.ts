@@ -26,7 +26,7 @@ test('the places of one cause are one finding, also from the cache, and each has
     assert.match(findings[0].message, / Also in 2 more places\.$/);
     assert.equal(new Set(places[0]?.map(({ suggestions }) => JSON.stringify(suggestions[0]?.edits))).size, 3);
   }
-  const { stdout } = await netsplit(['check', '--format', 'pretty'], { cwd });
+  const { stdout } = await netsplit(['check', '--format', 'pretty', '--verbose'], { cwd });
   assert.match(stdout, /= see: The same cause\.\n +--> lib\/zones\.ex:8:\d+\n[^=]+= suggestion: /);
   const [result, ...more] = JSON.parse((await netsplit(['check', '--format', 'sarif'], { cwd })).stdout).runs[0].results;
   assert.deepEqual([result.relatedLocations.length, more], [3, []]);

@@ -21,7 +21,7 @@ test('a rule that only matters in a cluster speaks as info where there is no sig
   const cwd = directory(t, { 'mix.exs': mix, 'lib/leader.ex': varying });
   const none = await check(cwd);
   assert.deepEqual([none.severity, none.status], ['info', 0]);
-  assert.match((await netsplit(['check', '--format', 'pretty'], { cwd })).stdout, /In a cluster this is an error\./);
+  assert.match((await netsplit(['check', '--format', 'pretty', '--verbose'], { cwd })).stdout, /In a cluster this is an error\./);
   for (const files of [
     { 'mix.exs': clustered, 'lib/leader.ex': varying },
     { 'mix.exs': packaged, 'lib/leader.ex': varying },

@@ -20,6 +20,31 @@ test('pretty: the code with carets, related places, fixes and the sum', async (t
   assertSnapshot('shop.pretty.txt', stdout);
 });
 
+test('pretty: info and hints take one line unless asked for, and the most severe findings come last', async (t) => {
+  const levels = { 'a.ex': 'error', 'b.ex': 'info', 'c.ex': 'warning', 'd.ex': 'hint', 'e.ex': 'info' };
+  const overrides = Object.entries(levels).map(([file, level]) => ({ files: [file], rules: { 'clock-wall-elapsed': level } }));
+  const sources = Object.fromEntries(Object.keys(levels).map((file) => [file, elapsed]));
+  const cwd = directory(t, { ...sources, '.netsplit.json': JSON.stringify({ overrides }) });
+  const check = async (format: string, ...args: string[]) => (await netsplit(['check', '--format', format, ...args], { cwd })).stdout;
+  const inFull = (text: string) => [...new Set(text.match(/(?<=--> )\w\.ex/g))];
+
+  const project = await check('pretty', '--output-file', 'pretty:out.txt');
+  assert.match(
+    project,
+    /^hint\[clock-wall-elapsed\] d\.ex:5:5 {2}\S.+\ninfo\S+ b\.ex:5:5 .+\ninfo\S+ e\.ex:5:5 .+\n.+`--verbose`\.\n\nwarning\[/,
+  );
+  assert.deepEqual(inFull(project), ['c.ex', 'a.ex']);
+  assert.match(project, /\n\n1 error, 1 warning, 2 info, 1 hint in 5 files.+\n$/);
+  assert.equal(read(cwd, 'out.txt'), project);
+
+  const verbose = await check('pretty', '--verbose');
+  assert.deepEqual(inFull(verbose), ['d.ex', 'b.ex', 'e.ex', 'c.ex', 'a.ex']);
+  assert.doesNotMatch(verbose, /--verbose/);
+  assert.deepEqual(inFull(await check('pretty', 'b.ex')), ['b.ex']);
+  assert.deepEqual(inFull(await check('pretty', '.', './b.ex')), ['b.ex', 'c.ex', 'a.ex']);
+  assert.deepEqual((await check('concise', '--verbose')).match(/^\w\.ex/gm), Object.keys(levels));
+});
+
 /** Compares with a stored text; with UPDATE_SNAPSHOTS=1 stores it. */
 function assertSnapshot(name: string, text: string): void {
   const file = path.join(fixtures, name);

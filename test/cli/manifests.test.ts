@@ -164,7 +164,7 @@ test('the formats know their texts and places', async (t) => {
   const { stdout } = await netsplit(['check', '--format', 'json'], { cwd });
   const { findings } = JSON.parse(stdout);
   assert.deepEqual([findings.length, findings[0].path, findings[0].range.start], [1, 'deploy/app.yaml', { line: 13, column: 56 }]);
-  const pretty = await netsplit(['check', '--format', 'pretty'], { cwd });
+  const pretty = await netsplit(['check', '--format', 'pretty', '--verbose'], { cwd });
   assert.match(pretty.stdout, /RELEASE_COOKIE, "😀": 1, value: "pYSQXPnK7mk" \}/);
   const sarif = JSON.parse((await netsplit(['check', '--format', 'sarif'], { cwd })).stdout);
   assert.equal(sarif.runs[0].results[0].locations[0].physicalLocation.artifactLocation.uri, 'deploy/app.yaml');

@@ -52,6 +52,12 @@ test('the summary stays below 1 MiB, keeps the totals and says what it left out'
   );
   const summary = summaryOf(results, { folder: '', warning: undefined }, 41);
   assert.ok(Buffer.byteLength(summary) < 1024 * 1024);
-  assert.equal(summary.match(/lines left out.*\n\n9000 errors\./g)?.length, 6);
+  assert.equal(summary.match(/lines left out.*\n\n9000 errors\./g)?.length, 5);
   assert.match(summary, /41 annotations left out/);
+});
+
+test('a long report of check is cut at its start, because its errors come last', () => {
+  const report = `${'info[a] lib/a.ex:1:1\n'.repeat(9000)}warning[b]\nerror[c]\n1 error.\n`;
+  const summary = summaryOf([resultOf('check', report)], { folder: '', warning: undefined }, 0);
+  assert.match(summary, /```text\s+\S+ lines left out[^`]+warning\[b\]\nerror\[c\]\n1 error\.\n```/);
 });

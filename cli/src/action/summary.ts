@@ -24,7 +24,8 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
     since && `Compared with ${codeSpan(since.slice(0, 12))}.`,
   ].filter(Boolean);
   const isUnchecked = status === 0 && name === 'drill' && JSON.parse(report('json') || '{}').summary?.crossed === 0;
-  const details = shortened(report('pretty'));
+  // The report of `check` ends with its most severe findings.
+  const details = shortened(report('pretty'), name === 'check' ? 'end' : 'start');
   return [
     `## Netsplit ${name}: ${isUnchecked ? 'nothing was checked' : verdicts[status]}`,
     '',
@@ -37,11 +38,13 @@ function sectionOf({ command: { name, since, shard }, status, problem, report }:
 }
 
 /** Leaves out whole lines, but not the last one, which has the totals. */
-function shortened(text: string): string {
+function shortened(text: string, keep: 'start' | 'end' = 'start'): string {
   const lines = text.trimEnd().split('\n');
   const last = lines.pop()?.slice(0, 2000);
+  if (keep === 'end') lines.reverse();
   let bytes = 0;
   const kept = lines.filter((line) => (bytes += Buffer.byteLength(line) + 1) <= mostBytes);
   const cut = lines.length - kept.length;
-  return [...kept, ...(cut > 0 ? ['', `${counted(cut, 'line')} left out. The log has the whole report.`, ''] : []), last].join('\n');
+  const shown = [...kept, ...(cut > 0 ? ['', `${counted(cut, 'line')} left out. The log has the whole report.`, ''] : [])];
+  return [...(keep === 'end' ? shown.reverse() : shown), last].join('\n');
 }

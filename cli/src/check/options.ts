@@ -24,6 +24,7 @@ const ownFlags: Flags = {
     help: 'with --apply-suggestion: which edit (default: 1); suggestions count first,\nin the order of the report, then fixes',
   },
   strict: { help: 'also report findings that are correct but rarely worth a change' },
+  verbose: { help: 'show info and hint findings in full, as for a named file (pretty)' },
   'changed-since': {
     value: 'REF',
     help: 'report only findings that are new since the merge base with REF, in any file;\n--fix then edits only the changed files',

@@ -108,7 +108,9 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     host,
   );
   const report = reportOf(linted, compared, notes, start, options, host);
-  timings.measure('report', () => writeReport(report, linted, targets, options, host));
+  const named = new Set(targets.filter((target) => target.named).map(({ shown }) => shown));
+  const isAbridged = (file: string): boolean => !parsed.has('verbose') && !named.has(file);
+  timings.measure('report', () => writeReport({ ...report, isAbridged }, linted, targets, options, host));
   if (parsed.has('timings')) host.note(`timings:\n${timings.describe()}`);
   if (linted.skipped === targets.length) throw new Failure('no file could be linted.');
   return statusOf(report, options.failOn);

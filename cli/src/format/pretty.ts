@@ -7,17 +7,33 @@ import type { Offer } from '../../../core/lint/suggestion';
 import { caveatsOf, forReview } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
-import { describeFixes, describeSummary, findingsOf, type Report, regionOf, suggestionsOf } from '../output/report';
+import { describeFixes, describeSummary, findingsOf, type Report, regionOf, severities, suggestionsOf } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { frame } from './frame';
 import { severityColour } from './severity-colour';
 import { suggestionDiff } from './suggestion-diff';
 
+/** The most severe findings come last, so that they stay on the screen with the summary. */
 export function formatPretty(report: Report, colours: Colours): string {
-  const findings = findingsOf(report).map(({ path, finding }) => `${findingText(report, path, finding, colours)}\n\n`);
+  const findings = [...findingsOf(report)].sort((a, b) => severities.indexOf(b.finding.severity) - severities.indexOf(a.finding.severity));
+  const lines: string[] = [];
+  const paragraphs: string[] = [];
+  for (const { path, finding } of findings) {
+    const isMinor = finding.severity === 'info' || finding.severity === 'hint';
+    if (isMinor && report.isAbridged?.(path)) lines.push(findingLine(report, path, finding, colours));
+    else paragraphs.push(findingText(report, path, finding, colours));
+  }
+  if (lines.length > 0) paragraphs.unshift([...lines, colours.dim('For details, name the file or pass `--verbose`.')].join('\n'));
   const fixes = describeFixes(report);
   const colour = findings.length > 0 || report.notes.length > 0 ? colours.bold : colours.green;
-  return `${findings.join('')}${colour(describeSummary(report))}${fixes ? ` ${fixes}` : ''}\n`;
+  return [...paragraphs, `${colour(describeSummary(report))}${fixes ? ` ${fixes}` : ''}\n`].join('\n\n');
+}
+
+/** No colon follows the place: the problem matchers of erlef/setup-beam take `path:line: text` for a compiler error. */
+function findingLine(report: Report, path: string, { rule, severity, message, range }: LintFinding, colours: Colours): string {
+  const { line, column } = regionOf(report, path, range).start;
+  const label = severityColour(colours, severity)(`${severity}[${rule.id}]`);
+  return `${label} ${colours.bold(`${oneLine(path)}:${line}:${column}`)}  ${oneLine(message)}`;
 }
 
 function findingText(report: Report, path: string, finding: LintFinding, colours: Colours): string {

@@ -89,6 +89,8 @@ export interface Report {
   readonly listsSuppressed: boolean;
   /** The summary as a sentence, where it is not about linted files. */
   readonly conclusion?: string;
+  /** Whether `pretty` shows each `info` and `hint` finding of this file as one line. */
+  readonly isAbridged?: (path: string) => boolean;
 }
 
 /** What is known of Netsplit itself. */
