@@ -1,5 +1,4 @@
-import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The repository. A script runs from `out/scripts`. */
-export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), '../..');
+/** The repository. Scripts and tests run from bundles below its `out` folder. */
+export const root = fileURLToPath(import.meta.url).replace(/^(.*)[\\/]out[\\/].*$/, '$1');

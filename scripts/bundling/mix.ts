@@ -1,15 +1,16 @@
 // The Mix package: the task in mix/, with the built command line in its priv/.
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { copyWithLf } from './text-files';
 
 /** Replaces `folder` with a Mix dependency. The product in the repository `root` must be built. */
 export function writeMixPackage(root: string, folder: string): void {
   const { name, version, homepage, files } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   if (!readFileSync(path.join(root, 'mix/mix.exs'), 'utf8').includes(`version: "${version}"`))
     throw new Error(`Set the version in mix/mix.exs to ${version}, as in package.json.`);
-  const copy = (from: string, to: string) => cpSync(path.join(root, from), path.join(folder, to), { recursive: true });
+  const copy = (from: string, to: string) => copyWithLf(path.join(root, from), path.join(folder, to));
   rmSync(folder, { recursive: true, force: true });
   for (const part of ['lib', 'priv', 'mix.exs', 'README.md']) copy(`mix/${part}`, part);
   for (const part of ['CHANGELOG.md', 'LICENSE']) copy(part, part);
@@ -32,6 +33,7 @@ export function oldestTargetOtp(environment = process.env, wanted = 25): number 
 /** Compiles the package in `folder` into an archive. Returns why not if there is no working Elixir; throws if that fails to build it. */
 export function writeMixArchive(folder: string, file: string, environment = process.env): string | undefined {
   rmSync(file, { force: true });
+  if (process.platform === 'win32') return '`mix netsplit` does not run on Windows. Install the npm package, as docs/install.md says';
   if (spawnSync('mix', ['--version'], { cwd: folder, env: environment }).status !== 0)
     return 'it needs Elixir 1.14 or later, and `mix` does not run here';
   const build = mkdtempSync(path.join(tmpdir(), 'netsplit-archive-'));

@@ -7,6 +7,7 @@ import { root } from '../root';
 import {
   agentSources,
   decoders,
+  embeddedText,
   gzippedWasm,
   parserAsCommonjs,
   prose,
@@ -21,9 +22,6 @@ const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'ut
 /** Names that stand for texts in every bundle: what the server answers when it is asked for its version. */
 const define = { NETSPLIT_VERSION: JSON.stringify(version) };
 
-/** Files that become part of the bundle, so that nothing has to be found at run time. */
-const loader: NonNullable<BuildOptions['loader']> = { '.tsv': 'text', '.css': 'text', '.ex': 'text', '.exs': 'text' };
-
 /** `module` first: some `main`s cannot be bundled. */
 const shared = {
   absWorkingDir: root,
@@ -31,8 +29,7 @@ const shared = {
   target: 'es2022',
   mainFields: ['module', 'main'],
   define,
-  loader,
-  plugins: [gzippedWasm(decoders.node), agentSources, rulePages(decoders.node), prose],
+  plugins: [gzippedWasm(decoders.node), agentSources, rulePages(decoders.node), prose, embeddedText],
   logLevel: 'warning',
   legalComments: 'none',
 } satisfies BuildOptions;
@@ -57,7 +54,7 @@ export const script = {
 export const browser = {
   ...shared,
   platform: 'browser',
-  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), prose],
+  plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), prose, embeddedText],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },
 } satisfies BuildOptions;

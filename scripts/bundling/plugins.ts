@@ -8,10 +8,14 @@ import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
 import { readDocument } from '../../design/shared/read-prose';
 import { root } from '../root';
+import { readText } from './text-files';
 
 const made = new Map<string, string>();
 
-/** Several bundles hold the same file, and one run sees no change to it. */
+/** Call this before a rebuild in the same process, so that changed files are read again. */
+export const clearPluginCache = (): void => made.clear();
+
+/** Caches the conversion of a file, which several bundles hold. */
 function once(file: string, make: () => string): string {
   const text = made.get(file) ?? make();
   made.set(file, text);
@@ -53,6 +57,14 @@ export const gzippedWasm = (decoder: string): Plugin => ({
   },
 });
 
+/** Templates, tables and style sheets are embedded as strings, so that nothing has to be found at run time. */
+export const embeddedText: Plugin = {
+  name: 'embedded-text',
+  setup(build) {
+    build.onLoad({ filter: /\.(?:tsv|css|exs?)$/ }, ({ path: file }) => ({ contents: readText(file), loader: 'text' }));
+  },
+};
+
 /** Elixir without its docs and comments. Lines keep their numbers, and other heredocs their text. */
 function withoutProse(source: string): string {
   const pieces = /^ *(?:@(?:module|type)?doc (?:"""[\s\S]*?"""|".*")|#(?: .*)?)$|("""[\s\S]*?""")/gm;
@@ -67,7 +79,12 @@ export const agentSources: Plugin = {
     build.onLoad({ filter: /^agent$/, namespace: 'netsplit' }, () => {
       const folder = path.join(root, 'lab/agent/lib');
       const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ex'));
-      const sources = Object.fromEntries(files.sort().map((file) => [file, withoutProse(readFileSync(path.join(folder, file), 'utf8'))]));
+      const sources = Object.fromEntries(
+        files
+          .map((file) => file.replaceAll(path.sep, '/'))
+          .sort()
+          .map((file) => [file, withoutProse(readText(path.join(folder, file)))]),
+      );
       return { contents: `export default ${JSON.stringify(sources)};` };
     });
   },
@@ -133,7 +150,7 @@ function readRulePages(): Record<string, Page> {
       .filter((id) => !retiredRule(id))
       .map((id) => {
         const file = `docs/rules/${id}.md`;
-        return [id, readPage(file, readFileSync(path.join(root, file), 'utf8')).page];
+        return [id, readPage(file, readText(path.join(root, file))).page];
       }),
   );
 }
@@ -146,8 +163,7 @@ export const prose: Plugin = {
       moduleOf(() =>
         once(
           file,
-          () =>
-            `export default ${JSON.stringify(readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readFileSync(file, 'utf8')))};`,
+          () => `export default ${JSON.stringify(readDocument(path.relative(root, file).replaceAll(path.sep, '/'), readText(file)))};`,
         ),
       ),
     );

@@ -1,5 +1,5 @@
 // The bundles that are shipped, in dist/.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
@@ -8,6 +8,7 @@ import { root } from '../root';
 import { bundle } from './bundle';
 import { commonjs, everywhere, script } from './options';
 import { unlessBuilt } from './stamp';
+import { readText } from './text-files';
 
 interface Product {
   readonly entry: string;
@@ -17,7 +18,7 @@ interface Product {
   readonly bytecode?: true;
 }
 
-const products: readonly Product[] = [
+export const products: readonly Product[] = [
   { entry: 'cli/src/start.ts', outfile: 'dist/cli.js', options: commonjs, executable: true },
   { entry: 'cli/src/check/main.ts', outfile: 'dist/check.js', options: script, bytecode: true },
   { entry: 'cli/src/main.ts', outfile: 'dist/commands.js', options: script },
@@ -68,7 +69,7 @@ function licensesOf(files: readonly string[]): string {
     .map((folder) => {
       const text = readdirSync(path.join(root, folder)).find((name) => /^licen[cs]e/i.test(name));
       if (text === undefined) throw new Error(`${folder} has no license.`);
-      return `${folder.replace(/^.*(?:node_modules|elixir)\//, '')}\n\n${readFileSync(path.join(root, folder, text), 'utf8').trim()}\n`;
+      return `${folder.replace(/^.*(?:node_modules|elixir)\//, '')}\n\n${readText(path.join(root, folder, text)).trim()}\n`;
     })
     .join(`\n${'-'.repeat(80)}\n\n`);
 }

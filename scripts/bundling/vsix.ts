@@ -4,18 +4,17 @@ import path from 'node:path';
 import { extensionPage } from '../../client/extension-page';
 import { inEditor } from '../../client/webview/wording';
 import { root } from '../root';
+import { copyWithLf, readText } from './text-files';
+
+export const builtParts = ['dist/client.js', 'dist/lab.js', 'dist/licenses.txt', 'dist/server.js'];
 
 /** Files and folders of the repository that are shipped. */
-const shipped = [
+export const assets = [
   'CHANGELOG.md',
   'LICENSE',
   'client/media/icon.png',
   'client/media/walkthrough',
   'client/netsplit.schema.json',
-  'dist/client.js',
-  'dist/lab.js',
-  'dist/licenses.txt',
-  'dist/server.js',
   'docs/rules',
   'snippets/elixir.code-snippets',
   'syntaxes',
@@ -34,14 +33,8 @@ const budget = 3.125 * 1024 * 1024;
 export async function packageExtension(file: string): Promise<number> {
   const stage = path.join(root, 'out/vsix');
   rmSync(stage, { recursive: true, force: true });
-  for (const part of shipped) cpSync(path.join(root, part), path.join(stage, part), { recursive: true });
-  for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
-  // VS Code cannot follow a link into the repository.
-  const changes = path.join(stage, 'CHANGELOG.md');
-  writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
-  rewordPages(path.join(stage, 'docs/rules'));
-  writeFileSync(path.join(stage, 'README.md'), extensionPage(readFileSync(path.join(root, page), 'utf8'), process.env.NETSPLIT_IMAGES_URL));
-  writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
+  for (const part of builtParts) cpSync(path.join(root, part), path.join(stage, part));
+  stageAssets(stage);
 
   // It takes a second to load, and most runs of the tests package nothing.
   const { createVSIX } = await import('@vscode/vsce');
@@ -49,6 +42,18 @@ export async function packageExtension(file: string): Promise<number> {
   const { size } = statSync(file);
   if (size > budget) throw new Error(`The extension weighs ${size} bytes compressed; ${budget} are allowed.`);
   return size;
+}
+
+/** Writes the manifest and every other file of the extension, except `builtParts`, into the folder `stage`. */
+export function stageAssets(stage: string): void {
+  for (const part of assets) copyWithLf(path.join(root, part), path.join(stage, part));
+  for (const part of data) writeFileSync(path.join(stage, part), JSON.stringify(JSON.parse(readFileSync(path.join(root, part), 'utf8'))));
+  // VS Code cannot follow a link into the repository.
+  const changes = path.join(stage, 'CHANGELOG.md');
+  writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
+  rewordPages(path.join(stage, 'docs/rules'));
+  writeFileSync(path.join(stage, 'README.md'), extensionPage(readText(path.join(root, page)), process.env.NETSPLIT_IMAGES_URL));
+  writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
 }
 
 /** The pages of the rules are written for the command line. */
@@ -68,5 +73,5 @@ function rewordPages(folder: string): void {
 /** Without what is only for development and for npm. */
 function manifest(): object {
   const { devDependencies, scripts, bin, files, ...rest } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
-  return { ...rest, files: [...shipped, 'README.md'] };
+  return { ...rest, files: [...assets, ...builtParts, 'README.md'] };
 }
