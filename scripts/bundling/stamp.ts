@@ -9,14 +9,24 @@ const files = ['package.json', 'tsconfig.json', 'package-lock.json'];
 
 /** Calls `build` unless neither the sources nor the `outputs` have changed since it last ran. */
 export async function unlessBuilt(outputs: readonly string[], build: () => Promise<void>): Promise<void> {
-  const below = (folder: string) => readdirSync(path.join(root, folder), { recursive: true }).map((file) => `${folder}/${file}`);
-  const sources = stampOf([...folders.flatMap(below), ...files]);
+  const sources = stampOfSources();
   const file = path.join(root, 'out/built.txt');
   const stamp = () => `${process.version} ${sources} ${stampOf(outputs)}`;
   if (existsSync(file) && readFileSync(file, 'utf8') === stamp()) return;
   await build();
   mkdirSync(path.dirname(file), { recursive: true });
   writeFileSync(file, stamp());
+}
+
+/** A hash that changes when a source, or one of the files and folders in `more`, is edited, added or removed. */
+export function stampOfSources(more: readonly string[] = []): string {
+  return stampOf([...folders, ...files, ...more].flatMap(filesAt));
+}
+
+function filesAt(name: string): readonly string[] {
+  const place = path.join(root, name);
+  if (!statSync(place, { throwIfNoEntry: false })?.isDirectory()) return [name];
+  return readdirSync(place, { recursive: true }).map((file) => `${name}/${file}`);
 }
 
 function stampOf(names: readonly string[]): string {

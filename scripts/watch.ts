@@ -1,0 +1,67 @@
+// npm run watch: builds the extension with source maps, and again after each change. It writes to out/extension and never to dist/, so
+// a development build cannot be tested or packaged as the product. .vscode/tasks.json matches the lines that it prints.
+import { rmSync } from 'node:fs';
+import path from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import esbuild, { type BuildContext, type BuildFailure } from 'esbuild';
+import { clearPluginCache } from './bundling/plugins';
+import { products } from './bundling/products';
+import { stampOfSources } from './bundling/stamp';
+import { assets, builtParts, stageAssets } from './bundling/vsix';
+import { root } from './root';
+
+const stage = path.join(root, 'out/extension');
+rmSync(stage, { recursive: true, force: true });
+
+const contexts = await Promise.all(
+  products
+    .filter(({ outfile }) => builtParts.includes(outfile))
+    .map(({ entry, outfile, options }) =>
+      esbuild.context({
+        ...options,
+        entryPoints: [entry],
+        outfile: path.join(stage, outfile),
+        sourcemap: 'linked',
+        sourcesContent: false,
+        logLevel: 'silent',
+      }),
+    ),
+);
+
+// esbuild's own watcher sees neither the assets nor the folders that plugins read, and cannot tell when all bundles are done.
+let built: string | undefined;
+for (;;) {
+  const stamp = currentStamp() ?? built;
+  if (stamp !== built) await build();
+  built = stamp;
+  await delay(500);
+}
+
+/** Returns undefined if a folder vanishes while it is read, as it can during a git checkout. */
+function currentStamp(): string | undefined {
+  try {
+    return stampOfSources(assets);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+async function build(): Promise<void> {
+  console.log('Build started.');
+  clearPluginCache();
+  const errors = new Set((await Promise.all(contexts.map(rebuild))).flat());
+  try {
+    stageAssets(stage);
+  } catch (error) {
+    errors.add(`Cannot copy the manifest and the assets: ${error}`);
+  }
+  for (const error of errors) console.log(error);
+  console.log(`Build ${errors.size > 0 ? 'failed' : 'finished'}. Watching for changes.`);
+}
+
+/** Returns a line for each error. */
+async function rebuild(context: BuildContext): Promise<readonly string[]> {
+  const { errors } = await context.rebuild().catch((failure: BuildFailure) => (failure.errors ? failure : Promise.reject(failure)));
+  return errors.map(({ location: at, text }) => `${at ? `${at.file}:${at.line}:${at.column + 1}: ` : ''}error: ${text}`);
+}
