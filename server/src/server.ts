@@ -147,8 +147,8 @@ function startSession(connection: Connection, place: Place, params: InitializePa
   const linting = createLinting({ ...lintingOptions, onLate: () => diagnostics.refresh() });
   const evidenceOf = createEvidence({ linting: lintingOptions, filesBelow: workspaceFiles.findBelow });
   const answers = createAnswers({ rules, documents, files, linting, workspace, support, pages: support.options.pages ?? place.pages, log });
-  const { diagnose, changesSummary } = answers;
-  const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, changesSummary, settingsOf, workspaceFiles });
+  const { diagnose } = answers;
+  const diagnostics = createDiagnostics({ connection, support, documents, files, diagnose, settingsOf, workspaceFiles });
   const offer = createPullOffer(connection, async () => (await workspaceFiles.scope()) !== 'off');
   const offerPull = async () => (support.dynamicPull ? offer() : undefined);
 
@@ -170,7 +170,7 @@ function startSession(connection: Connection, place: Place, params: InitializePa
 
   documents.onDidOpen(({ document }) => diagnostics.opened(document));
   documents.onDidChangeContent(({ document }) => {
-    if (fileChanged(document.uri) && !isElixir(document)) diagnostics.refresh();
+    if (fileChanged(document.uri) && !isElixir(document)) diagnostics.refreshOpen();
     diagnostics.changed(document);
   });
   documents.onDidSave(({ document }) => {

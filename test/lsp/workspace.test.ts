@@ -75,16 +75,24 @@ for (const transport of [inMemory, worker]) {
   });
 }
 
-test('an edit that is not saved mends a file that is not open, and that one is reported first', async (t) => {
+test('closed files are checked again on save and not while typing, those with findings first', async (t) => {
   const folder = temporaryFolder(t, 'shop');
   writeFileSync(path.join(folder, 'lib/prices.ex'), clearing);
   writeFileSync(path.join(folder, 'lib/updates.ex'), inTransaction);
   const editor = await startEditor(t, inMemory, { folders: [uriOf(folder)], settings: { workspaceDiagnostics: 'all', profile: 'strict' } });
   await editor.open(uriOf(folder, 'lib/prices.ex'), clearing);
+  await editor.open(uriOf(folder, 'lib/shop/election.ex'), election);
   const before = await pullWorkspace(editor);
   assert.equal(Object.fromEntries(summaryOf(folder, before))['lib/updates.ex'], 1);
   const pending = pullWorkspace(editor, previousOf(before));
+  // A scan after either edit would answer the pull while `updates.ex` still has its finding.
+  for (const name of ['one', 'two']) {
+    const paused = editor.refresh();
+    await editor.change(uriOf(folder, 'lib/prices.ex'), clearing.replace(/end\s*$/, `  def ${name}, do: Node.list()\nend\n`));
+    await paused;
+  }
   await editor.change(uriOf(folder, 'lib/prices.ex'), clearing.replace('del', 'get'));
+  await editor.save(uriOf(folder, 'lib/prices.ex'));
   const after = await pending;
   assert.equal(Object.fromEntries(summaryOf(folder, after))['lib/updates.ex'], 0);
   assert.match(after.items.map(({ uri }) => uri).join(), /updates\.ex.*prices\.ex/);

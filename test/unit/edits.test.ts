@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import test from 'node:test';
 import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
-import { summaryChanges } from '../../core/analysis/summaries/last-good-summary';
 import { codeOf } from '../../core/analysis/summaries/project-code';
 import { createExtractor } from '../../core/elixir/extract';
 import { loadParser } from '../../core/elixir/parser';
@@ -128,15 +127,6 @@ test('while a file does not parse, the findings that rest on it stay', () => {
     assert.deepEqual(clearedAt(fresh({ ...texts, ...broken })), []);
     assert.deepEqual(clearedAt(sources), ['lib/prices.ex Cachex.del']);
   }
-});
-
-test('an edit changes a summary only if it changes what a function does', () => {
-  const path = 'lib/prices.ex';
-  const { of } = fresh(shop);
-  const changes = (from: string, to: string) => summaryChanges(of(path, shop[path]), of(path, shop[path].replace(from, to)));
-  assert.equal(changes('    price\n', '    # In cents.\n    price * 100\n'), false);
-  assert.equal(changes('    price\n', '    price <> "\n'), false);
-  assert.equal(changes('Cachex.del', 'Cachex.get'), true);
 });
 
 test('a file that nobody asks for is not parsed, and an edit parses no other file again', () => {

@@ -15,12 +15,6 @@ export function lastGoodSummary(source: SourceFile): FileSummary {
   return mended(source, earlier);
 }
 
-/** Whether other files see something else after an edit. Code that only moves changes nothing. */
-export function summaryChanges(before: SourceFile, after: SourceFile): boolean {
-  const said = (source: SourceFile) => JSON.stringify(source.derived(summarise), (key, value) => (key === 'places' ? undefined : value));
-  return !after.derived(summarise).broken && said(before) !== said(after);
-}
-
 function moved(summary: FileSummary, before: string, after: string): FileSummary {
   const { start, oldEnd, newEnd } = changeBetween(before, after);
   const offset = (at: number): number => (at < oldEnd ? Math.min(at, start) : at + newEnd - oldEnd);

@@ -10,7 +10,7 @@ import { createWorkspaceDiagnostics, type WorkspaceDiagnostics, type WorkspaceOp
 /** Milliseconds without a change after which a document is published: a burst of changes is linted once. */
 const pause = 100;
 
-/** Milliseconds without a change after which the other files are linted again. */
+/** Milliseconds without a change after which the other open documents are linted again. */
 const longPause = 500;
 
 /** Characters from which a document gets a quick answer while it is typed in, and the full one when typing pauses. */
@@ -25,6 +25,8 @@ export interface Diagnostics {
   closed(document: TextDocument): void;
   /** Something beside the documents has changed that findings depend on. */
   refresh(): void;
+  /** Like `refresh`, for an unsaved change: files that are not open wait for the save. */
+  refreshOpen(): void;
   /** Ends what waits. */
   stop(): void;
 }
@@ -32,22 +34,20 @@ export interface Diagnostics {
 export interface DiagnosticsOptions extends WorkspaceOptions {
   readonly support: Support;
   settingsOf(uri: string): Promise<Settings>;
-  changesSummary(uri: string, before: string, after: string): Promise<boolean>;
 }
 
 export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
-  const { connection, support, documents, diagnose, settingsOf, workspaceFiles, changesSummary } = options;
+  const { connection, support, documents, diagnose, settingsOf } = options;
   const reports = createReports();
   const workspace = createWorkspaceDiagnostics(options, reports);
   /** Versions as opened or saved. */
   const clean = new Map<string, number>();
   const timers = new Map<string, ReturnType<typeof setTimeout>>();
   let refreshing: ReturnType<typeof setTimeout> | undefined;
+  let isWorkspaceStale = false;
 
   let typing: ReturnType<typeof setTimeout> | undefined;
   const edited = new Set<TextDocument>();
-  /** The text of a document with which the files that are not open were linted last. */
-  const scanned = new WeakMap<TextDocument, string>();
 
   const isDirty = (document: TextDocument): boolean => clean.get(document.uri) !== document.version;
 
@@ -123,18 +123,21 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     else if (support.refresh) guard(connection, 'Asking the client to refresh its diagnostics', connection.languages.diagnostics.refresh());
   }
 
-  /** An edit reaches all open documents. It reaches the many other files only if it changes the summary. */
+  /** An edit reaches the open documents only. Linting all files takes seconds in a large project, so that waits for the save. */
   async function spread(document: TextDocument): Promise<void> {
-    const [uri, text] = [document.uri, document.getText()];
-    if ((await settingsOf(uri)).run === 'onSave') return;
-    if ((await workspaceFiles.scope()) !== 'off' && (await changesSummary(uri, scanned.get(document) ?? '', text))) touchWorkspace();
+    if ((await settingsOf(document.uri)).run === 'onSave') return;
     if (hurried.has(document)) lintOpenDocuments();
     else if (documents.keys().length > 1) lintOpenDocuments(document);
   }
 
-  function touchWorkspace(): void {
-    for (const document of documents.all()) scanned.set(document, document.getText());
-    workspace.touched();
+  /** Debounced, because many files change at once when a branch is checked out. */
+  function scheduleRefresh(): void {
+    clearTimeout(refreshing);
+    refreshing = setTimeout(() => {
+      if (isWorkspaceStale) workspace.touched();
+      isWorkspaceStale = false;
+      lintOpenDocuments();
+    }, pause);
   }
 
   function pausedTyping(): void {
@@ -146,7 +149,6 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     pull,
     workspace,
     opened(document) {
-      scanned.set(document, document.getText());
       clean.set(document.uri, document.version);
     },
     changed(document) {
@@ -163,20 +165,17 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     closed({ uri }) {
       clean.delete(uri);
       reports.forget(uri);
-      touchWorkspace();
+      workspace.touched();
       if (support.pull) return;
       clearTimeout(timers.get(uri));
       timers.delete(uri);
       guard(connection, `Clearing the diagnostics of ${uri}`, connection.sendDiagnostics({ uri, diagnostics: [] }));
     },
     refresh() {
-      clearTimeout(refreshing);
-      // Many files change at once when a branch is checked out.
-      refreshing = setTimeout(() => {
-        touchWorkspace();
-        lintOpenDocuments();
-      }, pause);
+      isWorkspaceStale = true;
+      scheduleRefresh();
     },
+    refreshOpen: scheduleRefresh,
     stop() {
       clearTimeout(typing);
       clearTimeout(refreshing);

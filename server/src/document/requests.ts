@@ -13,7 +13,6 @@ import {
 } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
 import { URI } from 'vscode-uri';
-import { summaryChanges } from '../../../core/analysis/summaries/last-good-summary';
 import { groupBy } from '../../../core/elixir/facts';
 import { folded, hasSameCause } from '../../../core/lint/causes';
 import type { Failure, LintFinding } from '../../../core/lint/linter';
@@ -56,7 +55,6 @@ export interface Answers {
    * behind wrappers only for the rules that had a finding last time.
    */
   diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick'): Promise<readonly Diagnostic[]>;
-  changesSummary(uri: string, before: string, after: string): Promise<boolean>;
   codeActions(params: CodeActionParams): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
@@ -152,14 +150,6 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       }
       const lines = convert.linesOf(linted.text);
       return folded(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
-    },
-
-    async changesSummary(uri, before, after) {
-      const standing = await standingOf(uri);
-      if (standing.notLinted === 'foreign') return false;
-      const { root, path, subject } = standing.settings;
-      if (root === undefined || subject !== 'elixir' || isTooLarge(before, path) || isTooLarge(after, path)) return false;
-      return summaryChanges(projects.sourceOf(root, path, before), projects.sourceOf(root, path, after));
     },
 
     async codeActions({ textDocument: { uri }, range, context }) {
