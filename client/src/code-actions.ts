@@ -21,7 +21,7 @@ import {
   SnippetTextEdit as SentSnippet,
   TextDocumentEdit,
 } from 'vscode-languageclient';
-import { caveatCommand } from '../../core/workspace/protocol';
+import { type BaselineParams, caveatCommand } from '../../core/workspace/protocol';
 import type { Confirmed, ConfirmedFinding } from './confirmed';
 
 export const codeActionsOf =
@@ -29,8 +29,8 @@ export const codeActionsOf =
   async (document, range, context, token) => {
     const client = clientOf();
     const convert = client.code2ProtocolConverter;
-    const ask = async (asked: TextDocument, within: Range, about: CodeActionContext) => {
-      const params = { textDocument: convert.asTextDocumentIdentifier(asked), range: convert.asRange(within), context: about };
+    const ask = async (asked: TextDocument, within: Range, about: CodeActionContext, scope?: BaselineParams) => {
+      const params = { textDocument: convert.asTextDocumentIdentifier(asked), range: convert.asRange(within), context: about, ...scope };
       const sent = await client
         .sendRequest(CodeActionRequest.type, params, token)
         .catch((error: unknown) => client.handleFailedRequest(CodeActionRequest.type, token, error, null));
@@ -40,7 +40,12 @@ export const codeActionsOf =
     const fixesOf = async ({ rule, uri, line }: ConfirmedFinding) => {
       const home = await workspace.openTextDocument(uri).then(undefined, () => undefined);
       if (!home || line >= home.lineCount) return [];
-      const actions = await ask(home, home.lineAt(line).range, { diagnostics: [], only: [CodeActionKind.QuickFix] });
+      const actions = await ask(
+        home,
+        home.lineAt(line).range,
+        { diagnostics: [], only: [CodeActionKind.QuickFix] },
+        { includeBaseline: true },
+      );
       return actions.filter((action) => isFixOf(rule, action));
     };
     const wantsFixes = context.only?.contains(EditorKind.QuickFix) ?? true;

@@ -9,7 +9,7 @@ import {
   DocumentDiagnosticRequest,
   Range,
 } from 'vscode-languageclient';
-import type { FixArguments } from '../../core/workspace/protocol';
+import type { BaselineParams, FixArguments } from '../../core/workspace/protocol';
 import { asCodeAction, isAction, isFixOf } from './code-actions';
 
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
@@ -52,8 +52,8 @@ async function fixAll(client: BaseLanguageClient, lastActive: Uri | undefined): 
 }
 
 /** Asked of the server, because the editor shows findings with a delay. With `netsplit.run` at `onSave` it is that of the saved text. */
-async function findingsIn(client: BaseLanguageClient, uri: string): Promise<readonly Diagnostic[]> {
-  const report = await client.sendRequest(DocumentDiagnosticRequest.type, { textDocument: { uri } });
+async function findingsIn(client: BaseLanguageClient, uri: string, scope?: BaselineParams): Promise<readonly Diagnostic[]> {
+  const report = await client.sendRequest(DocumentDiagnosticRequest.type, { textDocument: { uri }, ...scope });
   return report.kind === 'full' ? report.items : [];
 }
 
@@ -86,8 +86,11 @@ export async function chooseFix(
   const editor = await window.showTextDocument(file, { viewColumn });
   const uri = client.code2ProtocolConverter.asUri(file);
   const distance = ({ range }: Diagnostic) => Math.abs(range.start.line + 1 - line);
-  const [finding] = (await findingsIn(client, uri)).filter(({ code }) => code === rule).sort((a, b) => distance(a) - distance(b));
-  const fixes = (finding ? await actionsAt(client, uri, finding.range, CodeActionKind.QuickFix) : []).filter((each) => isFixOf(rule, each));
+  const scope = { includeBaseline: true };
+  const [finding] = (await findingsIn(client, uri, scope)).filter(({ code }) => code === rule).sort((a, b) => distance(a) - distance(b));
+  const fixes = (finding ? await actionsAt(client, uri, finding.range, CodeActionKind.QuickFix, scope) : []).filter((each) =>
+    isFixOf(rule, each),
+  );
   if (!finding || fixes.length === 0)
     return void window.showInformationMessage(`This file has no fix for ${rule} now. Run the drill again.`);
   const selection = client.protocol2CodeConverter.asRange(finding.range);
@@ -99,11 +102,18 @@ export async function chooseFix(
 }
 
 /** Asks the server directly, so that an edit arrives as it was sent: with its tab stops and the version that it is for. */
-async function actionsAt(client: BaseLanguageClient, uri: string, range: Range, kind: string): Promise<readonly CodeAction[]> {
+async function actionsAt(
+  client: BaseLanguageClient,
+  uri: string,
+  range: Range,
+  kind: string,
+  scope?: BaselineParams,
+): Promise<readonly CodeAction[]> {
   const actions = await client.sendRequest(CodeActionRequest.type, {
     textDocument: { uri },
     range,
     context: { diagnostics: [], only: [kind] },
+    ...scope,
   });
   return (actions ?? []).filter(isAction);
 }

@@ -19,6 +19,8 @@ export interface Configuration {
   readonly profile?: Profile;
   /** Whether the project runs as a cluster. Absent: its files decide. */
   readonly cluster?: boolean;
+  /** The path of a baseline, relative to the configuration file. */
+  readonly baseline?: string;
   /** Rule id → severity or `off`. */
   readonly rules: ReadonlyMap<string, Level>;
   /** Later ones win. `files` are globs relative to the configuration file. */
@@ -37,6 +39,9 @@ export interface ConfigurationError {
 
 /** Every severity, most severe first, and `off`. */
 export const levels: readonly Level[] = ['error', 'warning', 'info', 'hint', 'off'];
+
+/** A baseline's path is relative, so that it holds in every clone, and ends in `.json`, so that editors watch it. */
+export const baselinePath = /^[^/\\:][^\\:]*\.json$/;
 
 /** What holds where there is no configuration file. */
 export const emptyConfiguration: Configuration = { rules: new Map(), overrides: [], rpcWrappers: [], exclude: [] };
@@ -120,6 +125,7 @@ export function parseConfiguration(
   const configuration = {
     profile: undefined as Profile | undefined,
     cluster: undefined as boolean | undefined,
+    baseline: undefined as string | undefined,
     rules: new Map<string, Level>(),
     overrides: [] as Configuration['overrides'][number][],
     rpcWrappers: [] as readonly string[],
@@ -150,10 +156,15 @@ export function parseConfiguration(
     exclude(node) {
       configuration.exclude = readStrings(node, '`exclude`', globError);
     },
+    baseline(node) {
+      const path = readString(node, '`baseline`');
+      if (path === undefined || baselinePath.test(path)) configuration.baseline = path;
+      else report(node, '`baseline` must be the path of a `.json` file, relative to this file and with `/`: `netsplit-baseline.json`.');
+    },
   });
-  const { profile, cluster, ...rest } = configuration;
+  const { profile, cluster, baseline, ...rest } = configuration;
   return {
-    configuration: { ...rest, ...(profile && { profile }), ...(cluster !== undefined && { cluster }) },
+    configuration: { ...rest, ...(profile && { profile }), ...(cluster !== undefined && { cluster }), ...(baseline && { baseline }) },
     errors: errors.sort((a, b) => a.range.start - b.range.start),
   };
 

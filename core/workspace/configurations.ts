@@ -2,8 +2,9 @@
 import { type Configuration, type ConfigurationError, emptyConfiguration, parseConfiguration } from '../lint/configuration';
 import type { Rule } from '../lint/rule';
 import type { Around } from './around';
+import { type Baseline, type BrokenBaseline, parseBaseline } from './baseline';
 import type { FileSystem } from './files';
-import { placeIn } from './places';
+import { folderOf, nameOf, placeIn, resolvePlace } from './places';
 
 export const configurationName = '.netsplit.json';
 
@@ -15,6 +16,8 @@ export interface ConfigurationFile {
   readonly errors: readonly ConfigurationError[];
   /** Why there is no text. */
   readonly unreadable?: string;
+  /** The baseline that it names. A broken one is not among `errors`, because a command must be able to write it. */
+  readonly baseline?: Baseline | BrokenBaseline;
 }
 
 export interface Configurations {
@@ -24,6 +27,8 @@ export interface Configurations {
   named(file: string): Promise<ConfigurationFile>;
   /** Reads the file again; undefined when it is gone. */
   reload(file: string): Promise<ConfigurationFile | undefined>;
+  /** The configurations to reload when this file changes: itself, or those whose baseline it is. */
+  affectedBy(file: string): readonly string[];
   /** Every file is looked for again at the next question. */
   forget(): void;
 }
@@ -38,6 +43,8 @@ export function createConfigurations(
   const known = new Map<string, Promise<ConfigurationFile | undefined>>();
   const lastGood = new Map<string, Configuration>();
   const read = new Set<string>();
+  /** Configuration → the baseline that it named last. */
+  const baselines = new Map<string, string>();
 
   async function load(file: string): Promise<ConfigurationFile | undefined> {
     const source = await files.read(file);
@@ -47,7 +54,7 @@ export function createConfigurations(
       return undefined;
     }
     read.add(file);
-    const found = source.kind === 'text' ? parsed(file, source.text) : unreadable(file, source.reason);
+    const found = source.kind === 'text' ? await withBaseline(parsed(file, source.text)) : unreadable(file, source.reason);
     onRead(file, found);
     return found;
   }
@@ -57,6 +64,16 @@ export function createConfigurations(
     if (errors.length === 0) lastGood.set(file, configuration);
     // While a file is being edited it is invalid now and then: that must not turn every rule back on.
     return { file, text, configuration: lastGood.get(file) ?? configuration, errors };
+  }
+
+  async function withBaseline(found: ConfigurationFile): Promise<ConfigurationFile> {
+    const path = found.configuration.baseline;
+    if (path === undefined) return found;
+    const file = resolvePlace(folderOf(found.file) ?? found.file, path);
+    baselines.set(found.file, file);
+    const source = await files.read(file);
+    if (source.kind === 'text') return { ...found, baseline: parseBaseline(file, source.text) };
+    return { ...found, baseline: { file, problem: 'cannot be read', reason: source.reason } };
   }
 
   const unreadable = (file: string, reason: string): ConfigurationFile => ({
@@ -86,6 +103,8 @@ export function createConfigurations(
       known.delete(file);
       return at(file);
     },
+    affectedBy: (file) =>
+      nameOf(file) === configurationName ? [file] : [...baselines.keys()].filter((each) => baselines.get(each) === file),
     forget: () => known.clear(),
   };
 }

@@ -21,6 +21,23 @@ export function pathWithin(folder: string, place: string): string | undefined {
   return place.startsWith(below(folder)) ? place.slice(below(folder).length) : undefined;
 }
 
+/** The path from a folder to any place, with `../` where needed. A place on another drive stays absolute. */
+export function pathFrom(folder: string, place: string): string {
+  let up = '';
+  for (let from: string | undefined = folder; from !== undefined; from = folderOf(from)) {
+    const down = pathWithin(from, place);
+    if (down !== undefined) return up + down;
+    up += '../';
+  }
+  return place;
+}
+
+/** The place that a user's relative path leads to. It may have `.` and `..` anywhere. */
+export function resolvePlace(folder: string, path: string): string {
+  const steps = path.split('/').filter((step) => step !== '.');
+  return steps.reduce((place, step) => placeIn(place, step === '..' ? '../' : step), folder);
+}
+
 /** What the places below a folder begin with. */
 function below(folder: string): string {
   return folder.endsWith('/') ? folder : `${folder}/`;

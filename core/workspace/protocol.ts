@@ -104,6 +104,11 @@ export interface DrillsInFile {
   readonly isBroken: boolean;
 }
 
+/** Extends `textDocument/diagnostic` and `textDocument/codeAction`: a failed race or drill offers the fix of its cause, even if the baseline hides that. */
+export interface BaselineParams {
+  readonly includeBaseline?: boolean;
+}
+
 /** `initializationOptions`: all of them are optional, so that any editor can start the server without. */
 export interface InitializationOptions {
   /** URI of the folder with the rules' pages; else the pages beside the server. */

@@ -1,6 +1,6 @@
 // The rules in the setting `netsplit.rules` and in the schema of `.netsplit.json`.
 import { applyEdits, modify } from 'jsonc-parser';
-import { levels, profiles } from '../../core/lint/configuration';
+import { baselinePath, levels, profiles } from '../../core/lint/configuration';
 import { labRules } from '../../core/lint/lab-rules';
 import { retiredRules, retirementOf } from '../../core/lint/retired';
 import { rules } from '../../core/rules/index';
@@ -45,6 +45,13 @@ export function schema(): string {
       cluster: {
         description: 'Whether this project runs on more than one node. If unset, it is inferred from dependencies, code and release files.',
         type: 'boolean',
+      },
+      baseline: {
+        description:
+          'A baseline, relative to this file. Its findings are hidden in the editor and in all commands. `netsplit check --write-baseline netsplit-baseline.json` writes one.',
+        type: 'string',
+        pattern: baselinePath.source,
+        examples: ['netsplit-baseline.json'],
       },
       rules: severities,
       overrides: {

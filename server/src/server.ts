@@ -27,7 +27,7 @@ import { isNotebook } from '../../core/text/livebook';
 import { innermost } from '../../core/workspace/around';
 import { configurationName } from '../../core/workspace/configurations';
 import { type FileSystem, textOf } from '../../core/workspace/files';
-import { nameOf, pathWithin, placeIn } from '../../core/workspace/places';
+import { pathWithin, placeIn } from '../../core/workspace/places';
 import {
   type ClusterFacts,
   type ClusterFactsParams,
@@ -157,10 +157,10 @@ function startSession(connection: Connection, place: Place, params: InitializePa
     const file = placeOf(URI.parse(uri));
     const folder = innermost(folders, file);
     if (folder !== undefined && isFetchedOrBuilt(pathWithin(folder, file) ?? '')) return false;
+    const affected = configurations.affectedBy(file);
+    for (const each of affected) guard(connection, `Reading ${each}`, configurations.reload(each));
     // An Elixir file that no project is known to hold may be one of the workspace's.
-    if (nameOf(file) !== configurationName) return projects.changed(file) || isElixirFile(file) || isNotebook(file);
-    guard(connection, `Reading ${uri}`, configurations.reload(file));
-    return true;
+    return affected.length > 0 || projects.changed(file) || isElixirFile(file) || isNotebook(file);
   }
 
   /** After Don't Save the stored text holds again. Versions cannot tell: an editor may open a document with a restored, unsaved text. */

@@ -97,3 +97,42 @@ test('a baseline that is none: status 2, nothing on stdout, and what to do', asy
     assert.match(stderr, message);
   }
 });
+
+const naming = (baseline: string): string => JSON.stringify({ baseline });
+
+test('the baseline of .netsplit.json applies unless a flag overrides it', async (t) => {
+  const cwd = directory(t, { 'lib/a.ex': elapsed, '.netsplit.json': naming(`./${name}`), 'empty.json': '{"version":1,"findings":[]}' });
+  const check = (...flags: string[]) => netsplit(['check', ...flags], { cwd });
+  const missing = await check();
+  assert.equal(missing.status, 2);
+  assert.match(missing.stderr, /`netsplit-baseline\.json` of `\.netsplit\.json` cannot be read: does not exist.*--write-baseline/);
+  // The second run must record the finding that the first one's baseline hides.
+  for (const _ of [1, 2]) assert.match((await check('--write-baseline', name)).stderr, /1 finding written/);
+  assert.deepEqual(await check(), { status: 0, stdout: '', stderr: 'netsplit: No findings in 1 file (1 in the baseline).\n' });
+  assert.equal((await check('--no-baseline')).status, 1);
+  assert.equal((await check('--baseline', 'empty.json')).status, 1);
+  write(cwd, { [name]: read(cwd, 'empty.json') });
+  assert.equal((await check()).status, 1);
+  write(cwd, { [name]: '<<<<<<< HEAD' });
+  assert.match((await check()).stderr, /is not valid: it is not JSON/);
+  write(cwd, { '.netsplit.json': naming('/baseline.json') });
+  assert.match((await check()).stderr, /\.netsplit\.json:1:13: `baseline` must be/);
+});
+
+test('each file has the baseline of its nearest configuration', async (t) => {
+  const cwd = directory(t, {
+    'a/lib/a.ex': elapsed,
+    'a/.netsplit.json': naming(name),
+    'b/lib/b.ex': elapsed,
+    'b/.netsplit.json': naming('../c/shared.json'),
+    'c/lib/c.ex': elapsed,
+  });
+  await netsplit(['check', 'a', '--write-baseline', `a/${name}`], { cwd });
+  await netsplit(['check', '--write-baseline', 'c/shared.json'], { cwd });
+  assert.match((await netsplit(['check'], { cwd })).stdout, /^c\/lib\/c\.ex:[^\n]*\n$/);
+  write(cwd, { 'a/lib/a.ex': clean });
+  assert.match(
+    (await netsplit(['check'], { cwd })).stderr,
+    /1 finding in the baseline no longer found.*--write-baseline a\/netsplit-baseline/,
+  );
+});

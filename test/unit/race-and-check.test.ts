@@ -4,7 +4,7 @@ import path from 'node:path';
 import test from 'node:test';
 import { findingsFrom } from '../../cli/src/lab/findings';
 import { openWorkspace } from '../../cli/src/lint/open-workspace';
-import { readBaseline, withoutKnown, writeBaseline } from '../../cli/src/output/baseline';
+import { baselineOfFlags, withoutKnown, writeBaseline } from '../../cli/src/output/baseline';
 import { findingsOf } from '../../cli/src/output/report';
 import { occurrencesOf, type RaceFinding } from '../../cli/src/race/findings';
 import { foldOf } from '../../cli/src/race/fold';
@@ -143,7 +143,13 @@ test('the gravest place leads, and a comment or a baseline holds for its own pla
   assert.deepEqual(messagesOf(fold(all)), [`deliver. Also in 1 more place, all through ${at('adjust')}.`]);
   const known = (await reported(commented, [failure('deliver')])).all;
   writeBaseline('baseline.json', commented, known, 'race');
-  const compared = withoutKnown(all, new Map(), readBaseline(path.join(commented, 'baseline.json'), commented), [], commented);
+  const compared = withoutKnown(
+    all,
+    new Map(),
+    baselineOfFlags({ baseline: path.join(commented, 'baseline.json'), ignoresBaseline: false }, commented)!,
+    [],
+    commented,
+  );
   assert.deepEqual([compared.known, messagesOf(fold(compared.findings))], [1, ['adjust.']]);
 });
 

@@ -28,7 +28,7 @@ import { readPast } from '../git/files-at-commit';
 import { lintPaths } from '../lint/lint-paths';
 import { projectAt } from '../options/project-argument';
 import { unknownRule } from '../options/rule-levels';
-import { withoutKnown } from '../output/baseline';
+import { configuredBaselines, withoutKnown } from '../output/baseline';
 import { designCommandOf } from '../output/design-command';
 import { describeCoverage, findingsOf, foldedByCause, severities, suggestionsOf } from '../output/report';
 import { oneLine, printableLines } from '../terminal/text';
@@ -48,7 +48,9 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const run = await lintPaths(paths, { suggesting: true }, { cwd, note: (message) => notes.push(message) }, project);
   const { before, files, old } = run;
   const coverage = describeCoverage(run).join(', ');
-  const left = foldedByCause(withoutKnown(before, old, undefined, [], cwd).findings);
+  const withFindings = before.results.map(({ path }) => path);
+  const compared = withoutKnown(before, old, await configuredBaselines(project.workspace, withFindings, cwd), [], cwd);
+  const left = foldedByCause(compared.findings);
   const findings = severities.flatMap((severity) => findingsOf(left).filter(({ finding }) => finding.severity === severity));
   const showsEdits = findings.length <= mostWithEdits || new Set(findings.map(({ path }) => path)).size === 1;
   const lines = findings.map(({ path, finding }) => {
@@ -70,6 +72,7 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
   const none = `No ${since === undefined ? '' : 'new '}findings in ${counted(files, 'file')}${coverage && ` (${coverage})`}.`;
   const hasHidden = !showsEdits && findings.some(({ finding }) => finding.fix || suggestionsOf(finding).length > 0);
   const hint = hasHidden ? ['Check one file to get its suggested edits.'] : [];
+  if (compared.known > 0) hint.push(`The baseline hides ${counted(compared.known, 'finding')}; see \`netsplit check --no-baseline\`.`);
   return [...(lines.length === 0 ? [none] : capped(lines, 'findings')), ...hint, ...capped(notes, 'files')].join('\n');
 }
 

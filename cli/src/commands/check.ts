@@ -31,7 +31,7 @@ import { createTimings, noTimings } from '../lint/timings';
 import type { Parsed } from '../options/arguments';
 import { parseLevels } from '../options/rule-levels';
 import { compare, reportOf } from '../output/assemble-report';
-import { readBaseline } from '../output/baseline';
+import { baselineOfFlags, configuredBaselines } from '../output/baseline';
 import { writeOutputs } from '../output/destinations';
 import { statusOf } from '../output/exit-status';
 import { describeNote, describeSummary, type Findings, findingsOf, type Note, type Report } from '../output/report';
@@ -44,7 +44,7 @@ export const check = defineCommand({ summary: 'lint Elixir files (default: the w
 async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const start = performance.now();
   const options = readOptions(parsed, host);
-  const baseline = options.baseline === undefined ? undefined : readBaseline(options.baseline, host.cwd);
+  const givenBaseline = baselineOfFlags(options, host.cwd);
   const asked = { levels: parseLevels(parsed.values('rule'), rules), ...(parsed.has('strict') && { profile: 'strict' as const }) };
   const timings = parsed.has('timings') ? createTimings() : noTimings;
   const { paths } = options;
@@ -84,6 +84,8 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
     throw new Failure(nothingFound(paths, found.excluded));
   }
   const { targets } = found;
+  const shownPaths = targets.map(({ shown }) => shown);
+  const baselineOf = givenBaseline ?? (await configuredBaselines(workspace, shownPaths, host.cwd));
   const changed = past && changedTargets(past, targets, disk);
   if (changed) host.note(`${changed.length} of ${counted(targets.length, 'file')} changed since \`${since}\`.`);
   for (const note of past ? unreadNotes(past, targets, disk) : []) host.note(oneLine(note));
@@ -99,14 +101,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   for (const note of notes) host.note(oneLine(describeNote(note)));
 
   const findings = options.diff ? linted.before : withoutFixes(linted, unwritten);
-  const compared = compare(
-    findings,
-    linted.old,
-    targets.map(({ shown }) => shown),
-    options,
-    baseline,
-    host,
-  );
+  const compared = compare(findings, linted.old, shownPaths, options, baselineOf, host);
   const report = reportOf(linted, compared, notes, start, options, host);
   const named = new Set(targets.filter((target) => target.named).map(({ shown }) => shown));
   const isAbridged = (file: string): boolean => !parsed.has('verbose') && !named.has(file);

@@ -70,11 +70,14 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   }
   const format = formatOf(parsed, formatNames, 'pretty');
   const rules = causeRules();
-  const { asked, write } = openReporter(parsed, host, 'doctor', rules, failOn);
+  const { asked, baselinesOf, write } = openReporter(parsed, host, 'doctor', rules, failOn);
   const { directory, logs } = inputsOf(parsed, host.cwd);
   const opened = await findProject(parsed, directory, logs.length === 0, host.cwd);
   if (directory !== undefined && !parsed.has('project') && !isProjectDirectory(directory, host.cwd))
     host.note(`diagnosing the whole Mix project that \`${directory}\` is in. To read logs, pass their files.`);
+  // A log can be anywhere, so the project's baseline applies to all causes.
+  const manifest = path.join(opened?.root ?? host.cwd, 'mix.exs');
+  const baselineOf = await baselinesOf(opened, [manifest]);
   const reader = logs.length > 0 ? await readLogs(logs, parsed, host) : undefined;
   const project = opened && (await readProject(opened.root, host, opened, lintProgressOf(parsed, host)));
   const diagnosis: FullDiagnosis =
@@ -96,6 +99,7 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const { status } = write(
     {
       findings: findingsFrom(diagnosis.causes, rules, asked, { input: logs[0] ?? shown('mix.exs'), shown, textOf }),
+      baselineOf: () => baselineOf(manifest),
       conclusion: (summary) => describeDiagnosis(diagnosis, summary),
       pretty(report, colours) {
         const reported = new Set(findingsOf(report).map(({ finding }) => finding.rule.id));

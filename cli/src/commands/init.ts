@@ -87,6 +87,9 @@ function initialConfiguration(known: readonly Rule[]): string {
   // The strict profile also reports findings that are correct but rarely worth a change.
   // "profile": "strict",
 
+  // Hides the findings that \`netsplit check --write-baseline netsplit-baseline.json\` recorded, also in the editor.
+  // "baseline": "netsplit-baseline.json",
+
   // Severity of a rule: "error", "warning", "info", "hint" or "off". The lines below show the defaults.
   // \`netsplit explain RULE\` explains a rule.
   "rules": {

@@ -90,8 +90,15 @@ async function openLabReporter(
   host: Host,
 ): Promise<Pick<LabRun, 'preview' | 'report'>> {
   const { cwd } = host;
-  const { asked, preview, write } = openReporter(parsed, host, name, labRules);
+  const { asked, baselinesOf, preview, write } = openReporter(parsed, host, name, labRules);
   const opened = await openConfigured(parsed, project.directory, cwd);
+  // A broken baseline must fail before the run, which can take minutes.
+  await baselinesOf(opened, [`${project.directory}/mix.exs`]);
+  const withBaselines = async (outcome: Occurrences) => {
+    const findings = await findingsFrom(outcome, opened, asked, cwd);
+    const paths = findings.results.map(({ path }) => path);
+    return { findings, baselineOf: await baselinesOf(opened, paths) };
+  };
   const report: LabRun['report'] = async (outcome) => {
     const shown = shownFrom(cwd, outcome.root);
     const problems = outcome.problems.map(
@@ -104,7 +111,7 @@ async function openLabReporter(
     );
     const written = write(
       {
-        findings: await findingsFrom(outcome, opened, asked, cwd),
+        ...(await withBaselines(outcome)),
         problems,
         hasStopped: outcome.hasStopped,
         fold: outcome.fold,
@@ -127,5 +134,5 @@ async function openLabReporter(
     if (format === 'events') writeEvent(host, { type: 'report', ...outcome.json(written.report, shown), ...said });
     return written;
   };
-  return { report, preview: async (outcome) => preview(await findingsFrom(outcome, opened, asked, cwd), outcome.fold) };
+  return { report, preview: async (outcome) => preview({ ...(await withBaselines(outcome)), fold: outcome.fold }) };
 }

@@ -21,7 +21,8 @@ export const sharedFlags = (formats: readonly string[], format: string, failOn =
     help: 'include or omit suppressed findings in SARIF; GitHub shows them as open alerts\n(default: omit in GitHub Actions, else include)',
   },
   rule: { value: 'ID=LEVEL', repeatable: true, help: 'set the level of a rule: off, hint, info, warning, error; may be repeated' },
-  baseline: { value: 'PATH', help: 'report only findings that are not in this file' },
+  baseline: { value: 'PATH', help: 'report only findings that are not in this file\n(default: "baseline" in .netsplit.json)' },
+  'no-baseline': { help: 'also report the findings in the baseline of .netsplit.json' },
   'write-baseline': {
     value: 'PATH',
     help: 'write all findings to this file instead of reporting them;\nthe entries of the other commands stay',

@@ -3,10 +3,11 @@
 import type { Severity } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
 import { counted } from '../../../core/text/words';
+import { relativePath } from '../files/shown-paths';
 import { repositoryRoot } from '../git/repository-root';
 import type { LintRun } from '../lint/lint-targets';
 import type { Host } from '../terminal/host';
-import { type Baseline, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
+import { type BaselineOf, type Compared, type Old, withoutKnown, writeBaseline } from './baseline';
 import type { Reporting } from './destinations';
 import { type Coverage, type Findings, foldedByCause, type Note, type Report } from './report';
 import { readTool } from './tool-info';
@@ -17,7 +18,7 @@ export function compare(
   old: Old,
   shown: readonly string[],
   options: Reporting,
-  baseline: Baseline | undefined,
+  baselineOf: BaselineOf,
   host: Host,
 ): Compared {
   if (options.writeBaseline !== undefined) {
@@ -25,12 +26,12 @@ export function compare(
     const others = kept > 0 ? ` Kept ${counted(kept, 'finding')} of other commands.` : '';
     host.note(`${counted(known, 'finding')} written to \`${options.writeBaseline}\`.${others}`);
     const results = findings.results.flatMap((result) => (result.suppressed.length > 0 ? [{ ...result, findings: [] }] : []));
-    return { findings: { ...findings, results }, known, gone: 0 };
+    return { findings: { ...findings, results }, known, gone: new Map() };
   }
-  const compared = withoutKnown(findings, old, baseline, shown, host.cwd);
-  if (compared.gone > 0) {
+  const compared = withoutKnown(findings, old, baselineOf, shown, host.cwd);
+  for (const [file, gone] of compared.gone) {
     host.note(
-      `${counted(compared.gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline}\`.`,
+      `${counted(gone, 'finding')} in the baseline no longer found. Update it with \`--write-baseline ${options.baseline ?? relativePath(host.cwd, file)}\`.`,
     );
   }
   return compared;

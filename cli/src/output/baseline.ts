@@ -1,65 +1,81 @@
 /** Baselines: the findings that a project knows of already, in a file, so that only new ones are reported. */
 
 import path from 'node:path';
+import { groupBy, onceFor } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Severity } from '../../../core/lint/rule';
 import { decodeText } from '../../../core/text/encoding';
 import { limits } from '../../../core/text/limits';
-import { readRegularFile } from '../../../host/disk';
+import {
+  type Baseline,
+  type BaselineEntry,
+  type BrokenBaseline,
+  entryPathOf,
+  lineHashOf,
+  matchBaseline,
+  parseBaseline,
+} from '../../../core/workspace/baseline';
+import type { Workspace } from '../../../core/workspace/workspace';
+import { readRegularFile, slashed } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { createFingerprints } from '../format/fingerprint';
 import { writing, writtenBy } from '../options/output-paths';
 import { commandOfRule, type ReportingCommand, reportingCommands } from '../options/rule-commands';
+import type { Reporting } from './destinations';
 import { type Findings, findingsOf, severities } from './report';
 
-/** One known finding. `path` is relative to the directory of the baseline, so that it holds wherever the command is run. */
-export interface KnownFinding {
-  readonly rule: string;
-  readonly path: string;
-  readonly fingerprint: string;
-}
-
-export interface Baseline {
-  /** Absolute path of its file. */
-  readonly file: string;
-  readonly findings: readonly KnownFinding[];
-}
+/** The baseline that applies to a file, by its shown path. */
+export type BaselineOf = (shown: string) => Baseline | undefined;
 
 /** Findings without those that are known. */
 export interface Compared {
   readonly findings: Findings;
   /** How many are in the baseline. */
   readonly known: number;
-  /** How many of the baseline, of `check` and of files that were linted, are found no more. */
-  readonly gone: number;
+  /** By the file of a baseline: how many of its entries for `check` in linted files are no longer found, if any. */
+  readonly gone: ReadonlyMap<string, number>;
 }
 
-/** Reads `--baseline`. A file that cannot be read or is no baseline is a Failure. */
-export function readBaseline(given: string, cwd: string): Baseline {
-  const file = path.resolve(cwd, given);
-  const bytes = readRegularFile(file, limits.baseline.most);
-  if ('kind' in bytes)
-    throw new Failure(`the baseline \`${given}\` cannot be read: ${bytes.reason}. \`--write-baseline ${given}\` creates it.`);
-  const wrong = (what: string) =>
-    new Failure(`the baseline \`${given}\` is not valid: ${what}. \`--write-baseline ${given}\` recreates it.`);
-  const decoded = decodeText(bytes);
-  if ('reason' in decoded) throw wrong(`it is ${decoded.reason}`);
-  let data: unknown;
-  try {
-    data = JSON.parse(decoded.text);
-  } catch (error) {
-    throw wrong(`it is not JSON (${error instanceof Error ? error.message : error})`);
+/** The baseline that the flags choose for all files, which may be none. Undefined if they leave that to the configuration. */
+export function baselineOfFlags(
+  { baseline: given, ignoresBaseline }: Pick<Reporting, 'baseline' | 'ignoresBaseline'>,
+  cwd: string,
+): BaselineOf | undefined {
+  if (given === undefined) return ignoresBaseline ? () => undefined : undefined;
+  const baseline = readBaseline(given, cwd);
+  if ('problem' in baseline) throw failureOf(baseline, given);
+  return () => baseline;
+}
+
+/** The baselines that the configurations of these files name. One that is missing or not valid is a Failure. */
+export async function configuredBaselines(workspace: Workspace, paths: readonly string[], cwd: string): Promise<BaselineOf> {
+  const byPath = new Map<string, Baseline>();
+  for (const shown of paths) {
+    const { configuration } = await workspace.settingsOf(placeOf(shown, cwd));
+    if (!configuration?.baseline) continue;
+    const { baseline, file } = configuration;
+    if ('problem' in baseline) throw failureOf(baseline, relativePath(cwd, baseline.file), relativePath(cwd, file));
+    byPath.set(shown, baseline);
   }
-  if (!isObject(data)) throw wrong('expected an object with `version` and `findings`');
-  if (data.version !== 1) throw wrong(`\`version\` must be 1, not ${JSON.stringify(data.version) ?? 'missing'}`);
-  if (!Array.isArray(data.findings)) throw wrong('`findings` must be an array');
-  const findings = data.findings.map((entry: unknown, index): KnownFinding => {
-    if (!isKnownFinding(entry)) throw wrong(`\`findings[${index}]\` needs \`rule\`, \`path\` and \`fingerprint\` as strings`);
-    return entry;
-  });
-  return { file, findings };
+  return (shown) => byPath.get(shown);
+}
+
+function failureOf({ problem, reason }: BrokenBaseline, shown: string, configuration?: string): Failure {
+  const remedy = `\`--write-baseline ${shown}\` ${problem === 'is not valid' ? 'recreates' : 'creates'} it`;
+  if (configuration === undefined) return new Failure(`the baseline \`${shown}\` ${problem}: ${reason}. ${remedy}.`);
+  return new Failure(
+    `the baseline \`${shown}\` of \`${configuration}\` ${problem}: ${reason}. ${remedy}, and \`--no-baseline\` runs without it.`,
+  );
+}
+
+function readBaseline(given: string, cwd: string): Baseline | BrokenBaseline {
+  const file = placeOf(given, cwd);
+  const bytes = readRegularFile(file, limits.baseline.most);
+  if ('kind' in bytes) return { file, problem: 'cannot be read', reason: bytes.reason };
+  const decoded = decodeText(bytes);
+  return 'reason' in decoded ? { file, problem: 'is not valid', reason: `it is ${decoded.reason}` } : parseBaseline(file, decoded.text);
 }
 
 /** Replaces the entries of `command` with all findings, in their order. Returns their number, and that of the entries of other commands. */
@@ -69,26 +85,17 @@ export function writeBaseline(
   all: Findings,
   command: ReportingCommand,
 ): { readonly written: number; readonly kept: number } {
-  const file = path.resolve(cwd, given);
-  const own = knownFindings(all, file, cwd);
-  const existing = existingEntries(given, cwd);
+  const file = placeOf(given, cwd);
+  const own = entriesOf(all, file, cwd);
+  const before = readBaseline(given, cwd);
+  const existing = 'entries' in before ? [...before.entries.values()] : [];
   // Grouped by command, so that the file does not depend on which one ran last.
   const findings = reportingCommands.flatMap((each) =>
     each === command ? own : existing.filter(({ rule }) => commandOfRule(rule) === each),
   );
   const text = `${JSON.stringify({ version: 1, findings }, null, 2)}\n`;
-  writing(writtenBy['write-baseline'], file, cwd, () => writeFile(file, text, 'anything', cwd));
+  writing(writtenBy['write-baseline'], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
   return { written: own.length, kept: findings.length - own.length };
-}
-
-/** A file that is missing or is no valid baseline has none. */
-function existingEntries(given: string, cwd: string): readonly KnownFinding[] {
-  try {
-    return readBaseline(given, cwd).findings;
-  } catch (error) {
-    if (error instanceof Failure) return [];
-    throw error;
-  }
 }
 
 /** What was found at another commit, by fingerprint, and how much it weighed there. */
@@ -100,38 +107,41 @@ export function oldFindings(all: Findings): Old {
 }
 
 /** Leaves out what the baseline has, and what is old and weighs no more now. `linted` are the shown paths of the files that were looked at. */
-export function withoutKnown(all: Findings, old: Old, baseline: Baseline | undefined, linted: readonly string[], cwd: string): Compared {
-  const { file = cwd, findings: entries = [] } = baseline ?? {};
-  const inBaseline = new Set(entries.map(({ fingerprint }) => fingerprint));
-  const baselineFingerprintOf = createFingerprints(all, (shown) => named(shown, file, cwd));
-  const formerFingerprintOf = createFingerprints(all, (shown) => named(shown, file, cwd));
+export function withoutKnown(all: Findings, old: Old, baselineOf: BaselineOf, linted: readonly string[], cwd: string): Compared {
   const fingerprintOf = createFingerprints(all);
-  const isKnownAtFormerPlaces = formerPlacesIn(inBaseline, all, (shown) => named(shown, file, cwd));
-  const found = new Set<string>();
+  const formerPlacesOf = onceFor(({ file, entries }: Baseline) => formerPlacesIn(entries, all, (shown) => named(shown, file, cwd)));
+  const found = new Set<BaselineEntry>();
   let known = 0;
   const results = all.results.flatMap((result) => {
+    const baseline = baselineOf(result.path);
+    const text = all.documents.get(result.path)?.text ?? '';
+    const matches = baseline && matchBaseline(baseline, placeOf(result.path, cwd), text, result.findings);
+    for (const entry of matches?.values() ?? []) found.add(entry);
     const findings = result.findings.filter((finding) => {
-      const current = baselineFingerprintOf(result.path, finding);
-      const former =
-        finding.formerRule && formerFingerprintOf(result.path, { ...finding, rule: { ...finding.rule, id: finding.formerRule } });
-      const fingerprint = former && inBaseline.has(former) ? former : current;
-      const before = old.get(fingerprintOf(result.path, finding));
-      found.add(fingerprint);
-      const isKnown = inBaseline.has(fingerprint) || isKnownAtFormerPlaces(finding);
+      const before = old.size > 0 ? old.get(fingerprintOf(result.path, finding)) : undefined;
+      const isKnown = baseline && (matches?.has(finding) || formerPlacesOf(baseline)(finding));
       if (isKnown) known++;
       return !isKnown && (before === undefined || severities.indexOf(before) > severities.indexOf(finding.severity));
     });
     return findings.length + result.suppressed.length === 0 ? [] : [{ ...result, findings }];
   });
-  const looked = new Set(linted.map((shown) => named(shown, file, cwd)));
-  const gone = entries.filter(
-    (entry) => looked.has(entry.path) && !found.has(entry.fingerprint) && commandOfRule(entry.rule) === 'check',
-  ).length;
-  return { findings: { results, documents: all.documents }, known, gone };
+  return { findings: { results, documents: all.documents }, known, gone: countGone(found, baselineOf, linted, cwd) };
+}
+
+function countGone(found: ReadonlySet<BaselineEntry>, baselineOf: BaselineOf, linted: readonly string[], cwd: string): Compared['gone'] {
+  const gone = new Map<string, number>();
+  for (const [baseline, paths] of groupBy(linted, baselineOf)) {
+    if (!baseline) continue;
+    const { file, entries } = baseline;
+    const looked = new Set(paths.map((shown) => named(shown, file, cwd)));
+    for (const entry of entries.values())
+      if (looked.has(entry.path) && !found.has(entry) && commandOfRule(entry.rule) === 'check') gone.set(file, (gone.get(file) ?? 0) + 1);
+  }
+  return gone;
 }
 
 /** A fingerprint counts the equal texts before it, so the former places are taken as a report had them: each once, in the order of their files. */
-function formerPlacesIn(baseline: ReadonlySet<string>, all: Findings, name: (shown: string) => string): (finding: LintFinding) => boolean {
+function formerPlacesIn(baseline: Baseline['entries'], all: Findings, name: (shown: string) => string): (finding: LintFinding) => boolean {
   const placesOf = (finding: LintFinding) =>
     (finding.formerPlaces ?? []).map(({ path: shown, range }) => ({
       key: [finding.rule.id, shown, range.start].join('\0'),
@@ -146,22 +156,19 @@ function formerPlacesIn(baseline: ReadonlySet<string>, all: Findings, name: (sho
   return (finding) => finding.formerPlaces !== undefined && placesOf(finding).every(({ key }) => isKnown.get(key));
 }
 
-function knownFindings(all: Findings, file: string, cwd: string): readonly KnownFinding[] {
+function entriesOf(all: Findings, file: string, cwd: string): readonly BaselineEntry[] {
   const name = (shown: string): string => named(shown, file, cwd);
   const fingerprintOf = createFingerprints(all, name);
   return all.results.flatMap(({ path: shown, findings }) =>
-    findings.map((finding) => ({ rule: finding.rule.id, path: name(shown), fingerprint: fingerprintOf(shown, finding) })),
+    findings.map((finding) => ({
+      rule: finding.rule.id,
+      path: name(shown),
+      fingerprint: fingerprintOf(shown, finding),
+      lineHash: lineHashOf(all.documents.get(shown)?.text ?? '', finding.range),
+    })),
   );
 }
 
-function named(shown: string, file: string, cwd: string): string {
-  return relativePath(path.dirname(file), path.resolve(cwd, shown));
-}
+const placeOf = (shown: string, cwd: string): string => slashed(path.resolve(cwd, shown));
 
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-function isKnownFinding(value: unknown): value is KnownFinding {
-  return isObject(value) && ['rule', 'path', 'fingerprint'].every((key) => typeof value[key] === 'string');
-}
+const named = (shown: string, file: string, cwd: string): string => entryPathOf(file, placeOf(shown, cwd));

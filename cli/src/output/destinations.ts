@@ -16,13 +16,15 @@ export interface Reporting {
   readonly outputs: readonly { readonly format: FormatName; readonly path: string }[];
   readonly listsSuppressed: boolean;
   readonly baseline: string | undefined;
+  /** The baseline of the configuration does not apply. */
+  readonly ignoresBaseline: boolean;
   readonly writeBaseline: string | undefined;
   readonly failOn: Severity | 'never';
 }
 
 /** `failOn` is the default of `--fail-on`. */
 export function readReporting(parsed: Parsed, host: Host, command: ReportingCommand, failOn: Severity = 'warning'): Reporting {
-  refuseTogether(parsed, 'baseline', ['write-baseline']);
+  refuseTogether(parsed, 'baseline', ['write-baseline', 'no-baseline']);
   const outputs = parsed.values('output-file').map((value) => {
     const colon = value.indexOf(':');
     if (colon < 1 || colon === value.length - 1)
@@ -37,6 +39,7 @@ export function readReporting(parsed: Parsed, host: Host, command: ReportingComm
     listsSuppressed:
       choiceOf(parsed, 'sarif-suppressed', ['include', 'omit'], host.env.GITHUB_ACTIONS === 'true' ? 'omit' : 'include') === 'include',
     baseline: parsed.value('baseline'),
+    ignoresBaseline: parsed.has('no-baseline') || parsed.has('write-baseline'),
     writeBaseline: parsed.value('write-baseline'),
     failOn: choiceOf(parsed, 'fail-on', [...severities, 'never'], failOn),
   };

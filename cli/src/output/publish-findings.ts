@@ -12,13 +12,14 @@ import { parseLevels } from '../options/rule-levels';
 import type { ExitStatus, Host } from '../terminal/host';
 import { type Colours, coloursFor, plain } from '../terminal/text';
 import { compare, reportOf } from './assemble-report';
-import { readBaseline } from './baseline';
+import { type BaselineOf, baselineOfFlags, configuredBaselines } from './baseline';
 import { readReporting, writeOutputs } from './destinations';
 import { statusOf } from './exit-status';
 import type { Findings, Note, Report, ReportedRule, Summary } from './report';
 
 export interface Outcome {
   readonly findings: Findings;
+  readonly baselineOf: BaselineOf;
   /** Why the run cannot say that nothing was found. */
   readonly problems?: readonly Note[];
   /** It ended early, so its findings are no baseline. */
@@ -37,8 +38,10 @@ export interface Outcome {
 
 export interface Reporter {
   readonly asked: Asked;
+  /** The baselines of these files: that of the flags, or else those of their configurations. */
+  baselinesOf(opened: RunWorkspace | undefined, paths: readonly string[]): Promise<BaselineOf>;
   /** The report of these findings, without a conclusion. It writes nothing, unless there is `--write-baseline`. */
-  preview(findings: Findings, fold: Outcome['fold']): Report;
+  preview(outcome: Pick<Outcome, 'findings' | 'baselineOf' | 'fold' | 'problems'>): Report;
   /** Writes the report to the files that the flags name, and in `format`, if there is one, to stdout. */
   write(outcome: Outcome, format: FormatName | undefined): { readonly report: Report; readonly status: ExitStatus };
 }
@@ -53,19 +56,21 @@ export function openReporter(
 ): Reporter {
   const start = performance.now();
   const reporting = readReporting(parsed, host, command, failOn);
-  const baseline = reporting.baseline === undefined ? undefined : readBaseline(reporting.baseline, host.cwd);
-  const preview = (findings: Findings, fold: Outcome['fold'] = (all) => all, problems: readonly Note[] = []): Report => {
+  const givenBaseline = baselineOfFlags(reporting, host.cwd);
+  const preview: Reporter['preview'] = ({ findings, baselineOf, fold = (all) => all, problems = [] }) => {
     // A run sees only its own scenarios or logs, so it cannot say that a finding of the baseline is gone.
-    const compared = compare(findings, new Map(), [], reporting, baseline, host);
+    const compared = compare(findings, new Map(), [], reporting, baselineOf, host);
     const counts = { files: findings.results.length, skipped: 0, incomplete: 0, templates: 0, nothingToCheck: 0 };
     return { ...reportOf(counts, { ...compared, findings: fold(compared.findings) }, problems, start, reporting, host), rules };
   };
   return {
     asked: { levels: parseLevels(parsed.values('rule'), rules) },
+    baselinesOf: async (opened, paths) =>
+      givenBaseline ?? (opened ? configuredBaselines(opened.workspace, paths, host.cwd) : () => undefined),
     preview,
-    write({ findings, problems = [], hasStopped, fold, conclusion, remarks = () => [], pretty, next, json }, format) {
+    write({ findings, baselineOf, problems = [], hasStopped, fold, conclusion, remarks = () => [], pretty, next, json }, format) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
-      const counted = preview(findings, fold, problems);
+      const counted = preview({ findings, baselineOf, fold, problems });
       const report = { ...counted, conclusion: conclusion(counted.summary, counted) };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 

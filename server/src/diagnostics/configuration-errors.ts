@@ -1,5 +1,7 @@
 /** Mistakes in `.netsplit.json`, published also to a client that pulls: it pulls for Elixir, and this file need not even be open. */
+import { findNodeAtLocation, parseTree } from 'jsonc-parser';
 import type { Connection } from 'vscode-languageserver';
+import type { ConfigurationError } from '../../../core/lint/configuration';
 import type { ConfigurationFile } from '../../../core/workspace/configurations';
 import { pathWithin } from '../../../core/workspace/places';
 import * as convert from '../document/to-protocol';
@@ -13,7 +15,7 @@ export function createConfigurationErrors(connection: Connection, files: Files) 
 
   function publish(file: string, read: ConfigurationFile | undefined): void {
     const lines = convert.linesOf(read?.text ?? '');
-    const errors = (read?.errors ?? []).map((error) => convert.toConfigurationDiagnostic(lines, error));
+    const errors = (read ? [...read.errors, ...baselineErrors(read)] : []).map((error) => convert.toConfigurationDiagnostic(lines, error));
     const json = JSON.stringify(errors);
     if ((published.get(file) ?? '[]') === json) return;
     published.set(file, json);
@@ -27,4 +29,14 @@ export function createConfigurationErrors(connection: Connection, files: Files) 
       for (const file of published.keys()) if (pathWithin(folder, file) !== undefined) publish(file, undefined);
     },
   };
+}
+
+function baselineErrors({ baseline, text, errors }: ConfigurationFile): readonly ConfigurationError[] {
+  if (!baseline || !('problem' in baseline) || errors.length > 0) return [];
+  const root = parseTree(text);
+  const node = root && findNodeAtLocation(root, ['baseline']);
+  if (!node) return [];
+  const remedy = `To write it, run \`netsplit check --write-baseline ${node.value}\` in this folder.`;
+  const message = `The baseline ${baseline.problem}: ${baseline.reason}. All findings are shown. ${remedy}`;
+  return [{ message, range: { start: node.offset, end: node.offset + node.length } }];
 }

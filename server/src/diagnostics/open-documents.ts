@@ -1,6 +1,7 @@
 /** Keeps the client's diagnostics those of the newest texts: pulled by the clients that can, else published. */
 import type { DocumentDiagnosticParams, DocumentDiagnosticReport } from 'vscode-languageserver';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
+import type { BaselineParams } from '../../../core/workspace/protocol';
 import type { Support } from '../protocol/client-capabilities';
 import { guard } from '../protocol/logged-failures';
 import type { Settings } from '../protocol/settings';
@@ -17,7 +18,7 @@ const longPause = 500;
 const longText = 30_000;
 
 export interface Diagnostics {
-  pull(params: DocumentDiagnosticParams): Promise<DocumentDiagnosticReport>;
+  pull(params: DocumentDiagnosticParams & BaselineParams): Promise<DocumentDiagnosticReport>;
   readonly workspace: WorkspaceDiagnostics;
   opened(document: TextDocument): void;
   changed(document: TextDocument): void;
@@ -108,10 +109,16 @@ export function createDiagnostics(options: DiagnosticsOptions): Diagnostics {
     if (turns.length > 0) setTimeout(nextTurn);
   }
 
-  async function pull({ textDocument: { uri }, previousResultId }: DocumentDiagnosticParams): Promise<DocumentDiagnosticReport> {
+  async function pull({
+    textDocument: { uri },
+    previousResultId,
+    includeBaseline,
+  }: DocumentDiagnosticParams & BaselineParams): Promise<DocumentDiagnosticReport> {
     await turnOf(uri);
     const { run } = await settingsOf(uri);
     const document = documents.get(uri);
+    // The client does not show this answer, so it must not become the document's last report.
+    if (includeBaseline && document) return { kind: 'full', items: [...(await diagnose(uri, () => document.getText(), 'complete', true))] };
     const last = run === 'onSave' && document && isDirty(document) ? reports.last(uri, previousResultId) : undefined;
     if (last) return last;
     const diagnostics = document ? await diagnose(uri, () => document.getText(), effortFor(document)) : [];

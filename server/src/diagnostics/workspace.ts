@@ -53,7 +53,7 @@ export interface WorkspaceOptions {
   readonly documents: TextDocuments<TextDocument>;
   readonly files: Files;
   /** The diagnostics of a text at a place; `complete`: its project is waited for. */
-  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick'): Promise<readonly Diagnostic[]>;
+  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
   readonly workspaceFiles: WorkspaceFiles;
 }
 

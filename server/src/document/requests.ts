@@ -27,6 +27,7 @@ import { withCheckedFixes } from '../../../core/workspace/fixing';
 import type { Linted } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
 import {
+  type BaselineParams,
   designCommand,
   drillFindingCommand,
   explainCommand,
@@ -44,8 +45,9 @@ import { detailOf } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
 import { declareCluster } from './declare-cluster';
+import { hideBaseline } from './hide-baseline';
 import { findingText, type Link, lessonText, type Remedies, ruleText } from './hover';
-import type { Linting } from './linting';
+import type { Linting, LintText } from './linting';
 import * as convert from './to-protocol';
 import { type FileEdit, toWorkspaceEdit } from './workspace-edit';
 
@@ -54,8 +56,8 @@ export interface Answers {
    * The diagnostics of the text that `text` returns once it is known what holds at the place. `complete` waits for the project. `quick` looks
    * behind wrappers only for the rules that had a finding last time.
    */
-  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick'): Promise<readonly Diagnostic[]>;
-  codeActions(params: CodeActionParams): Promise<CodeAction[]>;
+  diagnose(uri: string, text: () => string, effort?: 'complete' | 'quick', includeBaseline?: boolean): Promise<readonly Diagnostic[]>;
+  codeActions(params: CodeActionParams & BaselineParams): Promise<CodeAction[]>;
   hover(params: HoverParams): Promise<Hover | null>;
   status(uri: string): Promise<FileStatus>;
 }
@@ -73,7 +75,7 @@ export interface AnswersOptions {
 }
 
 export function createAnswers({ rules, documents, files, linting, workspace, support, pages, log }: AnswersOptions): Answers {
-  const { linterAt, standingOf } = linting;
+  const { standingOf } = linting;
   const { projects } = workspace;
   /** By document: its version that was linted last, the milliseconds that this took, and the rules that did not finish. */
   const measured = new Map<string, { readonly version: number; readonly took: number; readonly unfinished: readonly string[] }>();
@@ -101,10 +103,18 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
     return convert.toDiagnostic(lines, finding, { support, uri, pageOf, fileAt });
   }
 
-  async function openLinted(uri: string) {
+  /** The linter of a place, with only the findings that the user wants to see. */
+  async function linterAt(uri: string, complete: boolean, includeBaseline = false): Promise<LintText | undefined> {
+    const standing = await standingOf(uri);
+    const lintText = await linting.linterAt(uri, complete);
+    if (!lintText || standing.notLinted || standing.editor.showBaseline || includeBaseline) return lintText;
+    return (text, expandFor) => hideBaseline(lintText(text, expandFor));
+  }
+
+  async function openLinted(uri: string, includeBaseline = false) {
     const document = documents.get(uri);
     if (!document || !isLinted(document)) return undefined;
-    const lintText = await linterAt(uri);
+    const lintText = await linterAt(uri, false, includeBaseline);
     if (!lintText) return undefined;
     const linted = lintText(document.getText());
     return { version: document.version, lintText, linted, lines: convert.linesOf(linted.text) };
@@ -136,9 +146,9 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
   }
 
   return {
-    async diagnose(uri, text, effort) {
+    async diagnose(uri, text, effort, includeBaseline) {
       const document = documents.get(uri);
-      const lintText = document && !isLinted(document) ? undefined : await linterAt(uri, effort === 'complete');
+      const lintText = document && !isLinted(document) ? undefined : await linterAt(uri, effort === 'complete', includeBaseline);
       if (!lintText) return [];
       const started = performance.now();
       const linted = lintText(text(), document && effort === 'quick' ? reporting.get(document) : undefined);
@@ -152,8 +162,8 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       return folded(linted.result.findings).map((finding) => toDiagnostic(lines, finding, uri, linted));
     },
 
-    async codeActions({ textDocument: { uri }, range, context }) {
-      const opened = support.codeActionLiterals ? await openLinted(uri) : undefined;
+    async codeActions({ textDocument: { uri }, range, context, includeBaseline }) {
+      const opened = support.codeActionLiterals ? await openLinted(uri, includeBaseline) : undefined;
       if (!opened) return [];
       const { version, lintText, lines } = opened;
       const start = convert.toOffset(lines, range.start);

@@ -10,6 +10,8 @@ export interface Settings {
   readonly profile: Profile;
   /** Rule id → severity or `off`. `.netsplit.json` wins: what a team agreed on gives the same findings in every editor and in CI. */
   readonly rules: ReadonlyMap<string, Level>;
+  /** Shows the findings that the baseline of `.netsplit.json` would hide. */
+  readonly showBaseline: boolean;
   /** Findings of files that are not open: none, those of projects with an open file, those of every folder. */
   readonly workspaceDiagnostics: 'off' | 'open' | 'all';
   /** A project with more files is not read as a whole, and no more files are linted in the background. */
@@ -21,6 +23,7 @@ const defaults: Settings = {
   run: 'onType',
   profile: 'default',
   rules: new Map(),
+  showBaseline: false,
   workspaceDiagnostics: 'off',
   maxFiles: 20_000,
 };
@@ -30,7 +33,7 @@ const levels: ReadonlySet<unknown> = new Set<Level>(['error', 'warning', 'info',
 /** Reads the section `netsplit`; a value that is none counts as not set. */
 export function parseSettings(section: unknown): Settings {
   if (typeof section !== 'object' || section === null) return defaults;
-  const { enable, run, profile, rules, workspaceDiagnostics, maxFiles } = section as Record<string, unknown>;
+  const { enable, run, profile, rules, showBaseline, workspaceDiagnostics, maxFiles } = section as Record<string, unknown>;
   return {
     enable: typeof enable === 'boolean' ? enable : defaults.enable,
     run: run === 'onSave' ? 'onSave' : defaults.run,
@@ -40,6 +43,7 @@ export function parseSettings(section: unknown): Settings {
         levels.has(entry[1]),
       ),
     ),
+    showBaseline: showBaseline === true,
     workspaceDiagnostics:
       workspaceDiagnostics === 'open' || workspaceDiagnostics === 'all' ? workspaceDiagnostics : defaults.workspaceDiagnostics,
     maxFiles: typeof maxFiles === 'number' && maxFiles >= 0 ? maxFiles : defaults.maxFiles,

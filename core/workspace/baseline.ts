@@ -1,0 +1,131 @@
+/** Baselines: the file format, and which findings of a text an entry stands for. The editor and the commands share both. */
+import { groupBy } from '../elixir/facts';
+import type { LintFinding } from '../lint/linter';
+import { checksum } from '../text/checksum';
+import type { Range } from '../text/positions';
+import { sha256 } from '../text/sha256';
+import { folderOf, pathFrom } from './places';
+
+export interface BaselineEntry {
+  readonly rule: string;
+  /** Relative to the baseline's folder, so that it holds wherever a command is run. */
+  readonly path: string;
+  readonly fingerprint: string;
+  /** Tells apart findings that underline the same code. Older baselines lack it. */
+  readonly lineHash?: string;
+}
+
+export interface Baseline {
+  /** The absolute place of the baseline itself. */
+  readonly file: string;
+  /** By fingerprint. */
+  readonly entries: ReadonlyMap<string, BaselineEntry>;
+}
+
+export interface BrokenBaseline {
+  readonly file: string;
+  readonly problem: 'cannot be read' | 'is not valid';
+  readonly reason: string;
+}
+
+export function parseBaseline(file: string, text: string): Baseline | BrokenBaseline {
+  const invalid = (reason: string): BrokenBaseline => ({ file, problem: 'is not valid', reason });
+  let data: unknown;
+  try {
+    data = JSON.parse(text);
+  } catch (error) {
+    return invalid(`it is not JSON (${error instanceof Error ? error.message : error})`);
+  }
+  if (!isObject(data)) return invalid('expected an object with `version` and `findings`');
+  if (data.version !== 1) return invalid(`\`version\` must be 1, not ${JSON.stringify(data.version) ?? 'missing'}`);
+  if (!Array.isArray(data.findings)) return invalid('`findings` must be an array');
+  const entries = new Map<string, BaselineEntry>();
+  for (const [index, entry] of data.findings.entries()) {
+    if (!isEntry(entry)) return invalid(`\`findings[${index}]\` needs \`rule\`, \`path\` and \`fingerprint\` as strings`);
+    entries.set(entry.fingerprint, entry);
+  }
+  return { file, entries };
+}
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+const isEntry = (value: unknown): value is BaselineEntry =>
+  isObject(value) && ['rule', 'path', 'fingerprint'].every((key) => typeof value[key] === 'string');
+
+/** The path by which the baseline at `baseline` names a file. */
+export const entryPathOf = (baseline: string, file: string): string => pathFrom(folderOf(baseline) ?? baseline, file);
+
+const codeAt = (text: string, { start, end }: Range): string => text.slice(start, end).replace(/\s+/g, ' ');
+
+/** A fingerprint hashes the rule, the path, the underlined code and the number of equal findings before it, so ask in the order of the text. */
+export function createFingerprinter(): (rule: string, path: string, text: string, range: Range) => string {
+  const seen = new Map<string, number>();
+  return (rule, path, text, range) => {
+    const key = [rule, path, codeAt(text, range)].join('\0');
+    const before = seen.get(key) ?? 0;
+    seen.set(key, before + 1);
+    return sha256(`${key}\0${before}`).slice(0, 32);
+  };
+}
+
+/** Characters on each side of a finding's start that count as its line. Generated code can have all its findings in one line. */
+const lineReach = 200;
+
+export function lineHashOf(text: string, { start }: Range): string {
+  const before = text
+    .slice(Math.max(0, start - lineReach), start)
+    .split(/[\r\n]/)
+    .at(-1);
+  const [after] = text.slice(start, start + lineReach).split(/[\r\n]/);
+  return checksum(`${before}${after}`.replace(/\s/g, ''));
+}
+
+/** The findings that the baseline has, each with its entry. `findings` are all those of the file, in the order of its text. */
+export function matchBaseline(
+  baseline: Baseline,
+  file: string,
+  text: string,
+  findings: readonly LintFinding[],
+): ReadonlyMap<LintFinding, BaselineEntry> {
+  const path = entryPathOf(baseline.file, file);
+  const fingerprintOf = createFingerprinter();
+  const matches = new Map<LintFinding, BaselineEntry>();
+  for (const finding of findings) {
+    const [current, former] = [finding.rule.id, finding.formerRule].map((id) =>
+      id === undefined ? undefined : baseline.entries.get(fingerprintOf(id, path, text, finding.range)),
+    );
+    const entry = former ?? current;
+    if (entry) matches.set(finding, entry);
+  }
+  const groups = groupBy(findings, ({ rule, range }) => `${rule.id} ${codeAt(text, range)}`);
+  return new Map([...groups.values()].flatMap((equals) => [...reassignByLine(equals, matches, text)]));
+}
+
+/**
+ * Fingerprints only count equal findings, so a new `:rpc.call` above an old one would take the old one's entry, and the wrong line would be
+ * reported. Each entry goes to a finding whose line is unchanged, if there is one.
+ */
+function reassignByLine(
+  equals: readonly LintFinding[],
+  matches: ReadonlyMap<LintFinding, BaselineEntry>,
+  text: string,
+): ReadonlyMap<LintFinding, BaselineEntry> {
+  const matched = equals.filter((finding) => matches.has(finding));
+  const entries = matched.flatMap((finding) => matches.get(finding) ?? []);
+  const candidates = groupBy([...new Set([...matched, ...equals])], ({ range }) => lineHashOf(text, range));
+  const assigned = new Map<LintFinding, BaselineEntry>();
+  const left: BaselineEntry[] = [];
+  for (const [hash, ofLine] of groupBy(entries, ({ lineHash }) => lineHash ?? '')) {
+    for (const [index, entry] of ofLine.entries()) {
+      const finding = candidates.get(hash)?.[index];
+      if (finding) assigned.set(finding, entry);
+      else left.push(entry);
+    }
+  }
+  for (const [index, finding] of matched.filter((each) => !assigned.has(each)).entries()) {
+    const entry = left[index];
+    if (entry) assigned.set(finding, entry);
+  }
+  return assigned;
+}

@@ -1,0 +1,13 @@
+/** Hides the findings of the baseline from squiggles, hovers and fixes. A review and an investigation still see them. */
+import { matchBaseline } from '../../../core/workspace/baseline';
+import type { Linted } from '../../../core/workspace/linting';
+
+/** Hidden findings count as suppressed. The gate still has them, so that it does not blame an edit for one. */
+export function hideBaseline(linted: Linted): Linted {
+  const { settings, text, result } = linted;
+  const baseline = settings.configuration?.baseline;
+  if (!baseline || 'problem' in baseline) return linted;
+  const known = matchBaseline(baseline, settings.file, text, result.findings);
+  const findings = result.findings.filter((finding) => !known.has(finding));
+  return { ...linted, result: { ...result, findings, suppressed: [...result.suppressed, ...known.keys()] } };
+}
