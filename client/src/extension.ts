@@ -2,6 +2,8 @@
 import { CancellationError, commands, EventEmitter, type ExtensionContext, window } from 'vscode';
 import { type BaseLanguageClient, type LanguageClientOptions, RevealOutputChannelOn } from 'vscode-languageclient';
 import {
+  type ConfigureArguments,
+  configureCommand,
   designCommand,
   drillFindingCommand,
   explainCommand,
@@ -15,6 +17,7 @@ import {
 import { discardCancelledPulls } from './cancelled-pulls';
 import { codeActionsOf, showCaveatWhole } from './code-actions';
 import { createConfiguration } from './configuration';
+import { configure } from './configure';
 import { createConfirmed } from './confirmed';
 import { createCrashes, offerLog } from './crashes';
 import { copyDebugInfo } from './debug-info';
@@ -60,7 +63,7 @@ export async function activate(
   const linted = new EventEmitter<void>();
   const initializationOptions: InitializationOptions = {
     pages: pagesOf(context).toString(),
-    commands: [explainCommand, simulateCommand, designCommand, reproduceCommand, drillFindingCommand],
+    commands: [explainCommand, simulateCommand, designCommand, reproduceCommand, drillFindingCommand, configureCommand],
     commandLinks: true,
     files: true,
   };
@@ -124,6 +127,7 @@ export async function activate(
     commands.registerCommand('netsplit.openExample', openExample),
     registerFixAll(started),
     commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
+    commands.registerCommand(configureCommand, (given: ConfigureArguments) => configure(started, given)),
     commands.registerCommand('netsplit.createConfig', () => createConfiguration()),
     commands.registerCommand('netsplit.lintWorkspace', () => lintWorkspace(started)),
     commands.registerCommand('netsplit.restartServer', async () => {

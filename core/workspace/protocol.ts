@@ -38,6 +38,18 @@ export interface FixArguments {
   readonly title: string;
 }
 
+/** Command of the client: changes a `.netsplit.json` and saves it; its argument is `ConfigureArguments`. A client without it gets an edit. */
+export const configureCommand = 'netsplit.configure';
+
+/** `disable` is the id of a rule. */
+export type ConfigurationChange = { readonly disable: string } | { readonly cluster: true };
+
+export interface ConfigureArguments {
+  /** The file may not exist yet. */
+  readonly uri: string;
+  readonly change: ConfigurationChange;
+}
+
 /** Command of the server: shows its argument as a message. It follows the edit of a suggestion that has a caveat. */
 export const caveatCommand = 'netsplit.showCaveat';
 

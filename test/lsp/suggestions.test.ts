@@ -156,6 +156,14 @@ test('declaring a cluster keeps the comments and line ends of a configuration', 
   assert.notEqual(result, configuration);
 });
 
+test('the last action turns the rule off for the project, before the configuration is saved', async (t) => {
+  const { editor, uri, actionsOn } = await opened(t, undefined, modern, { '.netsplit.json': '{}' });
+  const action = (await actionsOn('System.schedulers_online')).at(-1)!;
+  assert.equal(action.title, 'Disable pubsub-pool-size-varies for this project');
+  await editor.apply(action);
+  assert.deepEqual(await editor.diagnostics(uri), []);
+});
+
 test('a client that cannot create files is told what to set', async (t) => {
   const action = await declaration(await opened(t, undefined));
   assert.match(action?.title ?? '', /set "cluster": true in \.netsplit\.json/);

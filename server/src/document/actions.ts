@@ -11,7 +11,7 @@ import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
 import { compatible, fixAll, safetyOf, withCheckedFixes } from '../../../core/workspace/fixing';
 import type { Linted } from '../../../core/workspace/linting';
 import { placeIn } from '../../../core/workspace/places';
-import type { DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
+import type { ConfigureArguments, DesignArguments, ReproduceArguments } from '../../../core/workspace/protocol';
 import { presetOf } from '../../../design/simulate/rule-presets';
 import { draftDrillFile } from '../lab-files/drill-draft';
 import { draftRaceFile } from '../lab-files/race-draft';
@@ -31,9 +31,10 @@ export interface Action extends Label {
   readonly command?: ActionCommand;
 }
 
-/** Something that the client shows: a rule's page, a scenario, the design wizard, or a new race file or drill file. */
+/** Something that the client shows: a rule's page, a scenario, the design wizard, or a new race file or drill file. Or it changes the configuration. */
 export type ActionCommand =
   | { readonly name: 'explain'; readonly rule: string }
+  | { readonly name: 'configure'; readonly configure: ConfigureArguments }
   | { readonly name: 'simulate'; readonly preset: string }
   | { readonly name: 'design'; readonly design: DesignArguments }
   | { readonly name: 'reproduce'; readonly file: ReproduceArguments }

@@ -44,7 +44,7 @@ import type { Support } from '../protocol/client-capabilities';
 import { detailOf } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
 import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
-import { declareCluster } from './declare-cluster';
+import { declareCluster, disableForProject } from './configuration-actions';
 import { hideBaseline } from './hide-baseline';
 import { findingText, type Link, lessonText, type Remedies, ruleText } from './hover';
 import type { Linting, LintText } from './linting';
@@ -178,9 +178,10 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const findings = linted.result.findings.filter((finding) => touches(finding, start, end) && isAsked(finding));
       const fixAll = isWanted(context, convert.fixAllKind) ? await fixAllSafe(linted, lintText) : undefined;
       const toFix = isWanted(context, CodeActionKind.QuickFix) ? findings : [];
-      const declaration = declareCluster(toFix, linted.settings, support.documentChanges && support.createsFiles);
+      const declaration = declareCluster(toFix, linted.settings, support);
       const actions = [
         ...quickActions(linted, lintText, toFix, { commands, offers: await offersFor(toFix, linted), declaration }),
+        ...disableForProject(toFix, linted.settings, support),
         ...(fixAll ? [fixAll] : []),
       ];
       const diagnosticOf = (finding: LintFinding): Diagnostic => {

@@ -18,6 +18,7 @@ import type { Related, Severity } from '../../../core/lint/rule';
 import { lineAt, lineStarts, type Range } from '../../../core/text/positions';
 import {
   caveatCommand,
+  configureCommand,
   designCommand,
   drillFindingCommand,
   explainCommand,
@@ -121,6 +122,7 @@ export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: 
 
 function toCommand(title: string, command: ActionCommand): Command {
   if (command.name === 'explain') return { title, command: explainCommand, arguments: [command.rule] };
+  if (command.name === 'configure') return { title, command: configureCommand, arguments: [command.configure] };
   if (command.name === 'design') return { title, command: designCommand, arguments: [command.design] };
   if (command.name === 'reproduce') return { title, command: reproduceCommand, arguments: [command.file] };
   if (command.name === 'drill') return { title, command: drillFindingCommand, arguments: [command.file] };

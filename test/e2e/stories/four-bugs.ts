@@ -35,7 +35,7 @@ async function fixFromBulb(file: string, title: RegExp, remaining?: RegExp): Pro
   await entries.filter({ hasText: 'Disable' }).first().waitFor();
   const titles = await entries.allInnerTexts();
   assert.match(titles[0] ?? '', title);
-  assert.match(titles.at(-1) ?? '', /^Disable .* for this file/);
+  assert.match(titles.at(-1) ?? '', /^Disable .* for this project/);
   await workbench.picture(`bulb in ${file}`);
   await workbench.choose((titles[0] ?? '').trim());
   if (remaining) await workbench.editor.getByText(remaining).first().waitFor();
@@ -103,4 +103,10 @@ step('a finding that is lowered becomes an error when the cluster is declared fr
   await workbench.underlined('info').click({ force: true });
   await workbench.quickFix('Declare a cluster');
   await workbench.underlined('error').waitFor();
+});
+
+step('the light bulb turns a rule off for the project, in the configuration that exists by now', async () => {
+  await workbench.underlined('error').click({ force: true });
+  await workbench.quickFix('for this project');
+  await workbench.underlined('error').waitFor({ state: 'detached' });
 });

@@ -1,0 +1,51 @@
+/** Edits of `.netsplit.json` that keep its comments, layout and line ends. */
+import { findNodeAtLocation, type Node, type ParseError, parseTree } from 'jsonc-parser';
+import { indentationAt, lineEnding, type TextEdit } from '../text/positions';
+import type { ConfigurationChange } from './protocol';
+
+type Path = readonly [string, ...string[]];
+
+/** `text` is empty for a new file. Undefined if it is too broken to edit. */
+export function configurationEdits(text: string, change: ConfigurationChange): readonly TextEdit[] | undefined {
+  const [path, value]: [Path, unknown] = 'disable' in change ? [['rules', change.disable], 'off'] : [['cluster'], change.cluster];
+  if (text === '') return [insertion(0, `${JSON.stringify(nested(path, value), null, 2)}\n`)];
+  const errors: ParseError[] = [];
+  const root = parseTree(text, errors, { allowTrailingComma: true });
+  const edit = root && errors.length === 0 ? setValue(text, root, path, value) : undefined;
+  if (!root || !edit) return undefined;
+  // An override that names the rule would keep it on for its files.
+  const overrides = findNodeAtLocation(root, ['overrides'])?.children ?? [];
+  const overriding = overrides.flatMap((override) => findNodeAtLocation(override, [...path]) ?? []);
+  return [edit, ...overriding.map((node) => replacement(node, value))].sort((a, b) => a.range.start - b.range.start);
+}
+
+function setValue(text: string, node: Node, [key, ...rest]: readonly string[], value: unknown): TextEdit | undefined {
+  if (key === undefined) return replacement(node, value);
+  if (node.type !== 'object') return undefined;
+  const child = findNodeAtLocation(node, [key]);
+  return child ? setValue(text, child, rest, value) : addProperty(text, node, key, nested(rest, value));
+}
+
+/** Adds a first property, after any `$schema`. The library's `modify` would move comments to other properties, and reformat their lines. */
+function addProperty(text: string, object: Node, key: string, value: unknown): TextEdit {
+  const properties = object.children ?? [];
+  const comma = properties.length > 0 ? ',' : '';
+  const unit = /^[ \t]+(?=")/m.exec(text)?.[0] ?? '  ';
+  const newLine = lineEnding(text) + indentationAt(text, object.offset);
+  const property = `\n${JSON.stringify(key)}: ${JSON.stringify(value, null, unit)}${comma}`;
+  const lines = property.replaceAll('\n', newLine + unit);
+  const [opening = '{'] = /^\{\s*"\$schema"\s*:\s*"[^"\\]*",/.exec(text.slice(object.offset)) ?? [];
+  const start = object.offset + opening.length;
+  const [restOfLine] = /^[ \t]*(?:\/\/[^\r\n]*)?(?=[\r\n])/.exec(text.slice(start)) ?? [];
+  if (restOfLine !== undefined) return insertion(start + restOfLine.length, lines);
+  return insertion(start, properties.length === 0 ? lines + newLine : property.replace(/\n\s*/g, ' '));
+}
+
+const nested = (path: readonly string[], value: unknown): unknown => path.reduceRight((inner, key) => ({ [key]: inner }), value);
+
+const insertion = (at: number, newText: string): TextEdit => ({ range: { start: at, end: at }, newText });
+
+const replacement = ({ offset, length }: Node, value: unknown): TextEdit => ({
+  range: { start: offset, end: offset + length },
+  newText: JSON.stringify(value),
+});

@@ -1,0 +1,42 @@
+/** The actions that write to `.netsplit.json`. */
+import type { LintFinding } from '../../../core/lint/linter';
+import { configurationEdits } from '../../../core/workspace/configuration-edit';
+import { configurationName } from '../../../core/workspace/configurations';
+import { placeIn } from '../../../core/workspace/places';
+import { type ConfigurationChange, configureCommand } from '../../../core/workspace/protocol';
+import type { FileSettings } from '../../../core/workspace/workspace';
+import type { Support } from '../protocol/client-capabilities';
+import { uriOf } from '../protocol/uris';
+import type { Action } from './actions';
+
+/** For findings that are lowered because nothing shows a cluster. Where the client cannot make the edit, the title still says what to do. */
+export function declareCluster(findings: readonly LintFinding[], settings: FileSettings, support: Support): Action | undefined {
+  const lowered = findings.filter(({ loweredFrom }) => loweredFrom !== undefined);
+  if (lowered.length === 0 || settings.root === undefined) return undefined;
+  const severity = lowered.some(({ loweredFrom }) => loweredFrom === 'error') ? 'an error' : 'a warning';
+  const effect = effectOf({ cluster: true }, settings, support);
+  const title = effect ? `Declare a cluster to make this ${severity}` : `Declare a cluster: set "cluster": true in ${configurationName}`;
+  return { title, kind: 'fix', findings: lowered, ...effect };
+}
+
+export function disableForProject(findings: readonly LintFinding[], settings: FileSettings, support: Support): readonly Action[] {
+  return [...new Map(findings.map((finding) => [finding.rule.id, finding]))].flatMap(([id, finding]): readonly Action[] => {
+    const effect = effectOf({ disable: id }, settings, support);
+    return effect ? [{ title: `Disable ${id} for this project`, kind: 'fix', findings: [finding], ...effect }] : [];
+  });
+}
+
+/** Changes the configuration that applies, even if it is above the project: a new one would shadow all of its settings. */
+function effectOf(
+  change: ConfigurationChange,
+  { root, configuration }: FileSettings,
+  { options, documentChanges, createsFiles }: Support,
+): Pick<Action, 'command' | 'elsewhere'> | undefined {
+  const file = configuration?.file ?? (root && placeIn(root, configurationName));
+  if (!file || configuration?.unreadable || configuration?.errors.length) return undefined;
+  if (options.commands?.includes(configureCommand))
+    return { command: { name: 'configure', configure: { uri: uriOf(file).toString(), change } } };
+  if (!configuration && !(documentChanges && createsFiles)) return undefined;
+  const edits = configurationEdits(configuration?.text ?? '', change);
+  return edits && { elsewhere: { file, text: configuration?.text, edits } };
+}
