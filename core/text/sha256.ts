@@ -1,4 +1,5 @@
 /** SHA-256 (FIPS 180-4). Baselines store these hashes, and a browser has no synchronous API for them. */
+import { encodeText } from './encoding';
 
 const primes: number[] = [];
 for (let n = 2; primes.length < 64; n++) if (primes.every((prime) => n % prime !== 0)) primes.push(n);
@@ -11,7 +12,7 @@ const rotate = (word: number, bits: number): number => (word >>> bits) | (word <
 
 /** The hash of the text's UTF-8 bytes, in hexadecimal. */
 export function sha256(text: string): string {
-  const bytes = new TextEncoder().encode(text);
+  const bytes = encodeText(text);
   const padded = new Uint8Array(Math.ceil((bytes.length + 9) / 64) * 64);
   padded.set(bytes);
   padded[bytes.length] = 0x80;

@@ -64,6 +64,13 @@ test('the tools only read, and say in few words when to use them', async (t) => 
   }
 });
 
+test('check leaves out the baseline of .netsplit.json, and says so', async (t) => {
+  const cwd = directory(t, { 'lib/a.ex': elapsed, '.netsplit.json': '{ "baseline": "known.json" }' });
+  await netsplit(['check', '--write-baseline', 'known.json'], { cwd });
+  const { call } = await connect(t, cwd);
+  assert.match((await call('check')).text, /^No findings in 1 file\.\nThe baseline hides 1 finding/);
+});
+
 test('without --allow-run, race and drill cannot be called', async (t) => {
   const { call } = await connect(t, directory(t, { 'mix.exs': mix }));
   for (const tool of ['race', 'drill']) {

@@ -122,7 +122,13 @@ test('one baseline serves all commands: each replaces only its own entries, and 
     const { status, stderr } = await run(name, `${args} --format pretty --baseline known.json`, cwd);
     assert.deepEqual([status, stderr], [0, ''], name);
   }
+  write(cwd, { '.netsplit.json': '{ "baseline": "known.json" }' });
+  for (const { name, args } of reports) {
+    assert.match((await run(name, `${args} --format pretty`, cwd)).stdout, /^No findings.* in the baseline\)/m, name);
+    assert.equal((await run(name, `${args} --no-baseline`, cwd)).status, 1, name);
+  }
   write(cwd, { 'known.json': '{' });
+  assert.match((await run('race', '--project app', cwd)).stderr, /^the baseline `known\.json` of `\.netsplit\.json` is not valid/);
   assert.match((await run('doctor', 'app.log --write-baseline known.json', cwd)).stderr, /^1 finding written to `known\.json`\.\n/);
 });
 

@@ -37,11 +37,14 @@ for (const release of releases) {
     const stored = JSON.parse(read(cwd, 'baseline.json')).findings.filter(({ rule }: { rule: string }) => !rule.startsWith('drill-'));
     assert.notEqual(stored.length, 0);
     await netsplit(['check', '--strict', '--write-baseline', 'today.json'], { cwd });
-    const today = JSON.parse(read(cwd, 'today.json')).findings.map(JSON.stringify);
+    const identity = (entry: unknown) => JSON.stringify(entry, ['rule', 'path', 'fingerprint']);
+    const today = JSON.parse(read(cwd, 'today.json')).findings.map(identity);
     assert.deepEqual(
-      stored.filter((entry: unknown) => !today.includes(JSON.stringify(entry))),
+      stored.filter((entry: unknown) => !today.includes(identity(entry))),
       [],
     );
+    const { stdout } = await netsplit(['check', '--strict', '--baseline', 'baseline.json', '--format', 'json'], { cwd });
+    assert.equal(JSON.parse(stdout).summary.inBaseline, stored.length);
   });
 
   test(`the JSON schema and the editor setting accept the configurations of ${release}`, () => {
