@@ -31,11 +31,11 @@ interface Page {
 let simulator: Page | undefined;
 
 /** Opens a design page that begins with these answers. `root` is the folder of its Mix project, where that is known. */
-export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri): void {
+export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string): void {
   const page = newPage(context, 'design', root);
   // Of several pages that open together, only the last one loads.
   if (answers.kind !== undefined) nameTab(page.panel, titleOf(answers));
-  page.tell({ type: 'answers', answers, ...(root && { root: root.toString() }) });
+  page.tell({ type: 'answers', answers, notice, ...(root && { root: root.toString() }) });
 }
 
 /** Opens the simulator, with a scenario where one is given. */
@@ -111,9 +111,9 @@ async function perform(
         await copy(message.text);
         return undefined;
       case 'create-files':
-        return await createFiles(decide(readSituation(message.answers).situation), root);
+        return await createFiles(decide(readSituation(message.answers).situation), context.workspaceState, root);
       case 'save':
-        return await saveDecision(decide(readSituation(message.answers).situation), root);
+        return await saveDecision(decide(readSituation(message.answers).situation), context.workspaceState, root);
       case 'open':
         openDesignPage(context, readSituation(message.answers).situation, root);
         return undefined;

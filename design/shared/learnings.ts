@@ -95,9 +95,13 @@ export function sectionsOf(text: string): readonly FoundSection[] {
   return found;
 }
 
-/** The answers in the content of one section: one entry for each of its decisions. */
-export function embeddedAnswers(content: string): readonly unknown[] {
-  return [...content.matchAll(embedded)].flatMap(([, json = '']) => {
+/** The comments that carry a decision's data: its given answers, and its option with the assumed answers. */
+type Embedded = 'answers' | 'decision';
+
+/** The data of each such comment in a text. */
+export function embeddedIn(content: string, label: Embedded): readonly unknown[] {
+  return [...content.matchAll(embedded)].flatMap(([, found, json = '']) => {
+    if (found !== label) return [];
     try {
       return [JSON.parse(json)];
     } catch {
@@ -106,14 +110,14 @@ export function embeddedAnswers(content: string): readonly unknown[] {
   });
 }
 
-/** The comment that embeds answers in a section; readable by `embeddedAnswers`, invisible when rendered. */
-export function embedAnswers(answers: object): string {
+/** The comment that embeds data in a section; readable by `embeddedIn`, invisible when rendered. */
+export function embed(label: Embedded, data: object): string {
   // Inside strings only: a comment must not contain `-->`, nor two hyphens to be safe.
-  const json = JSON.stringify(answers)
+  const json = JSON.stringify(data)
     .replace(/-(?=-)|-$/g, '\\u002d')
     .replaceAll('>', '\\u003e')
     .replaceAll('<', '\\u003c');
-  return `<!-- netsplit:answers ${json} -->`;
+  return `<!-- netsplit:${label} ${json} -->`;
 }
 
 /** An id made from a name: `Stock ledger` → `stock-ledger`; never empty. */
@@ -124,7 +128,7 @@ export function slug(name: string): string {
 }
 
 const marker = /^<!-- netsplit:(begin|end) ([^\s>]+)(?: sum=([0-9a-f]{8}))? -->[ \t]*$/gm;
-const embedded = /^<!-- netsplit:answers (\{.*\}) -->/gm;
+const embedded = /^<!-- netsplit:(answers|decision) (\{.*\}) -->/gm;
 
 function render(section: Section, eol: string): string {
   const body = section.body
@@ -140,7 +144,12 @@ function render(section: Section, eol: string): string {
 
 /** A sum over letters and digits only: a formatter that moves white space, bullets and table lines changes nothing, a person's words do. */
 function sumOf(content: string): string {
-  return checksum(content.replace(/[^\p{L}\p{N}]+/gu, ''));
+  return checksum(lettersOf(content));
+}
+
+/** The letters and digits of a text, which escaping and formatting leave alone. */
+export function lettersOf(text: string): string {
+  return text.replace(/[^\p{L}\p{N}]+/gu, '');
 }
 
 /** Where our heading begins, when it stands directly above the marker, blank lines aside. */

@@ -12,6 +12,7 @@ const mostWords = 500;
 
 /** The decision and why, its CAP position, what a partition does, the steps, the risks and the code. The lists shrink until it fits. */
 export function answerMarkdown(report: Report): string {
+  if (report.verbatim !== undefined) return `${report.verbatim}\n`;
   const code = codeLines(report.code);
   let text = nothingFitsMarkdown(report.decision) ?? written(report, code, mostAsked);
   for (let most = mostAsked - 1; most > 0 && text.split(/\s+/).length > mostWords; most--) text = written(report, code, most);

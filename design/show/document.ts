@@ -1,18 +1,17 @@
 /** A decision as a document, for a file, the knowledge base or a decision record. */
 import { joinLines, plain, proseMarkdown } from '../../core/text/markdown';
+import { isUndecided } from '../decide/decide';
 import type { Situation } from '../decide/types';
-import { embedAnswers, type Section, slug } from '../shared/learnings';
+import { embed, type Section, slug } from '../shared/learnings';
 import { nothingFitsMarkdown } from './answer';
-import { operation, outcome, prosAndCons, recommendation, requirements, section, shortlistNames } from './evaluation';
+import { assumptionsOf } from './choice';
+import { essentials, operation, outcome, prosAndCons, recommendation, requirements, section, shortlistNames } from './evaluation';
 import { type Report, titleOf } from './report';
 
 /** The whole document. Its headings begin at `level`. */
 export function documentMarkdown(report: Report, level = 2): string {
-  const { evaluation } = report;
-  const context = [
-    ...section(level, 'Current state', [proseMarkdown(evaluation.currentState), '']),
-    ...section(level, 'Requirements', requirements(report)),
-  ];
+  if (report.verbatim !== undefined) return `${report.verbatim}\n`;
+  const context = contextOf(report, level);
   const nothingFits = nothingFitsMarkdown(report.decision);
   if (nothingFits !== undefined) return joinLines([nothingFits, ...context]);
   return joinLines([
@@ -24,10 +23,38 @@ export function documentMarkdown(report: Report, level = 2): string {
   ]);
 }
 
-/** The section for the knowledge base. It carries its answers, so that the decision can be opened again. */
+function contextOf(report: Report, level: number): readonly string[] {
+  return [
+    ...section(level, 'Current state', [proseMarkdown(report.evaluation.currentState), '']),
+    ...section(level, 'Requirements', requirements(report)),
+  ];
+}
+
+/** The short form that the knowledge base keeps. Reopening the decision gives the whole document. */
+function pageMarkdown(report: Report, level: number): string {
+  if (report.verbatim !== undefined) return `${report.verbatim}\n`;
+  const { date, replaces } = report;
+  const nothingFits = nothingFitsMarkdown(report.decision);
+  return joinLines([
+    ...(nothingFits === undefined ? outcome(report) : [nothingFits]),
+    ...(date === undefined ? [] : [`**Date**: ${date}`, '']),
+    ...(replaces === undefined ? [] : [`**Replaces**: ${replaces}`, '']),
+    ...contextOf(report, level),
+    ...(nothingFits === undefined ? essentials(report, level) : []),
+  ]);
+}
+
+/** The option and the assumptions have a comment of their own, because earlier releases reject unknown keys among the answers. */
+function comments({ decision, selected, verbatim }: Report): string {
+  const answers = embed('answers', { ...decision.situation, option: decision.chosen?.option });
+  if (verbatim !== undefined || isUndecided(decision)) return answers;
+  return `${answers}\n${embed('decision', { option: selected.option, assumed: assumptionsOf(decision.situation) })}`;
+}
+
+/** The section for the knowledge base. It carries its answers, option and assumptions, so that it reopens as the same decision. */
 export function decisionSection(first: Report, ...others: readonly Report[]): Section {
   const { situation } = first.decision;
-  const part = (report: Report) => `${embedAnswers(report.decision.situation)}\n\n${partMarkdown(report, 3)}`;
+  const part = (report: Report) => `${comments(report)}\n\n${partMarkdown(report, 3, pageMarkdown)}`;
   return {
     id: sectionIdOf(situation),
     heading: `## Distributed design: ${plain(situation.design ?? titleOf(situation))}`,
@@ -41,22 +68,25 @@ export function sectionIdOf(situation: Situation): string {
 }
 
 /** The document of a decision, under its own heading if it is a part of a design. */
-export function partMarkdown(report: Report, level: number): string {
+export function partMarkdown(report: Report, level: number, write: typeof pageMarkdown = documentMarkdown): string {
   const { situation } = report.decision;
-  if (situation.design === undefined) return documentMarkdown(report, level);
-  return `${'#'.repeat(level)} ${plain(titleOf(situation))}\n\n${documentMarkdown(report, level + 1)}`;
+  if (situation.design === undefined) return write(report, level);
+  return `${'#'.repeat(level)} ${plain(titleOf(situation))}\n\n${write(report, level + 1)}`;
 }
 
 /** A decision record in the form of MADR, with the name that its file should have behind the number. */
 export function decisionRecord(report: Report): { readonly fileName: string; readonly text: string } {
   const { decision, selected, evaluation } = report;
   const title = titleOf(decision.situation);
+  const fileName = `${slug(title)}.md`;
+  if (report.verbatim !== undefined) return { fileName, text: `# ${plain(title)}\n\n${report.verbatim}\n` };
   const nothingFits = nothingFitsMarkdown(decision);
   return {
-    fileName: `${slug(title)}.md`,
+    fileName,
     text: joinLines([
       '---',
       'status: "proposed"',
+      ...(report.date === undefined ? [] : [`date: ${report.date}`]),
       '---',
       '',
       `# ${plain(title)}: ${nothingFits ? 'nothing fits' : proseMarkdown(selected.name)}`,

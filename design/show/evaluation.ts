@@ -147,6 +147,33 @@ export function operation({ decision, selected, code, evaluation }: Report, leve
   ];
 }
 
+/** Why the option was chosen, what a partition does to it, and how it is configured and called. */
+export function essentials(report: Report, level: number): Lines {
+  const { selected, evaluation } = report;
+  const { quorum, plan, configuration, operations } = evaluation;
+  const own = evaluation.options.find(({ option }) => option === selected.option);
+  const tradeOff = own ? [`Pro: ${newTo(own.why, own.pros)}`, `Con: ${newTo(own.why, own.cons)}`] : [];
+  const followUp = [
+    ...plan.testing.slice(0, 1).map((text) => `Testing: ${text}`),
+    ...plan.monitoring.slice(0, 1).map(({ signal, alert }) => `Monitoring: ${signal}. Alert: ${alert}`),
+    ...(plan.rollback.length > 0 ? [`Rollback: ${plan.rollback.join(' ')}`] : []),
+  ];
+  const scores = shortlist(evaluation).map((one) => ({
+    label: one.name,
+    text: `${capLabel(one.guarantee)}. Fit score: ${fitOf(one)}. ${one.why}`,
+  }));
+  return [
+    ...section(level, 'Why this choice', [...recommendation(report), ...sentences(tradeOff)]),
+    ...section(level, 'Options considered', facts(scores)),
+    ...section(level, 'Network partition handling', facts([...partition(selected), { label: 'Quorum', text: quorum.text }])),
+    ...section(level, 'Implementation', numbered([...selected.steps, ...followUp].map(proseMarkdown))),
+    ...section(level, 'Configuration', settings(configuration).flatMap(listing)),
+    ...section(level, 'Common operations', settings(operations ? [operations] : []).flatMap(listing)),
+    'Reopen this decision in Netsplit for the full evaluation.',
+    '',
+  ];
+}
+
 /** What each side does; or, where they do the same, what a partition costs. */
 function partition(selected: Report['selected']): readonly Labelled[] {
   const { guarantee } = selected;

@@ -17,6 +17,12 @@ export interface Report {
   readonly selected: Recommendation;
   readonly code: Code;
   readonly evaluation: Evaluation;
+  /** The day of the decision in UTC: `2026-03-14`. Older records have none. */
+  readonly date?: string | undefined;
+  /** The Decision line of the saved decision that this one replaced. */
+  readonly replaces?: string | undefined;
+  /** The text of a saved decision whose option cannot be evaluated. Documents show it in place of the rest, which is today's advice. */
+  readonly verbatim?: string;
 }
 
 /** Throws while the decision has no kind. */
@@ -26,7 +32,8 @@ export function reportOf(decided: Decision, project: ProjectFacts): Report {
   const code = offeredCode(decided, project);
   const selected = withStepsFor(code, use.kind, option);
   const decision = { ...decided, ...(decided.chosen ? { chosen: selected } : { recommended: selected }) };
-  return { decision, selected, code, evaluation: evaluate(decision, code, project) };
+  const date = project.now === undefined ? undefined : new Date(project.now).toISOString().slice(0, 10);
+  return { decision, selected, code, evaluation: evaluate(decision, code, project), date };
 }
 
 /** The code of the selected option, with what it leaves open for these answers. There is none while nothing fits. */
@@ -48,6 +55,6 @@ export function titleOf({ name, kind }: Situation): string {
 }
 
 /** A report as `--format json` prints it. */
-export function reportJson({ decision, evaluation, code }: Report): object {
-  return { ...decision, evaluation, tested: code.tested };
+export function reportJson({ decision, evaluation, code, verbatim }: Report): object {
+  return { ...decision, evaluation, tested: code.tested, savedText: verbatim };
 }

@@ -1,45 +1,95 @@
 /** The decisions in a knowledge base: reading them back, and saving one that shares its section with others. */
 
+import { plain } from '../../core/text/markdown';
 import type { ProjectFacts } from '../code/types';
 import { type ReadAnswers, readAnswers } from '../decide/answers';
-import { decide } from '../decide/decide';
+import { isUndecided } from '../decide/decide';
 import { restore } from '../decide/format1/migrate';
-import { situationOf } from '../decide/project';
-import { embeddedAnswers, type Section, sectionsOf } from '../shared/learnings';
+import type { Situation } from '../decide/types';
+import { embeddedIn, type FoundSection, type Section, sectionsOf } from '../shared/learnings';
+import { type Choice, choiceIn } from './choice';
 import { decisionSection, sectionIdOf } from './document';
-import { type Report, reportOf, titleOf } from './report';
+import { reopen, withHistory } from './reopen';
+import { type Report, titleOf } from './report';
 
 export interface SavedDecision extends ReadAnswers {
   readonly id: string;
+  /** One for each of `situations`. */
+  readonly choices: readonly Choice[];
 }
 
 /** One entry for each id. Of sections with the same id, it is the one that saving updates: the last intact one, or else the last. */
 export function savedDecisions(text: string): readonly SavedDecision[] {
-  const sections = new Map<string, { readonly intact: boolean; readonly answers: readonly unknown[] }>();
-  for (const { id, content, intact } of sectionsOf(text)) {
-    const answers = embeddedAnswers(content);
-    if (answers.length > 0 && (intact || !sections.get(id)?.intact)) sections.set(id, { intact, answers });
-  }
-  return [...sections].map(([id, { answers }]) => {
-    const read = answers.map((one) => readAnswers(one));
+  const sections = new Map<string, FoundSection>();
+  for (const one of sectionsOf(text.replace(/\r\n?/g, '\n')))
+    if (embeddedIn(one.content, 'answers').length > 0 && (one.intact || !sections.get(one.id)?.intact)) sections.set(one.id, one);
+  return [...sections.values()].map(({ id, content }) => {
+    const read = content
+      .split(/^(?=<!-- netsplit:answers )/m)
+      .flatMap((record) => embeddedIn(record, 'answers').map((answers) => ({ record, ...readAnswers(answers) })));
     const situations = read.flatMap((one) => one.situations);
+    const choices = read.flatMap((one) =>
+      one.situations.map((situation) => choiceIn(recordOf(situation, one.record, one.design !== undefined), situation)),
+    );
     const design = read[0]?.design ?? (situations[0]?.design === undefined ? undefined : restore(situations));
-    return { id, situations, ...(design && { design }), errors: read.flatMap(({ errors }) => errors) };
+    return { id, situations, choices, ...(design && { design }), errors: read.flatMap(({ errors }) => errors) };
   });
 }
 
-/** The section that saves one decision into the knowledge base `text`. The other parts of a design under the same id stay in it. */
-export function sectionWith(report: Report, text: string, project: ProjectFacts): Section {
+/** The text about one part of a design, without its heading. Answers format 1 has all parts below one comment. */
+function recordOf({ kind, name = '', design }: Situation, text: string, isFormat1: boolean): string {
+  if (!isFormat1) return design === undefined ? text : text.replace(/^### .*/m, '');
+  const starts = kind === 'cluster' ? '### Cluster configuration' : `### ${plain(name)}: `;
+  const part = text.split(/^(?=### )/m).find((one) => one.startsWith(starts));
+  const line = text.split('\n').find((one) => one.startsWith('**Decision**') && one.includes(` for ${plain(name)}. `));
+  return part?.replace(/.*/, '') ?? line ?? '';
+}
+
+export interface Saving {
+  readonly section: Section;
+  /** The Decision lines that saving replaces or removes. The user must be told of them. */
+  readonly replaced: readonly string[];
+}
+
+/** Saves one decision into the knowledge base `text`. The other parts of a design under the same id stay what they are. */
+export function savingOne(report: Report, text: string, project: ProjectFacts): Saving {
   const { situation } = report.decision;
-  const saved = savedDecisions(text).find(({ id }) => id === sectionIdOf(situation));
-  const parts = saved?.design ? saved.situations.filter(({ kind }) => kind !== undefined) : [];
-  const [only] = parts;
+  const saved = savedFor(report, text);
+  if (!saved?.design) return savingAll([report], text);
   // A new decision that happens to have the name of the design joins it.
-  const own =
-    only?.design === undefined ? report : { ...report, decision: { ...report.decision, situation: { ...situation, design: only.design } } };
-  const byName = parts.findIndex(({ name }) => name !== undefined && name === situation.name);
-  const at = byName >= 0 ? byName : parts.findIndex((part) => titleOf(part) === titleOf(situation));
-  const reports = parts.map((part, index) => (index === at ? own : reportOf(decide(part, situationOf(project)), project)));
+  const own = { ...report, decision: { ...report.decision, situation: { ...situation, design: saved.design.name } } };
+  const at = indexIn(saved, situation);
+  const reports = saved.situations.flatMap((part, index) => {
+    if (index === at) return [own];
+    return part.kind === undefined ? [] : [reopen(part, saved.choices[index], project)];
+  });
   const [first = own, ...others] = at < 0 ? [...reports, own] : reports;
-  return decisionSection(first, ...others);
+  return savingAll([first, ...others], text);
+}
+
+/** Saves decisions as the whole of their section. */
+export function savingAll(reports: readonly [Report, ...Report[]], text: string): Saving {
+  const saved = savedFor(reports[0], text);
+  const replaced = new Set(saved?.choices);
+  const continued = (report: Report): Report => {
+    const before = saved?.choices[indexIn(saved, report.decision.situation)];
+    if (!before) return report;
+    const isSame = isUndecided(report.decision) ? before.sentence === undefined : before.option === report.selected.option;
+    if (report.verbatim === undefined ? !isSame : report.verbatim !== before.text) return { ...report, replaces: before.sentence };
+    replaced.delete(before);
+    return withHistory(report, before);
+  };
+  const section = decisionSection(continued(reports[0]), ...reports.slice(1).map(continued));
+  return { section, replaced: [...replaced].flatMap(({ sentence }) => sentence ?? []) };
+}
+
+function savedFor({ decision }: Report, text: string): SavedDecision | undefined {
+  return savedDecisions(text).find(({ id }) => id === sectionIdOf(decision.situation));
+}
+
+/** The saved part that a situation takes the place of, or -1. */
+function indexIn({ situations, design }: SavedDecision, situation: Situation): number {
+  if (!design) return situations.findIndex(({ kind }) => kind === situation.kind);
+  const byName = situations.findIndex(({ name }) => name !== undefined && name === situation.name);
+  return byName >= 0 ? byName : situations.findIndex((part) => titleOf(part) === titleOf(situation));
 }

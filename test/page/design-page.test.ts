@@ -396,6 +396,19 @@ test('after a reload the project’s answers hold, also before the extension has
   assert.deepEqual(page.said.at(-1), { type: 'save', answers: { ...seats, app: 'shop', network: 'private', runs: ['none'] } });
 });
 
+test('in a narrow column the decision and its buttons are in view, and the notice of a reopened one goes with the next change', async () => {
+  for (const theme of themeNames.slice(0, 2)) {
+    const notice = '“Seat reservations” was saved as “Raft with :ra”. Today’s advice differs: Netsplit recommends “Postgres”.';
+    const answers = { ...seats, runs: ['postgres'], network: 'private', option: 'ra' };
+    const page = await openPage({ theme, ...editor, width: 500, state: { answers, notice } });
+    await page.page.getByText(notice).waitFor();
+    await page.picture(`design reopened ${theme}`);
+    for (const { top, bottom } of await boxes(page, 'h1, .actions, .question legend')) assert.ok(top >= 0 && bottom <= editor.height);
+    await page.page.getByRole('button', { name: 'Back to Postgres' }).click();
+    assert.equal(await page.page.getByText(notice).count(), 0);
+  }
+});
+
 test('the page is as it was after a reload, also on a narrow screen; a damaged state begins anew', async () => {
   const page = await openPage({ width: 600, state: { answers: seats } });
   await page.page.getByRole('textbox', { name: 'What do you call it?' }).fill('boxes at the opera');

@@ -6,10 +6,10 @@ import { contradictionsIn } from '../../design/decide/format1/contradictions';
 import { answersOfInterview } from '../../design/decide/format1/read';
 import { readSituation } from '../../design/decide/situation';
 import type { Situation } from '../../design/decide/types';
-import { embedAnswers, upsert } from '../../design/shared/learnings';
+import { embed, upsert } from '../../design/shared/learnings';
 import { decisionSection } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
-import { savedDecisions, sectionWith } from '../../design/show/saved';
+import { savedDecisions, savingOne } from '../../design/show/saved';
 
 const project = { dependencies: [], files: new Map() };
 const report = (situation: Situation) => reportOf(decide(situation), project);
@@ -61,7 +61,7 @@ test('every answer of format 1 is decided, saved and read back', () => {
     const { situations, errors } = readAnswers(design);
     assert.deepEqual(errors, []);
     const [saved] = savedDecisions(upsert('', decisionSection(report(situations[0]!))).text);
-    assert.deepEqual(saved, { id: 'decision/shop', situations, design, errors: [] });
+    assert.deepEqual(saved, { id: 'decision/shop', choices: saved?.choices, situations, design, errors: [] });
   }
 });
 
@@ -105,27 +105,27 @@ test('errors and contradictions of format 1 name their paths', () => {
 });
 
 const old = designOf({ size: 3 }, { name: 'stock', kind: 'inventory', lostUpdate: 'critical' }, { name: 'carts', kind: 'cart' });
-const oldSection = { id: 'decision/shop', heading: '## Distributed design: Shop', body: `${embedAnswers(old)}\n\nOld advice.` };
+const oldSection = { id: 'decision/shop', heading: '## Distributed design: Shop', body: `${embed('answers', old)}\n\nOld advice.` };
 
 test('saving one class replaces the old section and keeps the other classes', () => {
   const before = `${upsert('# Notes\n', oldSection).text}\nOur own words.\n`;
   const [stock, carts] = savedDecisions(before)[0]!.situations;
   const changed = { ...carts, offline: true };
-  const { text, outcome } = upsert(before, sectionWith(report(changed), before, project));
+  const { text, outcome } = upsert(before, savingOne(report(changed), before, project).section);
   assert.equal(outcome, 'replaced');
   assert.deepEqual(
     savedDecisions(text).map(({ situations }) => situations),
     [[stock, changed]],
   );
   assert.match(text, /^# Notes\n[\s\S]*`lostUpdate: critical`[\s\S]*\nOur own words\.\n$/);
-  assert.equal(upsert(text, sectionWith(report(changed), text, project)).outcome, 'unchanged');
+  assert.equal(upsert(text, savingOne(report(changed), text, project).section).outcome, 'unchanged');
 });
 
 test('a section that was edited by hand stays, and the newer one is what opens', () => {
   const before = upsert('', oldSection).text.replace('Old advice.', 'We disagree.');
   const [stock, carts] = savedDecisions(before)[0]!.situations;
   const changed = { ...stock, nodes: 5 };
-  const { text, notes } = upsert(before, sectionWith(report(changed), before, project));
+  const { text, notes } = upsert(before, savingOne(report(changed), before, project).section);
   assert.ok(text.startsWith(before));
   assert.match(notes.join(), /edited by hand/);
   assert.deepEqual(

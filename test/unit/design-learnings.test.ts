@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import fc from 'fast-check';
 import { applyEdits } from '../../core/text/positions';
-import { embedAnswers, type Section, sectionsOf, slug, upsert } from '../../design/shared/learnings';
+import { embed, type Section, sectionsOf, slug, upsert } from '../../design/shared/learnings';
 import { storedAnswers } from '../support/stored-answers';
 
 const section: Section = { id: 'decision/shop', heading: '## Distributed design: Shop', body: 'First version.\n\n- one\n- two\n' };
@@ -210,8 +210,8 @@ test('law: upsert keeps everything else to the byte, on arbitrary Markdown aroun
 
 test('answers are read back, also when somebody lost the end of the section', () => {
   const answers = { a: '-->', b: '--', c: '---', d: '<!-- netsplit:end -->' };
-  const written = upsert('', { ...section, body: embedAnswers(answers) }).text;
-  assert.doesNotMatch(embedAnswers(answers).slice(4, -3), /--|>/);
+  const written = upsert('', { ...section, body: embed('answers', answers) }).text;
+  assert.doesNotMatch(embed('answers', answers).slice(4, -3), /--|>/);
   for (const text of [written, written.replace(/<!-- netsplit:end .*-->/, '')])
     assert.deepEqual(storedAnswers(text), [{ id: section.id, answers }]);
   assert.deepEqual(storedAnswers('nothing here'), []);

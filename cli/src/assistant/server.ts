@@ -11,7 +11,7 @@ import { parseArguments } from '../options/arguments';
 import { diagnose } from './doctor';
 import { flags } from './flags';
 import { registerLabTools } from './lab-tools';
-import { check, decide, explainRule, reviewCluster } from './tools';
+import { check, decide, explainRule, reopenDecision, reviewCluster } from './tools';
 
 declare const NETSPLIT_VERSION: string;
 
@@ -77,14 +77,16 @@ export async function serve(args: readonly string[], transport: Transport = new 
       description:
         'Recommends where to keep shared state, or which node runs a job: database, Raft, CRDT, lock. Use it before you choose. Answer its next question from the code or ask the user, then call it again.',
       inputSchema: z.strictObject({
-        kind: choiceOf(kindQuestion).describe(kindQuestion.text),
+        kind: choiceOf(kindQuestion).optional().describe(kindQuestion.text),
         ...answers,
         option: z.string().optional().describe('Evaluate this option instead'),
+        saved: z.string().optional().describe('Reopen FILE.md#ID'),
         full: z.boolean().optional().describe('Add pros, cons and a plan'),
       }),
       annotations,
     },
-    ({ full, ...situation }) => answer(decide(cwd, situation as Situation, full)),
+    ({ full, saved, ...situation }) =>
+      answer(saved === undefined ? decide(cwd, situation as Situation, full) : reopenDecision(cwd, saved, situation as Situation, full)),
   );
 
   server.registerTool(

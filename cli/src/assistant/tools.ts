@@ -18,9 +18,11 @@ import type { Question, Situation } from '../../../design/decide/types';
 import { capLabel, sidesOf } from '../../../design/evaluate/guarantee';
 import { nothingFitsMarkdown } from '../../../design/show/answer';
 import { documentMarkdown } from '../../../design/show/document';
-import { reportOf } from '../../../design/show/report';
+import { reopen } from '../../../design/show/reopen';
+import { type Report, reportOf } from '../../../design/show/report';
 import { slashed } from '../../../host/disk';
 import { reviewOf } from '../commands/review';
+import { answersIn, savedAddress } from '../design/answers-file';
 import { mixProjectAt } from '../design/mix-project';
 import { Failure } from '../failure';
 import { suggestionDiff } from '../format/suggestion-diff';
@@ -97,11 +99,35 @@ export async function reviewCluster(cwd: string, path = '.'): Promise<string> {
 
 /** The decision in one screen and what to ask next, or the whole evaluation. What the project's files answer need not be said. */
 export async function decide(cwd: string, situation: Situation, full = false): Promise<string> {
+  const project = await mixProjectAt(cwd);
+  const known = { ...(await projectSituation(cwd)), ...situationOf(project) };
+  return decisionText(reportOf(decisionFor(checked(situation), known), project), full);
+}
+
+/** A decision of the knowledge base as it was saved, with `changes` to its answers. */
+export async function reopenDecision(cwd: string, address: string, changes: Situation, full = false): Promise<string> {
+  const file = savedAddress.exec(address)?.[1];
+  if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
+  (await openProject(cwd)).mustHold(file);
+  const { situations, choices } = answersIn(address, cwd);
+  const project = await mixProjectAt(cwd);
+  const texts = situations.flatMap((saved, index) => {
+    const situation = checked({ ...saved, ...changes });
+    const report = reopen(situation, situation.kind === saved.kind ? choices?.[index] : undefined, project);
+    return [report.notice ?? [], decisionText(report, full)].flat();
+  });
+  return printableLines(texts.join('\n\n'));
+}
+
+function checked(situation: Situation): Situation {
+  if (situation.kind === undefined) throw new Failure('Pass `kind`, or `saved` to reopen a decision.');
   const expected = optionError(situation);
   if (expected !== undefined) throw new Failure(`\`option\`: expected ${expected}`);
-  const project = await mixProjectAt(cwd);
-  const report = reportOf(decisionFor(situation, { ...(await projectSituation(cwd)), ...situationOf(project) }), project);
-  if (full) return printableLines(documentMarkdown(report));
+  return situation;
+}
+
+function decisionText(report: Report, full: boolean): string {
+  if (full || report.verbatim !== undefined) return printableLines(documentMarkdown(report));
   const { decision, selected } = report;
   const { assumed, next } = decision;
   const unfit = nothingFitsMarkdown(decision);

@@ -3,18 +3,19 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { plain } from '../../../core/text/markdown';
-import { decide as decided, isUndecided, withoutEffect } from '../../../design/decide/decide';
+import { isUndecided, withoutEffect } from '../../../design/decide/decide';
 import { contradictionsIn } from '../../../design/decide/format1/contradictions';
 import type { Format1 } from '../../../design/decide/format1/read';
 import { kindHint } from '../../../design/decide/kind-search';
 import { situationOf } from '../../../design/decide/project';
 import { allQuestions, answerTo, nameField, optionError, unknown } from '../../../design/decide/situation';
-import type { Decision, Situation } from '../../../design/decide/types';
+import type { Situation } from '../../../design/decide/types';
 import { answerMarkdown } from '../../../design/show/answer';
-import { decisionRecord, decisionSection, documentMarkdown, partMarkdown } from '../../../design/show/document';
+import { decisionRecord, documentMarkdown, partMarkdown } from '../../../design/show/document';
 import { format1Json } from '../../../design/show/format1-json';
-import { offeredCode, type Report, reportJson, reportOf, titleOf } from '../../../design/show/report';
-import { sectionWith } from '../../../design/show/saved';
+import { reopen } from '../../../design/show/reopen';
+import { offeredCode, type Report, reportJson, titleOf } from '../../../design/show/report';
+import { savingAll, savingOne } from '../../../design/show/saved';
 import { answersIn, type GivenAnswers } from '../design/answers-file';
 import { knowledgeBaseOf, writeFlag } from '../design/knowledge-base';
 import { mixProjectAt } from '../design/mix-project';
@@ -84,23 +85,31 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const given = givenIn(parsed, host);
   const set = setIn(parsed);
   const known = { ...situationOf(project), ...set };
-  const asked = given ? given.situations.map((one) => decided({ ...one, ...set }, known)) : [await askDecision(known, host)];
-  const reports = asked.map((one) => reportOf(withFlags(one, named, parsed.value('option')), project));
+  const asked = given ? given.situations.map((one) => ({ ...known, ...one, ...set })) : [(await askDecision(known, host)).situation];
+  const reports = asked.map((one, index) => reopen(withFlags(one, named, parsed.value('option')), given?.choices?.[index], project));
   const [first, ...others] = reports;
   if (!first) throw new Failure('the answers contain no component to decide on.');
   const design = given?.design;
   for (const { first: one, second: other, why } of design ? contradictionsIn(design) : [])
     host.note(`\`${one.path}: ${one.value}\` contradicts \`${other.path}: ${other.value}\`. ${why}`);
-  knowledgeBase?.write(design ? decisionSection(first, ...others) : sectionWith(first, knowledgeBase.read(), project));
-  const format = chosenFormat ?? (design || given?.isSaved ? 'markdown' : 'text');
+  for (const { notice } of reports) if (notice !== undefined) host.note(printableLines(notice));
+  if (directory !== undefined && reports.some(({ verbatim }) => verbatim !== undefined))
+    throw new Failure('there is no code for the saved option. Decide again with `--kind` and `--name`, or pick another with `--option`.');
+  if (knowledgeBase) {
+    const text = knowledgeBase.read();
+    const { section, replaced } = design ? savingAll([first, ...others], text) : savingOne(first, text, project);
+    knowledgeBase.write(section);
+    for (const sentence of replaced) host.note(printableLines(`the decision has changed. It replaces: ${sentence}`));
+  }
+  const format = chosenFormat ?? (design || given?.choices ? 'markdown' : 'text');
   if (chosenFormat || !knowledgeBase)
     host.stdout.write(design ? renderedDesign(design, reports, format, host) : rendered(first, format, host));
   for (const { situation, next } of given && !knowledgeBase ? reports.map(({ decision }) => decision) : [])
     if (next)
       host.note(`the recommendation${design ? ` for “${titleOf(situation)}”` : ''} may change if you answer \`${next.id}\`: ${next.text}`);
-  for (const id of given && !design && !given.isSaved ? given.situations.flatMap((one) => withoutEffect({ ...one, ...set })) : [])
+  for (const id of given && !design && !given.choices ? given.situations.flatMap((one) => withoutEffect({ ...one, ...set })) : [])
     host.note(`the answer \`${id}\` has no effect on this recommendation.`);
-  if (host.stdout.isTTY && format === 'text' && !design && directory === undefined)
+  if (host.stdout.isTTY && format === 'text' && !design && directory === undefined && first.verbatim === undefined)
     host.stdout.write(ending(first, [...parsed.args, ...(given ? [] : repliesAsFlags(first.decision.situation, known))], parsed, host));
   // Last, so that a decision that took many answers is kept whatever becomes of the code.
   if (directory === undefined) return 0;
@@ -162,7 +171,7 @@ function nameIn(parsed: Parsed): Situation {
 /** What flags and files say; undefined where it has to be asked. */
 function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   const file = parsed.value('answers');
-  const given = file === undefined ? { situations: [{}] } : answersIn(file, host.cwd);
+  const given: GivenAnswers = file === undefined ? { situations: [{}] } : answersIn(file, host.cwd);
   const flag = ['kind', 'name', 'option'].find((name) => parsed.has(name));
   if (flag !== undefined && given.situations.length > 1)
     throw new Failure(`\`--${flag}\` applies to one decision, and \`${file}\` holds ${given.situations.length}.`);
@@ -170,7 +179,9 @@ function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   if (kind !== undefined && kindQuestion) {
     const read = answerTo(kindQuestion, kind);
     if ('expected' in read) throw new Failure(`\`--kind ${kind}\`: expected ${read.expected}${kindHint(kind)}`);
-    return { ...given, situations: given.situations.map((one) => ({ ...one, kind: String(read.value) })) };
+    // A choice that was saved for another kind does not apply.
+    const choices = given.choices?.filter((_, index) => given.situations[index]?.kind === read.value);
+    return { ...given, ...(choices && { choices }), situations: given.situations.map((one) => ({ ...one, kind: String(read.value) })) };
   }
   if (given.situations.every((one: Situation) => one.kind !== undefined)) return given;
   if (file !== undefined) throw new Failure(`\`${file}\` does not specify a use case: add \`kind: …\`, or use \`--kind\`.`);
@@ -178,13 +189,13 @@ function givenIn(parsed: Parsed, host: Host): GivenAnswers | undefined {
   throw new Failure('no use case given. Use `--kind KIND` or `--answers FILE`, or run the command in a terminal.');
 }
 
-/** The decision with its name, and with the option that `--option` picks. */
-function withFlags(decision: Decision, named: Situation, option: string | undefined): Decision {
-  const situation = { ...decision.situation, ...named, ...(option !== undefined && { option }) };
+/** The answers with the name, and with the option that `--option` picks. */
+function withFlags(answers: Situation, named: Situation, option: string | undefined): Situation {
+  const situation = { ...answers, ...named, ...(option !== undefined && { option }) };
   const expected = optionError(situation);
   if (expected !== undefined)
     throw new Failure(`\`${option === undefined ? 'option:' : '--option'} ${situation.option}\`: expected ${expected}`);
-  return decided(situation);
+  return situation;
 }
 
 type Format = (typeof formatNames)[number];

@@ -9,13 +9,16 @@ import { relativePath } from '../files/shown-paths';
 import { printable } from '../terminal/text';
 
 export interface GivenAnswers extends Omit<ReadAnswers, 'errors'> {
-  /** They come from a knowledge base. */
-  readonly isSaved?: true;
+  /** Set where they come from a knowledge base. */
+  readonly choices?: SavedDecision['choices'];
 }
+
+/** Matches `FILE.md` and `FILE.md#ID`. */
+export const savedAddress = /^(.+?\.(?:md|markdown))(?:#(.*))?$/i;
 
 /** `given` is `FILE` or `FILE.md#ID`; the id may be left out where there is one decision. Throws a Failure for answers with errors. */
 export function answersIn(given: string, cwd: string): GivenAnswers {
-  const [, knowledgeBase, id] = /^(.+?\.(?:md|markdown))(?:#(.*))?$/i.exec(given) ?? [];
+  const [, knowledgeBase, id] = savedAddress.exec(given) ?? [];
   if (knowledgeBase === undefined) {
     const data = readData(given, 'answers', cwd);
     const read = readAnswers(data.value, data.numberSource);
@@ -26,7 +29,7 @@ export function answersIn(given: string, cwd: string): GivenAnswers {
   const source = disk.read(file);
   if (source.kind !== 'text') throw new Failure(`\`${shown}\` cannot be read: ${source.reason}.`);
   const saved = chosen(savedDecisions(source.text), id, shown);
-  if (saved.errors.length === 0) return { ...saved, isSaved: true };
+  if (saved.errors.length === 0) return saved;
   const lines = errorLines(saved.errors, (error) => `${error.path}: ${error.message}`);
   throw new Failure(`the answers of \`${printable(saved.id)}\` in \`${shown}\` contain errors.\n${lines}`);
 }

@@ -1,22 +1,32 @@
-/** The code of a decision as files of the project: what is missing is created, what exists is changed only where the user says so. */
-import { Uri, WorkspaceEdit, window, workspace } from 'vscode';
+/** The code of a decision as files of the project: one preview of the new and the changed files, applied together. */
+import { type Memento, Uri, window } from 'vscode';
+import { bullets, codeSpan, joinLines, numbered, proseMarkdown } from '../../../core/text/markdown';
+import { counted } from '../../../core/text/words';
 import { changesFor, conflictIn } from '../../../design/code/changes';
 import { dependencyText } from '../../../design/code/mix-file';
+import type { Code, ProjectFacts } from '../../../design/code/types';
 import type { Decision } from '../../../design/decide/types';
-import { offeredCode } from '../../../design/show/report';
+import { section } from '../../../design/show/evaluation';
+import { reportOf } from '../../../design/show/report';
 import { chooseFolder } from '../folders';
 import type { Outcome } from '../knowledge-base';
 import { offerEdits } from './edits';
+import { showNextSteps } from './next-steps';
 import { isMisread, mixFolder, projectOf, textOf } from './project';
 
-/** Creates the files and shows the first. Edits to files that exist, mix.exs among them, are offered: the outcome is then told later. */
-export async function createFiles(decision: Decision, root?: Uri): Promise<Outcome | undefined> {
+/** The key under which the workspace remembers the project's state before this code was applied, for saving the decision later. */
+export function stateKey({ app }: ProjectFacts, { module }: Code): string {
+  return `netsplit.design.stateBefore.${app}.${module}`;
+}
+
+/** Offers the files as diffs. The outcome of applying them is told later. */
+export async function createFiles(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
   const folder =
     root ?? (await mixFolder()) ?? (await chooseFolder('Folder for the files', 'Open a folder first. The files are created in it.'))?.uri;
   if (!folder) return undefined;
   const uriOf = (path: string) => Uri.joinPath(folder, path);
   const project = await projectOf(folder);
-  const code = offeredCode(decision, project);
+  const { code, selected, evaluation } = reportOf(decision, project);
   const [first] = code.files;
   if (!first) return { done: true, text: [code.none ?? 'There is no code for this decision.', ...code.notes].join(' ') };
   if (code.refused) return { done: false, text: `Nothing was created. ${code.refused}` };
@@ -27,21 +37,36 @@ export async function createFiles(decision: Decision, root?: Uri): Promise<Outco
   const { created, edited, differing } = changes;
   for (const { path, before } of edited)
     if (await isMisread(uriOf(path), before)) return { done: false, text: `Nothing was created: ${path} is not UTF-8. Save it as UTF-8.` };
-  const creation = new WorkspaceEdit();
-  for (const { path, text } of created) creation.createFile(uriOf(path), { contents: new TextEncoder().encode(text) });
-  if (created.length > 0 && !(await workspace.applyEdit(creation))) return { done: false, text: 'Could not create the files.' };
-  await window.showTextDocument(uriOf(first.path), { preview: false });
-
   const paths = (files: readonly { readonly path: string }[]) => files.map(({ path }) => path).join(', ');
-  const text = created.length > 0 ? `Created ${paths(created)}.` : 'The files already exist.';
   const unlisted = project.files.has('mix.exs') ? [] : code.dependencies;
   const notes = [
     ...(differing.length > 0 ? [`Kept your version of ${paths(differing)}.`] : []),
     ...(unlisted.length > 0 ? [`The code needs ${unlisted.map(dependencyText).join(', ')}.`] : []),
     ...code.notes,
   ];
-  if (edited.length === 0) return { done: true, text: [text, ...notes].join(' ') };
-  const question = `${text} The code also needs changes in ${paths(edited)}.`;
-  offerEdits({ folder, edits: edited, text: question, notes, name: 'generated changes', again: 'Create the files' });
+  const edits = [...created.map((file) => ({ ...file, before: undefined })), ...edited];
+  const steps = joinLines([
+    ...section(1, 'Next steps', [proseMarkdown(selected.sentence), '']),
+    ...section(2, 'Before you run it', bullets(notes.map(proseMarkdown))),
+    ...section(2, 'Implementation', numbered(selected.steps.map(proseMarkdown))),
+    ...section(2, 'Files', bullets(code.files.map(({ path, what }) => `${codeSpan(path)}: ${proseMarkdown(what)}`))),
+  ]);
+  const finish = async (text: string): Promise<undefined> => {
+    await window.showTextDocument(uriOf(first.path), { preview: false });
+    void window.showInformationMessage(text, 'Show Next Steps').then((choice) => choice && showNextSteps(steps));
+  };
+  if (edits.length === 0) return finish('The files already exist.');
+  const amount = `${counted(created.length, 'new file')}${edited.length > 0 ? ` and changes to ${counted(edited.length, 'file')}` : ''}`;
+  offerEdits({
+    folder,
+    edits,
+    text: `Apply ${amount}?`,
+    name: 'generated changes',
+    again: 'Create the files',
+    async onApplied() {
+      if (created.includes(first)) await memory.update(stateKey(project, code), evaluation.currentState);
+      return finish(`Saved ${amount}.`);
+    },
+  });
   return undefined;
 }

@@ -1,17 +1,26 @@
 /** The command that opens the CAP Design Wizard: asks what it is, and opens the page with the answer. */
-import { type ExtensionContext, workspace } from 'vscode';
+import { type ExtensionContext, Uri, type WorkspaceFolder, window, workspace } from 'vscode';
 import { readAnswers } from '../../../design/decide/answers';
 import { kindQuestion } from '../../../design/decide/decide';
 import { answersOfInterview } from '../../../design/decide/format1/read';
 import { generalQuestions, offeredKinds } from '../../../design/decide/kind-search';
 import { isMapping } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
+import type { Choice } from '../../../design/show/choice';
+import { reopen } from '../../../design/show/reopen';
 import { titleOf } from '../../../design/show/report';
 import { savedDecisions } from '../../../design/show/saved';
 import { openDesignPage } from '../design-page';
-import { knowledgeBaseText } from '../knowledge-base';
-import { projectNamed } from './project';
+import { exists } from '../folders';
+import { knowledgeBaseOf, knowledgeBaseText } from '../knowledge-base';
+import { projectNamed, projectOf } from './project';
 import { askBySearch, type Item, separator } from './quick-input';
+
+/** A row of the picker: a use case, or earlier answers. */
+interface Start {
+  readonly situation: Situation;
+  readonly saved?: { readonly choice: Choice | undefined; readonly folder: WorkspaceFolder };
+}
 
 /**
  * Opens a page for each decision in the argument, which is like an answers file or `{ answers, page, project }`.
@@ -20,42 +29,55 @@ import { askBySearch, type Item, separator } from './quick-input';
 export async function design(context: ExtensionContext, argument?: unknown): Promise<void> {
   const { answers = argument, page, project } = isMapping(argument) ? argument : {};
   const given = readAnswers(answers ?? {}).situations.filter(({ kind }) => kind !== undefined || page === true);
-  const situations = given.length > 0 ? given : [await askWhat(context)];
-  for (const situation of situations) if (situation) openDesignPage(context, situation, projectNamed(project));
+  const starts: readonly (Start | undefined)[] = given.length > 0 ? given.map((situation) => ({ situation })) : [await askWhat(context)];
+  for (const start of starts) if (start) await open(context, start, projectNamed(project));
 }
 
-async function askWhat(context: ExtensionContext): Promise<Situation | undefined> {
+async function open(context: ExtensionContext, { situation, saved }: Start, named: Uri | undefined): Promise<void> {
+  if (!saved) return openDesignPage(context, situation, named);
+  const { choice, folder } = saved;
+  const root = named ?? ((await exists(Uri.joinPath(folder.uri, 'mix.exs'))) ? folder.uri : undefined);
+  const { decision, notice, verbatim } = reopen(situation, choice, await projectOf(root));
+  if (verbatim === undefined) return openDesignPage(context, decision.situation, root, notice);
+  const document = await workspace.openTextDocument(await knowledgeBaseOf(folder));
+  const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? '')));
+  await window.showTextDocument(document, { selection: line.range });
+  void window.showWarningMessage(notice ?? '', 'Decide Again').then((again) => again && openDesignPage(context, situation, root));
+}
+
+async function askWhat(context: ExtensionContext): Promise<Start | undefined> {
   const unsaved = readAnswers(answersOfInterview(context.workspaceState.get('netsplit.design.interview')) ?? {}).situations;
   const saved = [
-    ...itemsOf(await savedSituations()),
-    ...itemsOf(unsaved).map((item) => ({ ...item, detail: 'Answers from the step-by-step wizard of an earlier version' })),
+    ...itemsOf(await savedStarts()),
+    ...itemsOf(unsaved.map((situation) => ({ situation }))).map((item) => ({
+      ...item,
+      detail: 'Answers from the step-by-step wizard of an earlier version',
+    })),
   ];
   return askBySearch(`${kindQuestion.text} For example: inventory, offline, singleton, cron, Raft`, (query) => {
     const offered = offeredKinds(query);
-    const kinds = offered.map(
-      ({ id, text, detail, keywords = [] }): Item<Situation> => ({
-        label: text,
-        description: keywords.join(', '),
-        detail,
-        value: { kind: id },
-      }),
-    );
-    const matching = saved.filter(({ value }) =>
-      `${value.design ?? ''} ${titleOf(value)}`.toLowerCase().includes(query.trim().toLowerCase()),
+    const kinds = offered.map(({ id, text, detail }): Item<Start> => ({ label: text, detail, value: { situation: { kind: id } } }));
+    const matching = saved.filter(({ value: { situation } }) =>
+      `${situation.design ?? ''} ${titleOf(situation)}`.toLowerCase().includes(query.trim().toLowerCase()),
     );
     if (matching.length === 0) return kinds;
-    return [...(offered.includes(generalQuestions) ? [] : kinds), separator<Situation>('Saved decisions', {}), ...matching];
+    return [...(offered.includes(generalQuestions) ? [] : kinds), separator<Start>('Saved decisions', { situation: {} }), ...matching];
   });
 }
 
-async function savedSituations(): Promise<readonly Situation[]> {
-  // A knowledge base that cannot be read is told when it is written.
-  const texts = await Promise.all((workspace.workspaceFolders ?? []).map((folder) => knowledgeBaseText(folder).catch(() => undefined)));
-  return texts.flatMap((text) => savedDecisions(text ?? '')).flatMap(({ situations }) => situations);
+async function savedStarts(): Promise<readonly Start[]> {
+  const inFolders = (workspace.workspaceFolders ?? []).map(async (folder) => {
+    // A knowledge base that cannot be read is told when it is written.
+    const text = await knowledgeBaseText(folder).catch(() => undefined);
+    return savedDecisions(text ?? '').flatMap(({ situations, choices }) =>
+      situations.map((situation, index) => ({ situation, saved: { choice: choices[index], folder } })),
+    );
+  });
+  return (await Promise.all(inFolders)).flat();
 }
 
-function itemsOf(situations: readonly Situation[]): readonly Item<Situation>[] {
-  return situations
-    .filter(({ kind }) => kind !== undefined)
-    .map((value) => ({ label: `$(law) ${titleOf(value)}`, ...(value.design !== undefined && { description: value.design }), value }));
+function itemsOf(starts: readonly Start[]): readonly Item<Start>[] {
+  return starts
+    .filter(({ situation }) => situation.kind !== undefined)
+    .map((value) => ({ label: `$(law) ${titleOf(value.situation)}`, description: value.situation.design ?? '', value }));
 }

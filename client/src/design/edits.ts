@@ -18,15 +18,12 @@ export interface Offer {
   readonly edits: readonly Edit[];
   /** The message that offers them. */
   readonly text: string;
-  /** What is left to do once they are applied. */
-  readonly notes: readonly string[];
   /** After “Apply” in the status bar. */
   readonly name: string;
   /** The button that makes the edits anew, for files that have changed. */
   readonly again: string;
-  /** The diffs open at once, and `text` asks whether to apply them. */
-  readonly opensDiffs?: boolean;
-  onApplied?(): void;
+  /** Runs once all files are saved. Returns what to tell the user, unless it has told them itself. */
+  onApplied(): Promise<Outcome | undefined>;
 }
 
 const scheme = 'netsplit-proposed';
@@ -37,7 +34,7 @@ const reviewTitle = 'Proposed Changes';
 let open: Disposable | undefined;
 let offers = 0;
 
-/** Offers the edits in a message, and in the status bar, since a message hides before the diffs are read. */
+/** Opens the diffs, and offers them in a message, and in the status bar, since a message hides before the diffs are read. */
 export function offerEdits(offer: Offer): void {
   open?.dispose();
   const { folder, edits } = offer;
@@ -69,13 +66,7 @@ export function offerEdits(offer: Offer): void {
   button.command = applyCommand;
   button.show();
 
-  const ask = async (text: string, ...more: readonly string[]): Promise<void> => {
-    const choice = await window.showInformationMessage(text, 'Apply', ...more);
-    if (choice === 'Apply') return apply();
-    if (choice === undefined || open !== own) return;
-    return review(`Apply these changes to ${edits.map(({ path }) => path).join(', ')}?`);
-  };
-  const review = async (question: string): Promise<void> => {
+  const review = async (): Promise<void> => {
     // The diff of a file that has changed would undo that change.
     const changed = await changedSince(offer);
     if (changed.length > 0) {
@@ -87,9 +78,9 @@ export function offerEdits(offer: Offer): void {
       return [file, before === undefined ? undefined : file, proposed(path)];
     });
     await commands.executeCommand('vscode.changes', reviewTitle, diffs);
-    return ask(question);
+    if (await window.showInformationMessage(offer.text, 'Apply')) await apply();
   };
-  void (offer.opensDiffs ? review(offer.text) : ask(offer.text, 'Review Changes'));
+  void review();
 }
 
 /** A document has one kind of line ending, whatever its file has. */
@@ -110,8 +101,8 @@ function refusal(changed: readonly string[], again: string): Outcome {
   return { done: false, text: `Nothing was applied, because ${changed.join(', ')} changed in the meantime. Choose ${again} again.` };
 }
 
-async function applied(offer: Offer): Promise<Outcome> {
-  const { folder, edits, notes } = offer;
+async function applied(offer: Offer): Promise<Outcome | undefined> {
+  const { folder, edits } = offer;
   const changed = await changedSince(offer);
   if (changed.length > 0) return refusal(changed, offer.again);
   const change = new WorkspaceEdit();
@@ -131,6 +122,5 @@ async function applied(offer: Offer): Promise<Outcome> {
   await Promise.all(documents.map((document) => document.save()));
   const unsaved = documents.filter(({ isDirty }) => isDirty).map(({ uri }) => workspace.asRelativePath(uri));
   if (unsaved.length > 0) return { done: false, text: `Applied the changes, but could not save ${unsaved.join(', ')}.` };
-  offer.onApplied?.();
-  return { done: true, text: [`Changed and saved ${edits.map(({ path }) => path).join(', ')}.`, ...notes].join(' ') };
+  return offer.onApplied();
 }

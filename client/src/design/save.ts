@@ -1,11 +1,12 @@
 /** A decision as a document of the project: a section of the knowledge base, or a decision record of its own. */
-import { FileType, Range, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
+import { FileType, type Memento, Range, Uri, WorkspaceEdit, type WorkspaceFolder, window, workspace } from 'vscode';
 import type { Decision } from '../../../design/decide/types';
 import { decisionRecord } from '../../../design/show/document';
 import { reportOf } from '../../../design/show/report';
-import { sectionWith } from '../../../design/show/saved';
+import { savingOne } from '../../../design/show/saved';
 import { chooseFolder, exists } from '../folders';
 import { knowledgeBaseOf, knowledgeBaseText, type Outcome, writeSection } from '../knowledge-base';
+import { stateKey } from './code';
 import { projectOf } from './project';
 import { askOne } from './quick-input';
 
@@ -13,23 +14,32 @@ import { askOne } from './quick-input';
 const recordFolders = ['docs/decisions', 'docs/adr', 'doc/adr', 'doc/decisions', 'adr', 'decisions'];
 
 /** Asks where the decision is to be saved, and writes it there; undefined when the user picks nothing. */
-export async function saveDecision(decision: Decision, root?: Uri): Promise<Outcome | undefined> {
+export async function saveDecision(decision: Decision, memory: Memento, root?: Uri): Promise<Outcome | undefined> {
   const folder =
     (root && workspace.getWorkspaceFolder(root)) ??
     (await chooseFolder('Folder for the decision', 'Open a folder first. The decision is saved in it.'));
   if (!folder) return undefined;
   const project = await projectOf(root ?? folder.uri);
-  const report = reportOf(decision, project);
+  const current = reportOf(decision, project);
+  const currentState = memory.get(stateKey(project, current.code), current.evaluation.currentState);
+  const report = { ...current, evaluation: { ...current.evaluation, currentState } };
   const record = decisionRecord(report);
   const [base, file] = await Promise.all([knowledgeBaseOf(folder), recordFile(folder, record.fileName)]);
   const name = (uri: Uri) => workspace.asRelativePath(uri, false);
   const chosen = await askOne('Where should the decision be saved?', [
-    { label: name(base), detail: 'A section of the knowledge base. It is replaced when you decide again.', value: base },
-    { label: name(file), detail: 'A separate decision record (MADR).', value: file },
+    { label: name(base), detail: 'One page in the knowledge base, which the wizard can reopen.', value: base },
+    { label: name(file), detail: 'A decision record (MADR) with the full evaluation.', value: file },
   ]);
-  if (chosen === base)
-    return writeSection(sectionWith(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project), folder);
-  return chosen && writeRecord(file, record.text);
+  if (chosen !== base) return chosen && writeRecord(file, record.text);
+  const { section, replaced } = savingOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);
+  if (replaced.length > 0 && !(await mayReplace(base, replaced.join(' '), report.selected.sentence))) return undefined;
+  return writeSection(section, folder);
+}
+
+async function mayReplace(file: Uri, saved: string, next: string): Promise<boolean> {
+  const detail = `Saved: ${saved}\n\nNew: ${next}`.replaceAll('`', '');
+  const question = `Replace the decision in ${workspace.asRelativePath(file, false)}?`;
+  return (await window.showWarningMessage(question, { modal: true, detail }, 'Replace')) !== undefined;
 }
 
 /** The file of a record: the one that has its name already, else one with the next number. */
@@ -45,13 +55,15 @@ async function recordFile({ uri }: WorkspaceFolder, fileName: string): Promise<U
 }
 
 /** A record that exists is edited and left unsaved, so that the difference can be seen. */
-async function writeRecord(file: Uri, text: string): Promise<Outcome> {
+async function writeRecord(file: Uri, text: string): Promise<Outcome | undefined> {
   const shown = workspace.asRelativePath(file, false);
   const edit = new WorkspaceEdit();
   const isNew = !(await exists(file));
   if (isNew) edit.createFile(file, { contents: new TextEncoder().encode(text) });
   else {
     const document = await workspace.openTextDocument(file);
+    const [saved = shown, next = ''] = [document.getText(), text].map((record) => /^# (.+)/m.exec(record)?.[1]);
+    if (saved !== next && !(await mayReplace(file, saved, next))) return undefined;
     edit.replace(file, new Range(document.positionAt(0), document.positionAt(document.getText().length)), text);
   }
   if (!(await workspace.applyEdit(edit))) return { done: false, text: `Could not write ${shown}.` };

@@ -55,18 +55,18 @@ export function registerFixes(parts: Parts): Disposable {
     if (!failure || !fix?.files) return;
     // The diffs open in the active group, and must not cover the page.
     await commands.executeCommand('workbench.action.focusFirstEditorGroup');
+    const paths = fix.files.map(({ path }) => path).join(', ');
     offerEdits({
       folder: Uri.parse(root, true),
       edits: fix.files.map(({ path, before, after }) => ({ path, before: before ?? undefined, text: after })),
       text: [`Proven fix: ${fix.title}.`, ...(fix.caveats ?? [])].join(' '),
-      notes: fix.caveats ?? [],
       name: 'the fix',
       again: findFix.title,
-      opensDiffs: true,
-      onApplied() {
+      async onApplied() {
         // The race has passed with this very text.
         squigglesOf(shown).remove(root, failure);
         pages.update((open) => (open.fix?.files === fix.files ? { ...open, fix: { ...fix, applied: true } } : undefined));
+        return { done: true, text: [`Changed and saved ${paths}.`, ...(fix.caveats ?? [])].join(' ') };
       },
     });
   }

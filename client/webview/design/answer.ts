@@ -28,13 +28,15 @@ export function answerView(page: DecidedPage): TemplateResult {
       </div>
       ${actions(page)}
     </header>
+    ${page.view.notice ? html`<p class="callout caution" role="status">${prose(page.view.notice)}</p>` : nothing}
     ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}
   `;
 }
 
 /** Says whether the option that is shown is the recommended one, and offers the way back. */
-function standing({ decision: { nothingFits }, selected, recommended, pick, focus }: DecidedPage): TemplateResult {
-  if (!nothingFits && selected.option === recommended.option) return html`<p class="standing badge good">Recommended</p>`;
+function standing({ decision: { nothingFits }, selected, recommended, pick, focus, view }: DecidedPage): TemplateResult {
+  if (!nothingFits && selected.option === recommended.option)
+    return html`<p class="standing badge good">${view.notice ? 'Recommended for the saved answers' : 'Recommended'}</p>`;
   const back = () => {
     pick();
     focus(nothingFits ? 'h1' : '.parts [role="tab"][aria-selected="true"]');

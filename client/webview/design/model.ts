@@ -6,6 +6,8 @@ import type { ToExtension } from '../messages';
 
 /** What is open or being typed. None of it changes the decision. */
 export interface ViewState {
+  /** How today's advice differs from the saved decision that was reopened. It goes once an answer or the option changes. */
+  readonly notice?: string | undefined;
   /** The id of the open tab. */
   readonly tab?: string | undefined;
   /** The path of the generated file that is shown. */

@@ -24,7 +24,7 @@ export function runDesign(root: HTMLElement): void {
     if (message.type === 'answers') {
       isLoading = false;
       projectRoot = message.root;
-      update(readSituation(message.answers).situation, {});
+      update(readSituation(message.answers).situation, { notice: message.notice });
     }
   });
   const state = line.kept();
@@ -35,7 +35,7 @@ export function runDesign(root: HTMLElement): void {
   const { situations } = readAnswers(kept.answers ?? {});
   let situation: Situation = situations[Number(kept.current)] ?? situations[0] ?? {};
   const otherClasses = situations.filter((one) => one !== situation);
-  let view: ViewState = { tab: textOrNothing(kept.tab), file: textOrNothing(kept.file) };
+  let view: ViewState = { tab: textOrNothing(kept.tab), file: textOrNothing(kept.file), notice: textOrNothing(kept.notice) };
   let project: ProjectView = { dependencies: [], files: [] };
   // A page that returns from the background is usable before the project is read again, and must decide the same until then.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
@@ -43,9 +43,9 @@ export function runDesign(root: HTMLElement): void {
   let tabName: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
+    view = { ...view, ...(next !== situation && { notice: undefined }), ...change };
     situation = next;
-    view = { ...view, ...change };
-    line.keep({ answers: situation, fromProject, root: projectRoot, tab: view.tab, file: view.file });
+    line.keep({ answers: situation, fromProject, root: projectRoot, tab: view.tab, file: view.file, notice: view.notice });
     show();
     nameTab();
   }

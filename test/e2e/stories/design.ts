@@ -75,11 +75,10 @@ step('with a database it is Postgres, without one Raft, and the partition of tha
   await workbench.run('View: Close Editor');
 });
 
-step('the files are created, and what exists is changed only where the user says so', async () => {
+step('the files are previewed before anything is changed', async () => {
   const mixFile = readFileSync(path.join(folder, 'mix.exs'), 'utf8');
   await design().getByRole('button', { name: 'Create the files' }).click();
-  await fileWith('lib/inventory/seat_reservations.ex', 'defmodule Inventory.SeatReservations');
-  await workbench.page.locator('.tab.active', { hasText: 'seat_reservations.ex' }).waitFor();
+  await workbench.page.locator('.tab.active', { hasText: 'Proposed Changes' }).waitFor();
   assert.equal(readFileSync(path.join(folder, 'mix.exs'), 'utf8'), mixFile);
   await workbench.picture('design-created');
   await workbench.run('View: Close Editor');
@@ -118,6 +117,7 @@ step('another option is saved as picked', async () => {
     .click();
   await design().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
+  await workbench.page.getByRole('dialog').getByRole('button', { name: 'Replace' }).click();
   const [stored] = storedAnswers(await fileWith('project-learnings.md', 'Recommended instead'));
   assert.equal(readSituation(stored?.answers).situation.option, 'postgres');
   await design().getByRole('button', { name: 'Back to Raft with :ra' }).click();
@@ -130,6 +130,7 @@ step('a saved decision is opened again, with the option that was picked', async 
   await workbench.pick('Seat reservations');
   await design().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
   await design().getByText('Not the recommended option.').waitFor();
+  await design().getByText('was saved as “Postgres”. Today’s advice differs').waitFor();
   await workbench.run('View: Close All Editors');
 });
 

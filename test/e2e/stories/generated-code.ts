@@ -1,7 +1,8 @@
 /** The edits that come with generated code, in VS Code's window: seen as diffs, applied with one click, and never in part. */
 import assert from 'node:assert/strict';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
+import { fileWith } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const edited = ['mix.exs', 'lib/inventory/application.ex'];
@@ -33,7 +34,7 @@ step('when one file has changed since the offer, nothing is applied', async () =
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   const before = texts();
   await createFiles();
-  await message('also needs changes').waitFor();
+  await message('new files and changes to').waitFor();
   await workbench.open('mix.exs');
   await workbench.line('defmodule Inventory.MixProject').click();
   await workbench.page.keyboard.press('End');
@@ -42,6 +43,7 @@ step('when one file has changed since the offer, nothing is applied', async () =
   await workbench.page.getByRole('button', { name: 'Apply generated changes' }).click();
   await message('Nothing was applied, because mix.exs changed').waitFor();
   assert.deepEqual(texts(), before);
+  assert.ok(!existsSync(path.join(folder, 'lib/inventory/inventory.ex')));
 });
 
 step('the edits are shown as diffs, and one click applies and saves them all', async () => {
@@ -50,18 +52,26 @@ step('the edits are shown as diffs, and one click applies and saves them all', a
   await workbench.page.locator('.tab', { hasText: 'Design' }).click();
   await design().getByRole('heading', { level: 1, name: 'Raft' }).click();
   await createFiles();
-  await workbench.messages().first().waitFor();
-  assert.match((await workbench.messages().allTextContents()).join(), /The files already exist/);
-  await message('also needs changes').getByRole('button', { name: 'Review Changes' }).click();
   await workbench.page.locator('.tab.active', { hasText: 'Proposed Changes' }).waitFor();
   await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
   await workbench.picture('generated-code-review');
   assert.deepEqual(texts(), before);
-  await message('Apply these changes').getByRole('button', { name: 'Apply', exact: true }).click();
-  await message('Changed and saved').waitFor();
+  await message('new files and changes to').getByRole('button', { name: 'Apply', exact: true }).click();
+  await message('Saved ').waitFor();
   await workbench.picture('generated-code-applied');
   const [mix = '', application = ''] = texts();
   assert.match(mix, /# mine[\s\S]*\{:ra, /);
   assert.match(application, /Inventory\.Inventory\.Raft/);
   assert.equal(await workbench.page.locator('.tab.dirty').count(), 0);
+});
+
+step('the next steps are a page, and the saved decision has the state before the code', async () => {
+  await message('Saved ').getByRole('button', { name: 'Show Next Steps' }).click();
+  await design().getByText('mix deps.get').first().waitFor();
+  await workbench.picture('generated-code-steps');
+  await workbench.run('View: Close Editor');
+  await workbench.page.locator('.tab', { hasText: 'Design' }).click();
+  await design().getByRole('button', { name: 'Save the decision' }).click();
+  await workbench.pick('project-learnings.md');
+  assert.match(await fileWith('project-learnings.md', 'netsplit:end'), /listed no clustering or replication library/);
 });

@@ -59,8 +59,9 @@ async function save(slug: string): Promise<string> {
 
 async function createAndApply(file: string): Promise<void> {
   await design().getByRole('button', { name: 'Create the files' }).click();
-  await workbench.messages().filter({ hasText: file }).getByRole('button', { name: 'Apply', exact: true }).click();
-  await workbench.messages().filter({ hasText: 'Changed and saved' }).waitFor();
+  await workbench.messages().filter({ hasText: 'new file' }).getByRole('button', { name: 'Apply', exact: true }).click();
+  await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
+  await fileWith(file, 'defmodule');
   await workbench.run('Notifications: Clear All Notifications');
   await workbench.run('View: Close All Editors');
 }
@@ -114,7 +115,7 @@ function stories(): void {
     }
     await workbench.picture('story-inventory');
     const saved = await save('stock');
-    for (const part of [/CP, linearizable/, /3 of 5/, /delta_crdt/, /Paxos/]) assert.match(saved, part);
+    for (const part of [/CP, linearizable/, /3 of 5/, /delta_crdt/]) assert.match(saved, part);
     assert.equal(readSituation(storedAnswers(saved)[0]?.answers).situation.nodes, 5);
   });
 

@@ -1,0 +1,114 @@
+/** What a saved decision chose. Older records do not store it, so it is read from their text. */
+import { capital } from '../../core/text/words';
+import { optionFor, useOf } from '../decide/decide';
+import type { OptionId } from '../decide/ids';
+import { kinds } from '../decide/kinds/index';
+import { options } from '../decide/options/index';
+import { answersOf, clauseOf, type QuestionId, questions } from '../decide/questions';
+import { isMapping, readSituation } from '../decide/situation';
+import type { Situation } from '../decide/types';
+import { embeddedIn, lettersOf } from '../shared/learnings';
+
+export interface Choice {
+  /** Undefined if nothing was chosen, or if the kind has no such option today. */
+  readonly option: string | undefined;
+  /** The Decision line as Markdown; undefined if nothing was chosen. */
+  readonly sentence: string | undefined;
+  /** The values that stood in for unanswered questions. */
+  readonly assumed: Situation;
+  readonly date: string | undefined;
+  /** The paragraph on the project's state before the decision. */
+  readonly state: string | undefined;
+  /** The Decision line of the record that this one replaced. */
+  readonly replaces: string | undefined;
+  /** The record's Markdown, without comments. */
+  readonly text: string;
+}
+
+/** Reads the record of one decision, whose answers are `situation`. */
+export function choiceIn(record: string, situation: Situation): Choice {
+  const stored = embeddedIn(record, 'decision').find(isMapping) ?? {};
+  const text = record.replace(/^<!-- netsplit:.*$/gm, '').trim();
+  const paragraphs = text.split(/\n\s*\n/).map((paragraph) => paragraph.replace(/\s+/g, ' ').trim());
+  const first = (pattern: RegExp) => paragraphs.map((paragraph) => pattern.exec(paragraph)?.[1]).find(Boolean);
+  const line = first(/^\*\*(?:Decision|Topology)\*\*: (.+)/);
+  const sentence = /^Nothing fits well here\.(?: No option that|$)/.test(line ?? '') ? undefined : line;
+  const name = first(/^(?:Recommended|Chosen, [^:]+): \*\*(.+?)\*\*/) ?? first(/^\*\*Score\*\*: (.+?), \d+ of 10/);
+  const assumed = isMapping(stored.assumed) ? readSituation(stored.assumed).situation : assumptionsIn(text, situation);
+  const offered = optionsOf({ ...assumed, ...situation });
+  const option = stored.option ?? situation.option ?? (sentence && optionIn(sentence, name, offered));
+  return {
+    option: offered.find(({ id }) => id === option)?.id,
+    sentence,
+    assumed,
+    date: first(/^\*\*Date\*\*: (\d{4}-\d\d-\d\d)$/),
+    state: first(/^(When this was evaluated, .+)/),
+    replaces: first(/^\*\*Replaces\*\*: (.+)/),
+    text,
+  };
+}
+
+/** Today's values for the questions that a situation leaves unanswered, in the form of answers. */
+export function assumptionsOf(situation: Situation): Situation {
+  const given = answersOf(situation);
+  const open = Object.entries(useOf(situation)?.answers ?? {}).filter(([id]) => !(id in given));
+  return Object.fromEntries(open.map(([id, value]) => [id, Array.isArray(value) && value.length === 0 ? ['none'] : value]));
+}
+
+/** Older records list the assumptions that could change the decision: `Duplicates do no harm. If …`. */
+function assumptionsIn(text: string, situation: Situation): Situation {
+  const listed = (Object.keys(assumptionsOf(situation)) as QuestionId[]).flatMap((id) =>
+    questions[id].usual.filter(([value]) => text.includes(` ${capital(clauseOf(id, value))}. If `)).map(([value]) => [id, value]),
+  );
+  return readSituation(Object.fromEntries(listed)).situation;
+}
+
+interface Offered {
+  readonly id: OptionId;
+  readonly sentence: string;
+  readonly names: readonly string[];
+}
+
+function optionsOf(situation: Situation): readonly Offered[] {
+  const use = useOf(situation);
+  if (!use) return [];
+  const kind = kinds[use.kind];
+  return (Object.keys(kind.fits) as OptionId[]).map((id) => {
+    const { name, sentence } = optionFor(kind, id, use.answers);
+    return { id, sentence: sentence(use.it, use.answers), names: [name, options[id].name, ...(formerNames[id] ?? [])] };
+  });
+}
+
+/** Sentences have been reworded more often than names, so the name identifies an option whose sentence is not today's. */
+function optionIn(sentence: string, name: string | undefined, offered: readonly Offered[]): OptionId | undefined {
+  const worded = offered.filter((one) => lettersOf(sentence).startsWith(lettersOf(one.sentence)));
+  if (worded.length === 1) return worded[0]?.id;
+  // Answers format 1 wrote `NAME for CLASS. SUMMARY`.
+  const title = lettersOf(name ?? sentence.replace(/ for .*/, ''));
+  return offered.find(({ names }) => names.some((one) => lettersOf(one) === title))?.id;
+}
+
+/** The names under which earlier releases saved an option. Add the old name here when you rename one. */
+const formerNames: Partial<Record<OptionId, readonly string[]>> = {
+  'counters-per-node': ['A counter on each node, told to the others'],
+  etcd: ['etcd or Consul', 'Lease in etcd or session in Consul'],
+  followers: ['Few writers, many followers'],
+  gossip: ['Each node tells what is its own'],
+  'hash-ring': ['Partitioned cache (Nebulex, Cachex with a ring)'],
+  horde: ['Horde, uniform distribution'],
+  ids: ['Ids that need no agreement (UUID, node number and counter)'],
+  libcluster: ['Distributed Erlang with libcluster'],
+  'local-cache': ['Memory of each node (ETS, Cachex), not replicated'],
+  mnesia: ['Mnesia with majority'],
+  partisan: ['Partisan with HyParView', 'Partisan with TLS and a topology of your own'],
+  postgres: ['Postgres as the single writer'],
+  'postgres-lock': ['Postgres advisory lock or lease row'],
+  presence: ['Phoenix.Tracker or Phoenix.Presence'],
+  pubsub: ['Phoenix.PubSub alone'],
+  ra: ['A leader or lease in a :ra state machine'],
+  'raft-groups': ['Many Raft groups, split by key', 'Many Raft groups with leader leases (Multi-Raft)'],
+  redis: ['Redis lock with fencing'],
+  'ring-copies': ['Hash ring, with copies on other nodes'],
+  'share-per-node': ['A share for each node'],
+  yjs: ['Document CRDT with Yjs (y_ex)'],
+};

@@ -1,0 +1,57 @@
+/** Reopens a saved decision as what it chose, and compares that with today's advice. */
+import { enumerated } from '../../core/text/words';
+import type { ProjectFacts } from '../code/types';
+import { decide, selectedIn } from '../decide/decide';
+import { situationOf } from '../decide/project';
+import { answersOf, clauseOf, type QuestionId } from '../decide/questions';
+import type { Decision, Situation } from '../decide/types';
+import { assumptionsOf, type Choice } from './choice';
+import { type Report, reportOf, titleOf } from './report';
+
+export interface Reopened extends Report {
+  /** Says how today's advice differs from the saved decision; undefined if it does not. */
+  readonly notice?: string | undefined;
+}
+
+/** `situation` has the saved answers, with any that the user has changed. An `option` in it takes the place of the saved one. */
+export function reopen(situation: Situation, choice: Choice | undefined, project: ProjectFacts): Reopened {
+  const today = decide(situation, situationOf(project));
+  if (!choice) return reportOf(today, project);
+  const usual = assumptionsOf(today.situation);
+  const changed = (Object.keys(usual) as QuestionId[]).filter((id) => String(choice.assumed[id] ?? usual[id]) !== String(usual[id]));
+  const option = situation.option ?? choice.option;
+  const title = `“${titleOf(situation)}”`;
+  const advice = today.nothingFits ? 'no option fits well' : `Netsplit recommends “${today.recommended?.name}”`;
+  if (option === undefined) {
+    const report = reportOf(today, project);
+    if (choice.sentence === undefined)
+      return {
+        ...report,
+        notice: today.nothingFits ? undefined : `${title} was saved without a choice. Today’s advice differs: ${advice}.`,
+      };
+    const notice = `${title} is shown as it was saved, because its Decision line names no option that Netsplit evaluates for this use case. Today’s advice differs: ${advice}.`;
+    return { ...report, verbatim: choice.text, notice };
+  }
+  const picked = decide({ ...today.situation, option });
+  if (option !== choice.option) return reportOf(picked, project);
+  const restored = Object.fromEntries(changed.map((id) => [id, choice.assumed[id]]));
+  const report = withHistory(reportOf(decide({ ...picked.situation, ...restored }), project), choice);
+  if (!picked.chosen) return report;
+  const clauses = (values: Situation) => enumerated(changed.map((id) => clauseOf(id, answersOf(values)[id])));
+  const sentences = [
+    `${title} was saved as “${report.selected.name}”. Today’s advice differs: ${advice}.`,
+    ...(changed.length > 0 ? [`The decision assumes that ${clauses(restored)}; today’s default is that ${clauses(usual)}.`] : []),
+    ...objectionIn(picked, changed.length > 0 ? 'That rules out the saved option' : 'The saved option is ruled out'),
+  ];
+  return { ...report, notice: sentences.join(' ') };
+}
+
+/** A decision keeps its date, and the state that the project had before it. */
+export function withHistory(report: Report, { date, state, replaces }: Choice): Report {
+  return { ...report, date, replaces, evaluation: { ...report.evaluation, ...(state !== undefined && { currentState: state }) } };
+}
+
+function objectionIn(decision: Decision, lead: string): readonly string[] {
+  const selected = [decision.recommended, ...decision.others].find((one) => one?.option === selectedIn(decision)?.option);
+  return selected?.ruledOut ? [`${lead}: ${selected.why}`] : [];
+}
