@@ -17,8 +17,9 @@ export function documentMarkdown(report: Report, level = 2): string {
   return joinLines([
     ...outcome(report),
     ...context,
-    ...section(level, 'Options considered', prosAndCons(evaluation, level + 1)),
+    ...section(level, 'Options considered', prosAndCons(report.evaluation, level + 1)),
     ...section(level, 'Recommendation', recommendation(report)),
+    ...essentials(report, level),
     ...operation(report, level),
   ]);
 }
@@ -30,17 +31,29 @@ function contextOf(report: Report, level: number): readonly string[] {
   ];
 }
 
-/** The short form that the knowledge base keeps. Reopening the decision gives the whole document. */
+/** The document for the knowledge base: one page, with the rest of the evaluation folded below it. */
 function pageMarkdown(report: Report, level: number): string {
   if (report.verbatim !== undefined) return `${report.verbatim}\n`;
   const { date, replaces } = report;
   const nothingFits = nothingFitsMarkdown(report.decision);
-  return joinLines([
+  const head = [
     ...(nothingFits === undefined ? outcome(report) : [nothingFits]),
     ...(date === undefined ? [] : [`**Date**: ${date}`, '']),
     ...(replaces === undefined ? [] : [`**Replaces**: ${replaces}`, '']),
     ...contextOf(report, level),
-    ...(nothingFits === undefined ? essentials(report, level) : []),
+  ];
+  if (nothingFits !== undefined) return joinLines(head);
+  return joinLines([
+    ...head,
+    ...section(level, 'Recommendation', recommendation(report)),
+    ...essentials(report, level),
+    '<details>',
+    '<summary>Full evaluation: options, failure modes, testing, monitoring, rollback and configuration</summary>',
+    '',
+    ...section(level, 'Options considered', prosAndCons(report.evaluation, level + 1)),
+    ...operation(report, level),
+    '</details>',
+    '',
   ]);
 }
 
@@ -101,7 +114,7 @@ export function decisionRecord(report: Report): { readonly fileName: string; rea
       ...section(2, 'Considered Options', shortlistNames(evaluation)),
       ...section(2, 'Decision Outcome', nothingFits ? [nothingFits] : [...outcome(report), ...recommendation(report)]),
       ...section(2, 'Pros and Cons of the Options', prosAndCons(evaluation, 3)),
-      ...section(2, 'More Information', nothingFits ? [] : operation(report, 3)),
+      ...section(2, 'More Information', nothingFits ? [] : [...essentials(report, 3), ...operation(report, 3)]),
     ]),
   };
 }

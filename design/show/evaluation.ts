@@ -117,19 +117,25 @@ export function recommendation({ decision, selected, code }: Report): Lines {
 /** The requirements have stated it. */
 const isOnlySize = /^[\d,]+ nodes?\.$/;
 
-/** How the design works, what it survives, and how to build and run it. */
-export function operation({ decision, selected, code, evaluation }: Report, level: number): Lines {
+/** What a partition does to the design, and how to build it. */
+export function essentials({ selected, evaluation: { partitionHandling, plan } }: Report, level: number): Lines {
+  return [
+    ...section(level, 'Network partition handling', facts([...partition(selected), ...without(['Strategy', 'Clocks'], partitionHandling)])),
+    ...section(level, 'Implementation', numbered(plan.implementation.map(proseMarkdown))),
+  ];
+}
+
+/** How the design works, what it survives, and how to run it. */
+export function operation({ decision, code, evaluation }: Report, level: number): Lines {
   const subject = subjectOf(decision, code);
   const brief = briefOf(subject, code);
-  const { design, quorum, partitionHandling, cluster, plan, configuration, operations } = evaluation;
+  const { design, quorum, cluster, plan, configuration, operations } = evaluation;
   const failures = subject.assessment.failures.slice(0, 3).map(({ when, result }) => ({ label: when, text: result }));
   const signals = plan.monitoring.slice(0, 2).map(({ signal, alert }) => `${proseMarkdown(signal)}. **Alert**: ${proseMarkdown(alert)}`);
   return [
     ...section(level, 'Consistency', facts(brief.consistency)),
     ...section(level, 'Quorum and failure modes', facts([{ label: 'Quorum', text: quorum.text }, ...design, ...failures])),
-    ...section(level, 'Network partition handling', facts([...partition(selected), ...without(['Strategy', 'Clocks'], partitionHandling)])),
     ...section(level, 'Cluster configuration', facts(cluster.filter(({ text }) => !isOnlySize.test(text)))),
-    ...section(level, 'Implementation', numbered(plan.implementation.map(proseMarkdown))),
     ...section(level, 'Testing', sentences(brief.testing)),
     ...section(level, 'Monitoring', bullets(signals)),
     ...section(level, 'Rollback', numbered(plan.rollback.map(proseMarkdown))),
@@ -144,33 +150,6 @@ export function operation({ decision, selected, code, evaluation }: Report, leve
     ...section(level, 'Gotchas', sentences(brief.gotchas)),
     ...section(level, 'Debugging', sentences(brief.debugging)),
     ...section(level, 'References', links(evaluation.references)),
-  ];
-}
-
-/** Why the option was chosen, what a partition does to it, and how it is configured and called. */
-export function essentials(report: Report, level: number): Lines {
-  const { selected, evaluation } = report;
-  const { quorum, plan, configuration, operations } = evaluation;
-  const own = evaluation.options.find(({ option }) => option === selected.option);
-  const tradeOff = own ? [`Pro: ${newTo(own.why, own.pros)}`, `Con: ${newTo(own.why, own.cons)}`] : [];
-  const followUp = [
-    ...plan.testing.slice(0, 1).map((text) => `Testing: ${text}`),
-    ...plan.monitoring.slice(0, 1).map(({ signal, alert }) => `Monitoring: ${signal}. Alert: ${alert}`),
-    ...(plan.rollback.length > 0 ? [`Rollback: ${plan.rollback.join(' ')}`] : []),
-  ];
-  const scores = shortlist(evaluation).map((one) => ({
-    label: one.name,
-    text: `${capLabel(one.guarantee)}. Fit score: ${fitOf(one)}. ${one.why}`,
-  }));
-  return [
-    ...section(level, 'Why this choice', [...recommendation(report), ...sentences(tradeOff)]),
-    ...section(level, 'Options considered', facts(scores)),
-    ...section(level, 'Network partition handling', facts([...partition(selected), { label: 'Quorum', text: quorum.text }])),
-    ...section(level, 'Implementation', numbered([...selected.steps, ...followUp].map(proseMarkdown))),
-    ...section(level, 'Configuration', settings(configuration).flatMap(listing)),
-    ...section(level, 'Common operations', settings(operations ? [operations] : []).flatMap(listing)),
-    'Reopen this decision in Netsplit for the full evaluation.',
-    '',
   ];
 }
 

@@ -106,7 +106,7 @@ test('a decision record has the parts of MADR, and all that the document says', 
     '## Pros and Cons of the Options',
     '## More Information',
   ]);
-  assert.match(record, /^---\nstatus: "proposed"\n---\n\n# Seat reservations: Raft with :ra\n/);
+  assert.match(record, /^---\nstatus: "proposed"\ndate: \d{4}-\d\d-\d\d\n---\n\n# Seat reservations: Raft with :ra\n/);
   for (const line of (await as('markdown')).split('\n')) assert.ok(line.startsWith('#') || record.includes(line), line);
 });
 

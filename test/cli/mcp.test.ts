@@ -224,6 +224,18 @@ test('decide takes from the project what it answers, and asks only for what can 
   }
 });
 
+test('decide reopens a saved decision, and --write says when it replaces one', async (t) => {
+  const cwd = directory(t, { 'mix.exs': mix });
+  const args = ['decide', '--kind', 'job', '--name', 'Digest', '--write'];
+  await netsplit([...args, '--option', 'global'], { cwd });
+  const { call } = await start(t, cwd);
+  const { text } = await call('decide', { saved: 'project-learnings.md#decision/digest' });
+  assert.match(text, /^“Digest” was saved as “:global”\. Today’s advice differs.*\n\nLet a `:global` name/);
+  assert.match((await call('decide', { saved: '../notes.md' })).text, /outside of the project/);
+  assert.match((await call('decide')).text, /Pass `kind`, or `saved`/);
+  assert.match((await netsplit(args, { cwd })).stderr, /It replaces: Let a `:global` name/);
+});
+
 test('the home directory is no project', async () => {
   const { status, stderr } = await netsplit(['mcp'], { cwd: homedir() });
   assert.equal(status, 2);

@@ -87,10 +87,10 @@ test('saving another option reports and records what it replaces', () => {
   assert.equal(opened(after).notice, undefined);
 });
 
-test('a record is a page, and keeps its date and the state before the decision', () => {
+test('a record shows one page, and keeps its date and the state before the decision', () => {
   const stock = { kind: 'inventory', runs: ['none'] };
   const later = reportOf(decide(stock), { ...project, dependencies: ['ra'], now: Date.UTC(2027, 0, 1) });
   const text = save(later, save(fresh(stock)));
   assert.match(text, /\*\*Date\*\*: 2026-03-14[\s\S]*listed no clustering/);
-  assert.ok(text.split(/\s+/).length < 700);
+  assert.ok(text.slice(0, text.indexOf('<details>')).split(/\s+/).length < 550);
 });

@@ -6,7 +6,7 @@ const scheme = 'netsplit-steps';
 let provider: Disposable | undefined;
 
 export async function showNextSteps(markdown: string): Promise<void> {
-  provider ??= workspace.registerTextDocumentContentProvider(scheme, { provideTextDocumentContent: ({ query }) => query });
+  if (!provider) provider = workspace.registerTextDocumentContentProvider(scheme, { provideTextDocumentContent: ({ query }) => query });
   const uri = Uri.from({ scheme, path: '/Next Steps.md', query: markdown });
   // The built-in Markdown extension may be disabled.
   await commands.executeCommand('markdown.showPreview', uri).then(undefined, () => window.showTextDocument(uri));

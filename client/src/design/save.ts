@@ -27,8 +27,8 @@ export async function saveDecision(decision: Decision, memory: Memento, root?: U
   const [base, file] = await Promise.all([knowledgeBaseOf(folder), recordFile(folder, record.fileName)]);
   const name = (uri: Uri) => workspace.asRelativePath(uri, false);
   const chosen = await askOne('Where should the decision be saved?', [
-    { label: name(base), detail: 'One page in the knowledge base, which the wizard can reopen.', value: base },
-    { label: name(file), detail: 'A decision record (MADR) with the full evaluation.', value: file },
+    { label: name(base), detail: 'A section of the knowledge base, which the wizard can reopen.', value: base },
+    { label: name(file), detail: 'A separate decision record (MADR).', value: file },
   ]);
   if (chosen !== base) return chosen && writeRecord(file, record.text);
   const { section, replaced } = savingOne(report, (await knowledgeBaseText(folder).catch(() => undefined)) ?? '', project);

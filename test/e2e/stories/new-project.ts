@@ -115,7 +115,7 @@ function stories(): void {
     }
     await workbench.picture('story-inventory');
     const saved = await save('stock');
-    for (const part of [/CP, linearizable/, /3 of 5/, /delta_crdt/]) assert.match(saved, part);
+    for (const part of [/CP, linearizable/, /3 of 5/, /delta_crdt/, /Paxos/]) assert.match(saved, part);
     assert.equal(readSituation(storedAnswers(saved)[0]?.answers).situation.nodes, 5);
   });
 
