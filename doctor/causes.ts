@@ -2,7 +2,7 @@
 
 import { mask } from '../core/text/mask';
 import type { Cause, Likelihood, Observation } from './diagnosis';
-import { type Placeholders, placeholderNames } from './placeholders';
+import { type OwnNames, type Placeholders, placeholderNames, withOwnNames } from './placeholders';
 import type { Hypothesis, Symptom } from './symptom';
 import { symptoms } from './symptoms';
 
@@ -20,6 +20,7 @@ export type Wording = Partial<Pick<Hypothesis, 'cause' | 'why' | 'look' | 'shows
 export function causeOf(
   id: string,
   evidence: readonly Observation[],
+  names: OwnNames = {},
   values: Placeholders = {},
   likelihood?: Likelihood,
   wording?: Wording,
@@ -27,7 +28,9 @@ export function causeOf(
   const entry = hypotheses.get(id);
   if (!entry) throw new Error(`The catalogue has no cause \`${id}\`.`);
   const { cause, why, look, shell, onPeer, shows, fix, rules } = { ...entry.hypothesis, ...wording };
-  const command = look.replace(placeholder, (name) => {
+  // Names go in before the values do: a value from the user's log may itself contain `my_app`.
+  const own = (text: string): string => withOwnNames(text, names);
+  const command = own(look).replace(placeholder, (name) => {
     const value = values[name as keyof Placeholders];
     return value !== undefined && isSafe(value) ? value : name;
   });
@@ -37,10 +40,10 @@ export function causeOf(
     symptom: entry.symptom.id,
     title: cause,
     ...(likelihood && { likelihood }),
-    why,
+    why: own(why),
     evidence,
-    confirm: { command, shows, language: shell ? 'sh' : 'elixir', ...(onPeer && { on }) },
-    fix,
+    confirm: { command, shows: own(shows), language: shell ? 'sh' : 'elixir', ...(onPeer && { on }) },
+    fix: own(fix),
     rules,
   };
 }

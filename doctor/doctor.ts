@@ -12,7 +12,7 @@ import { isMnesiaWhole, withoutDisproved, withoutUnlogged } from './probe/dispro
 import { createProbeReader } from './probe/output';
 import { cookiesNotCompared } from './probe/views';
 import { commonPort, runsWithoutEpmd, wordingWithoutEpmd } from './probe/without-epmd';
-import { type KnownProject, withOwnFix, withProject } from './project';
+import { type KnownProject, namesIn, withOwnFix, withProject } from './project';
 import { symptoms } from './symptoms';
 
 export { ProbeOutputError } from './probe/output';
@@ -64,10 +64,11 @@ export function createDoctor(): Doctor {
       const isOpen = (id: string) => ranked.some((suspect) => suspect.id === id && suspect.likelihood !== 'certain');
       const hasRejoined = logged.some(({ id }) => id === 'mnesia-diverged') && probed && isMnesiaWhole(probed.cluster);
       const truncated = `A line occurs with more than ${mostSightings} different names, and only the first were used. Pass a shorter part of the log.`;
+      const names = namesIn(project ?? {});
       const causes = ranked.map(({ id, evidence, placeholders, likelihood }) =>
         probed && runsWithoutEpmd(probed.cluster)
-          ? causeOf(id, evidence, { PORT: commonPort(probed.cluster), ...placeholders }, likelihood, wordingWithoutEpmd[id])
-          : causeOf(id, evidence, placeholders, likelihood),
+          ? causeOf(id, evidence, names, { PORT: commonPort(probed.cluster), ...placeholders }, likelihood, wordingWithoutEpmd[id])
+          : causeOf(id, evidence, names, placeholders, likelihood),
       );
       return {
         source: probed ? 'probe' : 'log',

@@ -7,7 +7,7 @@ import { causeOf } from './causes';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import { type FindingFacts, goodExample, withoutCarets } from './gotcha';
 import { type OwnNames, withOwnNames } from './placeholders';
-import { withOwnFix } from './project';
+import { namesIn, withOwnFix } from './project';
 import type { Steps, Symptom } from './symptom';
 import { symptoms } from './symptoms';
 
@@ -76,7 +76,7 @@ const stepTitles: readonly (readonly [keyof Steps, string])[] = [
 export function investigateSymptom(symptom: Symptom, background: Background): Investigation {
   const { findings = [], formation } = background;
   const causes = symptom.hypotheses.map(({ id, rules }) =>
-    withOwnFix(causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf)), formation),
+    withOwnFix(causeOf(id, findings.filter(({ rule }) => rules.includes(rule.id)).map(observationOf), namesIn(background)), formation),
   );
   causes.sort((one, other) => Number(other.evidence.length > 0) - Number(one.evidence.length > 0));
   return { id: symptom.id, title: symptom.title, ...completed({ source: 'symptom', causes, unknown: [] }, symptom, background) };
@@ -106,18 +106,13 @@ function withRule(observation: Observation, { rules }: Cause): Observation {
   return rule === undefined ? observation : { ...observation, text: text.slice(0, -` (${rule})`.length), rule };
 }
 
-function completed(
-  diagnosis: Diagnosis,
-  symptom: Symptom | undefined,
-  { project, names = {}, findings = [], deployments = [] }: Background,
-): Omit<Investigation, 'id' | 'title'> {
+function completed(diagnosis: Diagnosis, symptom: Symptom | undefined, background: Background): Omit<Investigation, 'id' | 'title'> {
+  const { project, findings = [], deployments = [] } = background;
+  const names = namesIn(background);
   const own = (text: string) => withOwnNames(text, names);
   const causes = diagnosis.causes.map((cause) => ({
     ...cause,
-    why: own(cause.why),
     evidence: [...new Map(cause.evidence.map((one) => [JSON.stringify(one), withRule(one, cause)])).values()],
-    confirm: { ...cause.confirm, command: own(cause.confirm.command), shows: own(cause.confirm.shows) },
-    fix: own(cause.fix),
   }));
   const guide = symptom && {
     looksLike: symptom.looksLike,

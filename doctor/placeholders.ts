@@ -1,11 +1,14 @@
 /** The catalogue says `MyApp.Repo` and `my_app`. A reader gets the project's own names, or a placeholder that cannot be taken for one. */
 
-/** By the catalogue's name: `MyApp.Repo` → `Shop.Repo`, `my_app` → `shop`. */
+/** By the catalogue's name: `MyApp.Repo` → `Shop.Repo`, `my_app` → `shop`, and `my_app@` → the base name of its nodes. */
 export type OwnNames = Readonly<Record<string, string>>;
 
 /** `MyApp.Leader` becomes `Shop.Election` if `names` has it, and otherwise `YOUR_LEADER`, which Elixir still parses. */
 export function withOwnNames(text: string, names: OwnNames): string {
-  return text.replace(/\bMyApp\.([A-Z]\w*)|\bmy_app\b/g, (name, role: string = 'App') => names[name] ?? `YOUR_${role.toUpperCase()}`);
+  return text.replace(
+    /\bMyApp\.([A-Z]\w*)|\bmy_app\b(?=(@?))/g,
+    (name, role: string = 'App', at: string = '') => names[name + at] ?? names[name] ?? `YOUR_${role.toUpperCase()}`,
+  );
 }
 
 /** Splits code at its placeholders, which are the parts with an odd index. */

@@ -7,13 +7,24 @@ import { causeOf, hypotheses } from './causes';
 import { checkedInProject } from './checked';
 import type { Cause, Diagnosis, Observation } from './diagnosis';
 import type { Suspect } from './log/suspects';
-import type { Placeholders } from './placeholders';
+import type { OwnNames, Placeholders } from './placeholders';
 
 /** What a host knows of the project. Paths are relative to it, with `/`; lines count from 1. */
 export interface KnownProject {
   /** The findings of `doctorRules`; others are ignored. */
   readonly findings: readonly { readonly rule: string; readonly message: string; readonly path: string; readonly line: number }[];
   readonly formation?: Formation;
+  readonly names?: OwnNames;
+}
+
+/** The project's names, with the base name of its nodes: the one that discovery dials, or else the one that they start with. */
+export function namesIn({ names, formation }: Pick<KnownProject, 'names' | 'formation'>): OwnNames {
+  const basenames = (formation?.deployments ?? []).flatMap(({ discovery, nodeName }) => {
+    const dialled = discovery.flatMap(({ dials, hosts }) => (dials.kind === 'unknown' || hosts ? [] : dials.value.basename));
+    return dialled.length > 0 || nodeName.kind === 'unknown' ? dialled : nodeName.value.basename;
+  });
+  const [basename = '', ...others] = new Set(basenames);
+  return { ...names, ...(others.length === 0 && /^[\w-]+$/.test(basename) && { 'my_app@': basename }) };
 }
 
 /** The rules whose findings a diagnosis uses. */
@@ -263,7 +274,7 @@ export function diagnoseProject(project: KnownProject): Diagnosis {
     source: 'project',
     checked: checkedInProject(project.formation ?? { deployments: [] }),
     causes: obstacles.map(({ id, evidence, placeholders, likelihood }) =>
-      withOwnFix(causeOf(id, evidence, placeholders, likelihood), project.formation),
+      withOwnFix(causeOf(id, evidence, namesIn(project), placeholders, likelihood), project.formation),
     ),
     unknown: (project.formation?.checks ?? [])
       .filter(({ id }) => id !== 'not-distributed')

@@ -35,6 +35,25 @@ test('a log gives its causes as text, with colours only where they are wanted', 
   assert.ok(all.stdout.includes('\x1b[1mpossible[port-blocked]'));
 });
 
+test('a fix names the node as the project does, and has a placeholder without a project', async (t) => {
+  const asShop = (mixExs: string) => mixExs.replace(':app', ':shop');
+  const dialsWeb = `import Config
+config :libcluster, topologies: [dns: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop.internal", node_basename: "web"]]]
+`;
+  for (const [files, name] of [
+    [{}, 'YOUR_APP'],
+    [{ 'mix.exs': asShop(mix) }, 'shop'],
+    [
+      { ...misnamedRelease, 'mix.exs': asShop(misnamedRelease['mix.exs']), Dockerfile: 'FROM elixir:1.17\nCOPY . .\nRUN mix release\n' },
+      'shop',
+    ],
+    [{ 'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]'), 'config/runtime.exs': dialsWeb }, 'web'],
+  ] as const) {
+    const { stdout } = await netsplit(['doctor', 'app.log'], { cwd: directory(t, { ...files, 'app.log': shortNames }) });
+    assert.equal(/= fix: .*RELEASE_NODE=(\w+)@/.exec(stdout)?.[1], name, stdout);
+  }
+});
+
 test('gzip, UTF-16 and invalid bytes are read', async (t) => {
   const line = '** Hostname 10.0.1.5 is illegal **';
   const utf16 = Buffer.from(`\uFEFF${line}`, 'utf16le');

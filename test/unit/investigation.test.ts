@@ -51,7 +51,7 @@ test('a node that only others name has an unknown view, and no link to another s
 });
 
 test('no investigation shows the catalogue’s example names', () => {
-  for (const symptom of symptoms) assert.doesNotMatch(investigationOf(symptom).body, /MyApp|my_app/, symptom.id);
+  for (const symptom of symptoms) assert.doesNotMatch(investigationOf(symptom).body, /MyApp|my[_-]app|\bapp@|bin\/app\b/, symptom.id);
 });
 
 test('placeholders are marked, and variables of the shell are not', () => {

@@ -4,6 +4,7 @@ import { formationOf } from '../../../core/project/formation/formation';
 import type { Formation, Row } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { isElixir, kindOf } from '../../../core/project/manifests';
+import { ownNamesOf } from '../../../core/project/own-names';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { Diagnosis } from '../../../doctor/diagnosis';
@@ -38,7 +39,7 @@ export async function readProject(
     path: relativePath(root, path.resolve(host.cwd, shown)),
     line: positionAt(before.documents.get(shown)?.starts ?? [0], range.start).line,
   }));
-  return { findings, formation: formationOf(project) };
+  return { findings, formation: formationOf(project), names: ownNamesOf(project) };
 }
 
 export function summariesOf(formation: Formation): readonly DeploymentSummary[] {

@@ -138,6 +138,7 @@ function diagnosisOf(doctor: Doctor | undefined, project: Project | string): Dia
   }
   const known: KnownProject = {
     formation: project.formation,
+    names: project.names,
     findings: project.findings.map(({ rule, message, path, line }) => ({ rule: rule.id, message, path, line })),
   };
   return doctor ? doctor.finish(known) : diagnoseProject(known);

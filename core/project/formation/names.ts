@@ -98,7 +98,7 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
   const message =
     distribution.origin === '`-sname`'
       ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
-      : `Node discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=app@<address>\`.`;
+      : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${usualBase(subject)}@<address>\`.`;
   const ignoredFlag = related(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
   const others = [...related(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
   return {
@@ -142,12 +142,12 @@ function notDistributed(subject: Subject): readonly Doubt[] {
   );
   if (!dialer) return [];
   const [cause, remedy] = mixStart
-    ? ['Mix starts the node without a name', 'Start it with `elixir --name app@<address> -S mix …`, or as a release.']
+    ? ['Mix starts the node without a name', `Start it with \`elixir --name ${usualBase(subject)}@<address> -S mix …\`, or as a release.`]
     : [
         isOffByDefault
           ? '`RELEASE_DISTRIBUTION` defaults to `none` and no deployment file sets it'
           : '`RELEASE_DISTRIBUTION=none` turns it off',
-        'Set it to `name`, and `RELEASE_NODE` to `app@<address>`.',
+        `Set it to \`name\`, and \`RELEASE_NODE\` to \`${usualBase(subject)}@<address>\`.`,
       ];
   return [
     {
