@@ -21,7 +21,7 @@ import {
   SnippetTextEdit as SentSnippet,
   TextDocumentEdit,
 } from 'vscode-languageclient';
-import { type BaselineParams, caveatCommand } from '../../core/workspace/protocol';
+import { type BaselineParams, caveatCommand, explainCommand } from '../../core/workspace/protocol';
 import type { Confirmed, ConfirmedFinding } from './confirmed';
 
 export const codeActionsOf =
@@ -65,7 +65,7 @@ export const isFixOf = (rule: string, { title, edit, diagnostics = [] }: SentAct
   edit !== undefined && !title.startsWith('Disable ') && diagnostics.some(({ code }) => code === rule);
 
 export async function asCodeAction({ protocol2CodeConverter: convert }: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
-  const sent = given.edit && given.command ? { ...given, command: withoutArguments(given.command) } : given;
+  const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRule(given.command, given)) } : given;
   const changes = sent.edit?.documentChanges ?? [];
   // Only one document has snippet edits, and it has no others.
   const snippets = changes.filter(TextDocumentEdit.is).find(({ edits }) => edits.some(SentSnippet.is));
@@ -80,9 +80,17 @@ export async function asCodeAction({ protocol2CodeConverter: convert }: BaseLang
   return action;
 }
 
-/** VS Code cuts a message off after one line, unless it has a button. */
-export const showCaveatWhole: NonNullable<Middleware['executeCommand']> = (command, given, next) =>
-  command === caveatCommand && typeof given[0] === 'string' ? void window.showInformationMessage(given[0], 'OK') : next(command, given);
+/** Adds the rule of the action to the arguments of a caveat, for the button of its notification. */
+function withRule(command: Command, { diagnostics }: SentAction): Command {
+  return command.command === caveatCommand ? { ...command, arguments: [command.arguments?.[0], diagnostics?.[0]?.code] } : command;
+}
+
+/** Shows a caveat with a button, without which VS Code cuts a message off after one line. */
+export const showCaveatWhole: NonNullable<Middleware['executeCommand']> = (command, given, next) => {
+  const [caveat, rule] = given;
+  if (command !== caveatCommand || typeof caveat !== 'string') return next(command, given);
+  void window.showInformationMessage(caveat, 'Explain the Rule').then((choice) => choice && commands.executeCommand(explainCommand, rule));
+};
 
 /** By command and arguments. There is one for each caveat that was offered. */
 const boundCommands = new Map<string, string>();

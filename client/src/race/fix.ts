@@ -129,7 +129,10 @@ function search({ cli, inTurn }: Parts, invocation: Invocation, place: string): 
     });
     if (token.isCancellationRequested) return undefined;
     // With a button, VS Code shows more than the first line.
-    if (!fix) void window.showWarningMessage(why, 'OK');
+    if (!fix)
+      void window
+        .showWarningMessage(why, 'Open the Testing View')
+        .then((choice) => choice && commands.executeCommand('workbench.view.testing.focus'));
     return fix;
   });
 }
