@@ -1,16 +1,25 @@
 /** The one panel that shows a diagnosis, a race or a drill. It is restored after a reload of the window. */
-import { type ExtensionContext, type ViewColumn, type WebviewPanel, window } from 'vscode';
+import { commands, type ExtensionContext, type ViewColumn, type WebviewPanel, window } from 'vscode';
 import { createOutbox, isAcknowledgement, type Outbox } from '../webview/delivery';
 import type { PageKind } from '../webview/html';
-import { isToExtension, type ResultType } from '../webview/messages';
+import { isRecord, isToExtension, type ResultType, type RunStatus } from '../webview/messages';
 import { tell } from './design/outcome';
 import { columnBeside, copy, loadPage } from './panels';
 
+interface Placement {
+  readonly viewColumn: ViewColumn;
+  readonly preserveFocus?: boolean;
+}
+
 export interface ResultPanel<Shown> {
   /** Replaces what the page shows. A new page opens in `viewColumn`. */
-  show(shown: Shown, options: { readonly viewColumn: ViewColumn; readonly preserveFocus?: boolean }): void;
+  show(shown: Shown, placement: Placement): void;
   /** Changes what an open page shows, without revealing it. `change` returns undefined to leave it. */
   update(change: (shown: Shown) => Shown | undefined): void;
+  /** Reveals the page, or opens one that has no result yet. */
+  reveal(title: string, placement: Placement): void;
+  /** Sets or removes the status of a run. A page that is left with neither a status nor a result closes. */
+  setStatus(status: RunStatus | undefined): void;
 }
 
 export interface ResultPage<Shown> {
@@ -20,12 +29,13 @@ export interface ResultPage<Shown> {
   isShown(state: unknown): state is Shown;
   /** Does what the page's links and buttons ask. A file opens in `column`. */
   receive(message: unknown, shown: Shown, column: ViewColumn): Promise<void>;
+  cancelRun?(): void;
 }
 
 interface OpenPage<Shown> {
   readonly panel: WebviewPanel;
   readonly outbox: Outbox;
-  shown: Shown;
+  shown: Shown | undefined;
 }
 
 /** Whoever follows a link comes back to what was unfolded. */
@@ -33,19 +43,26 @@ const options = { enableFindWidget: true, retainContextWhenHidden: true };
 
 export function createResultPanel<Shown>(
   context: ExtensionContext,
-  { kind, type, titleOf, isShown, receive: act }: ResultPage<Shown>,
+  { kind, type, titleOf, isShown, receive: act, cancelRun }: ResultPage<Shown>,
 ): ResultPanel<Shown> {
   const viewType = `netsplit.${kind}`;
   let current: OpenPage<Shown> | undefined;
+  let status: RunStatus | undefined;
+  const sendStatus = (): void => current?.outbox.send({ type: 'run-status', ...(status && { run: status }) });
 
   async function receive(message: unknown, { panel, outbox, shown }: OpenPage<Shown>): Promise<void> {
     if (isAcknowledgement(message)) return outbox.acknowledge(message);
-    if (!isToExtension(message)) return act(message, shown, columnBeside(panel));
-    if (message.type === 'ready') outbox.resend();
+    if (isRecord(message) && message.type === 'cancel-run') return cancelRun?.();
+    if (isRecord(message) && message.type === 'show-output') return commands.executeCommand('testing.showMostRecentOutput');
+    if (!isToExtension(message)) return shown === undefined ? undefined : act(message, shown, columnBeside(panel));
+    if (message.type === 'ready') {
+      if (status) sendStatus();
+      outbox.resend();
+    }
     if (message.type === 'copy') await copy(message.text);
   }
 
-  function adopt(panel: WebviewPanel, shown: Shown): OpenPage<Shown> {
+  function adopt(panel: WebviewPanel, shown?: Shown): OpenPage<Shown> {
     const page: OpenPage<Shown> = { panel, shown, outbox: createOutbox((message) => void panel.webview.postMessage(message)) };
     const listener = panel.webview.onDidReceiveMessage((message: unknown) =>
       receive(message, page).catch((error: unknown) => tell({ done: false, text: error instanceof Error ? error.message : String(error) })),
@@ -62,6 +79,19 @@ export function createResultPanel<Shown>(
     page.shown = shown;
     page.panel.title = titleOf(shown);
     page.outbox.send({ type, shown });
+    if (status?.state === 'ended') setStatus(undefined);
+  }
+
+  function setStatus(next: RunStatus | undefined): void {
+    status = next;
+    if (status || current?.shown) sendStatus();
+    else current?.panel.dispose();
+  }
+
+  function reveal(title: string, { viewColumn, preserveFocus = false }: Placement): OpenPage<Shown> {
+    current?.panel.reveal(undefined, preserveFocus);
+    current ??= adopt(window.createWebviewPanel(viewType, title, { viewColumn, preserveFocus }, options));
+    return current;
   }
 
   context.subscriptions.push(
@@ -75,13 +105,11 @@ export function createResultPanel<Shown>(
   );
 
   return {
-    show(shown, { viewColumn, preserveFocus = false }) {
-      current?.panel.reveal(undefined, preserveFocus);
-      current ??= adopt(window.createWebviewPanel(viewType, titleOf(shown), { viewColumn, preserveFocus }, options), shown);
-      send(current, shown);
-    },
+    reveal,
+    setStatus,
+    show: (shown, placement) => send(reveal(titleOf(shown), placement), shown),
     update(change) {
-      const shown = current && change(current.shown);
+      const shown = current?.shown && change(current.shown);
       if (current && shown) send(current, shown);
     },
   };

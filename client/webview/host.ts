@@ -2,7 +2,7 @@
 import { createInbox } from './delivery';
 import type { DiagnosisRequest } from './diagnosis/messages';
 import type { DrillRequest } from './drill/messages';
-import { isToPage, type ToExtension, type ToPage } from './messages';
+import { isToPage, type RunRequest, type ToExtension, type ToPage } from './messages';
 import type { RaceRequest } from './race/messages';
 
 interface WebviewApi {
@@ -15,7 +15,7 @@ declare function acquireVsCodeApi(): WebviewApi;
 
 /** The line to the extension. */
 export interface Line {
-  say(message: ToExtension | DiagnosisRequest | RaceRequest | DrillRequest): void;
+  say(message: ToExtension | DiagnosisRequest | RaceRequest | DrillRequest | RunRequest): void;
   /** What was kept; undefined the first time. It comes from outside: check it. */
   kept(): unknown;
   keep(state: unknown): void;

@@ -20,7 +20,20 @@ export type ToPage =
   | { readonly type: 'answers'; readonly answers: unknown; readonly root?: string; readonly notice?: string | undefined }
   /** A scenario in the form of a file for the simulator. */
   | { readonly type: 'simulation'; readonly scenario: unknown }
-  | { readonly type: ResultType; readonly shown: unknown };
+  | { readonly type: ResultType; readonly shown: unknown }
+  /** Without `run`, the page removes the status that it shows. */
+  | { readonly type: 'run-status'; readonly run?: RunStatus };
+
+/** A race or drill that is running, or that has ended without a result for its page. */
+export interface RunStatus {
+  readonly title: string;
+  readonly text: string;
+  readonly state: 'running' | 'cancelling' | 'ended';
+}
+
+export interface RunRequest {
+  readonly type: 'cancel-run' | 'show-output';
+}
 
 /** What is shown is a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
 export type ResultType = 'investigation' | 'race' | 'drill';
@@ -56,6 +69,7 @@ export function isToExtension(value: unknown): value is ToExtension {
 /** Whether the value is something that the extension may tell a page; other scripts send messages, too. */
 export function isToPage(value: unknown): value is ToPage {
   if (!isRecord(value)) return false;
+  if (value.type === 'run-status') return value.run === undefined || isRecord(value.run);
   const needed = { project: 'project', answers: 'answers', simulation: 'scenario', investigation: 'shown', race: 'shown', drill: 'shown' }[
     String(value.type)
   ];

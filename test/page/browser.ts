@@ -7,7 +7,7 @@ import type { BrowserContext, Page } from 'playwright-core';
 import type { DiagnosisRequest } from '../../client/webview/diagnosis/messages';
 import type { DrillRequest } from '../../client/webview/drill/messages';
 import { documentOf, type PageKind } from '../../client/webview/html';
-import type { ToExtension, ToPage } from '../../client/webview/messages';
+import type { RunRequest, ToExtension, ToPage } from '../../client/webview/messages';
 import type { RaceRequest } from '../../client/webview/race/messages';
 import { keepPicture, startBrowser } from '../e2e/host/browser';
 import themes from './themes.json';
@@ -17,7 +17,7 @@ export type ThemeName = keyof typeof themes;
 
 export const themeNames = Object.keys(themes) as ThemeName[];
 
-type Request = ToExtension | DiagnosisRequest | RaceRequest | DrillRequest;
+type Request = ToExtension | DiagnosisRequest | RaceRequest | DrillRequest | RunRequest;
 
 /** A page that is open. */
 export interface DesignPage {

@@ -66,13 +66,19 @@ test('what happened, the fix and the picture are on the first screen, in that or
   await choices.nth(1).waitFor();
 });
 
-test('a pass has its picture, and says that a drill is running until a reload ends that', async () => {
-  const { page, tell, reload } = await open(undefined);
-  await tell({ type: 'drill', shown: { ...shown(storyOf([scenario(0, 'cut'), node(0, 'a', 'up'), look(5000, {})])), isRunning: true } });
-  await page.getByRole('status').getByText('A drill is running.').waitFor();
+test('a run can be cancelled before and after its first result, and a reload keeps only the result', async () => {
+  const { page, tell, asked, reload } = await open(undefined);
+  const cancel = page.getByRole('button', { name: 'Cancel' });
+  await tell({ type: 'run-status', run: { title: 'Drills in shop', text: 'Compiling <shop>', state: 'running' } });
+  await page.getByRole('status').getByText('Compiling <shop>').waitFor();
+  await Promise.all([asked('cancel-run'), cancel.click()]);
+  await tell({ type: 'drill', shown: shown(storyOf([scenario(0, 'cut'), node(0, 'a', 'up'), look(5000, {})])) });
+  await page.locator('figure').waitFor();
+  await cancel.waitFor();
+  await picture(page, 'drill-running-again');
   await reload();
   await page.locator('figure').waitFor();
-  assert.equal(await page.getByText('A drill is running.').count(), 0);
+  assert.equal(await cancel.count(), 0);
 });
 
 test('a drill that checked nothing offers to explore, unless it has', async () => {

@@ -6,6 +6,7 @@ import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/dri
 import { chooseFix } from '../fixes';
 import { createRunPanel, type RunPanel } from '../lab/panel';
 import type { RunAgain } from '../lab/presenter';
+import { tools } from '../lab/tools';
 import { unwrittenId } from '../lab/tree';
 import { openLine } from '../panels';
 
@@ -14,7 +15,7 @@ export type DrillPanel = RunPanel<ShownDrill>;
 export function createDrillPanel(context: ExtensionContext, client: BaseLanguageClient, run: RunAgain): DrillPanel {
   return createRunPanel(context, {
     tool: 'drill',
-    title: () => 'Drill',
+    title: () => tools.drill.tab,
     isShown: isShownDrill,
     async receive(message, shown, column) {
       if (!isDrillRequest(message)) return;

@@ -49,7 +49,7 @@ export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 export const pageOf = (origin: Origin, { picture }: DrillResult): ShownDrill => ({ format: shownFormat, ...origin, picture });
 
 export function createDrillPresenter(context: ExtensionContext, client: BaseLanguageClient, runAgain: RunAgain): DrillPresenter {
-  const { show, update } = createDrillPanel(context, client, runAgain);
+  const { show, update, track } = createDrillPanel(context, client, runAgain);
   return {
     tool: 'drill',
     showCommand: showDrillCommand,
@@ -92,8 +92,7 @@ export function createDrillPresenter(context: ExtensionContext, client: BaseLang
     choiceOf: ({ picture }) => ({ label: picture.name, detail: picture.status.replace('-', ' ') }),
     show,
     update,
-    setRunning: (root, isRunning) =>
-      update((shown) => (shown.root === root && Boolean(shown.isRunning) !== isRunning ? { ...shown, isRunning } : undefined)),
+    track,
     nameOf: ({ picture }) => picture.name,
     pageAfter: (_, origin, result) => pageOf(origin, result),
   };

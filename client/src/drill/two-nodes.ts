@@ -37,7 +37,7 @@ interface TwoNodesResult extends ScenarioResult {
 
 const scenario = { id: 'twoNodes', name: tools.twoNodes.unwritten.label };
 
-export function createTwoNodesPresenter({ show, update }: RacePanel): Presenter<TwoNodesResult, TwoNodesReport, ShownRace> {
+export function createTwoNodesPresenter({ show, update, track }: RacePanel): Presenter<TwoNodesResult, TwoNodesReport, ShownRace> {
   return {
     tool: 'twoNodes',
     showCommand: showTwoNodesCommand,
@@ -54,6 +54,7 @@ export function createTwoNodesPresenter({ show, update }: RacePanel): Presenter<
     choiceOf: ({ failure }) => ({ label: `${failure?.path}:${failure?.line}`, detail: failure?.message ?? '' }),
     show,
     update,
+    track,
     nameOf: () => scenario.name,
     pageAfter(shown, origin, { status, failures, report: { verdict, problems = [], coverage } }) {
       if (status !== 'failed') {

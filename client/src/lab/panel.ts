@@ -1,20 +1,70 @@
 /** The panel of a race or a drill, which opens beside the code. */
-import { type ExtensionContext, ViewColumn, window } from 'vscode';
+import { type CancellationTokenSource, type ExtensionContext, ViewColumn, window } from 'vscode';
+import type { RunStatus } from '../../webview/messages';
 import { createResultPanel, type ResultPage, type ResultPanel } from '../result-panel';
 import type { ToolName } from './tools';
 
+/** Shows the progress of a run on the page. With `tab`, the title of a new tab, the page opens now. */
+export type TrackRun = (run: {
+  readonly name: string;
+  readonly tab: string | undefined;
+  readonly cancellation: CancellationTokenSource;
+}) => TrackedRun;
+
+interface TrackedRun {
+  report(progress: string): void;
+  /** The summary stays on the page, unless the run has updated the result there. */
+  end(summary?: string): void;
+}
+
 export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
   show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
+  readonly track: TrackRun;
 }
 
 export function createRunPanel<Shown>(
   context: ExtensionContext,
   { tool, title, ...page }: Pick<ResultPage<Shown>, 'isShown' | 'receive'> & { readonly tool: ToolName; title(shown: Shown): string },
 ): RunPanel<Shown> {
-  const panel = createResultPanel<Shown>(context, { ...page, kind: tool, type: tool, titleOf: title });
+  /** The runs that have not ended, oldest first. The page shows the status of the first. */
+  const runs: { status: RunStatus; hasShownResult: boolean; readonly cancel: () => void }[] = [];
+  const panel = createResultPanel<Shown>(context, { ...page, kind: tool, type: tool, titleOf: title, cancelRun: () => runs[0]?.cancel() });
+  const column = (): ViewColumn => (window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active);
+
+  const track: TrackRun = ({ name, tab, cancellation }) => {
+    const run: (typeof runs)[number] = {
+      status: { title: name, text: 'Waiting for another run to end', state: 'running' },
+      hasShownResult: false,
+      cancel: () => cancellation.cancel(),
+    };
+    function change(status: Partial<RunStatus>): void {
+      run.status = { ...run.status, ...status };
+      if (run === runs[0]) panel.setStatus(run.status);
+    }
+    runs.push(run);
+    change({});
+    if (tab !== undefined) panel.reveal(tab, { viewColumn: column(), preserveFocus: true });
+    const listener = cancellation.token.onCancellationRequested(() => change({ state: 'cancelling' }));
+    return {
+      report: (text) => change({ text }),
+      end(summary) {
+        if (!runs.includes(run)) return;
+        listener.dispose();
+        runs.splice(runs.indexOf(run), 1);
+        const ended: RunStatus | undefined = summary && !run.hasShownResult ? { title: name, text: summary, state: 'ended' } : undefined;
+        panel.setStatus(runs[0]?.status ?? ended);
+      },
+    };
+  };
+
   return {
-    show: (shown, options) =>
-      panel.show(shown, { ...options, viewColumn: window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active }),
-    update: panel.update,
+    track,
+    show: (shown, options) => panel.show(shown, { ...options, viewColumn: column() }),
+    update: (change) =>
+      panel.update((shown) => {
+        const changed = change(shown);
+        if (changed && runs[0]) runs[0].hasShownResult = true;
+        return changed;
+      }),
   };
 }

@@ -2,6 +2,7 @@
 import type { Place } from '../../../core/picture/types';
 import type { Deploy } from '../drill/deploy';
 import type { Finding, Report, ScenarioResult } from './cli';
+import type { TrackRun } from './panel';
 import type { RunKind } from './tools';
 
 /** Where a result comes from. */
@@ -52,8 +53,7 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
   show(shown: Shown, options?: { readonly preserveFocus: boolean }): void;
   /** Changes the page if it is open. `change` returns undefined to leave it. */
   update(change: (shown: Shown) => Shown | undefined): void;
-  /** Tells an open page of this project that a run has begun or ended. */
-  setRunning?(root: string, isRunning: boolean): void;
+  readonly track: TrackRun;
   /** The name of the scenario that a page shows. */
   nameOf(shown: Shown): string;
   /** What an open page becomes when its scenario has run again. The report is there once the run has ended. */

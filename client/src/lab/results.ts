@@ -1,5 +1,5 @@
 /** Turns the events of one run of the CLI into test states, messages, output and squiggles. */
-import { Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
+import { type CancellationToken, Location, Position, type TestItem, TestMessage, type TestRun, Uri } from 'vscode';
 import type { Place } from '../../../core/picture/types';
 import type { LabEvent, Progress, Report, Scenario, ScenarioResult } from './cli';
 import type { Job } from './jobs';
@@ -20,13 +20,14 @@ export interface Views<Shown> {
 export interface Results<Event, Shown> {
   handle(event: Event): void;
   /** Known after the last event. */
-  readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string };
+  readonly outcome: { readonly findings: Shown[]; readonly pages: Shown[]; error?: string; summary?: string };
 }
 
 export function createResults<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
   presenter: Presenter<Result, Whole, Shown>,
   job: Job,
   run: TestRun,
+  token: CancellationToken,
   { tree, squiggles, messages, pages }: Views<Shown>,
   progress: (message: string) => void,
 ): Results<LabEvent<Result, Whole>, Shown> {
@@ -94,7 +95,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
         failures.flatMap((failure) => (failure.severity === 'info' ? [] : messageOf(item, result, failure))),
         durationMs,
       );
-    else if (status === 'inconclusive' && !run.token.isCancellationRequested)
+    else if (status === 'inconclusive' && !token.isCancellationRequested)
       run.errored(item, new TestMessage(`Inconclusive: ${presenter.reasonOf(result)}`), durationMs);
     else if (status === 'passed') run.passed(item, durationMs);
     else run.skipped(item);
@@ -110,7 +111,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
         end !== undefined && kindOf({ id: shown.item }) === 'scenario' && !withDescendants(job.project).some(({ id }) => id === shown.item);
       const all = [...results.values()].map((result) => ({ item: items.get(result.id)?.id ?? '', result }));
       const ran = resultFor({ item: shown.item, name: presenter.nameOf(shown), isGone }, all);
-      const wasCutShort = ran?.result.status === 'not-run' || (ran?.result.status === 'inconclusive' && run.token.isCancellationRequested);
+      const wasCutShort = ran?.result.status === 'not-run' || (ran?.result.status === 'inconclusive' && token.isCancellationRequested);
       // Only the report says what a pass has covered.
       if (ran?.result.status === 'passed' && end === undefined && presenter.uncheckedIn) return undefined;
       if (ran && !wasCutShort) {
@@ -162,6 +163,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     withdrawPasses(presenter.uncheckedIn?.(whole));
     refuseGreen(whole.problems ?? []);
     updatePage(whole);
+    outcome.summary = [...tally([...results.values()]), ...(whole.problems ?? []), ...presenter.summaryOf(whole)].join('\n');
   }
 
   /** VS Code lets a test that has passed become a skipped one within the same run. */
@@ -178,7 +180,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
   /** A parent is green if its children passed or were skipped. It must not be where the run as a whole could not tell. */
   function refuseGreen(problems: readonly string[]): void {
     const isSaid = [...results.values()].some(({ status }) => status === 'inconclusive');
-    if (problems.length === 0 || isSaid || run.token.isCancellationRequested) return;
+    if (problems.length === 0 || isSaid || token.isCancellationRequested) return;
     const message = `Inconclusive: ${problems.join('\n')}`;
     write(message);
     const isJudged = (item: TestItem) =>
@@ -191,9 +193,9 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
     const open = job.targets
       .flatMap(withDescendants)
       .filter((item) => !hasFinished(item) && (job.targets.includes(item) || isPlanned(item)));
-    if (!run.token.isCancellationRequested) outcome.error = message;
+    if (!token.isCancellationRequested) outcome.error = message;
     for (const item of open) {
-      if (run.token.isCancellationRequested) run.skipped(item);
+      if (token.isCancellationRequested) run.skipped(item);
       else run.errored(item, new TestMessage(message));
     }
     updatePage(message);
@@ -227,6 +229,22 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
       }
     },
   };
+}
+
+/** One line for each status that occurs, such as `Passed: 2 of 3`. */
+function tally(results: readonly ScenarioResult[]): readonly string[] {
+  const labels: Readonly<Record<ScenarioResult['status'], string>> = {
+    failed: 'Failed',
+    inconclusive: 'Inconclusive',
+    'not-run': 'Not run',
+    skipped: 'Skipped',
+    survived: 'Checked none of your code',
+    passed: 'Passed',
+  };
+  return Object.entries(labels).flatMap(([status, label]) => {
+    const count = results.filter((result) => result.status === status).length;
+    return count > 0 ? `${label}: ${count} of ${results.length}` : [];
+  });
 }
 
 export function progressText({ finished, total, remainingMs, test, text = test }: Progress): string {

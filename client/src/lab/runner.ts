@@ -1,25 +1,28 @@
 /** Runs the jobs of one tool and keeps what they showed: squiggles, pages, and the command that opens a page. */
-import { commands, Disposable, type TestRun, window } from 'vscode';
+import { type CancellationToken, commands, Disposable, type TestRun, window } from 'vscode';
 import type { ConfirmCalls } from '../drill/explore-consent';
 import type { Invocation, LabCli, Report, ScenarioResult } from './cli';
 import { inEditorWords } from './events';
 import type { Job } from './jobs';
+import type { TrackRun } from './panel';
 import type { Origin, Presenter } from './presenter';
 import { createResults, type Views } from './results';
 import { argumentsOf } from './settings';
 import type { Squiggles } from './squiggles';
 import { exploreFlag } from './tools';
-import { rootOf, type Tree } from './tree';
+import type { Tree } from './tree';
 
 export interface Ending {
   /** Opens the page of the first finding, or else of the first result that has one. */
   readonly showPage: (() => void) | undefined;
   readonly hasFinding: boolean;
   readonly error: string | undefined;
+  readonly summary: string | undefined;
 }
 
 export interface Runner extends Disposable {
-  run(job: Job, settings: Invocation, run: TestRun, progress: (message: string) => void): Promise<Ending>;
+  run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: (message: string) => void): Promise<Ending>;
+  readonly track: TrackRun;
   /** Forgets the results of the items that are gone. */
   keepOnly(items: ReadonlySet<string>): void;
 }
@@ -56,22 +59,20 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
   const parts = Disposable.from(squiggles, commands.registerCommand(presenter.showCommand, show));
   return {
     dispose: () => parts.dispose(),
-    async run(job, settings, run, progress) {
-      const { handle, outcome } = createResults(presenter, job, run, views, progress);
+    track: presenter.track,
+    async run(job, settings, run, token, progress) {
+      const { handle, outcome } = createResults(presenter, job, run, token, views, progress);
       const invocation = { ...settings, args: argumentsOf(job.tool, job.args, settings.args) };
       const explores = job.args.includes(exploreFlag);
       if (explores) progress('Finding the functions to call');
-      const consent = !explores || (await confirmCalls(invocation, run.token));
-      if (consent === true) {
-        const root = rootOf(job.project).toString();
-        presenter.setRunning?.(root, true);
-        await cli.run(invocation, handle, run.token).finally(() => presenter.setRunning?.(root, false));
-      } else if (consent) handle(inEditorWords({ type: 'error', message: consent.error }, invocation));
+      const consent = !explores || (await confirmCalls(invocation, token));
+      if (consent === true) await cli.run(invocation, handle, token);
+      else if (consent) handle(inEditorWords({ type: 'error', message: consent.error }, invocation));
       else for (const item of job.targets) run.skipped(item);
       // A run that was cancelled opens a page only for a finding.
-      const [page] = [...outcome.findings, ...(run.token.isCancellationRequested ? [] : outcome.pages)];
+      const [page] = [...outcome.findings, ...(token.isCancellationRequested ? [] : outcome.pages)];
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
-      return { showPage, hasFinding: outcome.findings.length > 0, error: outcome.error };
+      return { showPage, hasFinding: outcome.findings.length > 0, error: outcome.error, summary: outcome.summary };
     },
     keepOnly(items) {
       squiggles.clear((id) => !items.has(id));

@@ -1,5 +1,6 @@
 /** A run of the Testing view: the confirmation, its jobs one after the other, and what opens when it ends. */
 import {
+  CancellationTokenSource,
   commands,
   type ExtensionContext,
   ProgressLocation,
@@ -46,7 +47,11 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     return running;
   }
 
-  async function start(request: TestRunRequest, given?: Deploy): Promise<void> {
+  /** A run from the Testing view opens no page before its end, because that view shows the progress. */
+  async function start(
+    request: TestRunRequest,
+    { given, opensPage }: { given?: Deploy | undefined; opensPage?: true } = {},
+  ): Promise<void> {
     if (!canRun(cli)) return;
     await tree.settled();
     const jobsNow = () => jobsOf(request.include ?? childrenOf(controller.items), request.exclude);
@@ -76,22 +81,44 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
       run.enqueued(item);
     }
     const endings: Record<RunKind, Ending[]> = { race: [], drill: [], twoNodes: [] };
-    const running = inTurn(async () => {
-      for (const job of jobsNow()) {
-        const invocation = invocations.get(keyOf(job));
-        if (!invocation || run.token.isCancellationRequested) continue;
-        // Recording takes as long as the tests, before there is any scenario.
-        if (job.unwritten) for (const item of job.targets) run.started(item);
-        const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[runKindOf(job)].plural }, (progress) =>
-          runners[runKindOf(job)].run(withDeploy(job, deploys.get(job.project)), invocation, run, (message) =>
-            progress.report({ message }),
-          ),
-        );
-        endings[runKindOf(job)].push(ending);
-      }
+    // An extension cannot cancel the token of a test run, so the page's button needs a second one.
+    const cancellation = new CancellationTokenSource();
+    const { token } = cancellation;
+    run.token.onCancellationRequested(() => cancellation.cancel());
+    const pages = new Map(
+      [...new Set(jobsNow().map(runKindOf))].map((kind) => {
+        const projects = new Set(jobsNow().flatMap((job) => (runKindOf(job) === kind ? job.project.label : [])));
+        const name = `${tools[kind].plural} in ${[...projects].join(', ')}`;
+        return [kind, runners[kind].track({ name, tab: opensPage && tools[kind].tab, cancellation })];
+      }),
+    );
+    const cancelWhileQueued = token.onCancellationRequested(() => {
+      for (const page of pages.values()) page.end();
     });
-    await running.finally(() => run.end());
-    for (const tool of runKinds) conclude(tool, endings[tool]);
+    try {
+      await inTurn(async () => {
+        cancelWhileQueued.dispose();
+        for (const job of jobsNow()) {
+          const invocation = invocations.get(keyOf(job));
+          if (!invocation || token.isCancellationRequested) continue;
+          // Recording takes as long as the tests, before there is any scenario.
+          if (job.unwritten) for (const item of job.targets) run.started(item);
+          const kind = runKindOf(job);
+          pages.get(kind)?.report('Starting');
+          const ending = await window.withProgress({ location: ProgressLocation.Window, title: tools[kind].plural }, (progress) =>
+            runners[kind].run(withDeploy(job, deploys.get(job.project)), invocation, run, token, (message) => {
+              progress.report({ message });
+              pages.get(kind)?.report(message);
+            }),
+          );
+          endings[kind].push(ending);
+        }
+      });
+      for (const tool of runKinds) conclude(tool, endings[tool]);
+    } finally {
+      for (const [kind, page] of pages) page.end(token.isCancellationRequested ? undefined : summaryOf(endings[kind]));
+      run.end();
+    }
   }
 
   /** As the Testing view does before it starts a run, this saves the open files. */
@@ -103,9 +130,15 @@ export function createRuns({ context, cli, controller, tree, runners }: Parts): 
     const items = await choose();
     if (!items) return;
     if (workspace.getConfiguration('testing').get('saveBeforeTest', true)) await workspace.saveAll();
-    await start(new TestRunRequest(items, undefined, profile), deploy);
+    await start(new TestRunRequest(items, undefined, profile), { given: deploy, opensPage: true });
   };
   return { runChosen, inTurn };
+}
+
+/** The text for a run that has no result page, such as a race that passed or a project that did not compile. */
+function summaryOf(endings: readonly Ending[]): string | undefined {
+  if (endings.some(({ showPage }) => showPage)) return undefined;
+  return endings.flatMap(({ error, summary }) => (error === undefined ? (summary ?? []) : `Could not run: ${error}`)).join('\n\n');
 }
 
 function conclude(tool: RunKind, endings: readonly Ending[]): void {

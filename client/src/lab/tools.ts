@@ -15,6 +15,8 @@ export interface Unwritten {
 export interface Tool {
   /** As a sentence begins. */
   readonly plural: string;
+  /** The title of the page's tab. */
+  readonly tab: string;
   /** Unless `MIX_ENV` is set. */
   readonly mixEnv: string;
   readonly question: string;
@@ -33,6 +35,7 @@ export interface Tool {
 export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'withoutFiles' | 'args'> }> = {
   race: {
     plural: 'Races',
+    tab: 'Race',
     mixEnv: 'test',
     question: 'Run your application on real nodes, and race its calls?',
     effect: 'start it on up to two local nodes, and run each call tens of times. For the calls from the tests, it runs mix test first.',
@@ -44,6 +47,7 @@ export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'wi
   },
   drill: {
     plural: 'Drills',
+    tab: 'Drill',
     mixEnv: 'dev',
     question: 'Run your application on real nodes, and inject faults?',
     effect: 'start it on several local nodes, and cut, freeze, kill and restart those. They join no other cluster.',
@@ -54,6 +58,7 @@ export const tools: Readonly<Record<ToolName, Tool> & { twoNodes: Omit<Tool, 'wi
   },
   twoNodes: {
     plural: 'Tests on two nodes',
+    tab: 'Two nodes',
     mixEnv: 'test',
     question: 'Run your tests on two real nodes?',
     effect: 'run its tests, and run some of them several times more with their steps on two local nodes.',

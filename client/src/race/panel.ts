@@ -4,6 +4,7 @@ import { designCommand, explainCommand } from '../../../core/workspace/protocol'
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
 import { createRunPanel, type RunPanel } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
+import { tools } from '../lab/tools';
 import { openLine } from '../panels';
 
 export const findFixCommand = 'netsplit.findRaceFix';
@@ -14,7 +15,7 @@ export type RacePanel = RunPanel<ShownRace>;
 export function createRacePanel(context: ExtensionContext, runAgain: (shown: ShownRace) => Promise<void>): RacePanel {
   return createRunPanel(context, {
     tool: 'race',
-    title: ({ isTwoNodes }) => (isTwoNodes ? 'Two nodes' : 'Race'),
+    title: ({ isTwoNodes }) => tools[isTwoNodes ? 'twoNodes' : 'race'].tab,
     isShown: isShownRace,
     async receive(message, shown, column) {
       if (!isRaceRequest(message)) return;

@@ -33,7 +33,7 @@ interface RaceReport extends Report {
 }
 
 export function createRacePresenter(context: ExtensionContext, runAgain: RunAgain): Presenter<RaceResult, RaceReport, ShownRace> {
-  const { show, update } = createRacePanel(context, ({ item, scenario }) => runAgain(item, scenario.name));
+  const { show, update, track } = createRacePanel(context, ({ item, scenario }) => runAgain(item, scenario.name));
   return {
     tool: 'race',
     showCommand: showRaceCommand,
@@ -59,6 +59,7 @@ export function createRacePresenter(context: ExtensionContext, runAgain: RunAgai
     }),
     show,
     update,
+    track,
     nameOf: ({ scenario }) => scenario.name,
     pageAfter(shown, origin, result, report) {
       const { status, reason, failures } = result;

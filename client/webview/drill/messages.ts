@@ -14,7 +14,6 @@ export interface ShownDrill {
   readonly picture: Picture;
   /** Why this is not the picture of the drill's last run. */
   readonly outdated?: string;
-  readonly isRunning?: boolean;
 }
 
 /** Raise it when `ShownDrill` changes: a page that was kept in another format is closed. */

@@ -30,12 +30,11 @@ export function runDrill(root: HTMLElement): void {
     isShown: isShownDrill,
     view: pageView,
     arrivesUnasked: true,
-    toKeep: ({ isRunning: _, ...shown }) => shown,
   });
 }
 
 /** `core/picture` escapes every text of the drill. */
-function pageView({ picture, item, outdated, isRunning = false }: ShownDrill, ask: (request: DrillRequest) => void): TemplateResult {
+function pageView({ picture, item, outdated }: ShownDrill, ask: (request: DrillRequest) => void, isRunning: boolean): TemplateResult {
   const follow = ({ target }: Event): void => {
     const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
     if (isDrillRequest(request)) ask(request);
@@ -57,7 +56,7 @@ function pageView({ picture, item, outdated, isRunning = false }: ShownDrill, as
     <header>
       ${unsafeHTML(headerOf(picture, host))}
       ${buttons.length > 0 ? html`<div class="actions">${buttons}</div>` : nothing}
-      ${outdatedNotice(isRunning ? 'A drill is running.' : outdated)}
+      ${outdatedNotice(isRunning ? undefined : outdated)}
     </header>
     ${unsafeHTML(bodyOf(picture, hasChoice ? { ...host, fix: fixButton } : host))}
   </main>`;

@@ -119,10 +119,13 @@ step('a new run of the drill that survived takes that mark off its name', async 
   await progress().waitFor({ ...slow, state: 'hidden' });
 });
 
-step('the command of the palette runs the drill file instead', async () => {
+step('the command of the palette runs the drill file instead, and opens a page that cancels it', async () => {
   await workbench.run('Netsplit: Drill the Application');
   await row(/poll\.drill\.exs.*(?:Queued|Running)/).waitFor();
-  await workbench.run('Test: Cancel Test Run');
+  await shown().getByRole('heading', { name: 'Drills in inventory' }).waitFor();
+  await workbench.picture('drill-running');
+  await button('Cancel').click();
+  await workbench.page.getByRole('tab', { name: /^Drill/ }).waitFor({ ...slow, state: 'hidden' });
   await progress().waitFor({ ...slow, state: 'hidden' });
 });
 

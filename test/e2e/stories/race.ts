@@ -199,6 +199,7 @@ step('a race that checks none of the application is not green', async () => {
   writeProject({ 'test/netsplit/foreign.race.exs': ets }, folder);
   await expand('foreign.race.exs');
   await runItem('no code of ours');
+  await shown().getByRole('status').getByText('Checked none of your code: 1 of 1').waitFor(slow);
   await row(/no code of ours.*Errored/).waitFor(slow);
   await workbench.picture('race-unchecked');
 });

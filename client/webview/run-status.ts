@@ -1,0 +1,33 @@
+/** The status of a race or drill: a page of its own, or a notice above a result. */
+import { html, nothing, type TemplateResult } from 'lit';
+import type { RunRequest, RunStatus } from './messages';
+import { eyebrow, title } from './parts';
+
+type Ask = (request: RunRequest) => void;
+
+export function runPage(run: RunStatus, ask: Ask): TemplateResult {
+  return html`<main class="page run-status">
+    <header>${eyebrow('Prove', run.state === 'ended' ? 'Ended' : 'Running')} ${title(run.title)} ${statusView(run, ask)}</header>
+  </main>`;
+}
+
+export function runNotice(run: RunStatus, ask: Ask): TemplateResult {
+  return html`<aside class="page run-status" aria-label="Latest run">
+    <div class="card">
+      <strong>${run.title}</strong>
+      ${statusView(run, ask)}
+      <p class="note">The result below may be from an earlier run.</p>
+    </div>
+  </aside>`;
+}
+
+function statusView({ text, state }: RunStatus, ask: Ask): TemplateResult {
+  const isCancelling = state === 'cancelling';
+  const cancel = html`<vscode-button ?disabled=${isCancelling} @click=${() => ask({ type: 'cancel-run' })}>Cancel</vscode-button>`;
+  return html`<p role="status">${isCancelling ? 'Cancelling…' : text}</p>
+    ${state === 'ended' ? nothing : html`<progress aria-label="Running"></progress>`}
+    <div class="actions">
+      ${state === 'ended' ? nothing : cancel}
+      <vscode-button secondary @click=${() => ask({ type: 'show-output' })}>Show output</vscode-button>
+    </div>`;
+}
