@@ -29,7 +29,6 @@ import { registerDesignPage } from './design-page';
 import { registerDiagnose } from './diagnosis/diagnose';
 import type { StreamFile } from './diagnosis/input';
 import { createDiagnosisPanel } from './diagnosis/panel';
-import { openExample } from './example';
 import { answerFileRequests } from './files';
 import { applyFix, registerFixAll } from './fixes';
 import type { LabCli } from './lab/cli';
@@ -43,6 +42,7 @@ import { showStatus } from './status';
 import { provideTasks } from './tasks';
 import { createTrace } from './trace';
 import { troubleshoot } from './troubleshoot';
+import { registerWalkthrough } from './walkthrough';
 import { lintWorkspace } from './workspace';
 
 /** Makes the client that fits the host, not yet started. */
@@ -124,7 +124,7 @@ export async function activate(
     registerDiagnose(started, diagnosisPanel, streamFile),
     commands.registerCommand('netsplit.learn', (argument?: unknown) => learn(context, started, argument)),
     commands.registerCommand('netsplit.explainRule', (rule?: unknown) => explainRule(context, rule)),
-    commands.registerCommand('netsplit.openExample', openExample),
+    registerWalkthrough(context, started),
     registerFixAll(started),
     commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
     commands.registerCommand(configureCommand, (given: ConfigureArguments) => configure(started, given)),

@@ -1,5 +1,5 @@
 /** The commands that apply fixes: all safe ones of a file, and that of a finding. */
-import { commands, Disposable, TabInputText, type TextDocument, type Uri, ViewColumn, window, workspace } from 'vscode';
+import { commands, type Disposable, type TextDocument, type Uri, type ViewColumn, window, workspace } from 'vscode';
 import {
   type BaseLanguageClient,
   type CodeAction,
@@ -15,32 +15,21 @@ import { asCodeAction, isAction, isFixOf } from './code-actions';
 const fixAllKind = `${CodeActionKind.SourceFixAll}.netsplit`;
 const notRunning = 'The Netsplit server is not running. Restart it with “Netsplit: Troubleshoot the Extension”.';
 
-/** Registers *Apply All Safe Fixes*. It always says what it did: from the walkthrough the file is not in sight. */
+/** Registers *Apply All Safe Fixes*. It always says what it did: the fixes may be out of sight. */
 export function registerFixAll(client: BaseLanguageClient): Disposable {
-  let lastActive: Uri | undefined;
-  function remember(): void {
-    const document = window.activeTextEditor?.document;
-    if (document?.languageId === 'elixir') lastActive = document.uri;
-  }
-  remember();
-  return Disposable.from(
-    window.onDidChangeActiveTextEditor(remember),
-    commands.registerCommand('netsplit.fixAll', async () => {
-      const message = await fixAll(client, lastActive).catch((error: Error) => `Netsplit could not apply the fixes: ${error.message}`);
-      void window.showInformationMessage(message);
-    }),
-  );
+  return commands.registerCommand('netsplit.fixAll', async () => {
+    const message = await fixAll(client).catch((error: Error) => `Netsplit could not apply the fixes: ${error.message}`);
+    void window.showInformationMessage(message);
+  });
 }
 
 /** Returns what to tell the user. */
-async function fixAll(client: BaseLanguageClient, lastActive: Uri | undefined): Promise<string> {
-  const document = window.activeTextEditor?.document ?? (await elixirTab(lastActive));
+async function fixAll(client: BaseLanguageClient): Promise<string> {
+  const document = window.activeTextEditor?.document;
   if (!document || (document.languageId !== 'elixir' && !client.getFeature(CodeActionRequest.method).getProvider(document)))
     return 'Open an Elixir file first, then apply its safe fixes.';
   if (!client.isRunning()) return notRunning;
   const name = document.uri.path.split('/').at(-1);
-  if (!window.visibleTextEditors.some((editor) => editor.document === document))
-    await window.showTextDocument(document, { viewColumn: ViewColumn.Beside, preserveFocus: true });
   const uri = client.code2ProtocolConverter.asUri(document.uri);
   const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
   if (!action) return `No safe fixes in ${name}. Unsafe fixes and suggestions, if any, are in the light bulb menu.`;
@@ -57,19 +46,21 @@ async function findingsIn(client: BaseLanguageClient, uri: string, scope?: Basel
   return report.kind === 'full' ? report.items : [];
 }
 
-/** The Elixir file that was active last if it still has a tab, else any in a tab, those in sight first. */
-async function elixirTab(lastActive: Uri | undefined): Promise<TextDocument | undefined> {
-  const tabs = window.tabGroups.all.flatMap((group) => group.tabs).sort((a, b) => Number(b.isActive) - Number(a.isActive));
-  const uris = tabs.flatMap(({ input }) => (input instanceof TabInputText ? [input.uri] : []));
-  const uri = uris.find((each) => each.toString() === lastActive?.toString()) ?? uris.find(({ path }) => /\.exs?$/.test(path));
-  return uri && workspace.openTextDocument(uri);
-}
-
 /** Applies the fix of one finding, as the menu at its place would. */
 export async function applyFix(client: BaseLanguageClient, { uri, line, character, title }: FixArguments): Promise<void> {
   const actions = await actionsAt(client, uri, Range.create(line, character, line, character), CodeActionKind.QuickFix);
   const action = actions.find((each) => each.title === title);
   if (action) await apply(client, action);
+}
+
+/** Applies the first fix that the light bulb offers for a rule in the document. Returns what to tell the user. */
+export async function applyFirstFix(client: BaseLanguageClient, document: TextDocument, rule: string): Promise<string> {
+  if (!client.isRunning()) return notRunning;
+  const uri = client.code2ProtocolConverter.asUri(document.uri);
+  const actions = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), CodeActionKind.QuickFix);
+  const fix = actions.find((action) => isFixOf(rule, action));
+  if (!fix) return 'Nothing to fix: the bug is gone, or its rule is off.';
+  return (await apply(client, fix)) ? `Applied “${fix.title}”.` : 'The fix was not applied: the file has changed.';
 }
 
 /**

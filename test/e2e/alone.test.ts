@@ -54,6 +54,9 @@ step('the Details and Changelog tabs have no dead link and no broken image', asy
   await workbench.run('View: Show Explorer');
 });
 
+const steps: readonly Record<'id' | 'description', string>[] = JSON.parse(readFileSync('package.json', 'utf8')).contributes.walkthroughs[0]
+  .steps;
+
 async function openWalkthroughStep(id: string): Promise<void> {
   await workbench.page.locator(`.getting-started-step[data-step-id$="#${id}"] .step-title`).click();
   await workbench.page.locator(`.getting-started-step.expanded[data-step-id$="#${id}"]`).waitFor();
@@ -62,7 +65,6 @@ async function openWalkthroughStep(id: string): Promise<void> {
 step('every step of the walkthrough shows its picture', async () => {
   await workbench.run('Welcome: Open Walkthrough');
   await workbench.pick('Get Started with Netsplit');
-  const { steps } = JSON.parse(readFileSync('package.json', 'utf8')).contributes.walkthroughs[0];
   for (const { id } of [...steps].reverse()) {
     await openWalkthroughStep(id);
     const picture = workbench.page.locator(`.getting-started-media img[srcset*="${id}-"]:visible`);
@@ -72,52 +74,87 @@ step('every step of the walkthrough shows its picture', async () => {
   }
 });
 
-step('the first step opens an example, whose bug is underlined', async () => {
-  await workbench.page.getByRole('button', { name: 'Open an example with a bug', exact: true }).click();
-  const untitled = workbench.page.locator('.monaco-editor[data-uri^="untitled:"]');
-  await untitled.locator('.squiggly-error').first().waitFor();
-  await workbench.picture('walkthrough example');
-  await untitled.click();
-  await workbench.run('View: Revert and Close Editor');
-  await untitled.waitFor({ state: 'hidden' });
-});
+const pressed = new Set<string>();
 
-step('the design step opens the wizard with its use cases', async () => {
-  await openWalkthroughStep('design');
-  await workbench.page.getByRole('button', { name: 'CAP Design Wizard', exact: true }).click();
-  await shown().getByRole('button', { name: 'Shopping cart' }).click();
-  await shown().getByRole('tab', { name: 'Decision' }).waitFor();
-  await workbench.page.locator('.tab', { hasText: 'Design: Shopping cart' }).click({ button: 'middle' });
-});
-
-async function applyAllSafeFixes(response: string): Promise<void> {
-  await workbench.page.getByRole('button', { name: 'Apply All Safe Fixes', exact: true }).click();
-  await workbench.messages().filter({ hasText: response }).waitFor();
+async function press(name: string): Promise<void> {
+  await workbench.page.locator('.getting-started-step.expanded').getByRole('button', { name, exact: true }).click();
+  pressed.add(name);
 }
 
-step('with no Elixir file open, Apply All Safe Fixes says so', async () => {
+const untitled = () => workbench.page.locator('.monaco-editor[data-uri^="untitled:"]');
+const message = (hasText: string) => workbench.messages().filter({ hasText });
+const closeTab = (hasText: string | RegExp) => workbench.page.locator('.tab', { hasText }).click({ button: 'middle' });
+
+async function closeUntitled(): Promise<void> {
+  await untitled().click();
+  await workbench.run('View: Revert and Close Editor');
+  await untitled().waitFor({ state: 'hidden' });
+}
+
+step('the first step opens an example, whose bug is underlined', async () => {
+  await press('Open an example with a bug');
+  await untitled().locator('.squiggly-error').first().waitFor();
+  await workbench.picture('walkthrough example');
+});
+
+step('the second step fixes the example once, opens it if it is closed, and explains its bug', async () => {
+  const fixed = untitled().locator('.view-line', { hasText: /div\(cluster_size,\s2\)\s\+\s1$/ });
   await openWalkthroughStep('fixes');
-  await applyAllSafeFixes('Open an Elixir file first');
-});
-
-step('it fixes the file that the walkthrough hides, shows it, and counts the fixes', async () => {
-  // With the mouse: the walkthrough takes the focus back after its button, which would close the palette.
-  const explorer = workbench.page.locator('.explorer-folders-view');
-  await explorer.getByText('lib', { exact: true }).click();
-  for (const name of ['example.ex', 'votes.ex']) {
-    await explorer.getByText(name).dblclick();
-    await workbench.page.locator(`.monaco-editor.focused[data-uri$="/${name}"]`).waitFor();
-  }
-  await workbench.page.locator('.tab', { hasText: /Welcome|Walkthrough/ }).click();
-  await applyAllSafeFixes('Fixed 2 findings in votes.ex.');
-  await workbench.page.locator('[data-done-step-id$="#findings"].complete').waitFor();
-  await workbench.page.locator('.view-line', { hasText: /_count,\s_leader/ }).waitFor();
+  await press('Fix the example');
+  await fixed.waitFor();
+  await untitled().locator('.squiggly-error').first().waitFor({ state: 'hidden' });
   await workbench.picture('walkthrough fixed');
+  await press('Fix the example');
+  await message('Nothing to fix').waitFor();
+  await closeUntitled();
+  await press('Fix the example');
+  await fixed.waitFor();
+  await closeUntitled();
+  await press('Explain this bug');
+  await shown().getByRole('heading', { name: 'quorum-half-is-not-majority' }).waitFor();
+  await closeTab('quorum-half');
 });
 
-step('with nothing left to fix, it says so', async () => {
-  await applyAllSafeFixes('No safe fixes in votes.ex.');
-  await workbench.page.locator('.tab', { hasText: /Welcome|Walkthrough/ }).click({ button: 'middle' });
+step('the third step inserts both kinds of snippet', async () => {
+  await openWalkthroughStep('snippets');
+  for (const [button, hasText] of [
+    ['Insert a Raft state machine', /@behaviour\s:ra_machine/],
+    ['Insert a libcluster topology', /Cluster\.Strategy\.DNSPoll/],
+  ] as const) {
+    await press(button);
+    await untitled().locator('.view-line', { hasText }).waitFor();
+    await workbench.picture(`walkthrough ${button}`);
+    await closeUntitled();
+  }
+});
+
+step('the fourth step opens the wizard with its use cases', async () => {
+  await openWalkthroughStep('design');
+  await press('CAP Design Wizard');
+  await shown().getByRole('button', { name: 'Shopping cart' }).click();
+  await shown().getByRole('tab', { name: 'Decision' }).waitFor();
+  await closeTab('Design: Shopping cart');
+});
+
+step('the last step opens the simulator, and no button of the walkthrough is left untried', async () => {
+  await openWalkthroughStep('drill');
+  await press('Simulate a partition');
+  await shown().getByRole('heading', { level: 1 }).waitFor();
+  await closeTab(/simulat/i);
+  assert.deepEqual(
+    [...pressed],
+    steps.flatMap(({ description }) => description.match(/(?<=\[)[^\]]+(?=\]\()/g) ?? []),
+  );
+  await closeTab(/Welcome|Walkthrough/);
+});
+
+step('Apply All Safe Fixes counts its fixes, and says when none is left', async () => {
+  await workbench.open('votes.ex');
+  await workbench.run('Netsplit: Apply All Safe Fixes');
+  await message('Fixed 2 findings in votes.ex.').waitFor();
+  await workbench.line('_count, _leader').waitFor();
+  await workbench.run('Netsplit: Apply All Safe Fixes');
+  await message('No safe fixes in votes.ex.').waitFor();
 });
 
 step('the example on the page is underlined, and is fixed as the page says', async () => {

@@ -27,6 +27,7 @@ const files = {
   end
 end
 `,
+  'lib/inventory/seats.ex': '',
 };
 
 const small = { width: 720, height: 390 };
@@ -58,8 +59,16 @@ const scenes: Readonly<Record<string, (workbench: Workbench) => Promise<void>>> 
     await bulb().click();
     await page.locator('.action-widget .action').first().waitFor();
   },
+  async snippets({ page, open, completions }) {
+    await page.keyboard.press('Escape');
+    await open('seats.ex');
+    await page.keyboard.type('ra-');
+    await page.keyboard.press('Control+Space');
+    await completions().getByText('ra-cluster').first().waitFor();
+  },
   async design({ page, run }) {
     await page.keyboard.press('Escape');
+    await run('View: Revert and Close Editor');
     await run('View: Close All Editors');
     await page.setViewportSize({ width: 980, height: 640 });
     await openWizard(page, run);

@@ -23,10 +23,10 @@ interface Manifest {
 
 const manifest: Manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
-test('the walkthrough has at most seven steps, each with a picture for every kind of theme and with commands that exist', () => {
+test('the walkthrough has at most five steps, each with a picture for every kind of theme and with commands that exist', () => {
   const [{ steps } = assert.fail(), ...others] = manifest.contributes.walkthroughs;
   assert.equal(others.length, 0);
-  assert.ok(steps.length >= 1 && steps.length <= 7);
+  assert.ok(steps.length >= 1 && steps.length <= 5);
   const own = new Set(manifest.contributes.commands.map(({ command }) => command));
   for (const { title, description, media } of steps) {
     assert.deepEqual(Object.keys(media.image), ['light', 'dark', 'hc', 'hcLight']);

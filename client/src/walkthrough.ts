@@ -1,0 +1,60 @@
+/** The buttons of the walkthrough. Their examples are untitled files, so they need no folder and write nothing. */
+import {
+  commands,
+  Disposable,
+  type ExtensionContext,
+  SnippetString,
+  type TextDocument,
+  type TextEditor,
+  Uri,
+  ViewColumn,
+  window,
+  workspace,
+} from 'vscode';
+import type { BaseLanguageClient } from 'vscode-languageclient';
+import { decodeLossy } from '../../core/text/encoding';
+import type { Snippet } from '../../design/code/snippets';
+import { applyFirstFix } from './fixes';
+
+const content = `defmodule MyApp.Quorum do
+  # Four nodes split 2 | 2. Who has a quorum?
+  # Hover over the underline, then apply the fix.
+  def reached?(acks, cluster_size) do
+    quorum = div(cluster_size, 2)
+    length(acks) >= quorum
+  end
+end
+`;
+
+export function registerWalkthrough({ extensionUri }: ExtensionContext, client: BaseLanguageClient): Disposable {
+  let example: TextDocument | undefined;
+
+  async function showExample(): Promise<TextEditor> {
+    if (!example?.isUntitled || example.isClosed) example = await workspace.openTextDocument({ language: 'elixir', content });
+    return showBeside(example);
+  }
+
+  return Disposable.from(
+    commands.registerCommand('netsplit.openExample', async () => {
+      // An example that was edited may no longer have the bug.
+      example = workspace.textDocuments.find((document) => document.isUntitled && document.getText() === content);
+      await showExample();
+    }),
+    commands.registerCommand('netsplit.fixExample', async () => {
+      const { document } = await showExample();
+      void window.showInformationMessage(await applyFirstFix(client, document, 'quorum-half-is-not-majority'));
+    }),
+    commands.registerCommand('netsplit.trySnippet', (prefix: unknown = 'ra-machine') => trySnippet(extensionUri, prefix)),
+  );
+}
+
+async function trySnippet(extensionUri: Uri, prefix: unknown): Promise<void> {
+  const file = Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets');
+  const snippets = Object.entries<Snippet>(JSON.parse(decodeLossy(await workspace.fs.readFile(file))));
+  const [, snippet] = snippets.find(([name, each]) => each.prefix === prefix || name.startsWith(`${prefix}:`)) ?? [];
+  if (!snippet) return void window.showErrorMessage(`Netsplit has no snippet named ${prefix}.`);
+  const editor = await showBeside(await workspace.openTextDocument({ language: 'elixir' }));
+  await editor.insertSnippet(new SnippetString(snippet.body.join('\n')));
+}
+
+const showBeside = (document: TextDocument): Thenable<TextEditor> => window.showTextDocument(document, ViewColumn.Beside);
