@@ -40,6 +40,10 @@ test('a fix names the node as the project does, and has a placeholder without a 
   const dialsWeb = `import Config
 config :libcluster, topologies: [dns: [strategy: Cluster.Strategy.DNSPoll, config: [query: "shop.internal", node_basename: "web"]]]
 `;
+  const startsIt = misnamedRelease['lib/shop/application.ex'].replace(
+    /\{DNSCluster.*?\}/,
+    '{Cluster.Supervisor, [Application.get_env(:libcluster, :topologies)]}',
+  );
   for (const [files, name] of [
     [{}, 'YOUR_APP'],
     [{ 'mix.exs': asShop(mix) }, 'shop'],
@@ -47,7 +51,14 @@ config :libcluster, topologies: [dns: [strategy: Cluster.Strategy.DNSPoll, confi
       { ...misnamedRelease, 'mix.exs': asShop(misnamedRelease['mix.exs']), Dockerfile: 'FROM elixir:1.17\nCOPY . .\nRUN mix release\n' },
       'shop',
     ],
-    [{ 'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]'), 'config/runtime.exs': dialsWeb }, 'web'],
+    [
+      {
+        'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.3"}]'),
+        'config/runtime.exs': dialsWeb,
+        'lib/application.ex': startsIt,
+      },
+      'web',
+    ],
   ] as const) {
     const { stdout } = await netsplit(['doctor', 'app.log'], { cwd: directory(t, { ...files, 'app.log': shortNames }) });
     assert.equal(/= fix: .*RELEASE_NODE=(\w+)@/.exec(stdout)?.[1], name, stdout);

@@ -22,7 +22,7 @@ export const cause: Cause = {
     { text: "** Connection attempt from node :'shop@10.0.1.2' rejected. Invalid challenge reply. **", log: { line: 4, count: 12 } },
     { text: 'No file sets `RELEASE_COOKIE`.', place: { path: 'rel/env.sh.eex', line: 3 } },
   ],
-  confirm: { command: 'bin/my_app rpc "IO.puts(:erlang.phash2(Node.get_cookie()))"', shows: 'Different numbers on two nodes.' },
+  confirm: { command: 'bin/shop rpc "IO.puts(:erlang.phash2(Node.get_cookie()))"', shows: 'Different numbers on two nodes.' },
   fix: 'Set `RELEASE_COOKIE` from one secret on every node.',
   rules: [],
 };
