@@ -1,18 +1,13 @@
 /** Templates are written for three nodes; this fits their lists of nodes and their tests to the size of a design. */
-import { lineLength } from './source';
 
 const sampleNodes = /^( *)(config .*,) (\w+: )\[:(\w+)@a, :\4@b, :\4@c\]$/gm;
 
-/** A configuration with this many nodes in the place of `[:shop@a, :shop@b, :shop@c]`, laid out as the formatter would. */
+/** A configuration with this many nodes in the place of `[:shop@a, :shop@b, :shop@c]`. */
 export function withMembers(text: string, count: number): string {
   return text.replace(sampleNodes, (_line, outer: string, call: string, key: string, app: string) => {
     const names = [...'abcdefg'].slice(0, count).map((host) => `:${app}@${host}`);
     const nodes = count > 7 ? `for(i <- 1..${count}, do: :"${app}@node#{i}")` : `[${names.join(', ')}]`;
-    const line = `${outer}${call} ${key}${nodes}`;
-    if (line.length <= lineLength) return line;
-    const inner = `${outer}  `;
-    const fits = count > 7 || `${inner}${key}${nodes}`.length <= lineLength;
-    return `${outer}${call}\n${inner}${key}${fits ? nodes : `[\n${names.map((name) => `${inner}  ${name}`).join(',\n')}\n${inner}]`}`;
+    return `${outer}${call} ${key}${nodes}`;
   });
 }
 

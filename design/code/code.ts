@@ -2,6 +2,7 @@
 import { packageOf } from '../../core/libraries/functions';
 import { recommendedVoters } from '../../core/libraries/quorum';
 import { assume, optionFor } from '../decide/decide';
+import { stopsWhenIdle } from '../decide/facts';
 import type { KindId, OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import { absentFor, type Kind } from '../decide/option';
@@ -62,10 +63,9 @@ export function codeOf(option: OptionId, kind: string, name: string, project: Pr
 
   const { app } = namesOf(project);
   const members = (recipe.members ?? recommendedVoters)(answers.nodes ?? 3);
-  const onDemand = kind === 'entity' && answers.lives !== 'pinned' && answers.lives !== 'on-demand-pinned';
   const thing = snakeCase(name) ?? 'thing';
   const rename = (text: string) => namedFor(text, project, thing);
-  const fitted = (template: string) => withRoomFor(onDemand ? template : neverIdle(template), answers);
+  const fitted = (template: string) => withRoomFor(stopsWhenIdle(kind, answers.lives) ? template : neverIdle(template), answers);
   const write = (template: string) => withMembers(rename(withSafeAliases(withTestNodes(fitted(template), members), rename)), members);
   const installed = install(recipe, project, app, write);
   const isNamed = (one: string) => `${one}.`.startsWith(`${empty.module}.`) || `${one}_`.startsWith(`${thing}_`);
@@ -99,9 +99,9 @@ export function startText({ children = [] }: Pick<Code, 'children'>): string | u
   return children.length === 0 ? undefined : `Your supervision tree must start ${children.map((child) => `\`${child}\``).join(', ')}.`;
 }
 
-/** Only a process that the next call can replace may stop when it is idle. */
+/** Turns the idle timeout off, and removes it from the module's documentation. */
 function neverIdle(text: string): string {
-  return text.replace(/(?<=^ {2}@idle ).*/m, ':infinity');
+  return text.replace(/(?<=^ {2}@idle ).*/m, ':infinity').replace(/\n {2}A process stops after `@idle`.*/, '');
 }
 
 /** Raises the size limit of a cache to the number of entries. */

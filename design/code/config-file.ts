@@ -1,6 +1,7 @@
 /** The `config` calls of a project, and how the settings of a recipe are added to them. */
 import { indentationAt, type Range } from '../../core/text/positions';
 import type { Draft } from './draft';
+import { withLineBreaks } from './line-breaks';
 import { drillVariable } from './names';
 import { asList, listAt, masked, slice, split, statementFrom, withoutAliases } from './source';
 
@@ -89,7 +90,9 @@ export class Configuration {
       .split(/\n\n(?=#|config )/)
       .slice(1);
     const placed = (block: string) =>
-      (isInline ? `if config_env() == :test do\n${block.replace(/^(?=.)/gm, '  ')}\nend` : block).replaceAll('config_env()', environment);
+      withLineBreaks(
+        (isInline ? `if config_env() == :test do\n${block.replace(/^(?=.)/gm, '  ')}\nend` : block).replaceAll('config_env()', environment),
+      );
     const own = blocks.filter((block) => existing.includes(placed(block)) || !this.has(block, forTests)).map(placed);
     const missing = own.filter((block) => !existing.includes(block));
     // What a configuration imports comes last, so that it wins.

@@ -1,5 +1,6 @@
 /** The files of a project while a recipe is written into it, and the notes for what cannot be written. */
 import { lineEnding } from '../../core/text/positions';
+import { withLineBreaks } from './line-breaks';
 import type { CodeFile } from './types';
 
 export class Draft {
@@ -15,7 +16,7 @@ export class Draft {
 
   /** A file of the recipe's own. One that exists with another text is never merged. */
   create(path: string, text: string, what: string): void {
-    this.written.set(path, { path, text, what });
+    this.written.set(path, { path, text: /\.exs?$/.test(path) ? withLineBreaks(text) : text, what });
   }
 
   /** Changes a file that belongs to the project, or creates it. It keeps its line ends. */
@@ -25,7 +26,7 @@ export class Draft {
     const purposes = new Set([...(this.written.get(path)?.what.split(/(?<=\.) /) ?? []), what]);
     this.written.set(path, {
       path,
-      text: text.replaceAll('\n', lineEnding(before ?? '')),
+      text: withLineBreaks(text, before).replaceAll('\n', lineEnding(before ?? '')),
       what: [...purposes].join(' '),
       ...(before !== undefined && { edit: true }),
     });

@@ -25,8 +25,7 @@ const repoSettings: readonly Piece[] = [
 
 # The database: a local one in development and tests.
 if config_env() in [:dev, :test] do
-  config :my_app, MyApp.Repo,
-    url: "ecto://postgres:postgres@localhost/my_app_#{config_env()}"
+  config :my_app, MyApp.Repo, url: "ecto://postgres:postgres@localhost/my_app_#{config_env()}"
 else
   config :my_app, MyApp.Repo, url: System.fetch_env!("DATABASE_URL")
 end

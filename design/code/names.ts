@@ -2,7 +2,7 @@
 import { capital } from '../../core/text/words';
 import type { ProjectFacts } from './types';
 
-/** Longer names would need other line breaks than the templates have. */
+/** Leaves room for the suffixes of tables and indexes within PostgreSQL's 63 bytes. */
 const longest = 24;
 
 /** Modules and process names that an application or the generated code has already, and atoms that cannot name a table. */

@@ -1,4 +1,5 @@
 /** What a project says by itself. */
+import { byAddress } from '../../core/libraries/libcluster';
 import { readLock } from '../../core/libraries/versions';
 import type { Database } from '../decide/project';
 import { configFiles, settingsIn } from './config-file';
@@ -73,6 +74,7 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
     ...(pubsub !== undefined && { pubsub }),
     ...(appsPath !== undefined && { appsPath }),
     phoenix: dependencies.includes('phoenix'),
+    ...(isNamedByAddress(setup, dependencies) && { namedByAddress: true }),
     dependencies,
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
     configFolder,
@@ -82,6 +84,15 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
     now,
     files,
   };
+}
+
+/** Reads the discovery from the configuration and the supervisors. A project that runs Raft already has settled its members' names. */
+function isNamedByAddress(setup: readonly string[], dependencies: readonly string[]): boolean {
+  if (dependencies.includes('ra') || dependencies.includes('khepri')) return false;
+  const code = setup.map((text) => withoutAliases(masked(text))).join('\n');
+  if (/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/.test(code)) return false;
+  const strategies = code.match(/\bCluster\.Strategy\.[\w.]+/g);
+  return strategies ? strategies.some((strategy) => byAddress.test(strategy)) : /\bDNSCluster\b/.test(code);
 }
 
 /** The application module and the supervisors below it, as far as their files are named after them. */

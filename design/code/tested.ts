@@ -79,7 +79,7 @@ const flags = inPhoenix(settingsOnly, 'FunWithFlags');
 
 /** By option, and by the name of the recipe as in `recipes.ts`. Change an entry only after doing what it says. */
 export const tested: Readonly<Partial<Record<OptionId, Readonly<Record<string, Tested>>>>> = {
-  batches: { presence: sql, counter: sql, measurements: sql, other: sql },
+  batches: { presence: sql, counter: sql, 'rate-limit': sql, measurements: sql, other: sql },
   claim: { queue: onPostgres, concurrency: sql, inventory: sql, other: sql },
   'counters-per-node': { 'rate-limit': onNodes, other: inPhoenix(withStandIn, 'Phoenix.PubSub', 'across a partition') },
   'delta-crdt': {

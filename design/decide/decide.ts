@@ -2,14 +2,16 @@
 
 import { capital } from '../../core/text/words';
 import type { Use } from './assessment';
+import { capAnswerOf, hasCapChoice } from './cap-choice';
 import type { KindId, OptionId } from './ids';
 import { partitionOf } from './in-cluster';
 import { kinds } from './kinds/index';
 import type { Kind } from './option';
+import { options } from './options/index';
 import { type Answers, amountOf, answersOf, clauseOf, grouped, type QuestionId, questionOf, questions } from './questions';
 import { fitsWell, optionFor, type Ranked, rank } from './rank';
 import { relaxations } from './relax';
-import type { Considered, Decision, Question, Recommendation, Situation } from './types';
+import type { CapChoice, Considered, Decision, Question, Recommendation, Situation } from './types';
 
 export { optionFor };
 
@@ -35,8 +37,15 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
   const [first, ...others] = rank(kind, assumed);
   const chosen = (fits(first) ? others : [first, ...others]).find(({ option }) => option === known.option);
 
+  // Where replicas in memory win or could win, durability is asked about, whatever the kind.
+  const isInMemory = optionFor(kind, first.option, assumed).keeps === 'copies';
+  const open = new Set([
+    ...Object.keys({ ...kind.normal, ...granted }),
+    ...(isInMemory ? ['survives'] : []),
+    ...('rolling' in assumed ? ['rolling'] : []),
+  ]);
   // What nobody has answered, and would change the recommendation. What people would regret most comes first: how many get another answer, and how much better it is.
-  const telling = (Object.keys({ ...kind.normal, ...granted }) as QuestionId[]).flatMap((id) => {
+  const telling = ([...open] as QuestionId[]).flatMap((id) => {
     if (answers[id] !== undefined) return [];
     const changes = questions[id].usual.flatMap(([value, share]) => {
       const changed = assume(kind, { ...answers, ...answersOf({ [id]: value }) });
@@ -73,7 +82,16 @@ export function decide(situation: Situation, project: Situation = {}): Decision 
       otherwise: `If ${clauseOf(id, likeliest.value)}, ${likeliest.result}.`,
     })),
     ...(next && { next: questionOf(next.id) }),
+    ...(hasCapChoice(kind) && { capChoice: capChoiceOf(kind, answers, (chosen ?? first).option) }),
   };
+}
+
+function capChoiceOf(kind: Kind, answers: Answers, selected: OptionId): CapChoice {
+  const answer = answers.partition ?? capAnswerOf(optionFor(kind, selected, assume(kind, answers)));
+  const partition = answer === 'refuse' ? 'continue' : 'refuse';
+  const [best] = rank(kind, assume(kind, { ...answers, partition }));
+  const result = fits(best) ? `${best.option === selected ? 'keep' : 'choose'} “${best.name}”` : 'nothing fits well';
+  return { answer, given: answers.partition !== undefined, otherwise: `With \`partition: ${partition}\`, ${result}.` };
 }
 
 /** The best option, without the search for the next question, which costs thirty times as much. */
@@ -97,13 +115,15 @@ function withGrowth(one: Recommendation, { kind, answers }: Use, given: Answers)
 const granted: Answers = { network: 'private', disks: true };
 
 /** The answers, and what is taken for granted beside them. */
-export function assume({ normal, implied }: Kind, answers: Answers): Answers {
-  return {
-    ...granted,
-    ...normal,
-    ...implied?.({ ...normal, ...answers }),
-    ...answers,
-  };
+export function assume(kind: Kind, given: Answers): Answers {
+  const { normal, implied } = kind;
+  const answers = given.partition && !hasCapChoice(kind) ? answersOf({ ...given, partition: undefined }) : given;
+  const assumed = { ...granted, ...normal, ...implied?.({ ...normal, ...answers }), ...answers };
+  // A team that lets both sides go on accepts duplicates, unless it says otherwise.
+  if (answers.partition === 'continue' && assumed.twice === 'damage') assumed.twice = answers.twice ?? 'merges';
+  // Replicas in memory survive only a rolling deploy, which is not taken for granted.
+  if (assumed.survives && Object.keys(kind.fits).some((id) => options[id as OptionId].keeps === 'copies')) assumed.rolling ??= false;
+  return assumed;
 }
 
 /** The first question. */

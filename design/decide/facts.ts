@@ -5,6 +5,12 @@ import { majority, recommendedVoters } from '../../core/libraries/quorum';
 import type { Facts } from '../shared/prose';
 import type { NamedUse } from './assessment';
 import { absentFor, type Option } from './option';
+import type { Answers } from './questions';
+
+/** Only a process that the next call can replace may stop when it is idle. The plan and the generated code both follow this. */
+export function stopsWhenIdle(kind: string | undefined, lives: Answers['lives'] = 'on-demand'): boolean {
+  return kind === 'entity' && lives === 'on-demand';
+}
 
 /** The sentence of an option knows no kind, and only its assessment knows `module` and `repo`. */
 export function factsOf(
@@ -39,6 +45,7 @@ export function factsOf(
     neverTwice: answers.twice === 'refused',
     heldByJob: answers.held === 'job' || answers.held === 'process',
     onDemand: lives === 'on-demand' || lives === 'on-demand-pinned',
+    stopsWhenIdle: stopsWhenIdle(kind, lives),
     outage: answers.outage === true,
     ordered: answers.ordered === true,
     alwaysRunning: lives === 'always',

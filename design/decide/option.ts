@@ -2,7 +2,7 @@
 import type { Assessment, NamedUse, Use } from './assessment';
 import type { OptionId } from './ids';
 import type { Answers, Held, lateness, NumberId, QuestionId, Service } from './questions';
-import type { Guarantee } from './types';
+import type { CapAnswer, Guarantee } from './types';
 
 /** What texts and code may not build on: connections between the nodes, a SQL database, a second node. */
 export type Absent = 'no-cluster' | 'no-database' | 'one-node';
@@ -19,6 +19,8 @@ export interface Option {
   readonly postgresOnly?: string;
   /** Who settles it when two nodes want the same: something outside of the cluster, most of the nodes, each side of a partition or each node for itself, or nobody has to. */
   readonly decides: 'outside' | 'majority' | 'each-side' | 'each-node' | 'nobody';
+  /** The behaviour of a node that is cut off, where it does not follow from `decides`. */
+  readonly cutOff?: CapAnswer;
   /** At most so many nodes vote, also an even number. Without this: the voters that are recommended for one Raft group. */
   readonly mostVoters?: number;
   /** The nodes must be connected: by distributed Erlang, which trusts every node, or by links that admit only some. */
@@ -104,6 +106,8 @@ export interface Kind {
   readonly notRedis?: string;
   /** No request waits for it, so latency between regions counts against no option. */
   readonly background?: true;
+  /** The kind holds copies of a source, and that source makes the CAP choice. */
+  readonly onlyCopies?: true;
   /** A question that is asked even where it changes only the steps. */
   readonly asks?: QuestionId;
   /** A question that comes before the others, if it can change the result. */

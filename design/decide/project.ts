@@ -14,6 +14,7 @@ export function situationOf(project: {
   readonly app?: string;
   readonly nodes?: number;
   readonly database?: Database;
+  readonly namedByAddress?: boolean;
 }): Situation {
   const packages = [...project.dependencies].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));
@@ -24,6 +25,7 @@ export function situationOf(project: {
     ...(runs.length > 0 ? { runs } : project.app !== undefined && { runs: ['none'] }),
     ...(project.nodes !== undefined && { nodes: project.nodes }),
     ...(packages.some(({ discovery }) => discovery) && { network: 'private' }),
+    ...(project.namedByAddress && { disks: false }),
   };
 }
 

@@ -1,7 +1,7 @@
 /** What may be asked about a thing, beside what it is. The ids are the format of answers files. */
 import { type AskedQuestion, questionsOf } from './question-page';
 import page from './questions.md';
-import type { AnswerValue, Question, Situation } from './types';
+import type { AnswerValue, CapAnswer, Question, Situation } from './types';
 
 /** What a team may run already. */
 export type Service = 'postgres' | 'store' | 'redis' | 'etcd' | 'kafka';
@@ -41,6 +41,7 @@ export interface Answers {
   readonly outage?: boolean;
   readonly external?: boolean;
   readonly days?: number;
+  readonly partition?: CapAnswer;
 }
 
 export type QuestionId = keyof Answers;

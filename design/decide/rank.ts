@@ -1,5 +1,6 @@
 /** Scores the options of a kind for a set of answers, and says why. */
 
+import { capConflict } from './cap-choice';
 import type { OptionId } from './ids';
 import { absentFor, type Kind, type Option } from './option';
 import { options } from './options/index';
@@ -189,9 +190,10 @@ function unmetRequirements(option: Option, answers: Answers): readonly Objection
   const { runs = [], survives, ordered, offline } = answers;
   return applying([
     [keeps === 'memory' && survives, 6, 'It saves nothing, and here the data must survive a deploy.'],
-    [keeps === 'copies' && survives && answers.rolling === false, 2, 'It is in memory only, and here it must survive a stop of all nodes.'],
+    [keeps === 'copies' && survives && !answers.rolling, 2, 'It is in memory only, and here it must survive a stop of all nodes.'],
     [runs.includes('mysql'), 5, option.postgresOnly],
     [true, 4, option.lacks],
+    [true, 4, capConflict(option, answers)],
     [
       (decides === 'outside' || decides === 'majority') && offline,
       4,

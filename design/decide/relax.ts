@@ -7,6 +7,7 @@ type Change = readonly [QuestionId, AnswerValue];
 
 /** Answers that ask for less, the smallest concession first. */
 const easier: Readonly<Partial<Record<QuestionId, readonly AnswerValue[]>>> = {
+  partition: ['refuse', 'continue'],
   disks: [true],
   network: ['private'],
   runs: ['postgres', 'redis', 'store', 'kafka'],
@@ -63,6 +64,8 @@ export function relaxations(answers: Answers, bestWith: (changed: Answers) => Ra
 function changesOf(id: QuestionId, answers: Answers): readonly Change[] {
   const [now, values = []] = [answers[id], easier[id]];
   if (now === undefined) return [];
+  // Neither answer to the CAP choice asks for less than the other.
+  if (id === 'partition') return values.filter((value) => value !== now).map((value) => [id, value]);
   if (typeof now === 'object') {
     // A service is added to those that run: nobody gives up a database for this.
     const kept: readonly string[] = now.filter((one) => one !== 'embedded' && !(one === 'postgres' && now.includes('mysql')));

@@ -56,6 +56,18 @@ export interface Decision {
   readonly assumed: readonly { readonly question: string; readonly text: string; readonly otherwise: string }[];
   /** The question whose answer can still change the recommendation most; absent when none can. */
   readonly next?: Question;
+  /** Absent where the kind has no such choice. */
+  readonly capChoice?: CapChoice;
+}
+
+export type CapAnswer = 'refuse' | 'continue';
+
+/** The answer to the question `partition`. Until one is given, it is what the selected option does. */
+export interface CapChoice {
+  readonly answer: CapAnswer;
+  readonly given: boolean;
+  /** A sentence that names the opposite answer and its result. */
+  readonly otherwise: string;
 }
 
 /** Other answers with which an option would fit, and that option. */

@@ -70,8 +70,13 @@ export function requirementsOf(use: Use, situation: Situation): readonly Labelle
   ].flatMap(({ label, text }) => (text === '' ? [] : [{ label, text: capital(text).replace(/(?<!\.)$/, '.') }]));
 }
 
-function availabilityOf({ answers: { offline, twice } }: Use, need: Need): string {
-  const wish = offline ? 'writes must work while disconnected' : twice === 'merges' ? 'both sides of a partition must continue' : undefined;
+function availabilityOf({ answers: { offline, twice, partition } }: Use, need: Need): string {
+  if (partition === 'refuse') return 'Sacrificed in a partition: a node that is cut off must refuse.';
+  const wish = offline
+    ? 'writes must work while disconnected'
+    : twice === 'merges' || partition === 'continue'
+      ? 'both sides of a partition must continue'
+      : undefined;
   if (wish === undefined) {
     return need === 'Strong' ? 'Acceptable to sacrifice in a partition.' : 'Important, but not critical (assumed).';
   }

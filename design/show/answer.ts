@@ -1,6 +1,7 @@
 /** The first screen of a decision as Markdown: what the terminal shows, and what every document begins with. */
 import { bullets, codeSpan, fenced, joinLines, languageOf, numbered, proseMarkdown } from '../../core/text/markdown';
 import type { Code } from '../code/types';
+import { capChoiceText } from '../decide/cap-choice';
 import { isUndecided, mostAsked, rivalIn } from '../decide/decide';
 import { whyNot } from '../decide/shortlist';
 import type { Considered, Decision } from '../decide/types';
@@ -60,7 +61,13 @@ function written({ decision, selected }: Report, code: readonly string[], most: 
     ...(nothingFits ? ['**Not recommended**: no option fits these answers well.', ''] : []),
     `**CAP**: ${capLabel(guarantee)}. ${proseMarkdown(guarantee.scope)}`,
     '',
-    ...bullets([`Cost in a partition: ${guarantee.partitionCost}`, `Normal latency: ${guarantee.latency}`].map(proseMarkdown)),
+    ...bullets(
+      [
+        ...(decision.capChoice ? [`Choice: ${capChoiceText(decision.capChoice)}`] : []),
+        `Cost in a partition: ${guarantee.partitionCost}`,
+        `Normal latency: ${guarantee.latency}`,
+      ].map(proseMarkdown),
+    ),
     ...part('In a partition', bullets(sidesOf(selected).map(([side, happens]) => `${side}: ${proseMarkdown(happens)}`))),
     ...part('Steps', numbered(steps.map(proseMarkdown))),
     ...part('What goes wrong', bullets(watch.slice(0, most).map(proseMarkdown))),

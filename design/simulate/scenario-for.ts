@@ -1,4 +1,5 @@
 /** Which scenarios there are, and what happens in each. */
+import { useOf } from '../decide/decide';
 import type { Considered, Decision } from '../decide/types';
 import { fromFile } from './file/format';
 import { presetNamed } from './file/presets';
@@ -21,11 +22,12 @@ export function simulatedIn({ situation: { kind = '' }, chosen, recommended, oth
   return [chosen, recommended, ...others].find((one) => one && wayOf(one.option)?.kinds.includes(kind));
 }
 
-/** The scenario of that option, with as many nodes as the design has, within the 2 to 9 that can be simulated. */
+/** The scenario of that option, with as many nodes as the design has or assumes, within the 2 to 9 that can be simulated. */
 export function scenarioOfDecision(decision: Decision): Scenario | undefined {
-  const { kind = '', nodes } = decision.situation;
+  const { kind = '' } = decision.situation;
+  const nodes = useOf(decision.situation)?.answers.nodes ?? 3;
   const scenario = scenarioFor(simulatedIn(decision)?.option ?? '', kind);
-  return scenario && typeof nodes === 'number' ? tell(scenario.way, kind, Math.min(9, Math.max(2, Math.round(nodes)))) : scenario;
+  return scenario && tell(scenario.way, kind, Math.min(9, Math.max(2, Math.round(nodes))));
 }
 
 /** The scenario of a way that is called by its id, with the kind that shows it best. */

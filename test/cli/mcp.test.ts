@@ -204,7 +204,7 @@ test('decide takes from the project what it answers, and asks only for what can 
   const cart = await call('decide', { kind: 'cart' });
   assert.match(cart.text, /^Keep carts in a `DeltaCrdt/);
   assert.match(cart.text, /\nOthers: `redis` 7, .+\nCAP: AP, eventual\. /);
-  assert.match(cart.text, /\nAsk next: .+ \(`nodes`\) If there are 30 nodes, choose “Redis”\.$/);
+  assert.match(cart.text, /\nAsk next: .+ \(`survives`\) If it must survive a deploy, choose “Redis”\.$/);
   assert.match(
     (await call('decide', { kind: 'cart', option: 'ra', full: true })).text,
     /against the recommendation: \*\*Raft[\s\S]*# Rollback/,

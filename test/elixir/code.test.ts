@@ -63,14 +63,26 @@ function compiled(): string {
     ...(raMissing() ? ['stubs/ra.ex'] : []),
   ];
   const helpers = [...stubs.map(here), path.join(templates, 'partition/cluster.exs')];
-  elixir(folder, here('code/compile.exs'), templates, target, ...helpers, '--', ...written());
+  elixir(folder, here('code/compile.exs'), target, ...helpers, '--', ...written());
   ebin = target;
   return ebin;
 }
 
 const passes = (count: number, ...files: readonly string[]) => assertPasses(count, files, folder, compiled());
 
-test('the code for every option is formatted, and compiles without a warning', () => void compiled());
+test('the code for every option compiles without a warning', () => void compiled());
+
+test('generated code is formatted under short and long names', () => {
+  const target = mkdtempSync(path.join(folder, 'names-'));
+  const files = new Map<string, string>();
+  for (const [app, name] of Object.entries({ ab: 'xy', shop: 'Concert seats', customer_support_hub_backend: 'Concert seat reservation' }))
+    for (const option of Object.keys(recipes) as OptionId[])
+      for (const kind of Object.keys(recipes[option]))
+        for (const file of codeOf(option, kind, name, { app, dependencies: [], files: new Map([['mix.exs', '']]) }, { nodes: 5 }).files)
+          files.set(file.text, `${app}-${option}-${kind}-${path.basename(file.path)}`);
+  for (const [text, name] of files) writeFileSync(path.join(target, name), text);
+  elixir(folder, here('code/formatted.exs'), target, templates);
+});
 
 // Much of their time is spent waiting for elections and timeouts.
 describe('generated code at work', { concurrency: 2 }, () => {

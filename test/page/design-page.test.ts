@@ -478,3 +478,12 @@ for (const theme of ['Light Modern', 'Dark Modern'] as const) {
     assert.match(await page.page.getByRole('combobox').inputValue(), /^Replicated state/);
   });
 }
+
+test('the CAP choice is in sight from the start, and changing it replaces a picked option', async () => {
+  const design = await openPage({ theme: 'Light Modern', ...editor, state: { answers: { kind: 'state', option: 'khepri' } } });
+  await design.page.getByRole('button', { name: /Assumed: Refuse, for consistency/ }).click();
+  await design.page.getByRole('button', { name: /Go on, for availability/ }).click();
+  assert.match(await headline(design).innerText(), /DeltaCrdt/);
+  await show(design, { kind: 'ids' });
+  assert.equal(await design.page.locator('#answer-partition').count(), 0);
+});

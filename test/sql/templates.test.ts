@@ -40,6 +40,7 @@ const subjects = {
   placing: recipes.claim.inventory,
   having: recipes.batches.presence,
   all: recipes.batches.counter,
+  any: recipes.batches['rate-limit'],
   column: recipes.batches.measurements,
   desc: recipes.batches.other,
   default: recipes['pubsub-cache'].other,

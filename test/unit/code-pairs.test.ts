@@ -280,6 +280,7 @@ const expected: Record<KindId, Record<string, string>> = {
     'hash-ring': 'hash-ring/limiter',
     'delta-crdt': 'none',
     postgres: 'postgres/quota',
+    batches: 'batches/quota',
     ra: 'none',
   },
   concurrency: {
@@ -302,7 +303,7 @@ const expected: Record<KindId, Record<string, string>> = {
   },
 };
 
-const moduledoc = (text: string) => /@moduledoc """[\s\S]*?"""/.exec(text)?.[0];
+const moduledoc = (text: string) => /@moduledoc """[\s\S]*?"""/.exec(text)?.[0].replace(/.*`@idle`.*\n/, '');
 const templates = new Map(
   elixirFiles('design/code').map((file) => [moduledoc(readSource('design/code', file).text), file.replace(/\.exs?$/, '')]),
 );

@@ -228,7 +228,8 @@ test('steps name only code that is generated, or that they first tell the user t
       const selected = code.files.length > 0 ? recommended : reportOf(decision, project).selected;
       const steps = selected.steps.join(' ');
       const base = /^Generate .*?`kind: (.*?)`/.exec(steps)?.[1];
-      const { files } = base ? offeredCode(decide({ ...situation, kind: base, option: ranked.option }), project) : code;
+      // A random `held` means nothing to a leader, and would select another recipe of the lock that it builds on.
+      const { files } = base ? offeredCode(decide({ ...situation, held: undefined, kind: base, option: ranked.option }), project) : code;
       const source = files.map(({ text }) => text).join();
       const toWrite = /^Write `.*?` yourself.*?\./.exec(steps)?.[0] ?? '';
       const lacks = (what: string) => faults.add(`${use.kind}, ${ranked.option}: ${what}`);

@@ -140,7 +140,7 @@ test('every option has all its fields for every kind, under answers that make ea
     { numbering: '64-bit', network: 'none', outage: true, ordered: true },
     { nodes: 200, runs: ['store'], network: 'open', lives: 'pinned', regions: true },
   ];
-  const facts = variants.map((answers) => factsOf({}, { answers }));
+  const facts = variants.map((answers) => factsOf({}, { kind: 'entity', answers }));
   const untried = Object.entries(factsOf({}, {})).filter(
     ([name, value]) => typeof value === 'boolean' && facts.every((each) => each[name] === value),
   );

@@ -11,6 +11,7 @@ import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
 import { fixAsOffer } from '../../../core/workspace/fixing';
+import { capChoiceText } from '../../../design/decide/cap-choice';
 import { decide as decisionFor } from '../../../design/decide/decide';
 import { situationOf } from '../../../design/decide/project';
 import { optionError } from '../../../design/decide/situation';
@@ -139,6 +140,7 @@ function decisionText(report: Report, full: boolean): string {
     `${name}, ${score} of 10: ${why}`,
     `Others: ${others.map((other) => `\`${other.option}\` ${other.score}`).join(', ')}.`,
     `CAP: ${capLabel(guarantee)}. ${guarantee.scope} ${guarantee.latency}`,
+    ...(decision.capChoice ? [capChoiceText(decision.capChoice)] : []),
     '',
     'In a partition:',
     ...sidesOf(selected).map(([side, happens]) => `- ${side}: ${happens}`),

@@ -69,7 +69,11 @@ export function runDesign(root: HTMLElement): void {
       setView: (change) => update(situation, change),
       answer(asked, value, stay = false) {
         const isOtherKind = asked.id === 'kind' && value !== situation.kind;
-        update({ ...(isOtherKind ? unpicked : situation), [asked.id]: value }, { opened: stay ? asked : undefined, draft: undefined });
+        const isOtherSide = asked.id === 'partition' && value !== 'unknown' && value !== decision.capChoice?.answer;
+        update(
+          { ...(isOtherKind || isOtherSide ? unpicked : situation), [asked.id]: value },
+          { opened: stay ? asked : undefined, draft: undefined },
+        );
         if (!stay && asked.id !== 'kind') focusQuestion(asked.id);
       },
       open(asked) {

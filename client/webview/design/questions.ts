@@ -15,9 +15,11 @@ export function questionsView(page: Page): TemplateResult {
   const { decision, question, answers } = page;
   const { situation, assumed, recommended } = decision;
   const closed = recommended ? allQuestions.filter(({ id }) => id !== 'kind' && id !== question?.id) : [];
-  // The node count is always listed, because the picture shows it.
-  const listed = closed.filter(
-    ({ id }) => situation[id] !== undefined || id === 'nodes' || (!question && assumed.some((one) => one.question === id)),
+  // The node count is always listed, because the picture shows it. So is the CAP choice, if the kind has one.
+  const listed = closed.filter(({ id }) =>
+    id === 'partition'
+      ? decision.capChoice
+      : situation[id] !== undefined || id === 'nodes' || (!question && assumed.some((one) => one.question === id)),
   );
   const more = closed.filter((one) => !listed.includes(one) && (one.id in answers || clusterQuestions.includes(one.id)));
   return html`
@@ -43,7 +45,7 @@ function answerButton(page: Page, question: Question): TemplateResult {
 /** What counts as the answer while the user gives none. */
 function assumptionFor({ decision, answers }: Page, question: Question): string | undefined {
   const given = decision.situation[question.id];
-  const value = answers[question.id as QuestionId];
+  const value = question.id === 'partition' ? decision.capChoice?.answer : answers[question.id as QuestionId];
   if ((given !== undefined && given !== unknown) || value === undefined) return undefined;
   return answerText(question, value) || answerText(question, 'none');
 }

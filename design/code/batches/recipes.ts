@@ -5,6 +5,8 @@ import latest from './latest.ex';
 import latestMigration from './migration.exs';
 import online from './online.ex';
 import onlineMigration from './online_migration.exs';
+import quota from './quota.ex';
+import quotaMigration from './quota_migration.exs';
 import rows from './rows.ex';
 import rowsMigration from './rows_migration.exs';
 import sums from './sums.ex';
@@ -24,6 +26,7 @@ function buffered(template: string, migration: string, what: string): Recipe {
 export const recipes: Recipes = {
   presence: { ...inPostgres(online, onlineMigration, 'Writes joins and leaves every second.'), children: ['MyApp.Thing'] },
   counter: buffered(sums, sumsMigration, 'Counts in memory, and flushes every five seconds.'),
+  'rate-limit': buffered(quota, quotaMigration, 'Checks a quota in memory, and flushes every five seconds.'),
   measurements: buffered(rows, rowsMigration, 'Collects rows, and inserts them every five seconds.'),
   other: buffered(latest, latestMigration, 'Keeps the newest values, and writes them every five seconds.'),
 };

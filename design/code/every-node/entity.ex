@@ -1,7 +1,7 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  One process per id on each node that calls it. It starts on its first call, and stops when it
-  has been idle for `@idle`.
+  One process per id on each node that calls it. It starts on its first call.
+  A process stops after `@idle` without a message.
 
       MyApp.Thing.call("room-1", {:put, "colour", "red"})
 

@@ -1,7 +1,8 @@
 defmodule MyApp.Thing do
   @moduledoc """
   One process per id, on the node that the id hashes to. It starts on its first call. Its state is
-  in memory only, and is lost when it moves or has been idle for `@idle`.
+  in memory only, and is lost when it moves.
+  A process stops after `@idle` without a message.
 
       MyApp.Thing.call("lobby-1", {:put, "colour", "red"})
 

@@ -26,8 +26,8 @@ defmodule MyApp.Thing.Ring do
 
   @impl true
   def handle_info({ref, :join, :ready, _pids}, ref) do
-    running =
-      Registry.select(MyApp.Thing.Registry, [{{:"$1", :"$2", :_}, [], [{{:"$1", :"$2"}}]}])
+    ids_and_pids = [{{:"$1", :"$2", :_}, [], [{{:"$1", :"$2"}}]}]
+    running = Registry.select(MyApp.Thing.Registry, ids_and_pids)
 
     for {id, pid} <- running, owner(id) != node(), do: send(pid, :moved)
     {:noreply, ref}

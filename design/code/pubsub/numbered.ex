@@ -14,9 +14,8 @@ defmodule MyApp.Thing do
   @doc "Broadcasts the event that follows number `last`, and returns its number. Nothing is stored."
   @spec publish(String.t(), non_neg_integer, term) :: pos_integer
   def publish(topic, last, event) do
-    :ok =
-      Phoenix.PubSub.broadcast(MyApp.PubSub, "thing:#{topic}", {:thing, topic, last + 1, event})
-
+    message = {:thing, topic, last + 1, event}
+    :ok = Phoenix.PubSub.broadcast(MyApp.PubSub, "thing:#{topic}", message)
     last + 1
   end
 

@@ -38,6 +38,7 @@ export const cache = kindFrom(page, {
   requires: ['Eventual', 'A stale copy expires, and the source stays authoritative.'],
   it: 'the copies',
   normal: { runs: ['postgres'], late: 'minutes', survives: false, costly: false, purge: false, outage: false },
+  onlyCopies: true,
   obvious: ['local-cache'],
   fits: {
     'local-cache': [

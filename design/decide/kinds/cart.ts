@@ -16,7 +16,7 @@ export const cart = kindFrom(page, {
     'delta-crdt': [
       9,
       'Both sides of a partition accept changes, and the merge keeps items added on either side.',
-      ({ offline, twice }) => ({
+      ({ offline, twice, partition }) => ({
         steps: [
           deltaCrdt.steps[0],
           'Set quantities with the generated `put/3`, and call `clear/1` at checkout. Carts unchanged for seven days expire.',
@@ -27,7 +27,9 @@ export const cart = kindFrom(page, {
           'It merges between nodes: an offline client must keep its changes and send them later.',
           ...deltaCrdt.watch.slice(0, 1),
         ],
-        ...(!offline && twice !== 'merges' && { against: [2, 'Carts in memory can be lost, and here writes may wait for a connection.'] }),
+        ...(!offline &&
+          partition !== 'continue' &&
+          twice !== 'merges' && { against: [2, 'Carts in memory can be lost, and here writes may wait for a connection.'] }),
       }),
     ],
     'key-value': [9, 'One record per cart, which every node and device sees.'],

@@ -1,3 +1,4 @@
+import { stopsWhenIdle } from '../facts';
 import type { Difference, Option } from '../option';
 import { kindFrom } from '../option-page';
 import { hashRing } from '../options/hash-ring';
@@ -136,6 +137,9 @@ export const entity = kindFrom(page, {
       8,
       'The row decides who owns the process, so a second one cannot save.',
       ({ lives, twice, survives }) => ({
+        ...(stopsWhenIdle('entity', lives) && {
+          watch: [...localProcess.watch, 'A process stops after five idle minutes (`@idle`), and loses what it has not saved.'],
+        }),
         ...(lives === 'always' && kept(localProcess)),
         ...(lives === 'pinned' && {
           watch: [
@@ -178,6 +182,7 @@ export const entity = kindFrom(page, {
       ({ crossRegion }) => ({
         ...(crossRegion && { against: [5, 'Separate clusters share no registry, and here callers must find a process in any region.'] }),
         decides: 'outside',
+        cutOff: 'continue',
         keeps: 'shared',
         near: 'One region needs only one cluster.',
         least: {},

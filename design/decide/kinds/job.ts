@@ -34,6 +34,7 @@ export const job = kindFrom(page, {
       {
         name: 'Exq on Redis',
         decides: 'each-side',
+        cutOff: 'refuse',
         repeats: 'A Redis failover can run a finished job again',
         keeps: 'disk',
       },

@@ -20,7 +20,11 @@ export const metadata = kindFrom(page, {
   fits: {
     khepri: [9, 'Small, written by a majority and read from memory on every member; RabbitMQ keeps its own there.'],
     'pubsub-cache': [10, 'The database is the source of truth, and each node reads its cached copy.'],
-    gossip: [8, 'Each entry has one writer, the node that it describes, so no consensus is needed.'],
+    gossip: [
+      8,
+      'Each entry has one writer, the node that it describes, so no consensus is needed.',
+      ({ survives }) => survives && { keeps: 'memory' },
+    ],
     'hash-ring': [
       7,
       'For large tables that change all the time: each entry is on one node, and callers compute which.',

@@ -6,6 +6,8 @@ import page from './rate-limit.md';
 const rough = ({ twice }: Answers): Partial<Option> =>
   twice === 'damage' ? { against: [5, 'A burst or a restart lets too many pass.'] } : {};
 
+const writesEach = 'Each request is a write, for a count that may be approximate.';
+
 export const rateLimit = kindFrom(page, {
   detail: 'A maximum number of requests per client and minute.',
   keywords: ['throttle', 'throttling', 'quota', 'Hammer', '429'],
@@ -17,6 +19,8 @@ export const rateLimit = kindFrom(page, {
       10,
       'One count for all nodes, with an expiry, but each request waits for a round trip.',
       ({ twice }) => ({
+        // The generated limiter fails open.
+        cutOff: 'continue',
         ...(twice === 'harmless' && { against: [2, 'Each request waits for Redis, although an approximate count would do.'] }),
         ...(twice === 'damage' && { against: [3, 'A failover or an outage lets too many pass.'] }),
       }),
@@ -40,9 +44,20 @@ export const rateLimit = kindFrom(page, {
     postgres: [
       10,
       'The count stays exact, across nodes and deploys.',
-      ({ twice, survives }) => ({
+      ({ twice, survives, late }) => ({
         most: { writesPerSecond: [5_000, 'each request is a write to one primary'] },
-        ...(twice !== 'damage' && !survives && { against: [5, 'Each request is a write, for a count that may be approximate.'] }),
+        ...(twice !== 'damage' && late !== 'now' && (twice === 'harmless' || late === 'minutes') && { against: [2, writesEach] }),
+        ...(twice !== 'damage' && !survives && { against: [5, writesEach] }),
+      }),
+    ],
+    batches: [
+      9,
+      'No request waits and the count survives a deploy, but a client can exceed the quota between two flushes.',
+      ({ twice, survives }) => ({
+        on: ['postgres'],
+        without: {},
+        ...(!survives && { against: [3, 'It needs a table, where counting in memory is enough.'] }),
+        ...(twice === 'damage' && { lacks: 'A burst or a crash lets too many pass, and here that does damage.' }),
       }),
     ],
     ra: [1, 'Each request would wait for a quorum.'],

@@ -1,15 +1,7 @@
-# Checks the code that is generated: elixir compile.exs TEMPLATES EBIN STUB… -- FILE…. The templates have to be formatted, settings have to
+# Checks the code that is generated: elixir compile.exs EBIN STUB… -- FILE…. Settings have to
 # be read, and nothing may warn.
-[templates, ebin | rest] = System.argv()
+[ebin | rest] = System.argv()
 {stubs, ["--" | files]} = Enum.split_while(rest, &(&1 != "--"))
-
-# As Ecto exports them to the formatter of a project.
-locals = [from: 2, add: 2, add: 3, create: 1, create: 2, execute: 2]
-
-for file <- [_ | _] = Path.wildcard("#{templates}/**/*.{ex,exs}"), text = File.read!(file) do
-  formatted = Code.format_string!(text, locals_without_parens: locals)
-  if IO.iodata_to_binary([formatted, ?\n]) != text, do: raise("#{file} is not formatted")
-end
 
 System.put_env("CLUSTER_DNS", "my-app.internal")
 System.put_env("REDIS_URL", "redis://localhost")

@@ -1,6 +1,7 @@
 defmodule BatchesTest do
   use SqlCase
   alias MyApp.All, as: Sums
+  alias MyApp.Any, as: Quota
   alias MyApp.Column, as: Rows
   alias MyApp.Desc, as: Latest
   alias MyApp.Having, as: Online
@@ -10,6 +11,28 @@ defmodule BatchesTest do
   defp bad_ids, do: ["a\0b", <<255>>, Base.encode64(:crypto.strong_rand_bytes(9_000))]
   defp count(table), do: hd(hd(sql(~s|SELECT count(*) FROM "#{table}"|)))
   defp dropped(function), do: length(String.split(capture_log(function), "Dropped")) - 1
+
+  @tag recipe: :any
+  test "a quota counts other nodes' requests, and survives outages and a restart" do
+    for outage <- outages() do
+      during(outage, fn ->
+        assert Quota.check("anna") == :ok
+        tick(Quota, :write)
+      end)
+    end
+
+    tick(Quota, :write)
+    assert sql(~s|SELECT used FROM "any"|) == [[length(outages())]]
+    sql(~s|UPDATE "any" SET used = 990|)
+    assert Quota.check("anna") == :ok
+    tick(Quota, :write)
+    assert Enum.count(1..20, fn _ -> Quota.check("anna") == :ok end) == 9
+
+    stop_supervised!(Quota)
+    start_supervised!(Quota)
+    assert {:error, {:retry_after, _seconds}} = Quota.check("anna")
+    assert Quota.check("ben") == :ok
+  end
 
   for {recipe, buffer} <- [column: Rows, all: Sums, desc: Latest] do
     describe "buffer #{recipe}" do

@@ -1,0 +1,158 @@
+/**
+ * Breaks the lines that a project's names have made too long, as `mix format` does. The design page has neither Elixir nor a parser, so this
+ * covers the expressions that templates use. `test/elixir/code.test.ts` compares it with the real formatter.
+ */
+import { closing, lineLength, masked, slice, split } from './source';
+
+/** Binary operators, from the lowest precedence to the highest. */
+const operators = [' <- ', ' = ', ' || ', ' == ', ' |> ', ' ++ '];
+const keywordKey = /^\w+[?!]?: /;
+/** Lists, maps and functions open on the line of the code before them. */
+const hangingOpener = /^(?:\[(?!\])|%[\w.]*\{|fn\b.*?->)/;
+
+const newline = (indent: number): string => `\n${' '.repeat(indent)}`;
+const fits = (text: string, column: number): boolean => column + text.length <= lineLength;
+
+/** The text must be formatted apart from the length of its lines. Lines that are also in `original` are the user's, and stay. */
+export function withLineBreaks(text: string, original = ''): string {
+  const isTooLong = (line: string) => !fits(line, 0) && !original.includes(line.trim().replace(/,$/, ''));
+  if (!text.split('\n').some(isTooLong)) return text;
+  const lines = withClausesBroken(text, isTooLong).split('\n');
+  const code = masked(lines.join('\n'));
+  const result: string[] = [];
+  let offset = 0;
+  for (const [index, line] of lines.entries()) {
+    const isInHeredoc = offset > 0 && code[offset - 1] !== '\n';
+    offset += line.length + 1;
+    const needsBreak = isTooLong(line) && !isInHeredoc && !/^ *#/.test(line);
+    const laidOut = needsBreak ? brokenLine(line) : line;
+    if (!needsBreak || !isStatement(line, lines[index - 1] ?? '')) {
+      result.push(laidOut);
+      continue;
+    }
+    // Empty lines surround a statement that does not fit on one line, together with its comments.
+    const isSibling = (other = '') => other.search(/\S/) >= line.search(/\S/);
+    let start = result.length;
+    while (/^ *#/.test(result[start - 1] ?? '')) start--;
+    if (isSibling(result[start - 1]) && !/^ *(?:@|""")/.test(result[start - 1] ?? '')) result.splice(start, 0, '');
+    result.push(laidOut, ...(isSibling(lines[index + 1]) ? [''] : []));
+  }
+  return result.join('\n');
+}
+
+/** If one clause of a block needs a second line, all of them get one. */
+function withClausesBroken(text: string, isTooLong: (line: string) => boolean): string {
+  return text.replace(/(?:^ *#.*\n|^.* -> .*\n)+/gm, (block) => {
+    const arrowIn = (line: string) => outlineOf(line).indexOf(' -> ');
+    if (!block.split('\n').some((line) => isTooLong(line) && arrowIn(line) >= 0)) return block;
+    const broken = block.replace(/^( *).+/gm, (line, indentation: string) => {
+      const at = arrowIn(line);
+      return at < 0 ? line : `${line.slice(0, at)} ->\n${indentation}  ${line.slice(at + ' -> '.length)}\n`;
+    });
+    return `${broken.trimEnd()}\n`;
+  });
+}
+
+function isStatement(line: string, previous: string): boolean {
+  return !/^ *(?:@|\|>)|(?:,| do)$/.test(line) && !/[,=([{:]$/.test(masked(previous));
+}
+
+/** The formatter does not count a final `do`. */
+function brokenLine(line: string): string {
+  const [, indentation = '', expression = '', end = ''] = /^( *)(.*?)(,| do)?$/.exec(line) ?? [];
+  return indentation + layout(expression, indentation.length, indentation.length, end === ',') + end;
+}
+
+/** Lays out an expression that starts at `column`. Its further lines are indented from `indent`. */
+function layout(text: string, indent: number, column = indent, hasComma = false): string {
+  if (fits(text, column + Number(hasComma && !keywordKey.test(text)))) return text;
+  const outline = outlineOf(text);
+  const [key] = keywordKey.exec(outline) ?? [];
+  if (key) return withOperand(key, text.slice(key.length), indent, column);
+  const [head] = /^fn\b.*?->(?=.* end$)/.exec(text) ?? [];
+  if (head) return `${head}${stacked([text.slice(head.length + 1, -' end'.length)], indent + 2)}${newline(indent)}end`;
+  const [name] = /^@?[a-z]\w* (?![=<|+-])/.exec(outline) ?? [];
+  if (name) return callWithoutParentheses(name, itemsOf(text.slice(name.length)), indent, column);
+  const operator = operators.find((one) => outline.includes(one));
+  if (operator === ' |> ') return text.replace(/ (?=\|> )/g, (space, at: number) => (outline[at] === ' ' ? newline(indent) : space));
+  if (operator) {
+    const end = outline.indexOf(operator) + operator.length;
+    return withOperand(text.slice(0, end), text.slice(end), indent, column);
+  }
+  const [, before, inside = '', after = ''] = /^(.*[([{])(_+)([)\]}][\w.]*)$/.exec(outline) ?? [];
+  if (before === undefined) return text;
+  const items = itemsOf(text.slice(before.length, before.length + inside.length));
+  if (before === '{') return `{${tupleItems(items, indent + 1, column + 1, hasComma ? '},' : '}')}}`;
+  return bracketed(text.slice(0, before.length), items, indent, column) + after;
+}
+
+/** Masks the contents of brackets and functions with `_`, which leaves the outermost operators. */
+function outlineOf(text: string): string {
+  const code = masked(text);
+  let outline = '';
+  for (const { index, 0: opener } of code.matchAll(/[([{]|\bfn\b/g)) {
+    if (index < outline.length) continue;
+    const start = index + opener.length;
+    outline = (outline + code.slice(outline.length, start)).padEnd(closing(code, start) ?? code.length, '_');
+  }
+  return outline + code.slice(outline.length);
+}
+
+function itemsOf(text: string): readonly string[] {
+  return split(masked(text), { start: 0, end: text.length }).map((range) => slice(text, range));
+}
+
+/** Separates positional arguments from trailing keywords. */
+function argumentsOf(items: readonly string[]): readonly [positional: readonly string[], keywords: readonly string[]] {
+  return [items.filter((item) => !keywordKey.test(item)), items.filter((item) => keywordKey.test(item))];
+}
+
+/** Puts each item on a line of its own. */
+function stacked(items: readonly string[], indent: number): string {
+  return items.map((item, index) => newline(indent) + layout(item, indent, indent, index < items.length - 1)).join(',');
+}
+
+function canHang(text: string, column: number): boolean {
+  const [opener] = hangingOpener.exec(text) ?? [];
+  return opener !== undefined && fits(opener, column) && !outlineOf(text).includes(' ');
+}
+
+function withOperand(left: string, right: string, indent: number, column: number): string {
+  const start = column + left.length;
+  return canHang(right, start) ? left + layout(right, indent, start) : left.trimEnd() + stacked([right], indent + 2);
+}
+
+function callWithoutParentheses(name: string, items: readonly string[], indent: number, column: number): string {
+  const [positional, keywords] = argumentsOf(items);
+  const head = name + positional.join(', ');
+  const alignsKeywords = name === 'for ' || name === 'with ';
+  if (keywords.length > 0 && !alignsKeywords && fits(head, column)) return `${head},${stacked(keywords, indent + 2)}`;
+  return name + stacked(items, column + name.length).trimStart();
+}
+
+/** Lays out a call, list or map up to its closing bracket. */
+function bracketed(open: string, items: readonly string[], indent: number, column: number): string {
+  if (open.endsWith('(')) {
+    const [positional, keywords] = argumentsOf(items);
+    // The formatter does not count the parenthesis after keywords.
+    if (keywords.length > 0 && fits(open + items.join(', '), column)) return open + items.join(', ');
+    const head = `${open}${positional.join(', ')},`;
+    if (keywords.length > 0 && positional.length > 0 && fits(head, column)) return head + stacked(keywords, indent + 2) + newline(indent);
+    const last = items.at(-1) ?? '';
+    const leading = open + [...items.slice(0, -1), ''].join(', ');
+    if (canHang(last, column + leading.length)) return leading + layout(last, indent, column + leading.length);
+  }
+  return open + stacked(items, indent + 2) + newline(indent);
+}
+
+/** A tuple fills its lines, and keeps its keywords together. */
+function tupleItems(items: readonly string[], indent: number, column: number, end: string): string {
+  const [[first = '', ...rest], keywords] = argumentsOf(items);
+  let text = layout(first, indent, column);
+  for (const item of [...rest, ...(keywords.length > 0 ? [keywords.join(', ')] : [])]) {
+    const line = (' '.repeat(column) + text).split('\n').at(-1) ?? '';
+    if (fits(`${line}, ${item}${item.endsWith(items.at(-1) ?? '') ? end : ','}`, 0)) text += `, ${item}`;
+    else text += `,${stacked(fits(item, indent) ? [item] : itemsOf(item), indent)}`;
+  }
+  return text;
+}

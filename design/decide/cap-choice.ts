@@ -1,0 +1,28 @@
+/** The CAP choice: whether a node that is cut off refuses writes or continues with them. */
+import type { Kind, Option } from './option';
+import type { Answers } from './questions';
+import type { CapAnswer, CapChoice } from './types';
+
+/** A kind has no choice if its nodes never make conflicting writes, or only hold copies of a source. */
+export function hasCapChoice({ requires: [need], onlyCopies }: Kind): boolean {
+  return need !== 'None' && !onlyCopies;
+}
+
+/** The answer that an option implements. */
+export function capAnswerOf({ cutOff, decides }: Option): CapAnswer {
+  return cutOff ?? (decides === 'outside' || decides === 'majority' ? 'refuse' : 'continue');
+}
+
+/** Explains why an option contradicts the given answer, if it does. */
+export function capConflict(option: Option, { partition, nodes }: Answers): string | undefined {
+  if (partition === undefined || partition === capAnswerOf(option)) return undefined;
+  if (nodes === 1 && !option.on) return undefined;
+  return partition === 'refuse'
+    ? 'A node that is cut off goes on by itself, and here it must refuse.'
+    : 'A node that is cut off refuses writes, and here it must go on.';
+}
+
+/** `Refuse (assumed). With …`, for the terminal, documents and assistants. */
+export function capChoiceText({ answer, given, otherwise }: CapChoice): string {
+  return `${answer === 'refuse' ? 'Refuse' : 'Go on'} when cut off${given ? '' : ' (assumed)'}. ${otherwise}`;
+}

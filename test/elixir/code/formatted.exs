@@ -1,0 +1,11 @@
+# Raises if an Elixir file is not formatted: elixir formatted.exs FOLDER…
+
+# As Ecto exports them to the formatter of a project.
+locals = [from: 2, add: 2, add: 3, create: 1, create: 2, execute: 2]
+
+for folder <- System.argv(),
+    file <- [_ | _] = Path.wildcard("#{folder}/**/*.{ex,exs}"),
+    text = File.read!(file) do
+  formatted = Code.format_string!(text, locals_without_parens: locals)
+  if IO.iodata_to_binary([formatted, ?\n]) != text, do: raise("#{file} is not formatted")
+end
