@@ -18,7 +18,10 @@ async function pack() {
   packing ??= run('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', packs], path.resolve('.'));
   const packed = await packing;
   assert.equal(packed.status, 0, packed.stderr);
-  const [{ filename, files }] = JSON.parse(packed.stdout) as [{ filename: string; files: readonly { readonly path: string }[] }];
+  // npm 12 prints an object by package name, and earlier versions an array.
+  const [{ filename, files }] = Object.values(JSON.parse(packed.stdout)) as [
+    { filename: string; files: readonly { readonly path: string }[] },
+  ];
   return { tarball: path.join(packs, filename), paths: files.map((file) => file.path) };
 }
 
