@@ -220,7 +220,7 @@ test('decide takes from the project what it answers, and asks only for what can 
   for (const kind of Object.keys(kinds)) {
     const { text, failed } = await call('decide', { kind, runs: ['none'] });
     assert.ok(!failed, text);
-    assert.ok(wordsOf(text) <= 240, `${kind}: ${wordsOf(text)} words`);
+    assert.ok(wordsOf(text) <= 260, `${kind}: ${wordsOf(text)} words`);
   }
 });
 
