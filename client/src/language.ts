@@ -2,14 +2,16 @@
 import { type Disposable, type LanguageConfiguration, languages } from 'vscode';
 import { unlessContributed } from './other-extensions';
 
-/** `do` and `end` are left out: VS Code would take `do:` for a bracket that nothing closes. */
+/**
+ * `do` and `end` are left out: VS Code would take `do:` for a bracket that nothing closes. So are `<<` and `>>`: VS Code would insert the
+ * `>>`, and does not type over a closer of two characters.
+ */
 const configuration: LanguageConfiguration = {
   comments: { lineComment: '#' },
   brackets: [
     ['{', '}'],
     ['[', ']'],
     ['(', ')'],
-    ['<<', '>>'],
   ],
 };
 

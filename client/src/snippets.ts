@@ -1,11 +1,14 @@
-/** Offers a snippet a second time, with the names that its Mix project declares, where the path of the file suggests others. */
+/** Completes the prefixes of snippets, with the names that the file's Mix project declares. */
 import {
   type CompletionItem,
   CompletionItemKind,
+  type CompletionList,
   type Disposable,
   type ExtensionContext,
   languages,
+  type Position,
   Range,
+  RelativePattern,
   SnippetString,
   type TextDocument,
   Uri,
@@ -13,50 +16,82 @@ import {
 } from 'vscode';
 import { decodeLossy } from '../../core/text/encoding';
 import { projectFacts } from '../../design/code/project';
-import { correctedBody, type Snippet } from '../../design/code/snippets';
+import { completionAt } from '../../design/code/snippet-completion';
+import { bodyFor, parseSnippets, refersToModule, type Snippet } from '../../design/code/snippets';
 import type { ProjectFacts } from '../../design/code/types';
+import { mixFolder } from './design/project';
 import { readRegularFile } from './files';
-import { exists } from './folders';
+import { exists, pathWithin } from './folders';
+
+/** The most files that are searched for a module that a snippet refers to. */
+const maxSources = 2000;
 
 export function provideSnippets({ extensionUri }: ExtensionContext): Disposable {
-  let snippets: readonly Snippet[] | undefined;
-  return languages.registerCompletionItemProvider('elixir', {
-    async provideCompletionItems(document, position) {
-      const [, typed] = /^\s*([a-z][\w-]*)$/.exec(document.lineAt(position).text.slice(0, position.character)) ?? [];
-      if (typed === undefined) return undefined;
-      // One letter begins too many ordinary words.
-      if (typed.length === 1) return { items: [], isIncomplete: true };
-      const file = Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets');
-      snippets ??= Object.values<Snippet>(JSON.parse(decodeLossy(await workspace.fs.readFile(file))));
-      const matching = snippets.filter((snippet) => snippet.prefix.startsWith(typed) && isOffered(snippet, document));
-      const project = matching.length > 0 && (await projectAround(document.uri));
-      if (!project) return undefined;
-      return matching.flatMap((snippet): CompletionItem | [] => {
-        const body = correctedBody(snippet, document.uri.path, project);
-        if (body === undefined) return [];
-        return {
-          label: { label: snippet.prefix, description: `for :${project.app}` },
-          kind: CompletionItemKind.Snippet,
-          detail: snippet.description,
-          insertText: new SnippetString(body),
-          range: new Range(position.translate(0, -typed.length), position),
-          preselect: typed.includes('-'),
-        };
-      });
-    },
-  });
+  let shipped: readonly Snippet[] | undefined;
+  /** VS Code asks again after each key, so the project is read once for the prefix that is being typed. */
+  let cached: { readonly place: string; readonly project: Promise<ProjectFacts | undefined>; sources?: Promise<string[]> } | undefined;
+
+  async function provideCompletionItems(document: TextDocument, position: Position): Promise<CompletionList | undefined> {
+    const [text, offset] = [document.getText(), document.offsetAt(position)];
+    shipped ??= parseSnippets(decodeLossy(await workspace.fs.readFile(Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets'))));
+    const completion = completionAt(shipped, text.slice(0, offset), document.isUntitled ? undefined : document.uri.path);
+    if (!completion?.snippets.length) {
+      cached = undefined;
+      return completion && askAgain(completion.typed);
+    }
+    const { typed, snippets } = completion;
+    const root = await (document.isUntitled ? mixFolder() : mixFolderAbove(document.uri)).catch(() => undefined);
+    const place = `${document.uri}:${offset - typed.length}`;
+    if (cached?.place !== place) cached = { place, project: projectIn(root) };
+    if (snippets.some(refersToModule)) cached.sources ??= sourcesIn(root);
+    const [project, sources = []] = await Promise.all([cached.project, cached.sources]);
+    const target = { project, path: root && pathWithin(root, document.uri), after: text.slice(offset), sources: [text, ...sources] };
+
+    const hasHyphen = typed.includes('-');
+    const items = snippets.map(
+      (snippet): CompletionItem => ({
+        label: { label: snippet.prefix, description: snippet.title },
+        kind: CompletionItemKind.Snippet,
+        detail: snippet.description,
+        insertText: new SnippetString(bodyFor(snippet, target)),
+        range: new Range(position.translate(0, -typed.length), position),
+        // After `ra`, any further letter must close the list at once: `rate` is a fuzzy match of `ra-start-cluster`.
+        filterText: hasHyphen ? snippet.prefix : typed,
+        preselect: hasHyphen,
+      }),
+    );
+    return { items, isIncomplete: hasHyphen };
+  }
+
+  return languages.registerCompletionItemProvider('elixir', { provideCompletionItems }, '-');
 }
 
-function isOffered({ include = ['*'], exclude = [] }: Snippet, document: TextDocument): boolean {
-  const matches = (glob: string) => languages.match({ pattern: glob.includes('/') ? glob : `**/${glob}` }, document) > 0;
-  return include.some(matches) && !exclude.some(matches);
+/** While its list is open, VS Code asks only the providers that returned an item and `isIncomplete`. This item is never shown. */
+function askAgain(typed: string): CompletionList {
+  return { items: [{ label: typed, filterText: ' ' }], isIncomplete: true };
 }
 
-/** The nearest Mix project above a file. Its names need no listing of folders. */
-async function projectAround(file: Uri): Promise<ProjectFacts | undefined> {
+async function mixFolderAbove(file: Uri): Promise<Uri | undefined> {
   const folder = Uri.joinPath(file, '..');
-  if (folder.path === file.path || !workspace.getWorkspaceFolder(folder)) return undefined;
-  if (!(await exists(Uri.joinPath(folder, 'mix.exs')))) return projectAround(folder);
-  const read = (path: string) => readRegularFile(Uri.joinPath(folder, path)).then(decodeLossy, () => undefined);
-  return projectFacts({ now: Date.now(), read, list: async () => [] });
+  if (folder.path === file.path) return undefined;
+  return (await exists(Uri.joinPath(folder, 'mix.exs'))) ? folder : mixFolderAbove(folder);
+}
+
+function read(file: Uri): Promise<string | undefined> {
+  return readRegularFile(file).then(decodeLossy, () => undefined);
+}
+
+/** A project's names need no listing of folders. */
+async function projectIn(root: Uri | undefined): Promise<ProjectFacts | undefined> {
+  return root && projectFacts({ now: Date.now(), read: (path) => read(Uri.joinPath(root, path)), list: async () => [] });
+}
+
+/** The project's open documents, the newest first, and then its files. A virtual file system is too slow to search during typing. */
+async function sourcesIn(root: Uri | undefined): Promise<string[]> {
+  if (!root) return [];
+  const open = workspace.textDocuments.filter(({ uri }) => /^(?:apps\/[^/]+\/)?lib\/.*\.ex$/.test(pathWithin(root, uri) ?? ''));
+  const pattern = new RelativePattern(root, '{lib,apps/*/lib}/**/*.ex');
+  const files = root.scheme === 'file' ? await workspace.findFiles(pattern, undefined, maxSources) : [];
+  const stored = await Promise.all(files.sort().map(read));
+  return [...open.reverse().map((document) => document.getText()), ...stored.filter((text) => text !== undefined)];
 }

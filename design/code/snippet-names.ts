@@ -1,4 +1,5 @@
 /** The project's name in a snippet. A snippet cannot read mix.exs, so it takes the name from the path of its file. */
+import { capital } from '../../core/text/words';
 
 /** What precedes the folder with the name: the one below `lib` or `test`, or else that of the Mix project. */
 const before = '^.*/(?:(?:lib|test)/(?!(?:mix|support|netsplit)/)|(?=[^/]+/(?:lib/|test/|priv/|config/[^/]+exs$)))(?=[a-z][^/]*/)';
@@ -27,7 +28,13 @@ export function withSampleNames(body: string): string {
   return Object.entries(transforms).reduce((text, [sample, variable]) => text.replaceAll(variable, sample), body);
 }
 
-/** The words that those variables find in a path, joined by underscores and in the case that they have there. */
-export function nameInPath(path: string): string {
-  return path.replace(new RegExp(parts, 'gi'), (_part, none, word, separator) => (none ? 'my_app' : (word ?? (separator ? '_' : ''))));
+/** Skips the folders up to `lib` or `test`, or else all folders. Captures a word of the module's name, and a slash after it. */
+const moduleParts = String.raw`^(?:.*?[\/\\])??(?:lib|test[\/\\]support|test)[\/\\]|^.*[\/\\]|([^_.\-\/\\]+)(?:[_\-]|\.exs?$|$)?([\/\\])?`;
+
+/** A snippet variable: `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
+export const moduleFromPath = `\${RELATIVE_FILEPATH/${moduleParts}/\${1:/capitalize}\${2:+.}/g}`;
+
+/** The value of `moduleFromPath` for a path. */
+export function moduleInPath(path: string): string {
+  return path.replace(new RegExp(moduleParts, 'g'), (_part, word = '', slash) => capital(word) + (slash ? '.' : ''));
 }

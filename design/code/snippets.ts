@@ -1,29 +1,105 @@
-/** Snippets with the names that a project declares, where the path of a file suggests others. */
+/** Reads the shipped snippets, and fills them with the names that a project declares. */
 import { camelCase, namedFor, namesOf } from './names';
-import { nameInPath, withSampleNames } from './snippet-names';
+import { moduleFromPath, moduleInPath, withSampleNames } from './snippet-names';
+import { closing, masked } from './source';
 import type { ProjectFacts } from './types';
 
-/** An entry of `snippets/elixir.code-snippets`. */
 export interface Snippet {
   readonly prefix: string;
+  readonly title: string;
   readonly body: readonly string[];
   readonly description: string;
   readonly include?: readonly string[];
   readonly exclude?: readonly string[];
 }
 
-/** The body for the file at this absolute path; `undefined` if the snippet finds the same names by itself. */
-export function correctedBody({ body }: Snippet, path: string, project: ProjectFacts): string | undefined {
-  if (project.app === undefined) return undefined;
-  const sample = withSampleNames(body.join('\n'));
-  const name = nameInPath(path);
-  const isCalledRepo = namesOf(project).repo.endsWith('.Repo');
-  const aliased = isCalledRepo ? sample : withRepoAlias(sample);
-  const declared = namedFor(aliased, project, 'thing');
-  return declared === namedFor(sample, { app: name.toLowerCase(), module: camelCase(name) }, 'thing') ? undefined : declared;
+/**
+ * Parses `snippets/elixir.code-snippets`, whose keys are `PREFIX: TITLE`. Its entries have no `prefix` field: VS Code would match that
+ * fuzzily, and offer `oban-worker` for `:ok`.
+ */
+export function parseSnippets(json: string): readonly Snippet[] {
+  return Object.entries<Omit<Snippet, 'prefix' | 'title'>>(JSON.parse(json)).map(([name, entry]) => {
+    const colon = name.indexOf(': ');
+    return { prefix: name.slice(0, colon), title: name.slice(colon + 2), ...entry };
+  });
 }
 
-/** The code calls it `Repo`. The alias is the repo's tab stop, or a mirror of it. */
+/** Whether the snippet is a child specification. All others are whole statements. */
+export function isListItem({ body }: Snippet): boolean {
+  return body[0]?.startsWith('{') === true;
+}
+
+/** Where a snippet is inserted. */
+export interface Target {
+  /** Without a project, the editor takes the names from the file's path. */
+  readonly project?: ProjectFacts | undefined;
+  /** Relative to the project. */
+  readonly path?: string | undefined;
+  /** The document after the cursor. */
+  readonly after?: string;
+  /** The texts in which to look for a module that the snippet refers to, the most relevant first. */
+  readonly sources?: readonly string[];
+}
+
+/** The snippet's text, in the snippet syntax of VS Code. */
+export function bodyFor(snippet: Snippet, { project, path, after = '', sources = [] }: Target): string {
+  const needsComma = isListItem(snippet) && /^\s*[A-Z{:%]/.test(masked(after));
+  const body = snippet.body.join('\n').replace(/\$0$/, (cursor) => (needsComma ? `,${cursor}` : cursor));
+  const sample = withSampleNames(body);
+  const existing = existingModule(sample, sources);
+  // The root of an umbrella has no application, but the module that reads the setting names its own.
+  const app = project?.app ?? existing?.app;
+  if (app === undefined) return body;
+  const declared = { ...project, app };
+  const { module, repo } = namesOf(declared);
+  let text = repo.endsWith('.Repo') ? sample : withRepoAlias(sample);
+  if (existing) text = text.replace(`:${existing.sample}}`, `:${existing.name}}`);
+  text = namedFor(text, declared, 'thing');
+  if (path === undefined) return text;
+  // A path cannot show capitals, as in `MyAPI`.
+  const own = moduleInPath(path).replace(new RegExp(`^${camelCase(app)}(?=(?:Web)?(?:\\.|$))`), module);
+  return text.replace(moduleFromPath, () => own.replace(/[$}\\]/g, '\\$&'));
+}
+
+/** Whether `bodyFor` has a use for `sources`. */
+export function refersToModule({ body }: Snippet): boolean {
+  return referenceIn(withSampleNames(body.join('\n'))) !== undefined;
+}
+
+/** The sample module that a snippet configures or uses as its state machine, and the code by which the real one is recognised. */
+function referenceIn(body: string): { readonly sample: string; readonly evidence: RegExp } | undefined {
+  if (body.includes(':MyApp.Machine}')) return { sample: 'MyApp.Machine', evidence: /@behaviour :ra_machine\b/ };
+  const [, sample, key] = /^\s*config :\S+, \$\{\d+:(MyApp\.(?!Repo)[\w.]+)\}, (\w+):/m.exec(body) ?? [];
+  if (sample === undefined) return undefined;
+  return { sample, evidence: new RegExp(`_env!?\\(:(\\w+), __MODULE__\\b.*:${key}\\b`) };
+}
+
+interface ExistingModule {
+  readonly sample: string;
+  readonly name: string;
+  readonly app: string | undefined;
+}
+
+function existingModule(body: string, sources: readonly string[]): ExistingModule | undefined {
+  const reference = referenceIn(body);
+  if (!reference) return undefined;
+  for (const text of sources.filter((source) => reference.evidence.test(source))) {
+    const code = masked(text);
+    const found = reference.evidence.exec(code);
+    const name = found && moduleAt(code, found.index);
+    if (name) return { sample: reference.sample, name, app: found[1] };
+  }
+  return undefined;
+}
+
+/** The full name of the module around an offset of masked code. */
+function moduleAt(code: string, offset: number): string {
+  const heads = [...code.slice(0, offset).matchAll(/\bdefmodule ([A-Z][\w.]*) do\b/g)];
+  const around = heads.filter(({ index, 0: head }) => (closing(code, index + head.length) ?? code.length) > offset);
+  return around.map(([, name]) => name).join('.');
+}
+
+/** The snippets call the repo `Repo`. Its alias is the repo's tab stop, or a mirror of it. */
 function withRepoAlias(body: string): string {
   const [, stop] = /\$\{(\d+):MyApp\.Repo\}/.exec(body) ?? [];
   return body.replace(/alias \$\{(\d+)[^}]*\}$/gm, (alias, index) => (index === stop ? `${alias}, as: Repo` : alias));

@@ -18,7 +18,7 @@ import { lists } from './lists';
 import { qualityPage } from './quality-page';
 import { rulesPage } from './rules-page';
 import { schema, withSetting } from './settings';
-import { readSnippets } from './snippets/index';
+import { readSnippets, snippetsFile } from './snippets/index';
 import { wrapped } from './wrap';
 
 const isChecking = process.argv.includes('--check');
@@ -39,7 +39,7 @@ const files = new Map<string, string>([
   ...lists(),
   ...[...pages].map(([file, page]) => [file, wrapped(page)] as const),
   ['cli/src/options/known-names.json', formatted('names.json', namesSource())],
-  ['snippets/elixir.code-snippets', formatted('snippets.json', JSON.stringify(snippets))],
+  ['snippets/elixir.code-snippets', formatted('snippets.json', snippetsFile(snippets))],
   ['package.json', withSetting(read('package.json') ?? '')],
   ['client/netsplit.schema.json', formatted('client/netsplit.schema.json', schema())],
 ]);

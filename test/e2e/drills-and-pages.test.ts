@@ -5,3 +5,4 @@ import './stories/simulator';
 import './stories/review';
 import './stories/diagnosis';
 import './stories/edits';
+import './stories/typing';

@@ -240,7 +240,7 @@ step('a snippet has the name from mix.exs where the path suggests another', asyn
   await workbench.open('probe.ex');
   await page.keyboard.type('quorum-health');
   await workbench.run('Trigger Suggest');
-  await workbench.completions().filter({ hasText: 'for :inventory' }).waitFor();
+  await workbench.completions().filter({ hasText: 'quorum-health' }).waitFor();
   await page.keyboard.press('Enter');
   await workbench.line('Application.fetch_env!(:inventory, :cluster_nodes)').waitFor();
 });

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { Client } from '@modelcontextprotocol/sdk/client/index.js';
 import { StdioClientTransport } from '@modelcontextprotocol/sdk/client/stdio.js';
-import { parse } from 'jsonc-parser';
+import { parseSnippets } from '../../design/code/snippets';
 import { symptoms } from '../../doctor/symptoms';
 import { bundle, netsplit, read } from '../cli/netsplit';
 import { startEditor, uriOf } from '../lsp/editor';
@@ -47,7 +47,7 @@ export async function offeredNames(t: TestContext): Promise<Readonly<Record<stri
       ...contributes.problemMatchers.map((matcher) => `$${matcher.name}`),
     ],
     'snippet prefixes': contributes.snippets
-      .flatMap(({ path }) => Object.values<{ prefix: string | string[] }>(parse(readFileSync(path, 'utf8'))))
+      .flatMap(({ path }) => parseSnippets(readFileSync(path, 'utf8')))
       .flatMap(({ prefix }) => prefix),
     'fields of LSP answers': answers,
     'MCP tools and arguments': tools,

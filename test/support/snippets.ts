@@ -4,15 +4,9 @@ import { readFileSync } from 'node:fs';
 import { SnippetParser } from 'vscode-snippet-parser';
 import { camelCase } from '../../design/code/names';
 import { withNamesFromPath } from '../../design/code/snippet-names';
-import type { Snippet as Shipped } from '../../design/code/snippets';
+import { parseSnippets, type Snippet } from '../../design/code/snippets';
 
-export interface Snippet extends Shipped {
-  readonly title: string;
-}
-
-export const snippets: readonly Snippet[] = Object.entries<Omit<Snippet, 'title'>>(
-  JSON.parse(readFileSync('snippets/elixir.code-snippets', 'utf8')),
-).map(([title, snippet]) => ({ title, ...snippet }));
+export const snippets = parseSnippets(readFileSync('snippets/elixir.code-snippets', 'utf8'));
 
 export function snippet(prefix: string): Snippet {
   const found = snippets.find((one) => one.prefix === prefix);

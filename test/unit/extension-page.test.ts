@@ -61,7 +61,7 @@ test('the commands, settings, rules and snippets that the page names exist', () 
     [captured(/\*\*Netsplit: ([^*]+)\*\*/g), (title: string) => titles.includes(title)],
     [captured(/`(netsplit\.\w+)`/g), (id: string) => id in declaredSettings],
     [captured(/(?:"|next-line )(\w+(?:-\w+)+)/g), isRule],
-    [captured(/`(\w+(?:-\w+)+)`/g), (prefix: string) => snippets.includes(`"${prefix}"`)],
+    [captured(/`(\w+(?:-\w+)+)`/g), (prefix: string) => snippets.includes(`"${prefix}: `)],
   ] as const) {
     assert.ok(names.length > 0);
     assert.deepEqual(

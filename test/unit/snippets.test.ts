@@ -8,8 +8,7 @@ import { lint } from '../../core/lint/linter';
 import { levelOf } from '../../core/lint/severity';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
-import { nameInPath, withSampleNames } from '../../design/code/snippet-names';
-import { correctedBody } from '../../design/code/snippets';
+import { withSampleNames } from '../../design/code/snippet-names';
 import { parsedProject } from '../support/project';
 import { expand, filesOf, snippet, snippets } from '../support/snippets';
 
@@ -126,6 +125,7 @@ test('a module is named after its file', () => {
   assert.equal(nameIn('apps/shop/lib/shop/lib/cart.ex'), 'Shop.Lib.Cart');
   assert.equal(nameIn('test/my_app/cart_test.exs'), 'MyApp.CartTest');
   assert.equal(nameIn('test/support/my_app/peers.ex'), 'MyApp.Peers');
+  assert.equal(nameIn('/home/ann/notes/cart.ex'), 'Cart');
   assert.equal(nameIn('cart.ex'), 'Cart');
   assert.equal(nameIn('Untitled-1'), 'Untitled1');
 });
@@ -152,24 +152,10 @@ test('the application is named after the path of the file', () => {
   ] as const) {
     assert.match(
       expand(snippet('ra-config'), path, {}, ''),
-      new RegExp(`^config :${app}, ${module}\\.Raft, nodes: \\[:"${app}@`, 'm'),
+      new RegExp(`\\[:"${app}@[^]*^config :${app}, ${module}\\.Raft, nodes:`, 'm'),
       path,
     );
-    assert.equal(nameInPath(path).toLowerCase(), app);
   }
-});
-
-test('where the path misleads, a snippet is offered with the names that the project declares', () => {
-  const project = { app: 'shop', dependencies: [], files: new Map() };
-  for (const one of snippets) {
-    assert.equal(correctedBody(one, '/src/shop/lib/a.ex', project), undefined);
-    const body = correctedBody(one, '/src/backend/lib/a.ex', project)?.split('\n') ?? one.body;
-    assert.equal(expand({ ...one, body }, 'lib/a.ex', {}, '/src/backend/'), expand(one, 'lib/a.ex', {}, '/src/shop/'));
-  }
-  assert.match(
-    correctedBody(snippet('postgres-lock'), '/src/shop/lib/a.ex', { ...project, repo: 'DB.Main' }) ?? '',
-    /DB\.Main\}, as: Repo$/m,
-  );
 });
 
 test('no template or snippet waits in PostgreSQL for a session lock, or beyond the default timeout for any other', () => {

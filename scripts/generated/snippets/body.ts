@@ -1,8 +1,5 @@
 /** Turns Elixir with named tab stops into the body of a VS Code snippet. */
-import { withNamesFromPath } from '../../../design/code/snippet-names';
-
-/** `MyApp.Inventory.Machine`, from the path of the file that the snippet is inserted into. */
-const moduleFromPath = `\${RELATIVE_FILEPATH/^(?:.*?[\\/\\\\])?(?:lib|test[\\/\\\\]support|test)[\\/\\\\]|([^_.\\-\\/\\\\]+)(?:[_\\-]|\\.exs?$|$)?([\\/\\\\])?/\${1:/capitalize}\${2:+.}/g}`;
+import { moduleFromPath, withNamesFromPath } from '../../../design/code/snippet-names';
 
 /** `CreateOrders`, from `priv/repo/migrations/20300101120000_create_orders.exs`. */
 const migrationFromPath = `\${RELATIVE_FILEPATH/^(?:.*[\\/\\\\])?\\d*_?|([^_.]+)(?:_|\\.exs$|$)/\${1:/capitalize}/g}`;

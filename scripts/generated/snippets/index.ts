@@ -22,17 +22,23 @@ export function readSnippets(root: string): Snippets {
   return snippets;
 }
 
-function snippetOf({ prefix, description, needs, code, folder }: Draft): Snippet {
+function snippetOf({ prefix, title, description, needs, code, folder }: Draft): Snippet {
   const isConfig = code.startsWith('import Config');
   const packages = needs.map((name) => `${name} ${packageOf(name)?.requirement}`).join(', ');
   const snippet = {
     prefix,
+    title,
     body: bodyOf(code.replace(/^import Config\n\n/, '')),
     description: `${isConfig ? 'For config/*.exs: ' : ''}${description}${packages && ` Needs ${packages}.`}`,
   };
   if (isConfig) return { ...snippet, include: ['**/config/*.exs'] };
   if (folder) return { ...snippet, include: [folder === 'test' ? '**/test/**/*.exs' : '**/migrations/*.exs'] };
   return { ...snippet, exclude: ['**/config/*.exs', 'mix.exs'] };
+}
+
+/** The reverse of `parseSnippets`. */
+export function snippetsFile(snippets: Snippets): string {
+  return JSON.stringify(Object.fromEntries(Object.values(snippets).map(({ prefix, title, ...entry }) => [`${prefix}: ${title}`, entry])));
 }
 
 export function snippetsSection(snippets: Snippets): string {
@@ -43,15 +49,18 @@ export function snippetsSection(snippets: Snippets): string {
 In VS Code, type a prefix such as \`ra-cluster\` in an Elixir file, accept the completion, and press Tab to move through the names and values.
 The completion's details say what the snippet does and which packages it needs.
 
-A snippet includes its helper modules, and takes its names from the file's path. If your project declares other names, pick the entry marked \`for :your_app\`.
+Ordinary code brings up no snippet. A prefix completes at the start of a line, from its first hyphen on (\`ra-\`). Outside functions, \`ra\` and \`libcluster\` are enough.
+\`presence\`, \`relay\` and \`shards\` complete only outside modules.
+
+A snippet includes its helper modules. Completion fills in your project's names; **Snippets: Insert Snippet** lists the same snippets, with names from the file's path.
 Configuration is offered only in \`config/*.exs\`, migrations in \`migrations/\`, and tests in \`test/\`. Other editors get no snippets.
 
 ### Start a \`:ra\` cluster
 
 1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Add \`MyApp.Raft\` to the supervision tree.
-2. In \`config/runtime.exs\`, insert \`ra-config\` and name the three nodes. In production, set \`RA_DATA_DIR\` to an
+2. In \`config/runtime.exs\`, insert \`ra-config\` and name the three nodes of production. There, set \`RA_DATA_DIR\` to an
    absolute path on a persistent disk. The module does not start without a data directory.
-3. Start the nodes. On one of them, once, call \`MyApp.Raft.form()\`.
+3. Start the nodes. On one of them, once, call \`MyApp.Raft.form()\`. In development and tests, the only member is the node itself.
 
 \`\`\`elixir
 {:ok, :ok} = MyApp.Raft.command("request-1", {:put, :colour, :green})

@@ -1,5 +1,19 @@
 /** The extension in a browser's worker: nothing of Node is here, and files are read through VS Code. */
-import { type CodeAction, commands, env, extensions, languages, type SemanticTokens, UIKind, Uri, window, workspace } from 'vscode';
+import {
+  type CodeAction,
+  type CompletionList,
+  commands,
+  env,
+  extensions,
+  languages,
+  Position,
+  type SemanticTokens,
+  type SnippetString,
+  UIKind,
+  Uri,
+  window,
+  workspace,
+} from 'vscode';
 import { semanticTokenTypes } from '../../../core/workspace/protocol';
 import { fix, mended, quorum, votes, votesFindings } from '../suite/texts';
 import { same, until } from './expect';
@@ -67,6 +81,19 @@ const tests: Readonly<Record<string, () => Promise<void>>> = {
     await commands.executeCommand('netsplit.diagnose', log);
     await until('the page', () => window.tabGroups.all.some(({ tabs }) => tabs.some(({ label }) => label === 'Cluster Diagnosis')), true);
     await workspace.fs.delete(Uri.joinPath(folder, 'mix.exs'));
+  },
+
+  async 'a snippet completes once, with the name from mix.exs'() {
+    const [mix, runtime] = [Uri.joinPath(folder, 'mix.exs'), Uri.joinPath(folder, 'config/runtime.exs')];
+    await write(mix, 'defmodule Kiosk.MixProject do\n  def project, do: [app: :kiosk]\nend\n');
+    await write(runtime, 'ra-');
+    await workspace.openTextDocument(runtime);
+    const { items } = await commands.executeCommand<CompletionList>('vscode.executeCompletionItemProvider', runtime, new Position(0, 3));
+    same(
+      items.map(({ insertText }) => (insertText as SnippetString).value.includes(':Kiosk.Raft}')),
+      [true],
+    );
+    await workspace.fs.delete(mix);
   },
 
   async 'the server is restarted'() {

@@ -1,0 +1,78 @@
+/**
+ * Decides which snippets complete the text before the cursor. Enter accepts a completion, so ordinary Elixir must get none.
+ * The hyphen of a prefix shows the intent: no Elixir name has one, and the formatter puts spaces around a minus.
+ */
+import { createMatcher } from '../../core/text/globs';
+import { isListItem, type Snippet } from './snippets';
+import { masked } from './source';
+
+/** The families that are also offered after their bare name, outside functions. */
+const families: readonly string[] = ['ra', 'libcluster'];
+
+export interface Completion {
+  /** The text before the cursor that a snippet replaces. */
+  readonly typed: string;
+  /** Empty while `typed` is only the start of a word that will have snippets, such as `libcl`. */
+  readonly snippets: readonly Snippet[];
+}
+
+/** `before` is the document up to the cursor. An untitled file has no `path`, and may become any kind of file. */
+export function completionAt(snippets: readonly Snippet[], before: string, path: string | undefined): Completion | undefined {
+  const line = before.slice(before.lastIndexOf('\n') + 1);
+  const [, punctuation, typed] = /(?:^|([[,]))\s*([a-z][a-z0-9-]*)$/.exec(line) ?? [];
+  if (typed === undefined) return undefined;
+  const matching = snippets.filter((one) => one.prefix.startsWith(typed) && (!punctuation || isListItem(one)) && belongsIn(one, path));
+  if (matching.length === 0) return undefined;
+  const code = masked(before);
+  // Comments and strings are masked.
+  if (!code.endsWith(typed)) return undefined;
+  const scope = scopeAtEndOf(code.slice(0, -typed.length));
+  if (scope.hasVariable(firstWord(typed))) return undefined;
+  if (typed.includes('-')) return { typed, snippets: matching };
+
+  const withoutHyphen = matching.filter(({ prefix }) =>
+    prefix.includes('-') ? scope.kind !== 'expression' && families.includes(firstWord(prefix)) : scope.kind === 'file',
+  );
+  if (withoutHyphen.length === 0) return undefined;
+  return { typed, snippets: withoutHyphen.filter(({ prefix }) => firstWord(prefix) === typed) };
+}
+
+function firstWord(prefix: string): string {
+  return prefix.replace(/-.*/, '');
+}
+
+function belongsIn({ include, exclude = [] }: Snippet, path: string | undefined): boolean {
+  if (path === undefined) return true;
+  const matches = (globs: readonly string[]): boolean => createMatcher(globs)(path.replace(/^\/+/, '')) === true;
+  return (!include || matches(include)) && !matches(exclude);
+}
+
+interface Scope {
+  /** `expression` is the inside of a function, a test, a bracket or an unfinished statement. */
+  readonly kind: 'file' | 'module' | 'expression';
+  hasVariable(name: string): boolean;
+}
+
+/** `code` is masked, and ends at the cursor. Half-typed code has no reliable syntax tree, so this counts blocks and brackets. */
+function scopeAtEndOf(code: string): Scope {
+  const open: number[] = [];
+  for (const { index, 0: token } of code.matchAll(/[()[\]{}]|(?<![\w.:@])(?:do|fn|end)(?![\w?!:])/g)) {
+    if ([')', ']', '}', 'end'].includes(token)) open.pop();
+    else open.push(index);
+  }
+  const lineStart = (offset: number): number => code.lastIndexOf('\n', offset) + 1;
+  const opens = (keywords: RegExp, offset: number): boolean =>
+    code.startsWith('do', offset) && keywords.test(code.slice(lineStart(offset), offset));
+  const isModule = (offset: number): boolean => opens(/^\s*def(?:module|impl|protocol)\b/, offset);
+  const last = code.trimEnd().length - 1;
+  const unfinished = /[,=:+|&>*/-]/.test(code.charAt(last)) ? last : undefined;
+  const expression = open.find((offset) => !isModule(offset) && !opens(/^\s*(?:if|unless)\b/, offset)) ?? unfinished;
+
+  const kindOutside = open.some(isModule) ? 'module' : 'file';
+  return {
+    kind: expression === undefined ? kindOutside : 'expression',
+    hasVariable: (name) =>
+      new RegExp(`^(?:[{[].*\\b)?${name}\\b[^=\\n]*= `, 'm').test(code) ||
+      (expression !== undefined && new RegExp(`(?<![\\w.:@])${name}(?![\\w:?!(-])`).test(code.slice(lineStart(expression)))),
+  };
+}

@@ -1,0 +1,115 @@
+/** Typing, key by key: ordinary Elixir stays as it is typed, and a prefix brings up its snippet. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { folder, setFolderSettings, story, workbench } from '../window';
+
+const fixtures = readdirSync('test/fixtures/typing');
+const pathOf = (name: string) => path.join(folder, name.endsWith('_test.exs') ? 'test' : 'lib/shop', name);
+
+const step = story('typing', {
+  settings: {},
+  viewport: { width: 1000, height: 600 },
+  empty: true,
+  prepare() {
+    for (const name of ['.vscode', 'config', 'lib/shop', 'test']) mkdirSync(path.join(folder, name), { recursive: true });
+    for (const name of [...fixtures, 'ledger.ex']) writeFileSync(pathOf(name), '');
+    writeFileSync(path.join(folder, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
+    writeFileSync(path.join(folder, 'config/runtime.exs'), 'import Config\n# range libclustered\n');
+    writeFileSync(path.join(folder, '.vscode/settings.json'), '{}');
+  },
+});
+
+const rows = () => workbench.completions().locator('.monaco-list-row');
+
+async function save(name: string): Promise<void> {
+  await workbench.page.keyboard.press('Control+s');
+  await workbench.page.locator('.tab.active:not(.dirty)', { hasText: name }).waitFor();
+}
+
+/** Types without asking for completion, and waits until the snippet is the selected entry. */
+async function typePrefix(keys: string, prefix = keys): Promise<void> {
+  await workbench.page.keyboard.type(keys);
+  await workbench.completions().locator('.monaco-list-row.focused', { hasText: prefix }).waitFor();
+}
+
+for (const name of fixtures) {
+  step(`${name} is saved as it was typed`, async () => {
+    const { keyboard } = workbench.page;
+    // VS Code completes the words of open files with or without Netsplit.
+    await setFolderSettings('No words', { 'editor.wordBasedSuggestions': 'off' });
+    await workbench.open(name);
+    const lines = readFileSync(`test/fixtures/typing/${name}`, 'utf8')
+      .trim()
+      .split(/\s*\n\s*/);
+    for (const [index, line] of lines.entries()) {
+      await keyboard.type(line);
+      // Keywords have a colour once Netsplit is running.
+      if (index === 0) await workbench.editor.locator('.view-line span span:not(.mtk1)', { hasText: 'defmodule' }).waitFor();
+      // An empty answer is visible only after an explicit request.
+      await keyboard.press('Control+Space');
+      await rows().or(workbench.completions().getByText('No suggestions')).filter({ visible: true }).first().waitFor();
+      await keyboard.press('Enter');
+      await workbench.completions().waitFor({ state: 'hidden' });
+    }
+    await save(name);
+    assert.equal(readFileSync(pathOf(name), 'utf8'), `${lines.join('\n')}\n`);
+  });
+}
+
+step('ra lists its family, which a further letter closes and a hyphen keeps', async () => {
+  const { keyboard } = workbench.page;
+  await workbench.open('ledger.ex');
+  await typePrefix('ra', 'ra-add-member');
+  await keyboard.type('te\n');
+  await save('ledger.ex');
+  assert.equal(readFileSync(pathOf('ledger.ex'), 'utf8'), 'rate\n');
+  await keyboard.press('Control+a');
+  await keyboard.press('Delete');
+  await typePrefix('ra', 'ra-add-member');
+  await typePrefix('-cl', 'ra-cluster');
+  await keyboard.press('Enter');
+  await workbench.line('defmodule Shop.Ledger do').waitFor();
+  await save('ledger.ex');
+  await workbench.run('View: Close All Editors');
+});
+
+step('ra-config is offered beside the words of the file, and configures the existing module', async () => {
+  const { keyboard } = workbench.page;
+  await setFolderSettings('Words', {});
+  await workbench.open('runtime.exs');
+  await keyboard.press('Control+End');
+  await typePrefix('ra', 'ra-config');
+  await keyboard.press('Enter');
+  await workbench.line('config :shop, Shop.Ledger, nodes: ra_nodes').waitFor();
+  await keyboard.press('Escape');
+});
+
+step('libcluster-topology is offered once, with the name from mix.exs', async () => {
+  const { keyboard } = workbench.page;
+  await keyboard.press('Control+End');
+  await typePrefix('\nlibcluster-topology', 'libcluster-topology');
+  assert.equal(await rows().filter({ hasText: 'libcluster-topology' }).count(), 1);
+  await keyboard.press('Enter');
+  await save('runtime.exs');
+  assert.match(readFileSync(path.join(folder, 'config/runtime.exs'), 'utf8'), /node_basename: "shop"/);
+});
+
+step('an untitled file completes a prefix, and Insert Snippet lists the snippets', async () => {
+  const { keyboard } = workbench.page;
+  await workbench.run('File: New Untitled Text File');
+  await workbench.page.locator('.monaco-editor.focused[data-uri^="untitled:"]').waitFor();
+  await workbench.run('Change Language Mode');
+  await workbench.page.getByPlaceholder('Select Language Mode').waitFor();
+  await workbench.pick('Elixir');
+  await workbench.page.locator('[id="status.editor.mode"]', { hasText: 'Elixir' }).waitFor();
+  await typePrefix('libcluster-epmd');
+  await keyboard.press('Enter');
+  await workbench.line('shop: [').first().waitFor();
+  await keyboard.press('Control+a');
+  await workbench.run('Snippets: Insert Snippet');
+  await workbench.page.getByPlaceholder('Select a snippet').waitFor();
+  await workbench.pick('ra-machine');
+  await workbench.line('@behaviour :ra_machine').waitFor();
+  await workbench.run('View: Revert and Close Editor');
+});
