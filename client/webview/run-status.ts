@@ -25,7 +25,6 @@ function statusView({ text, state }: RunStatus, ask: Ask): TemplateResult {
   const isCancelling = state === 'cancelling';
   const cancel = html`<vscode-button ?disabled=${isCancelling} @click=${() => ask({ type: 'cancel-run' })}>Cancel</vscode-button>`;
   return html`<p role="status">${isCancelling ? 'Cancelling…' : text}</p>
-    ${state === 'ended' ? nothing : html`<progress aria-label="Running"></progress>`}
     <div class="actions">
       ${state === 'ended' ? nothing : cancel}
       <vscode-button secondary @click=${() => ask({ type: 'show-output' })}>Show output</vscode-button>
