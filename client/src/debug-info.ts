@@ -14,8 +14,10 @@ const neighbours = [
 /** Copies versions, settings and the state of the server as Markdown. */
 export async function copyDebugInfo(context: ExtensionContext, client: BaseLanguageClient): Promise<void> {
   const { name, version: ownVersion } = context.extension.packageJSON as { readonly name: string; readonly version: string };
-  // A path is the user's own.
-  const settings = JSON.stringify(workspace.getConfiguration('netsplit'), (key, value) => (key === 'learnings' ? undefined : value));
+  // The path is private, and environment variables may hold passwords.
+  const settings = JSON.stringify(workspace.getConfiguration('netsplit'), (key, value) =>
+    key === 'learnings' || key === 'env' ? undefined : value,
+  );
   const findings = languages.getDiagnostics().map(([, diagnostics]) => diagnostics.filter(({ source }) => source === 'netsplit').length);
   const found = findings.filter((count) => count > 0);
   const lines = [
