@@ -13,7 +13,7 @@ import {
 } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { decodeLossy } from '../../core/text/encoding';
-import type { Snippet } from '../../design/code/snippets';
+import { parseSnippets } from '../../design/code/snippets';
 import { applyFirstFix } from './fixes';
 
 const content = `defmodule MyApp.Quorum do
@@ -50,8 +50,7 @@ export function registerWalkthrough({ extensionUri }: ExtensionContext, client: 
 
 async function trySnippet(extensionUri: Uri, prefix: unknown): Promise<void> {
   const file = Uri.joinPath(extensionUri, 'snippets/elixir.code-snippets');
-  const snippets = Object.entries<Snippet>(JSON.parse(decodeLossy(await workspace.fs.readFile(file))));
-  const [, snippet] = snippets.find(([name, each]) => each.prefix === prefix || name.startsWith(`${prefix}:`)) ?? [];
+  const snippet = parseSnippets(decodeLossy(await workspace.fs.readFile(file))).find((each) => each.prefix === prefix);
   if (!snippet) return void window.showErrorMessage(`Netsplit has no snippet named ${prefix}.`);
   const editor = await showBeside(await workspace.openTextDocument({ language: 'elixir' }));
   await editor.insertSnippet(new SnippetString(snippet.body.join('\n')));
