@@ -1,8 +1,8 @@
-// npm test: builds the product, then runs the suites that need nothing but npm's packages. npm run test:all: every suite; with CI=true none may be
-// skipped. npm test -- FILTER…: the files of any suite whose path below test/ holds a filter: `unit`, `e2e/ui`. Options go to node:
-// --test-name-pattern=…. npm run test:all -- --rest: only the suites that npm test leaves out. npm run test:hex: only test/hex, which all
-// the others leave out.
-import { rmSync } from 'node:fs';
+// npm test: builds the product, then runs the quick tests: the suites that need only npm's packages, without their `longFiles`.
+// npm run test:all: every suite; with CI=true none may be skipped. With --rest, only what npm test leaves out.
+// npm test -- FILTER…: the files of any suite whose path holds a filter: `unit`, `e2e/ui`. Options go to node: --test-name-pattern=….
+// npm run test:hex: only test/hex, which all the others leave out.
+import { existsSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { writeBytecode } from '../cli/src/process/bytecode';
@@ -13,7 +13,7 @@ import { root } from './root';
 import { measureIdling, runInLanes } from './testing/lanes';
 import { nodeTest, type Outcome, v8Flags } from './testing/node-test';
 import { flagsForLongRuns, shareProcesses } from './testing/shared-processes';
-import { filesOf, hexSuite, type Suite, suites } from './testing/suites';
+import { filesOf, hexSuite, longFiles, type Suite, suites } from './testing/suites';
 
 interface TestFile {
   readonly file: string;
@@ -24,14 +24,17 @@ const all = process.argv.includes('--all');
 const rest = process.argv.includes('--rest');
 const hex = process.argv.includes('--hex');
 const options = process.argv.slice(2).filter((argument) => argument.startsWith('-') && !['--all', '--rest', '--hex'].includes(argument));
-const filters = process.argv.slice(2).filter((argument) => !argument.startsWith('-'));
+const filters = process.argv
+  .slice(2)
+  .filter((argument) => !argument.startsWith('-'))
+  .map((filter) => filter.replaceAll(path.sep, '/'));
 
 const cores = availableParallelism();
 
 const chosen = choose();
 const env = await build();
-const [quick, slow] = [chosen.filter(({ suite }) => !suite.missing), chosen.filter(({ suite }) => suite.missing)];
-const outcomes = [...(quick.length > 0 ? [await runQuick(quick)] : []), ...(await runSlow(slow))];
+const [nodeOnly, withTools] = [chosen.filter(({ suite }) => !suite.missing), chosen.filter(({ suite }) => suite.missing)];
+const outcomes = [...(nodeOnly.length > 0 ? [await runNodeOnly(nodeOnly)] : []), ...(await runWithTools(withTools))];
 if (outcomes.length > 1) {
   console.log('\nAll suites together:');
   for (const name of new Set(outcomes.flatMap(({ totals }) => [...totals.keys()])))
@@ -40,10 +43,12 @@ if (outcomes.length > 1) {
 if (outcomes.some(({ hasPassed }) => !hasPassed)) process.exitCode = 1;
 
 function choose(): readonly TestFile[] {
-  const asked = hex ? [hexSuite] : suites.filter((suite) => (suite.missing ? all || filters.length > 0 : !rest));
+  const stale = longFiles.find((file) => !existsSync(path.join(root, file)));
+  if (stale) stop(`${stale} does not exist. Update longFiles in scripts/testing/suites.ts.`);
+  const asked = hex ? [hexSuite] : suites;
   let hasSkipped = false;
   const files = asked.flatMap((suite) => {
-    const matching = filesOf(suite).filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)));
+    const matching = filesOf(suite).filter((file) => isAskedFor({ file, suite }));
     const missing = matching.length > 0 ? suite.missing?.() : undefined;
     if (!missing) return matching.map((file) => ({ file, suite }));
     hasSkipped = true;
@@ -53,6 +58,12 @@ function choose(): readonly TestFile[] {
   if (hasSkipped && process.env.CI === 'true') stop('With CI=true every suite has to run.');
   if (files.length === 0) stop(hasSkipped ? 'Nothing is left to run.' : `No test file matches ${filters.join(' ')}.`);
   return files;
+}
+
+function isAskedFor({ file, suite }: TestFile): boolean {
+  if (filters.length > 0 && !filters.some((filter) => file.includes(filter))) return false;
+  const isQuick = !suite.missing && !longFiles.includes(file);
+  return isQuick ? !rest : all || hex || filters.length > 0;
 }
 
 /** Returns the variables that tell the tests what was built. */
@@ -72,8 +83,10 @@ async function build(): Promise<NodeJS.ProcessEnv> {
 }
 
 /** These only compute, so they get one process per core. */
-async function runQuick(some: readonly TestFile[]): Promise<Outcome> {
-  const files = some.map(({ file }) => bundleOf(file));
+async function runNodeOnly(some: readonly TestFile[]): Promise<Outcome> {
+  const names = some.map(({ file }) => file);
+  const longestFirst = new Set([...longFiles.filter((file) => names.includes(file)), ...names]);
+  const files = [...longestFirst].map(bundleOf);
   // A name pattern would also match the names of the files, which are suites in a shared process.
   const shared = options.length === 0 && files.length > cores ? await shareProcesses(files, cores, 10 * 60_000) : undefined;
   const outcome = await nodeTest({
@@ -89,7 +102,7 @@ async function runQuick(some: readonly TestFile[]): Promise<Outcome> {
   return { ...outcome, hasPassed: outcome.hasPassed && unfinished.length === 0 };
 }
 
-async function runSlow(some: readonly TestFile[]): Promise<readonly Outcome[]> {
+async function runWithTools(some: readonly TestFile[]): Promise<readonly Outcome[]> {
   const isHeldBack = some.length > 1;
   const idling = measureIdling();
   const ended: (Outcome & { readonly file: string })[] = [];

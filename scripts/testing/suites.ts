@@ -35,6 +35,26 @@ export const suites: readonly Suite[] = [
   { name: 'editors', needs: 'product', missing: neovimMissing },
 ];
 
+/** Files that need only Node, but take too long for `npm test`. The longest are first, so that no core waits for one at the end. */
+export const longFiles: readonly string[] = [
+  'test/unit/growth.test.ts',
+  'test/unit/decide.test.ts',
+  'test/cli/generated-code.test.ts',
+  'test/unit/cache.test.ts',
+  'test/cli/mcp.test.ts',
+  'test/unit/rewrites.test.ts',
+  'test/cli/cache.test.ts',
+  'test/lsp/robustness.test.ts',
+  'test/cli/new-library.test.ts',
+  'test/cli/strange-projects.test.ts',
+  'test/cli/package.test.ts',
+  'test/unit/edits.test.ts',
+  'test/cli/changes.test.ts',
+  'test/unit/decide-fitness.test.ts',
+  'test/cli/jobs.test.ts',
+  'test/cli/memory-limit.test.ts',
+];
+
 /** Its first run compiles Ash. */
 export const hexSuite: Suite = { name: 'hex', needs: 'product', missing: hexMissing, downloads: true, minutes: 60 };
 
