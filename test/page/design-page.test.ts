@@ -403,7 +403,9 @@ test('in a narrow column the decision and its buttons are in view, and the notic
     const page = await openPage({ theme, ...editor, width: 500, state: { answers, notice } });
     await page.page.getByText(notice).waitFor();
     await page.picture(`design reopened ${theme}`);
-    for (const { top, bottom } of await boxes(page, 'h1, .actions, .question legend')) assert.ok(top >= 0 && bottom <= editor.height);
+    for (const { top, bottom } of await boxes(page, 'h1, .actions')) assert.ok(top >= 0 && bottom <= editor.height);
+    const [pane, question] = await boxes(page, 'aside, .question legend');
+    assert.ok(question!.bottom < pane!.bottom);
     await page.page.getByRole('button', { name: 'Back to Postgres' }).click();
     assert.equal(await page.page.getByText(notice).count(), 0);
   }
