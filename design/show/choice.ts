@@ -14,7 +14,7 @@ export interface Choice {
   readonly option: string | undefined;
   /** The Decision line as Markdown; undefined if nothing was chosen. */
   readonly sentence: string | undefined;
-  /** The values that stood in for unanswered questions. */
+  /** The values that stood in for unanswered questions, where today's default for the saved answers is another. */
   readonly assumed: Situation;
   readonly date: string | undefined;
   /** The paragraph on the project's state before the decision. */
@@ -34,7 +34,9 @@ export function choiceIn(record: string, situation: Situation): Choice {
   const line = first(/^\*\*(?:Decision|Topology)\*\*: (.+)/);
   const sentence = /^Nothing fits well here\.(?: No option that|$)/.test(line ?? '') ? undefined : line;
   const name = first(/^(?:Recommended|Chosen, [^:]+): \*\*(.+?)\*\*/) ?? first(/^\*\*Score\*\*: (.+?), \d+ of 10/);
-  const assumed = isMapping(stored.assumed) ? readSituation(stored.assumed).situation : assumptionsIn(text, situation);
+  const recorded = isMapping(stored.assumed) ? readSituation(stored.assumed).situation : assumptionsIn(text, situation);
+  const usual = assumptionsOf(situation);
+  const assumed = Object.fromEntries(Object.entries(recorded).filter(([id, value]) => String(value) !== String(usual[id])));
   const offered = optionsOf({ ...assumed, ...situation });
   const option = stored.option ?? situation.option ?? (sentence && optionIn(sentence, name, offered));
   return {

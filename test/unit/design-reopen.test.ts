@@ -54,6 +54,11 @@ test('an assumption that is no longer the default is restored and named', () => 
   }
 });
 
+test('a changed answer changes the assumptions that follow from it', () => {
+  const { choices } = savedDecisions(save(fresh(digest)))[0]!;
+  assert.equal(reopen({ ...digest, partition: 'continue' }, choices[0], project).decision.situation.twice, undefined);
+});
+
 test('a reworded and renamed option is recognised by its former name', () => {
   const text = record({ kind: 'rate-limit' }, '**Decision**: Other words.', '**Score**: A share for each node, 8 of 10. Why.');
   assert.equal(opened(text).selected.option, 'share-per-node');
