@@ -229,10 +229,9 @@ test('decide reopens a saved decision, and --write says when it replaces one', a
   const args = ['decide', '--kind', 'job', '--name', 'Digest', '--write'];
   await netsplit([...args, '--option', 'global'], { cwd });
   const { call } = await start(t, cwd);
-  const { text } = await call('decide', { saved: 'project-learnings.md#decision/digest' });
+  const { text } = await call('decide', { kind: 'job', saved: 'project-learnings.md#decision/digest' });
   assert.match(text, /^“Digest” was saved as “:global”\. Today’s advice differs.*\n\nLet a `:global` name/);
-  assert.match((await call('decide', { saved: '../notes.md' })).text, /outside of the project/);
-  assert.match((await call('decide')).text, /Pass `kind`, or `saved`/);
+  assert.match((await call('decide', { kind: 'job', saved: '../notes.md' })).text, /outside of the project/);
   assert.match((await netsplit(args, { cwd })).stderr, /It replaces: Let a `:global` name/);
 });
 

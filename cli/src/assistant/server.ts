@@ -77,7 +77,7 @@ export async function serve(args: readonly string[], transport: Transport = new 
       description:
         'Recommends where to keep shared state, or which node runs a job: database, Raft, CRDT, lock. Use it before you choose. Answer its next question from the code or ask the user, then call it again.',
       inputSchema: z.strictObject({
-        kind: choiceOf(kindQuestion).optional().describe(kindQuestion.text),
+        kind: choiceOf(kindQuestion).describe(kindQuestion.text),
         ...answers,
         option: z.string().optional().describe('Evaluate this option instead'),
         saved: z.string().optional().describe('Reopen FILE.md#ID'),

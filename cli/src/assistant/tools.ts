@@ -105,7 +105,7 @@ export async function decide(cwd: string, situation: Situation, full = false): P
   return decisionText(reportOf(decisionFor(checked(situation), known), project), full);
 }
 
-/** A decision of the knowledge base as it was saved, with `changes` to its answers. */
+/** A decision of the knowledge base as it was saved, with `changes` to its answers. It keeps its own kind. */
 export async function reopenDecision(cwd: string, address: string, changes: Situation, full = false): Promise<string> {
   const file = savedAddress.exec(address)?.[1];
   if (file === undefined) throw new Failure('`saved`: expected a Markdown file and an id, such as project-learnings.md#decision/stock.');
@@ -113,15 +113,14 @@ export async function reopenDecision(cwd: string, address: string, changes: Situ
   const { situations, choices } = answersIn(address, cwd);
   const project = await mixProjectAt(cwd);
   const texts = situations.flatMap((saved, index) => {
-    const situation = checked({ ...saved, ...changes });
-    const report = reopen(situation, situation.kind === saved.kind ? choices?.[index] : undefined, project);
+    const situation = checked({ ...saved, ...changes, ...(saved.kind !== undefined && { kind: saved.kind }) });
+    const report = reopen(situation, choices?.[index], project);
     return [report.notice ?? [], decisionText(report, full)].flat();
   });
   return printableLines(texts.join('\n\n'));
 }
 
 function checked(situation: Situation): Situation {
-  if (situation.kind === undefined) throw new Failure('Pass `kind`, or `saved` to reopen a decision.');
   const expected = optionError(situation);
   if (expected !== undefined) throw new Failure(`\`option\`: expected ${expected}`);
   return situation;
