@@ -178,8 +178,17 @@ export interface Fix {
   readonly safety?: Safety;
 }
 
+/**
+ * What an edit does, which decides how it is offered.
+ * - `fix`: it corrects a call or a formula, uses the store's atomic operation, or adds a local setting. It is complete.
+ * - `template`: it needs a value or a failure branch that only the user knows.
+ * - `lab`: it is too invasive to offer unproven, so only `race --fix` and `drill --fix` try it.
+ */
+export type EditClass = 'fix' | 'template' | 'lab';
+
 /** An edit that a person chooses, and that `--fix` never applies. Write it with `edits/`; it is laid out before it is offered. */
 export interface Suggestion extends Label {
+  readonly class?: EditClass;
   readonly edits: readonly SuggestedEdit[];
 }
 

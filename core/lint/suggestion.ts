@@ -56,7 +56,13 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
-  return refusalOf(label, files, context) ?? { ...labelOf(withMocks(label, files, context)), edits: offered };
+  return (
+    refusalOf(label, files, context) ?? {
+      ...labelOf(withMocks(label, files, context)),
+      ...(label.class && { class: label.class }),
+      edits: offered,
+    }
+  );
 }
 
 function withMocks(label: Label, files: readonly EditedFile[], { options }: OfferContext): Label {

@@ -2,7 +2,7 @@ import { collect, type FileFacts, onceFor, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { type Label, labelOf } from '../../text/labels';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../../text/positions';
-import type { SuggestedEdit, Suggestion } from '../rule';
+import type { EditClass, SuggestedEdit, Suggestion } from '../rule';
 import { withLiteralBreaks } from '../suggestion';
 import { insertAt, replace } from './basic';
 
@@ -99,6 +99,18 @@ export function spliceArguments(
   // After `|>` the formatter indents from the pipe, which begins the line.
   return replace(range, indented(code, indentationAt(file.text, range.start)));
 }
+
+/** Returns a list of one suggestion, or an empty list if one of its edits could not be built. */
+export type Suggest = (label: Label | string, ...edits: readonly (SuggestedEdit | undefined)[]) => readonly Suggestion[];
+
+function suggestAs(editClass: EditClass): Suggest {
+  return (label, ...edits) =>
+    edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ ...labelOf(label), class: editClass, edits }] : [];
+}
+
+export const suggestFix = suggestAs('fix');
+export const suggestTemplate = suggestAs('template');
+export const suggestToLab = suggestAs('lab');
 
 /** A list of the one suggestion; an empty list if one of its edits could not be built. */
 export function suggest(label: Label | string, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] {

@@ -18,6 +18,21 @@ export function appAtomOf(file: FileFacts, project: ProjectFacts | undefined): s
   return app ? `:${app.name}` : tabStop(':my_app');
 }
 
+/** A value that a template leaves to the user, and the sentence for its caveat. */
+export interface OpenValue {
+  readonly code: string;
+  readonly request: string;
+}
+
+/** A tab stop that, unless the user types over it, reads a setting and raises if that is missing. `what` is like "the timeout in milliseconds". */
+export function openValue(file: FileFacts, project: ProjectFacts | undefined, key: string, what: string): OpenValue {
+  const app = appAt(project?.apps ?? [], file.path)?.name ?? 'my_app';
+  return {
+    code: tabStop(`Application.fetch_env!(:${app}, :${key})`),
+    request: `Fill in ${what}, or set \`:${key}\` in the configuration.`,
+  };
+}
+
 /** Whether an edit may ask for the number of nodes as a new setting: the users of a package would lack it, and an autoscaler changes it. */
 export function mayFixClusterSize(project: ProjectFacts | undefined): boolean {
   const limits = project?.replicas.filter(({ kind }) => kind === 'HorizontalPodAutoscaler') ?? [];

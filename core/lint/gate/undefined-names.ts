@@ -100,9 +100,7 @@ function missingSettings(change: Change): readonly Fault[] {
     const name = names.at(-1);
     if (!project || name === undefined || names.includes(undefined) || isSet(project, name, names.length > 1 ? names[0] : undefined))
       return [];
-    // Where there is a file to add a setting to, asking for it is not enough.
-    const isUsersTask = names.length === 1 || project.textOf('config/runtime.exs') === undefined;
-    return { reason: `reads the setting \`${name}\`, which the project does not set`, ...(isUsersTask && { name }) };
+    return { reason: `reads the setting \`${name}\`, which the project does not set`, name };
   });
 }
 
