@@ -5,7 +5,7 @@ import type { Rule } from '../lint/rule';
 import type { Offer, OfferContext } from '../lint/suggestion';
 import { applyEdits, lineAt, lineStarts } from '../text/positions';
 import type { Linted } from '../workspace/linting';
-import { offersWith } from '../workspace/suggestions';
+import { offersWithLab } from '../workspace/suggestions';
 import type { Candidate, CandidateFile } from './candidate';
 
 /** `lines` count from 1. An edit with a tab stop needs a person. */
@@ -21,7 +21,7 @@ export function suggestedAt(
       isWanted(rule) && lines.some((line) => lineAt(starts, range.start) < line && line <= lineAt(starts, range.end) + 1),
   );
   return findings
-    .flatMap((finding) => offersWith(context, finding, linted, () => {}))
+    .flatMap((finding) => offersWithLab(context, finding, linted, () => {}))
     .filter(({ edits }) => !edits.some(({ tabStops, path = context.path }) => tabStops || !path.endsWith('.ex')))
     .map((offer) => ({
       kind: 'suggestion',

@@ -47,7 +47,7 @@ export interface Rule {
   readonly yieldsTo?: readonly string[];
   /** The safety of this rule's fixes unless a fix says otherwise; absent when there is never one. */
   readonly fixable?: Safety;
-  /** Some of its findings have suggestions. */
+  /** Some of its findings have suggestions. Those of class `lab` do not count. */
   readonly hasSuggestions?: true;
   readonly triggers: Triggers;
   /** It follows calls through the summaries of the project, so a copy of the file with its wrappers expanded would show it nothing new. */

@@ -9,7 +9,7 @@ import { contains, lineEnding, type Range, type TextEdit } from '../text/positio
 import type { Refusal } from './gate/change';
 import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
 import { mockCaveatOf } from './mocked-calls';
-import type { SuggestedEdit, Suggestion } from './rule';
+import type { EditClass, SuggestedEdit, Suggestion } from './rule';
 
 /** Unicode reserves these noncharacters for internal use. They stand in a rule's edits only, never in an offer. */
 const [stopStart, stopEnd, literalBreak] = ['\uFDD0', '\uFDD1', '\uFDD2'];
@@ -21,8 +21,11 @@ export const tabStop = (code: string): string => stopStart + code + stopEnd;
 /** Protects the line breaks of a string literal: what follows them is never indented. */
 export const withLiteralBreaks = (literal: string): string => literal.replace(/\r?\n/g, literalBreak);
 
+export const hasTabStop = (edits: readonly TextEdit[]): boolean => edits.some(({ newText }) => newText.includes(stopStart));
+
 /** A suggestion that is ready to apply. */
 export interface Offer extends Suggestion {
+  readonly class: EditClass;
   readonly edits: readonly OfferedEdit[];
 }
 
@@ -56,13 +59,9 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
-  return (
-    refusalOf(label, files, context) ?? {
-      ...labelOf(withMocks(label, files, context)),
-      ...(label.class && { class: label.class }),
-      edits: offered,
-    }
-  );
+  const editClass = label.class ?? (hasTabStop(edits) ? 'template' : 'fix');
+  const refusal = refusalOf(label, files, context);
+  return refusal ?? { ...labelOf(withMocks(label, files, context)), class: editClass, edits: offered };
 }
 
 function withMocks(label: Label, files: readonly EditedFile[], { options }: OfferContext): Label {

@@ -4,7 +4,7 @@ import { enumerated } from './words';
 export interface Label {
   /** A menu entry: a short imperative without backticks, of at most 60 characters. It has no name from the user's code. */
   readonly title: string;
-  /** Sentences on what the user must know or do that the diff does not show: "Run `mix deps.get`." Shown in the hover and the CLI, and as a message after the edit. */
+  /** Sentences on what the user must know or do that the diff does not show: "Run `mix deps.get`." The hover, the preview and the CLI show it. */
   readonly caveat?: string | undefined;
 }
 
@@ -13,9 +13,6 @@ export function labelOf(label: Label | string): Label {
   if (typeof label === 'string') return { title: label };
   return { title: label.title, ...(label.caveat && { caveat: label.caveat }) };
 }
-
-/** The title of an edit that somebody has to look at: every edit but a safe fix. */
-export const forReview = (title: string): string => `${title} (review)`;
 
 /** The caveats of a finding's suggestions with each sentence once: what only one of them says, and what several have in common. */
 export function caveatsOf(labels: readonly Label[]): { readonly own: readonly string[]; readonly shared: readonly string[] } {

@@ -17,7 +17,9 @@ export function safetyOf({ fix, rule }: LintFinding): Safety | undefined {
 export function fixAsOffer(finding: LintFinding): readonly Offer[] {
   if (!finding.fix) return [];
   const { title, edits } = finding.fix;
-  return [{ title, edits, ...(safetyOf(finding) === 'unsafe' && { caveat: 'Review this fix: it may change what callers see.' }) }];
+  return [
+    { title, class: 'fix', edits, ...(safetyOf(finding) === 'unsafe' && { caveat: 'Review this fix: it may change what callers see.' }) },
+  ];
 }
 
 /** The findings whose fixes can be applied at once: of two that touch one another the first. */

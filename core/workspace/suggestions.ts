@@ -19,11 +19,19 @@ export async function offeringAt(settings: FileSettings, workspace: Workspace): 
   return { layout: await loadLayout(), width: await lineLengthAt(settings, workspace) };
 }
 
+/** The suggestions that a user is offered: none of class `lab`, and templates marked as such. */
+export const offersWith: typeof offersWithLab = (offering, finding, ...rest) => {
+  const suggestions = () => finding.suggestions?.().filter((suggestion) => suggestion.class !== 'lab') ?? [];
+  return offersWithLab(offering, { ...finding, suggestions }, ...rest).map((offer) =>
+    offer.class === 'template' ? { ...offer, title: `${offer.title} (fill in)` } : offer,
+  );
+};
+
 /**
  * Building and laying out suggestions costs more than finding the bug, so they are asked for when they are shown, not at every keystroke. A rule
  * that fails to build them is passed to `onFailure`, and keeps its finding. Those that the gate refuses are passed to `onRefusal`.
  */
-export function offersWith(
+export function offersWithLab(
   offering: Offering,
   finding: LintFinding,
   { settings, text, project, gate }: Linted,

@@ -174,7 +174,7 @@ test('Neovim, configured as the documentation says, shows findings, explains the
   const file = path.join(project, 'lib/inventory/quorum.ex');
   const before = readFileSync(file, 'utf8');
 
-  const seen = await inNeovim<Seen>(t, project, file, drive, { FIX: 'Require one more than half (review)' });
+  const seen = await inNeovim<Seen>(t, project, file, drive, { FIX: 'Require one more than half' });
   assert.equal(seen.client.name, 'netsplit');
   assert.equal(seen.client.root, project);
   assert.deepEqual(

@@ -33,7 +33,7 @@ const disableFile = `Disable ${quorum} for this file`;
 
 test('all findings of a rule are fixed at once', async (t) => {
   const document = await opened(t, election);
-  assert.equal(await applied(document, wonByHalf, `Fix all ${quorum} findings (review)`), mended);
+  assert.equal(await applied(document, wonByHalf, `Fix all ${quorum} findings`), mended);
 });
 
 test('the menu says which fix has to be reviewed', async (t) => {
@@ -42,7 +42,6 @@ test('the menu says which fix has to be reviewed', async (t) => {
     `defmodule A do\n  def f(table) do\n    :global.trans({A, table}, fn -> pop(table) end)\n  end\nend\n`,
   );
   const [fix] = await actionsOn('table}');
-  assert.match(fix?.title ?? '', / \(review\)$/);
   assert.ok(fix?.edit !== undefined && fix.isPreferred !== true);
 });
 

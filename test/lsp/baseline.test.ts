@@ -32,13 +32,13 @@ test('in a browser, a baseline hides squiggles, hovers and fixes as soon as it i
   const missing = await editor.published(uriOf(cwd, '.netsplit.json'), ({ diagnostics }) => diagnostics.length > 0);
   assert.equal(textAt(configuration, missing.diagnostics[0]!.range), '"known.json"');
   assert.deepEqual(await lines(), [2, 6]);
-  assert.match(JSON.stringify(await editor.hover(uri, range.start)), /\(review\)/);
+  assert.match(JSON.stringify(await editor.hover(uri, range.start)), /- Fix: /);
 
   await record();
   await editor.published(uriOf(cwd, '.netsplit.json'), ({ diagnostics }) => diagnostics.length === 0);
   assert.deepEqual(await lines(), []);
   assert.deepEqual(await editor.codeActions(uri, range), []);
-  assert.doesNotMatch(JSON.stringify(await editor.hover(uri, range.start)), /\(review\)/);
+  assert.doesNotMatch(JSON.stringify(await editor.hover(uri, range.start)), /- Fix: /);
 
   const params = { textDocument: { uri }, range, context: { diagnostics: [] }, includeBaseline: true };
   assert.equal((await editor.connection.sendRequest<FullDocumentDiagnosticReport>('textDocument/diagnostic', params)).items.length, 2);

@@ -38,7 +38,7 @@ for (const transport of [inMemory, worker]) {
     const page = 'file:///extension/docs/rules/quorum-half-is-not-majority.md';
     const [reason, ...rest] = hover.value.split('\n\n');
     assert.match(reason ?? '', /^Two majorities always share a member[^\n]*\.$/);
-    assert.deepEqual(rest, ['- Fix: Require one more than half (review)', `[Explain quorum-half-is-not-majority](${page})`]);
+    assert.deepEqual(rest, ['- Fix: Require one more than half', `[Explain quorum-half-is-not-majority](${page})`]);
 
     await editor.change(uri, editor.textOf(uri).replace('div(cluster_size, 2)', 'div(cluster_size, 2) + 1'));
     const lesson = (await hoverOn(editor, uri, '>= quorum')) ?? assert.fail('no hover');

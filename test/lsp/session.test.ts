@@ -58,8 +58,8 @@ for (const transport of [plainStdio, nodeIpc, socket, worker]) {
     assert.deepEqual(
       actions.map(({ title, kind, isPreferred }) => [title, kind, isPreferred ?? false]),
       [
-        ['Require one more than half (review)', 'quickfix', false],
-        [`Fix all ${rule} findings (review)`, 'quickfix', false],
+        ['Require one more than half', 'quickfix', false],
+        [`Fix all ${rule} findings`, 'quickfix', false],
         [`Explain ${rule}`, 'quickfix', false],
         ['Show what happens in a partition', 'quickfix', false],
         [`Disable ${rule} for this line`, 'quickfix', false],

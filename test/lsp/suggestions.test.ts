@@ -91,7 +91,7 @@ test('a caveat is in the hover, and follows the edit as a message', async (t) =>
   const { editor, uri, actionsOn } = await opened(t, text);
   const caveat = 'Its default scope has to be running.';
   const hover = await editor.hover(uri, rangeOf(text, ':pg2').start);
-  assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Suggestion: Use :pg (review)  \n  ${caveat}\n`));
+  assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Suggestion: Use :pg  \n  ${caveat}\n`));
   const [action] = await actionsOn(':pg2');
   const shown = new Promise((resolve) => editor.connection.onNotification('window/showMessage', resolve));
   await editor.connection.sendRequest('workspace/executeCommand', action?.command);
@@ -105,7 +105,7 @@ test('a hover has one suggestion a line, and each link names an entry of the lig
   await editor.open(uri, counter);
   const range = rangeOf(counter, 'Storage.put');
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
-  const links = [...value.matchAll(/^- Suggestion: \[(.+ \(review\))\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
+  const links = [...value.matchAll(/^- Suggestion: \[(.+)\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
   const titles = (await editor.codeActions(uri, range)).slice(0, 2).map(({ title }) => title);
   assert.deepEqual(
     links.map(([, text, query = '']) => [text, JSON.parse(decodeURIComponent(query))[0].title]),

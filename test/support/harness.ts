@@ -6,7 +6,8 @@ import type { FileFacts } from '../../core/elixir/facts';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
 import type { Case, Example, Page } from '../../core/lint/pages/page';
 import { createManifestPrefilter, createPrefilter, type Prefilter, speakingIn } from '../../core/lint/prefilter';
-import type { Rule } from '../../core/lint/rule';
+import type { Rule, Suggestion } from '../../core/lint/rule';
+import { hasTabStop } from '../../core/lint/suggestion';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
@@ -21,18 +22,28 @@ import { offerContextOf, outcomeOfFix, outcomeOfSuggestion, refusalText, results
 const longestTitle = 60;
 
 /** What the fixes and the suggestions of a rule make of an example today, for the parts that it states. */
-export function editsOf(rule: Rule, example: Example, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
+export function editsOf(rule: Rule, example: Case, rules: readonly Rule[], extract: Extract): Pick<Example, 'good' | 'suggested'> {
   if (example.bad === undefined) return {};
   const bad = withoutCarets(example.bad);
   const { own } = linter(example, ruleSetOf(rule.last ? rules : [rule]), rule, extract)(bad);
   const [first] = own;
   if (!first) return {};
   const edits = own.flatMap(({ fix }) => fix?.edits ?? []);
-  const results = resultsOfSuggestions(first, example, bad).map(({ files }) => files);
+  const results = resultsOfSuggestions({ ...first, suggestions: () => suggestionsIn(example, first) }, example, bad).map(
+    ({ files }) => files,
+  );
   return {
     ...(example.good !== undefined && own.every(({ fix }) => fix) && !overlap(edits) && { good: applyEdits(bad, edits) }),
     ...(example.suggested && { suggested: results }),
   };
+}
+
+const isForUsers = (suggestion: Suggestion): boolean => suggestion.class !== 'lab';
+
+/** A rule's page shows what users are offered. The cases in `test/rules` show the suggestions for the lab too. */
+function suggestionsIn({ file }: Case, finding: LintFinding): readonly Suggestion[] {
+  const all = finding.suggestions?.() ?? [];
+  return file.includes('docs/rules/') ? all.filter(isForUsers) : all;
 }
 
 const overlap = (edits: readonly TextEdit[]): boolean => edits.some((edit, i) => edits.slice(i + 1).some((other) => conflict(edit, other)));
@@ -53,8 +64,17 @@ export function defectsOf(
   // A rule that runs last speaks about what the others did.
   const alone = rule.last ? all : ruleSetOf([rule]);
   const typed = new Map<string, Set<string>>();
+  const showsSuggestion = (example: Case): boolean => {
+    if (!example.suggested?.length) return false;
+    const [first] = linter(example, alone, rule, extract)(withoutCarets(example.bad ?? '')).own;
+    const suggestions = first?.suggestions?.() ?? [];
+    return suggestions.length === 0 || suggestions.some(isForUsers);
+  };
   return [
     ...defectsOfWords(rule, page, cases),
+    ...((rule.hasSuggestions ?? false) === cases.some(showsSuggestion)
+      ? []
+      : ['`hasSuggestions` and an example with “Suggested” go together. Suggestions for the lab do not count.']),
     ...cases.flatMap((example) => {
       const lintOnce = linter(example, alone, rule, extract);
       const place = JSON.stringify([example.path, example.project]);
@@ -80,7 +100,7 @@ export function defectsOf(
 
 interface Subject {
   readonly rule: Rule;
-  readonly example: Example;
+  readonly example: Case;
   /** Not a manifest. */
   readonly isElixir: boolean;
   /** Whether a host would parse this text at all. */
@@ -163,7 +183,7 @@ function projectOf(texts: ReadonlyMap<string, string>, sources: Sources): Projec
 
 function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterable<string> {
   if (!/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(rule.id)) yield `The id \`${rule.id}\` is not words in lower case with dashes between.`;
-  if (`Fix all ${rule.id} findings (review)`.length > longestTitle) yield 'The id is too long for the menu of code actions.';
+  if (`Fix all ${rule.id} findings`.length > longestTitle) yield 'The id is too long for the menu of code actions.';
   if (!/^[A-Z`:].*\.$/.test(rule.summary)) yield 'The summary is not a sentence with a full stop.';
   if (page.rationale === '') yield 'There is no rationale.';
   for (const url of page.references) if (!/^https:\/\/\S+$/.test(url)) yield `The reference \`${url}\` is not an https address.`;
@@ -172,9 +192,6 @@ function* defectsOfWords(rule: Rule, page: Page, cases: readonly Case[]): Iterab
   if (page.examples.length > 3) yield `A page has at most three examples. Move the others to test/rules/${rule.id}.md.`;
   if (new Set(cases.map((example) => example.title)).size < cases.length) yield 'Two examples have the same title.';
   if (rule.fixable && !cases.some(({ bad, good }) => bad !== undefined && good !== undefined)) yield 'No example shows the fix.';
-  if ((rule.hasSuggestions ?? false) !== cases.some(({ suggested }) => suggested?.length)) {
-    yield '`hasSuggestions` and an example with “Suggested” go together.';
-  }
   if (page.introduction.includes('## Why there is no quick fix') && (rule.fixable || rule.hasSuggestions))
     yield 'It has edits, but says why it has none.';
 
@@ -226,8 +243,10 @@ function* defectsWhereReported({ rule, example, lint }: Subject): Iterable<strin
       if (sentence.length > 160) yield `the message “${sentence}” has ${sentence.length} characters: say it in 160.`;
       if (/you should/i.test(sentence)) yield `the message “${sentence}” lectures: say what happens, then what to do.`;
     }
-    const mark = (fix?.safety ?? rule.fixable) === 'safe' ? '' : ' (review)';
-    yield* defectsOfLabels([...(fix ? [{ title: fix.title + mark }] : []), ...(suggestions?.() ?? [])]);
+    const edits: readonly Suggestion[] = [...(fix ? [{ ...fix, class: 'fix' as const }] : []), ...(suggestions?.() ?? [])];
+    yield* defectsOfLabels(edits);
+    for (const edit of edits)
+      if (edit.class === 'fix' && hasTabStop(edit.edits)) yield `the fix “${edit.title}” has a tab stop: make it a template.`;
   }
 }
 
@@ -335,11 +354,12 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
     const bad = lineBreaks(withoutCarets(example.bad));
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
-      const outcomes = (finding.suggestions?.() ?? []).map((one) => outcomeOfSuggestion(one, offerContextOf(example, bad)));
+      const suggestions = suggestionsIn(example, finding);
+      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, offerContextOf(example, bad)));
       const results = outcomes.filter((outcome) => 'files' in outcome);
       yield* outcomes.filter((outcome) => 'reason' in outcome).map(refusalText);
       if (results.length < outcomes.length) continue;
-      if (results.length > 0 && !rule.hasSuggestions && !rule.fixable)
+      if (suggestions.some(isForUsers) && !rule.hasSuggestions && !rule.fixable)
         yield 'there is a suggestion, but the rule does not say `hasSuggestions`.';
       for (const { title, files } of results) {
         const { [path]: text = bad, ...others } = files;

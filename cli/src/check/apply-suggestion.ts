@@ -1,10 +1,8 @@
 /** `netsplit check --apply-suggestion PATH:LINE`: what the light bulb does in an editor. */
 import path from 'node:path';
-import type { Offer } from '../../../core/lint/suggestion';
-import { forReview } from '../../../core/text/labels';
 import { applyEdits } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
-import { fixAsOffer, safetyOf } from '../../../core/workspace/fixing';
+import { fixAsOffer } from '../../../core/workspace/fixing';
 import { slashed } from '../../../host/disk';
 import { Failure } from '../failure';
 import { writeFixed } from '../files/write-fixed';
@@ -39,10 +37,9 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
     .filter(({ path: file, finding }) => file === shown && (finding.fix || suggestionsOf(finding).length > 0))
     .map(({ finding }) => ({ finding, line: regionOf(before, shown, finding.range).start.line }));
   const findings = editable.filter((one) => one.line === line).map(({ finding }) => finding);
-  const suggestions = findings.flatMap(suggestionsOf).map(marked);
+  const suggestions = findings.flatMap(suggestionsOf);
   // Fixes come last, so that the number of a suggestion does not depend on them.
-  const fixes = findings.flatMap((finding) => (safetyOf(finding) === 'safe' ? fixAsOffer(finding) : fixAsOffer(finding).map(marked)));
-  const offers = [...suggestions, ...fixes];
+  const offers = [...suggestions, ...findings.flatMap(fixAsOffer)];
   const offer = offers[choice - 1];
   if (offers.length === 0) {
     const lines = [...new Set(editable.map((one) => one.line))];
@@ -71,8 +68,6 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
     if (other !== offer) host.note(oneLine(`not applied (--choice ${index + 1}): ${other.title}`));
   }
 }
-
-const marked = (offer: Offer): Offer => ({ ...offer, title: forReview(offer.title) });
 
 function write(changes: readonly Edited[], host: Host): void {
   const written: string[] = [];

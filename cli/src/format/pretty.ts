@@ -4,7 +4,7 @@ import { findingAt } from '../../../core/lint/causes';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Related } from '../../../core/lint/rule';
 import type { Offer } from '../../../core/lint/suggestion';
-import { caveatsOf, forReview } from '../../../core/text/labels';
+import { caveatsOf } from '../../../core/text/labels';
 import { safetyOf } from '../../../core/workspace/fixing';
 import { designCommandOf } from '../output/design-command';
 import { describeFixes, describeSummary, findingsOf, type Report, regionOf, severities, suggestionsOf } from '../output/report';
@@ -61,10 +61,10 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   ];
   const fixOf = (one: LintFinding): readonly string[] => {
     if (!one.fix) return [];
-    const [title, how] = safetyOf(one) === 'safe' ? [one.fix.title, '--fix'] : [forReview(one.fix.title), '--fix --unsafe-fixes'];
-    return [`${labelled('fix', title)} ${colours.dim(`(${how})`)}`];
+    const how = safetyOf(one) === 'safe' ? '--fix' : '--fix --unsafe-fixes';
+    return [`${labelled('fix', one.fix.title)} ${colours.dim(`(${how})`)}`];
   };
-  const suggested = ({ title }: Offer): string => labelled('suggestion', forReview(title));
+  const suggested = ({ title }: Offer): string => labelled('suggestion', title);
   lines.push(...related.filter((at) => !findingAt(at)).flatMap(see), ...fixOf(finding));
   const caveats = caveatsOf(suggestionsOf(finding));
   for (const [index, suggestion] of suggestionsOf(finding).entries()) {

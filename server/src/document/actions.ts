@@ -4,7 +4,7 @@ import { groupBy } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Offer, OfferedEdit } from '../../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
-import { forReview, type Label } from '../../../core/text/labels';
+import type { Label } from '../../../core/text/labels';
 import { elixirCells, isNotebook } from '../../../core/text/livebook';
 import { applyEdits, indentationAt, lineAt, lineEnding, lineStarts, type TextEdit } from '../../../core/text/positions';
 import { designKindOf, designSubjectOf } from '../../../core/workspace/design';
@@ -73,7 +73,7 @@ export function quickActions(
 }
 
 function suggestionOf(finding: LintFinding, offer: Offer): Action {
-  return { ...offer, title: forReview(offer.title), kind: 'fix', findings: [finding] };
+  return { ...offer, kind: 'fix', findings: [finding] };
 }
 
 /** Findings of one use case in one module share the action. Several actions name their rules. */
@@ -149,25 +149,16 @@ function simulations(findings: readonly LintFinding[]): readonly Action[] {
 }
 
 function fixOf(finding: LintFinding): readonly Action[] {
-  const title = fixTitle(finding);
-  if (!finding.fix || title === undefined) return [];
-  return [{ title, kind: 'fix', findings: [finding], preferred: safetyOf(finding) === 'safe', edits: finding.fix.edits }];
-}
-
-/** What the fix of a finding is called in a menu. */
-export function fixTitle(finding: LintFinding): string | undefined {
-  return finding.fix && marked(finding.fix.title, [finding]);
-}
-
-function marked(title: string, fixed: readonly LintFinding[]): string {
-  return fixed.every((finding) => safetyOf(finding) === 'safe') ? title : forReview(title);
+  if (!finding.fix) return [];
+  const { title, edits } = finding.fix;
+  return [{ title, kind: 'fix', findings: [finding], preferred: safetyOf(finding) === 'safe', edits }];
 }
 
 function fixAllOfRule({ result }: Linted, { rule }: LintFinding): readonly Action[] {
   const { fixed, edits } = compatible(result.findings.filter((finding) => finding.rule === rule));
   if (fixed.length < 2) return [];
   const title = `Fix all ${rule.id} findings`;
-  return [{ title: marked(title, fixed), kind: 'fix', findings: fixed, edits }];
+  return [{ title, kind: 'fix', findings: fixed, edits }];
 }
 
 /** All safe fixes of the file, also those that only others make possible. */

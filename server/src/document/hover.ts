@@ -4,7 +4,7 @@ import { reasonOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
 import type { Lesson } from '../../../core/teach/lesson';
-import { caveatsOf, forReview, type Label } from '../../../core/text/labels';
+import { caveatsOf, type Label } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
 
 /** A link of a hover; text alone where the client has nothing to open. */
@@ -34,7 +34,7 @@ function remedyParagraphs({ fix, suggestions, hrefOf }: Remedies): readonly stri
   const { own, shared } = caveatsOf(suggestions);
   const items = [
     ...(fix === undefined ? [] : [item('Fix', fix)]),
-    ...suggestions.map(({ title }, index) => item('Suggestion', forReview(title), own[index])),
+    ...suggestions.map(({ title }, index) => item('Suggestion', title, own[index])),
   ];
   return items.length === 0 ? [] : [items.join('\n'), ...shared.map(proseMarkdown)];
 }

@@ -43,7 +43,7 @@ import { type Files, isTooLarge } from '../files/open-files';
 import type { Support } from '../protocol/client-capabilities';
 import { detailOf } from '../protocol/logged-failures';
 import { uriOf } from '../protocol/uris';
-import { type Action, type ActionCommand, fixAllSafe, fixTitle, quickActions } from './actions';
+import { type Action, type ActionCommand, fixAllSafe, quickActions } from './actions';
 import { declareCluster, disableForProject } from './configuration-actions';
 import { hideBaseline } from './hide-baseline';
 import { findingText, type Link, lessonText, type Remedies, ruleText } from './hover';
@@ -206,7 +206,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       const explain = ({ id }: Rule): Link => ({ text: `Explain ${id}`, href: pageOf(id) });
       const offers = await offersFor(findings, linted);
       const remedies = (finding: LintFinding): Remedies => ({
-        fix: fixTitle(finding),
+        fix: finding.fix?.title,
         suggestions: offers.get(finding) ?? [],
         hrefOf(title) {
           const fixArguments: FixArguments = { uri, ...convert.toPosition(lines, finding.range.start), title };

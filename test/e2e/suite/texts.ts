@@ -8,7 +8,7 @@ end
 `;
 
 export const quorum = 'quorum-half-is-not-majority';
-export const fix = 'Require one more than half (review)';
+export const fix = 'Require one more than half';
 export const votesFindings = [`2 ${quorum}`, `3 ${quorum}`];
 
 /** The text without its mistakes. */
