@@ -76,7 +76,7 @@ function candidateOf({ kind, title, caveats, created, afterDeadlock, ...draft }:
   const edits = withOneImport(distinct(draft.edits));
   if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
     return { title, reason: 'changes one place twice' };
-  const offer = offerOf({ title, edits }, context);
+  const offer = offerOf({ title, class: 'lab', edits }, context);
   if ('reason' in offer) return offer;
   const files = [...filesOf(offer, context), ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])];
   const weaker = afterDeadlock && candidateOf(afterDeadlock, context);

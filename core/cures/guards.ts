@@ -1,10 +1,14 @@
 /** Where a call has to lock a row, and how it gets at that row. */
+
+import { described } from '../analysis/summaries/descriptions';
 import { type Binding, bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
 import { ingredientsOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
 import { ancestorsOf, exprsIn, type FileFacts, parentOf, textOf } from '../elixir/facts';
 import { type Call, descendants, type Expr, isEnumeration } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
+import { argumentsOf, isChangedInMemory, type Located } from '../rules/race/analysis/row-history';
+import { schemasDefinedIn } from '../rules/race/analysis/schemas';
 import { refusesLock } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
 import type { SeenStep } from '../text/race-evidence';
@@ -38,7 +42,7 @@ import {
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled, isSqlite } from './scene';
+import { definitionCalled, isSqlite, schemaOfTable } from './scene';
 
 export type Lock =
   /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
@@ -217,7 +221,7 @@ function guardAt(site: Site, at: number, isInTransaction: boolean, given?: Found
         byVariable(site, at) ??
         byKey(site, at, [...reads, ...here(covered)]) ??
         locking));
-  if (!found) return undefined;
+  if (!found || dropsChange(site, link, found.lock)) return undefined;
   const all = [...found.operations, ...work];
   const step = found.lock.by === 'reload' ? undefined : firstInMulti(link.file, all);
   const operations = step ? [step] : all;
@@ -237,6 +241,18 @@ function guardAt(site: Site, at: number, isInTransaction: boolean, given?: Found
     spansLoop: spansLoop && !isTransacted,
     reads: here(covered).flatMap(({ tables }) => tables),
   };
+}
+
+/** Whether the lock reloads a struct in which this function or one of its callers has changed a column. */
+function dropsChange({ trace: { scene }, table }: Site, { file, clause }: Link, lock: Lock): boolean {
+  if (lock.by !== 'heads' && lock.by !== 'reload') return false;
+  const { code } = scene.project;
+  const rows =
+    lock.by === 'heads'
+      ? lock.indexes.flatMap((index) => argumentsOf(code, file, clause.def, index))
+      : lock.rows.flatMap((row) => usesOf(file, row).slice(0, 1)).map((use): Located => [use, file]);
+  const schema = schemaOfTable(scene, table.replace(/^.*\./, ''), file);
+  return isChangedInMemory(code, rows, described(file, code, schema, schemasDefinedIn)?.unloaded);
 }
 
 type Found = Pick<Guard, 'lock' | 'operations'>;

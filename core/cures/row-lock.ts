@@ -222,7 +222,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     # ${isSqlite(scene) ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
     defp ${name}(%schema{} = row) do
       current = ${repo}.get!(${locking('schema')}, row.${key}${hasPrefix ? ', prefix: row.__meta__.prefix' : ''})
-      Map.merge(row, Map.take(current, schema.__schema__(:fields)))
+      Map.merge(row, Map.take(current, schema.__schema__(:query_fields)))
     end`;
   const all = (source: string, table: string, clauses: (row: string) => string) => {
     const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));

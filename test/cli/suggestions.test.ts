@@ -34,7 +34,7 @@ test('--fix never applies a suggestion, and the long format shows it as a diff',
 test('JSON has each suggestion with its tab stops, and no fix', async (t) => {
   const [{ fix, suggestions }] = await findingsIn(t, { 'lib/counter.ex': counter });
   assert.equal(fix, undefined);
-  assert.equal(suggestions.length, 2);
+  assert.equal(suggestions.length, 1);
   const [{ path: file, newText, tabStops }] = suggestions[0].edits;
   assert.deepEqual([file, newText.slice(tabStops[0].start, tabStops[0].end)], ['lib/counter.ex', 'compare_and_set']);
 });
@@ -113,7 +113,7 @@ test('--apply-suggestion writes nothing where it cannot tell what is meant', asy
   const mistakes: readonly (readonly [string, RegExp])[] = [
     ['counter.ex:1', /no finding at counter\.ex:1 has a fix or a suggestion\. Lines of this file that have one: \d/],
     ['counter.ex', /`--apply-suggestion counter\.ex`: expected PATH:LINE/],
-    ['counter.ex:6 --choice 3', /has only 2 suggestions/],
+    ['counter.ex:6 --choice 3', /has only 1 suggestion/],
     ['counter.ex:6 --fix', /cannot be combined with `--fix`/],
   ];
   await Promise.all(

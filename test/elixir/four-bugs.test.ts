@@ -81,12 +81,9 @@ test('a lease ignores a stepped clock', async (t) => {
   assert.equal(scenario(library), '[fresh: true, expired: false]');
 });
 
-test('concurrent decrements lose nothing, with compare-and-set and with a lock', async (t) => {
+test('concurrent decrements lose nothing with compare-and-set', async (t) => {
   const { scenario, fix } = application(t, 'counter');
   assert.ok(Number(scenario('3')) >= 2);
   await fix(0);
   assert.equal(scenario('3'), '0');
-  await fix(1);
-  // Under a lock a second reader never comes while the first one waits.
-  assert.equal(scenario('1'), '0');
 });

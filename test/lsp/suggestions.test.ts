@@ -55,7 +55,7 @@ test('edits come first and Disable last; no suggestion is preferred or part of f
   const actions = await actionsOn('Storage.put');
   assert.deepEqual(
     actions.map(({ title }) => title.split(' ')[0]).filter((word) => word !== 'Show'),
-    ['Write', 'Read', 'Explain', 'Disable', 'Disable'],
+    ['Write', 'Explain', 'Disable', 'Disable'],
   );
   assert.ok(actions.every(({ isPreferred }) => !isPreferred));
   assert.deepEqual(await editor.codeActions(uri, rangeOf(counter, 'Storage.put'), { only: ['source.fixAll'] }), []);
@@ -106,7 +106,7 @@ test('a hover has one suggestion a line, and each link names an entry of the lig
   const range = rangeOf(counter, 'Storage.put');
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
   const links = [...value.matchAll(/^- Suggestion: \[(.+)\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
-  const titles = (await editor.codeActions(uri, range)).slice(0, 2).map(({ title }) => title);
+  const titles = (await editor.codeActions(uri, range)).slice(0, 1).map(({ title }) => title);
   assert.deepEqual(
     links.map(([, text, query = '']) => [text, JSON.parse(decodeURIComponent(query))[0].title]),
     titles.map((title) => [title, title]),

@@ -1,8 +1,11 @@
 /** Runs a batch of proofs: the lab shows each bug, the first edit of each finding is applied, and the lab then shows none. */
+
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
+import { openEdited } from '../../cli/src/race/candidates';
+import { suggestedAt } from '../../core/cures/suggested';
 import { applyEdits, lineStarts } from '../../core/text/positions';
 import type { DrillHistory } from '../../lab/history/drill';
 import { replay } from '../../lab/oracles/drill/state';
@@ -25,6 +28,7 @@ interface Offer {
 interface Finding {
   readonly rule: string;
   readonly path: string;
+  readonly range: { readonly start: Position };
   readonly fix?: Offer;
   readonly suggestions?: readonly Offer[];
 }
@@ -114,7 +118,7 @@ async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly 
     const changed = new Set<string>();
     for (const finding of own) {
       const failure = (problem: string) => `${keyOf(finding)} ${problem}:\n${readFileSync(path.join(root, finding.path), 'utf8')}`;
-      const offer = finding.fix ?? finding.suggestions?.[0] ?? assert.fail(failure('has no edit'));
+      const offer = finding.fix ?? finding.suggestions?.[0] ?? (await labOfferFor(root, finding)) ?? assert.fail(failure('has no edit'));
       const files = new Set(offer.edits.map((edit) => edit.path ?? finding.path));
       if ([...files].some((file) => changed.has(file))) continue;
       const count = (counts.get(finding.path) ?? 0) + 1;
@@ -126,6 +130,15 @@ async function applyFirstEdits({ proofs }: Batch, root: string, first: readonly 
       }
     }
   }
+}
+
+/** `check` does not show the edits that only the lab tries. */
+async function labOfferFor(root: string, finding: Finding): Promise<Offer | undefined> {
+  const opened = (await openEdited(root, new Map())) ?? assert.fail(`${root} is no project.`);
+  const { linted, context } = await opened.lint(finding.path);
+  const [candidate] = suggestedAt(linted, [finding.range.start.line], context, ({ id }) => id === finding.rule);
+  const wholeFile = { start: { line: 1, column: 1 }, end: { line: Number.POSITIVE_INFINITY, column: 1 } };
+  return candidate && { edits: candidate.files.map((file) => ({ path: file.path, range: wholeFile, newText: file.after })) };
 }
 
 function apply(file: string, { edits }: Offer): void {

@@ -11,6 +11,7 @@ export const unproven: Readonly<Record<string, string>> = {
   'libcluster-strategy-gives-up': discovery,
   'mnesia-no-partition-strategy':
     'A majority stops the writes of the minority, but Mnesia stays split after the cut. mnesia-split-not-healed reports that, without an edit.',
+  'mnesia-schema-from-visible-nodes': 'Its only edit is for a schema that is created too late, which fails on one node too.',
   'overlapping-partitions-disabled': 'A drill cuts whole sides apart, never a single link.',
   'ra-timeout-as-failure': 'No scenario is sure to commit a command after its caller has timed out.',
   'remote-anonymous-function': 'It fails only between two versions, and a proof runs one.',

@@ -251,3 +251,23 @@ test('a call that gets the lock from an earlier edit does not take it again', ()
   ];
   assert.equal(best({ code, calls }).title, 'Lock the `users` row with FOR UPDATE in `Shop.first/1`');
 });
+
+test('no row is reloaded in which a caller has changed a column', () => {
+  const steps: Written[] = [
+    { does: 'read', argument: { index: 0, fields: ['total'] }, isBlamed: true },
+    { does: 'update', at: ['Repo.update'] },
+  ];
+  for (const head of ['%Order{} = order', '%Order{status: "open"} = order']) {
+    const reloads = (passed: string): boolean => {
+      const code = `
+        def tip(order), do: add(${passed}, 1)
+
+        def add(${head}, amount) do
+          ${update}
+        end`;
+      const candidates = candidatesIn({ code, calls: [{ name: 'Shop.add/2', steps }], orders: total });
+      return candidates.some(({ files }) => files[0]?.after.includes('__schema__(:query_fields)'));
+    };
+    assert.deepEqual(['order', '%{order | total: 0}'].map(reloads), [true, false], head);
+  }
+});

@@ -45,7 +45,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
   'fetch and set in with': {
     bad: 'with {:ok, left} <- Seats.fetch(key),\n     :ok <- Seats.set(key, left - amount) do\n  {:ok, left - amount}\nend',
     fixed: 'with {:ok, left} <- Seats.fetch(key), do: Seats.compare_and_swap(key, left, left - amount)',
-    offers: ':global.trans({{Seats, key}, self()}',
+    offers: ':ok <- Seats.compare_and_set(key, left, left - amount)',
   },
   'lookup and insert in case': {
     bad: 'case Tally.lookup(key) do\n  {:ok, count} -> Tally.insert(key, count + amount)\n  :error -> Tally.insert(key, amount)\nend',
@@ -55,7 +55,7 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
   'load and save of a record': {
     bad: '{:ok, account} = Accounts.load(key)\nAccounts.save(%{account | balance: account.balance - amount})',
     fixed: '{:ok, account} = Accounts.load(key)\nAccounts.save(%{account | balance: account.balance - amount}, account.version)',
-    offers: ':global.trans({{Accounts, key}, self()}',
+    offers: 'Accounts.compare_and_set(account, %{account |',
   },
   'a list that grows': {
     bad: 'items = Carts.load(key)\n:ok = Carts.store(key, [amount | items])\n{:ok, length(items) + 1}',
@@ -123,24 +123,24 @@ const spellings: Record<string, { bad: string; fixed: string; offers: string; ot
   'two calls of a server': {
     bad: 'count = GenServer.call(Counter, {:get, key})\nGenServer.call(Counter, {:put, key, count + amount})',
     fixed: 'GenServer.call(Counter, {:add, key, amount})',
-    offers: ':global.trans(',
+    offers: '{:compare_and_set, key, count, count + amount}',
   },
   'a call and a cast': {
     bad: 'count = GenServer.call(key, :get)\nGenServer.cast(key, {:set, count + amount})',
     fixed: 'GenServer.cast(key, {:add, amount})',
-    offers: '_ = GenServer.call(key, :get)',
+    offers: 'GenServer.call(key, {:compare_and_set, count, count + amount})',
   },
   'client functions': {
     other: server,
     bad: 'Kv.put(key, Kv.get(key) + amount)',
     fixed: 'Kv.put(key, Kv.get(:base) + amount)',
-    offers: ':global.trans({{Kv, key}, self()}',
+    offers: 'Kv.compare_and_set(key, current, current + amount)',
   },
   'a client function that casts': {
     other: server,
     bad: 'Kv.set(key, Kv.get(key) + amount)',
     fixed: 'Kv.set(key, Kv.get(key) || amount)',
-    offers: '_ = Kv.get(key)',
+    offers: 'Kv.compare_and_set(key, current, current + amount)',
   },
   'a store that has an update function': {
     other: updating,
@@ -395,6 +395,11 @@ test('the lock for a lost update has the whole key, and is withheld for an async
   assert.match(lock?.edits[0]?.newText ?? '', /\{\{Store, key, amount\}, self\(\)\}/);
   const later = server.replace(/def put.*/, 'def put(key, value), do: Task.start(fn -> GenServer.call(Kv, {:put, key, value}) end)');
   assert.ok(offered('Kv.put(key, Kv.get(key) + amount)', later).every(({ title }) => !title.includes(':global.trans')));
+});
+
+test('the lock around a cast waits until the server has handled it', () => {
+  const lock = offered('Kv.set(key, Kv.get(key) + amount)', server).find((each) => each.class === 'lab');
+  assert.match(lock?.edits[0]?.newText ?? '', /_ = Kv\.get\(key\)/);
 });
 
 test('a lost update in the steps of a with gets INCRBY', () => {

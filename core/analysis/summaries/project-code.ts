@@ -54,7 +54,7 @@ export interface Code {
   mayReach(name: string, word: RegExp, hops: number): boolean;
   /** The same of a function in a file. */
   readonly mayReachFrom: MayReach;
-  /** For the linter alone, which runs a rule on the other side of a wrapper. Whoever reads it depends on the whole text of that file. */
+  /** Not for a rule's `check`: for the linter, on the other side of a wrapper, and for edits. Whoever reads it depends on the whole text of that file. */
   factsAt(path: string): FileFacts | undefined;
   /** The wrappers `Module.function`: one, or several with different arities. */
   wrappersNamed(name: string): readonly Wrapper[];

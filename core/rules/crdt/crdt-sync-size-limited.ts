@@ -2,7 +2,7 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import { type Expr, keywordPair, type List } from '../../elixir/ir';
 import { appendItem, makesLineTooLong, replace } from '../../lint/edits/basic';
-import { spliceArguments } from '../../lint/edits/code';
+import { spliceArguments, suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isBefore } from '../../project/project';
 import { startsIn } from '../../project/sites';
@@ -36,7 +36,7 @@ function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Findi
   // Only the type is given.
   if (options.kind === 'alias') {
     const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [setting]);
-    return { range, message, suggestions: () => (edit ? [{ title, edits: [edit] }] : []) };
+    return { range, message, suggestions: () => (edit ? suggestFix(title, edit) : []) };
   }
   if (!isWrittenOut(options)) return undefined;
   const size = keywordPair(options, 'max_sync_size')?.value;
@@ -44,7 +44,7 @@ function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Findi
   const edit = size ? replace(size.range, ':infinite') : (appendItem(file, options, setting) ?? replace(options.range, `[${setting}]`));
   // Options behind a name may have other users, and a long line needs the layout of a suggestion.
   const isFix = (size || options === given) && !makesLineTooLong(file.text, [edit]);
-  return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: () => [{ title, edits: [edit] }] }) };
+  return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: () => suggestFix(title, edit) }) };
 }
 
 function isWrittenOut(options: Expr): options is List {

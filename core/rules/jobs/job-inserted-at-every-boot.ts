@@ -8,7 +8,6 @@ import type { ProjectFacts } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import { startCallbackOf } from '../../project/usage/startup';
 import { workersIn } from './analysis/oban';
-import { withUniqueJob } from './edits/oban';
 
 export default {
   id: 'job-inserted-at-every-boot',
@@ -16,7 +15,6 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
-  hasSuggestions: true,
   triggers: { calls: ['Oban.insert', 'Oban.insert!'] },
 
   *check(file, context) {
@@ -30,7 +28,6 @@ export default {
         range: insert.callee,
         message:
           'Duplicate Oban job: every node inserts it at startup, so it runs once per node. Add `unique:`, or use `"@reboot"` in the crontab.',
-        suggestions: () => (job.kind === 'call' ? withUniqueJob(file, project, job) : []),
       };
     }
   },

@@ -38,7 +38,7 @@ export default {
         : 'Migration without a lock: two instances can run it at once. Remove `@disable_migration_lock`; give the Repo `migration_lock: :pg_advisory_lock`.',
       ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
-      suggestions: () => migrationLockSuggestions(file, project),
+      suggestions: () => migrationLockSuggestions(project),
     };
   },
 } satisfies Rule;

@@ -8,14 +8,12 @@ import type { Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { contains } from '../../text/positions';
 import { hasCrontab, isProduction, optionsOfPlugin } from './analysis/oban';
-import { withEntryOnAllNodes, withoutLeadership } from './edits/oban';
 
 export default {
   id: 'oban-crontab-on-some-nodes',
   summary: 'Oban’s crontab differs between nodes, and a node without an entry can become leader.',
   category: 'availability',
   severity: 'info',
-  hasSuggestions: true,
   triggers: { words: ['crontab'], pattern: /System\.(?:get_env|fetch_env)/ },
 
   *check(file, { project }) {
@@ -29,17 +27,7 @@ export default {
           const [entry] = missing;
           if (!entry || seen.has(entry.expr.id)) continue;
           seen.add(entry.expr.id);
-          // `peer: false` goes where only they read it, and not to nodes whose own crontab would then never run.
-          const others = nodes.flatMap((other) =>
-            missingFrom(oban, other.get(name), () => false).length > 0 ? [other.get(name) ?? []] : [],
-          );
-          const options = others.map((other) =>
-            crontabOf(other)?.length || other.some((each) => lookUp(each, 'peer'))
-              ? undefined
-              : other.find(({ expr }) => oban.every((own) => own.expr !== expr))?.expr,
-          );
           yield {
-            suggestions: () => [...withEntryOnAllNodes(file, entry.expr), ...withoutLeadership(file, options)],
             range: entry.expr.range,
             message:
               'Cron entry missing on some nodes: if one becomes Oban’s leader, the job never runs. Use one crontab everywhere, or set `peer: false` on those nodes.',

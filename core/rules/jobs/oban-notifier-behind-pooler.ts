@@ -1,8 +1,6 @@
 import { enginesWithoutPostgres } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
-import { replace } from '../../lint/edits/basic';
-import { addSettingAfter, suggestionOf } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
@@ -10,15 +8,12 @@ import { discoveryStartsIn } from '../../project/topologies';
 import { hasCrontab, isSetting, moduleIn } from './analysis/oban';
 import { poolerOf } from './analysis/oban-pooler';
 
-const title = { title: 'Use Oban.Notifiers.PG', caveat: 'Check that every deployment connects all its Oban nodes.' };
-
 export default {
   id: 'oban-notifier-behind-pooler',
   summary: 'Oban uses Postgres notifications, which a transaction pooler does not deliver.',
   category: 'availability',
   severity: 'warning',
   onlyInCluster: true,
-  hasSuggestions: true,
   triggers: { words: ['repo'], pattern: /\bqueues\b|\bOban\b/ },
 
   *check(file, { project }) {
@@ -32,17 +27,11 @@ export default {
       if (!pooled || !settings.some(({ keys }) => keys[1] === 'queues') || hasOtherNotifier(settings)) continue;
       const twice = settings.some(hasCrontab) && compareVersions(versionOf(project, 'oban') ?? '0', '2.23.1') < 0;
       const isConnected = alwaysConnects(project);
-      const given = settings.filter(isSetting('notifier'));
-      const edits =
-        given.length > 0
-          ? given.map(({ path, value }) => ({ path, ...replace(value.range, 'Oban.Notifiers.PG') }))
-          : [addSettingAfter(project, entry, 'notifier: Oban.Notifiers.PG')];
       yield {
         range: entry.value.range,
         ...(!twice && { severity: 'info' }),
         message: `${pooled.isNamed ? 'Oban behind a pooler (`prepare: :unnamed`)' : 'If `prepare: :unnamed` means a pooler, Oban'} gets no LISTEN/NOTIFY: ${twice ? 'two leaders can insert each cron job twice' : 'nodes miss cancelled jobs and paused queues'}. ${isConnected ? 'Set `notifier: Oban.Notifiers.PG`.' : 'Give Oban a repo that bypasses the pooler.'}`,
         related: [{ message: 'This setting is usual for a transaction pooler.', path: pooled.path, range: pooled.range }],
-        suggestions: () => (isConnected ? suggestionOf(title, edits, file.path) : []),
       };
     }
   },

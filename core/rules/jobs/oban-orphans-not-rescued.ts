@@ -50,7 +50,7 @@ export default {
         ...(!workers.some((worker) => worker.isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
         message:
           'Orphaned Oban jobs are not rescued: if a node is killed, its jobs stay `executing` forever and are never retried. Enable `Oban.Plugins.Lifeline`.',
-        suggestions: () => withLifeline(file, project, settings, lists, workers),
+        suggestions: () => withLifeline(project, settings, lists, workers),
       };
     }
   },

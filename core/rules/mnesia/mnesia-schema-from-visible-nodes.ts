@@ -6,7 +6,7 @@ import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
 import { tablesIn } from './analysis/mnesia';
-import { configuredNodesSuggestions, stopFirstSuggestions } from './edits/mnesia-setup';
+import { stopFirstSuggestions } from './edits/mnesia-setup';
 
 export default {
   id: 'mnesia-schema-from-visible-nodes',
@@ -73,7 +73,6 @@ export default {
           range: copy.value.range,
           message:
             'Mnesia replicas taken from the visible nodes: a node that is not connected at boot gets no copy of this table. Use a configured node list.',
-          suggestions: () => configuredNodesSuggestions(file, context.project, copy.value),
         };
     }
   },
@@ -82,8 +81,7 @@ export default {
 function fromVisible(file: FileFacts, context: Context, call: Call, index: number, what: string): Finding | undefined {
   const nodes = call.args[index];
   if (!nodes || !visibleNodesBehind(file, nodes) || !startCallbackOf(file, call, context)) return undefined;
-  const suggestions = () => configuredNodesSuggestions(file, context.project, nodes);
-  return { range: nodes.range, message: `${what} Use a configured node list.`, suggestions };
+  return { range: nodes.range, message: `${what} Use a configured node list.` };
 }
 
 /** Tables in memory need none, and `change_table_copy_type(:schema, …)` writes it while Mnesia runs. */

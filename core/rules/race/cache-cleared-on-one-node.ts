@@ -11,7 +11,6 @@ export default {
   isAboutLocalStore: true,
   severity: 'warning',
   onlyInCluster: true,
-  hasSuggestions: true,
   readsSummaries: true,
   triggers: { ...cacheTriggers, when: (_, { code }) => code.mentions('Repo') },
 

@@ -2,9 +2,7 @@ import { callsTo, exprsIn, type FileFacts, type FunctionClause, functionClauseOf
 import { type Call, descendants, type Expr, keywordValue } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
 import { argumentsBehind, askedFor, namesIn } from './analysis/cache-keys';
-import { widerKey } from './edits/cache';
 
 /** Look for an entry, and make it with a function where there is none. */
 const fetching = functionsWhere(({ onMiss }) => onMiss === true);
@@ -14,25 +12,22 @@ export default {
   summary: 'A cache key omits an argument that the cached query depends on.',
   category: 'consistency',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['cacheable'], calls: fetching },
 
-  *check(file, { project }) {
+  *check(file) {
     for (const call of callsTo(file, fetching)) {
       const [key, make] = call.args.slice((libraryFunctionOf(call)?.value ?? 1) - 1);
       const clause = functionClauseOf(file, call);
       if (!key || make?.kind !== 'fn' || !clause) continue;
-      yield* omitted(project, file, clause, key, argumentsBehind(file, clause, key), [...descendants(make)]);
+      yield* omitted(file, clause, key, argumentsBehind(file, clause, key), [...descendants(make)]);
     }
     for (const module of file.modules) {
-      for (const { key, clause } of decoratedIn(module))
-        yield* omitted(project, file, clause, key, namesIn(key), exprsIn(file, clause as Part));
+      for (const { key, clause } of decoratedIn(module)) yield* omitted(file, clause, key, namesIn(key), exprsIn(file, clause as Part));
     }
   },
 } satisfies Rule;
 
 function* omitted(
-  project: ProjectFacts | undefined,
   file: FileFacts,
   clause: FunctionClause,
   key: Expr,
@@ -45,7 +40,6 @@ function* omitted(
     yield {
       range: key.range,
       message: `Incomplete cache key: the query depends on \`${missing}\` but the key does not, so one caller can get another's result. Add it to the key.`,
-      suggestions: () => widerKey(project, file, clause, key, known, code),
       related: [{ message: 'The query uses the argument here.', range: asked.range }],
     };
     return;

@@ -5,7 +5,7 @@ import { lastPart } from '../../analysis/sources/project-sources';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
 import { exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
 import { isAtStart } from '../../project/usage/startup';
@@ -56,7 +56,7 @@ function startAfter(file: FileFacts, child: Range, other: Range): readonly Sugge
   const list = listAround(file, [child, other]);
   const [from = -1, to = -1] = [child, other].map((range) => list?.items.findIndex((item) => contains(item.range, range)));
   return list && from >= 0 && from < to
-    ? suggest('Start it after the child that it uses', moveBehind(file, list, list.items.slice(from, from + 1), to))
+    ? suggestFix('Start it after the child that it uses', moveBehind(file, list, list.items.slice(from, from + 1), to))
     : [];
 }
 

@@ -1,19 +1,16 @@
 import { described } from '../../analysis/summaries/descriptions';
-import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { type Branch, branchesFor, takesError } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, readsOneRow } from './analysis/commits';
 import { schemaOf, schemasDefinedIn } from './analysis/schemas';
-import { reloadSuggestions, upsertSuggestions } from './edits/upsert';
 
 export default {
   id: 'conflict-taken-for-insert',
   summary: 'An insert that was skipped by `on_conflict: :nothing` is treated as a new row.',
   category: 'consistency',
   severity: 'info',
-  hasSuggestions: true,
   triggers: { words: ['on_conflict'], pattern: /:nothing\b/ },
 
   *check(file, { project }) {
@@ -30,7 +27,6 @@ export default {
         yield {
           range: test.range,
           message: `Insert conflict not detected: \`${key.name}\` is set even on a conflict, so duplicates look new. Reload the row, or count with \`Repo.insert_all\`.`,
-          suggestions: () => reloadSuggestions(file, insert, key.name),
           related,
         };
       if (lookup)
@@ -38,7 +34,6 @@ export default {
           range: lookup.callee,
           message:
             'Insert conflict not detected: `on_conflict: :nothing` returns `{:ok, struct}` with an unsaved struct, not an error. Upsert with `returning: true`.',
-          suggestions: () => upsertSuggestions(file, project, insert, [...optionsIn(file, lookup.args[1]).keys()]),
           related,
         };
     }

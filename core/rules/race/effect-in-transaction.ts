@@ -6,14 +6,12 @@ import { ancestorsOf, collect } from '../../elixir/facts';
 import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
-import { afterCommitSuggestions } from './edits/after-commit';
 
 export default {
   id: 'effect-in-transaction',
   summary: 'An external request is sent inside a database transaction.',
   category: 'consistency',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['Repo', 'Multi'], pattern: transactionText, when: ({ reaches }) => reaches([transactionText, requests.word]) },
 
   *check(file, { project }) {
@@ -40,14 +38,6 @@ export default {
           ...(!mayFailAfter && !isRepeated && { severity: 'info' as const }),
           message:
             'External request in a transaction: a rollback cannot undo it, and locks stay held while it runs. Send it after the commit, or from a background job.',
-          suggestions: () =>
-            afterCommitSuggestions(
-              code,
-              file,
-              { title: 'Send the request after the commit', caveat: 'Its failure no longer rolls the transaction back.' },
-              body,
-              [at],
-            ),
           ...(!isCall(does, at) && { related: [{ message: 'The request is sent here.', ...placeOf(does) }] }),
         };
         // The next ones are moved with it.

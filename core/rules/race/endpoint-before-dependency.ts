@@ -2,7 +2,7 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { type FileFacts, onceFor, parentOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { type ChildList, childListsIn, orderOf, type Spec, specOf, withDescendants } from '../../project/start-order';
@@ -99,7 +99,7 @@ function findingOf(siblings: Siblings, first: Late, all: readonly Late[]): Findi
   };
 }
 
-/** Moves the endpoints behind the siblings. Where a child on the way needs an endpoint, it moves the siblings that can go first. */
+/** Moves the endpoints behind the siblings. Where a child on the way needs an endpoint, it moves the siblings, if all can go first. */
 function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: Late, late: readonly Late[]): readonly Suggestion[] {
   const list = parentOf(file, first.endpoint);
   if (list?.kind !== 'list') return [];
@@ -116,8 +116,8 @@ function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: 
     : endpoints.flatMap((each) => [...(all.later.get(each) ?? [])]);
   const title = 'Start the endpoint after the children that it uses';
   if (!passed.some(isNeeding)) {
-    if (isInList) return suggest(title, moveBehind(file, list, endpoints, to));
-    if (!endpoints.some((each) => all.optional.has(each))) return suggest(title, ...moveToEnd(file, list, endpoints, all.root));
+    if (isInList) return suggestFix(title, moveBehind(file, list, endpoints, to));
+    if (!endpoints.some((each) => all.optional.has(each))) return suggestFix(title, ...moveToEnd(file, list, endpoints, all.root));
   }
   const moved: Expr[] = [];
   for (const [at, item] of list.items.slice(from + 1).entries()) {
@@ -125,12 +125,6 @@ function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: 
       at === moved.length || childrenOf(item).every((child) => specsOf(child).every((spec) => standsAlone(project.code, spec)));
     if (indexes.includes(from + 1 + at) && isFree && !childrenOf(item).some(isNeeding)) moved.push(item);
   }
-  const helps = moved.some((item) => childrenOf(item).includes(first.sibling));
-  const caveat =
-    moved.length < new Set(own.map(({ sibling }) => sibling)).size
-      ? 'Children that may need an earlier one stay where they are.'
-      : undefined;
-  return helps
-    ? suggest({ title: 'Start the children that the endpoint uses first', caveat }, moveBehind(file, list, moved, from - 1))
-    : [];
+  const isWhole = own.every(({ sibling }) => moved.some((item) => childrenOf(item).includes(sibling)));
+  return isWhole ? suggestFix('Start the children that the endpoint uses first', moveBehind(file, list, moved, from - 1)) : [];
 }

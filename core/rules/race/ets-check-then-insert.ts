@@ -3,6 +3,7 @@ import { ownProcessOf, ranked } from '../../analysis/ranking';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { makesLineTooLong } from '../../lint/edits/basic';
+import { suggestFix } from '../../lint/edits/code';
 import { wholeLines } from '../../lint/edits/lists';
 import type { Fix, Rule } from '../../lint/rule';
 import { claimsIn } from './analysis/ets-claims';
@@ -46,7 +47,7 @@ export default {
         related: [{ message: 'The key is checked here.', range: asked.range }],
         ...(fix && isLaidOut(file, fix)
           ? { fix }
-          : { suggestions: () => (fix ? [fix] : firstInsertSuggestions(codeAround(file, project), file, found)) }),
+          : { suggestions: () => (fix ? suggestFix(fix, ...fix.edits) : firstInsertSuggestions(codeAround(file, project), file, found)) }),
       });
     }
     for (const { asked, write, table } of claimsIn(codeAround(file, project), file)) {

@@ -17,7 +17,6 @@ export default {
   summary: 'An ETS table is cleared and refilled while other processes read it.',
   category: 'consistency',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { calls: [':ets.delete_all_objects/1'] },
 
   *check(file, { project }) {

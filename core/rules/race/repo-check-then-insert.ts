@@ -20,7 +20,6 @@ export default {
   summary: 'A row is inserted after a lookup finds none, and two requests can both find none.',
   category: 'consistency',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([insertText, searchText], { hops: 1 }) },
 
   *check(file, { project }) {

@@ -7,7 +7,9 @@ import { wordsIn } from '../../analysis/values/name-words';
 import { groupBy } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { checksOf, unguardedIncrements } from './analysis/row-checks';
+import { isChangedInMemory, isCheckedByCaller } from './analysis/row-history';
 import { fieldUpdates, isWorth, readsOf, spendable } from './analysis/row-updates';
+import { schemaOfRow } from './edits/ecto-query';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -45,10 +47,13 @@ export default {
         ...(read && { about: `${field} ${read.id}` }),
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Lost update: a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])} can be overwritten. ${remedyOf(increments.length > 0, checks.length > 0)}`,
-        suggestions: () => [
-          ...increments,
-          ...(read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : []),
-        ],
+        suggestions: () => {
+          const locks = read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : [];
+          // An increment computes with the stored columns too, as a reload does.
+          if (isChangedInMemory(code, [[row, file]], schemaOfRow(code, file, row).unloaded)) return locks;
+          const isWhole = checks.length > 0 || !isCheckedByCaller(code, [row, file], field);
+          return [...increments, ...locks].map((each) => (isWhole ? each : { ...each, class: 'lab' as const }));
+        },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });
       yield asOneOff(file, update, finding);

@@ -6,14 +6,12 @@ import { functionClauseOf } from '../../elixir/facts';
 import { libraryFunctions } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { findOnEveryStart, isContinuedConditionally } from './analysis/cold-start';
-import { ownRowsOnly } from './edits/ecto-query';
 
 export default {
   id: 'rows-wiped-at-start',
   summary: 'A process deletes all rows of a shared database table when it starts.',
   category: 'consistency',
   severity: 'info',
-  hasSuggestions: true,
   triggers: {
     words: ['init', 'handle_continue', 'start'],
     when: ({ reaches }) => reaches([wipes.word], { from: ['init', 'handle_continue', 'start'] }),
@@ -34,7 +32,6 @@ export default {
         range: e.callee,
         message:
           "Shared table wiped at startup: every start or restart of this process deletes rows that other nodes still use. Delete only this node's rows, or stale ones.",
-        suggestions: () => ownRowsOnly(code, file, e),
         ...((place.path !== file.path || place.range.start !== e.range.start) && {
           related: [{ message: 'The rows are deleted here.', ...place }],
         }),

@@ -24,7 +24,6 @@ export default {
   summary: 'A cache is invalidated, or other processes are notified, before the database change is committed.',
   category: 'consistency',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['Repo', 'Multi'], when: mayBeEarly },
 
   *check(file, { project }) {
@@ -47,11 +46,7 @@ export default {
         ...(!showsHarm(code, file, early) && { severity: 'info' as const }),
         message: messages[kind],
         suggestions: () =>
-          body
-            ? afterCommitSuggestions(code, file, 'Move it after the commit', body, together)
-            : write
-              ? afterWriteSuggestions(code, file, at, write)
-              : [],
+          body ? afterCommitSuggestions(code, file, body, together) : write ? afterWriteSuggestions(code, file, at, write) : [],
         ...(does &&
           !isCall(does, at) && {
             related: [{ message: kind.startsWith('told') ? 'The message is sent here.' : 'The cache is cleared here.', ...placeOf(does) }],

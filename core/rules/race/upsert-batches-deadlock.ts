@@ -1,6 +1,6 @@
 import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../../analysis/calls/call-graph';
 import { isRunByMany } from '../../analysis/processes/entry-points';
-import { isRunBy, someWayTo } from '../../analysis/solver/ways';
+import { someWayTo } from '../../analysis/solver/ways';
 import { lockOver } from '../../analysis/stores/guards';
 import { writersOf } from '../../analysis/stores/single-writer';
 import { gatherNamed } from '../../analysis/summaries/descriptions';
@@ -12,12 +12,10 @@ import { keyOf } from '../../analysis/values/evaluation/value';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { keepsItems, returnedBy } from '../../analysis/values/flow/containers';
 import { each, everything } from '../../analysis/values/flow/parts';
-import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn, isInCapture, textOf } from '../../elixir/facts';
+import { ancestorsOf, collect, exprsIn, type FileFacts, fullNameOf, functionsIn, textOf } from '../../elixir/facts';
 import { type Call, calledName, descendants, type Expr, isAtom, isEnumeration, keywordValue } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
-import { suggest } from '../../lint/edits/code';
-import { passedThrough } from '../../lint/edits/pipes';
-import type { Rule, Suggestion } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { contains } from '../../text/positions';
 import { isRepo } from './analysis/commits';
 import { isUniqueWorker } from './analysis/repeated-steps';
@@ -27,15 +25,13 @@ export default {
   summary: 'Concurrent batches upsert rows in different orders, so they can deadlock.',
   category: 'availability',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['insert_all'], pattern: /on_conflict/ },
 
   *check(file, { project }) {
     // SQLite has one writer at a time.
     if (project?.dependencies.has('ecto_sqlite3') && !project.dependencies.has('postgrex')) return;
     const code = codeAround(file, project);
-    for (const upsert of upsertsIn(file).slice(0, mostUpserts)) {
-      const { call, rows, target, conflict } = upsert;
+    for (const { call, rows, target, conflict } of upsertsIn(file).slice(0, mostUpserts)) {
       const site = callSiteOf(file, call);
       const parts = partsOf(file, rows);
       if (!site || isOrdered(file, code, site, parts, target) || areDisjoint(parts)) continue;
@@ -51,7 +47,6 @@ export default {
           'Deadlock between upserts: concurrent batches can lock shared rows in different orders, and one is aborted. Sort the rows by the conflict target.',
         ...(!(parallel && repeats && !isScoped(file, parts, target)) && { severity: 'info' }),
         ...(parallel && { related: [{ message: 'Batches run concurrently here.', ...placeOf(parallel) }] }),
-        suggestions: () => sortSuggestions(file, upsert, parts, !parallel && isRunBy(code, site, 'transaction')),
       };
     }
   },
@@ -66,7 +61,6 @@ interface Upsert {
   readonly conflict: Expr;
   /** The columns of `conflict_target`; empty where they are not known. */
   readonly target: readonly string[];
-  readonly returnsRows: boolean;
 }
 
 /** The calls that update rows of a list whose order the code does not spell out. */
@@ -86,7 +80,6 @@ const upsertsIn = (file: FileFacts): readonly Upsert[] =>
       rows,
       conflict,
       target: target.every((each) => each !== undefined) ? target : [],
-      returnsRows: options.has('returning'),
     };
   });
 
@@ -163,19 +156,4 @@ function runsInParallel(code: Code, site: CallSite): boolean {
     return !fn.steps.some(({ args }) => args.at(-1)?.options?.max_concurrency === '1');
   const loops = runsElsewhere(stepAt(site)) ? traitsOf(code, `${fn.module}.${fn.name}`).flatMap(({ tasksInLoops }) => tasksInLoops) : [];
   return loops.some((range) => contains(range, placeOf(site).range));
-}
-
-/** None where the order of the result matters, or where one transaction holds the locks of several chunks. */
-function sortSuggestions(file: FileFacts, upsert: Upsert, parts: readonly Expr[], isInTransaction: boolean): readonly Suggestion[] {
-  const { call, rows, target, returnsRows } = upsert;
-  const isChunked = parts.some((e) => calledName(e).endsWith('.chunk_every'));
-  if (target.length === 0 || returnsRows || (isChunked && isInTransaction) || definitionOf(file, rows).kind === 'fn') return [];
-  // A row may be a keyword list.
-  const hasField = (key: string) => parts.some((e) => (e.kind === 'map' ? keywordValue(e, key) : e.kind === 'field' && e.name === key));
-  const isMap = target.some(hasField) && !parts.some((e) => e.kind === 'list' && target.some((key) => keywordValue(e, key)));
-  const row = isInCapture(file, call) ? 'row' : '&1';
-  const fields = target.map((key) => (isMap ? `${row}.${key}` : `${row}[:${key}]`)).join(', ');
-  const key = target.length > 1 ? `{${fields}}` : fields;
-  const fun = row === 'row' ? `fn row -> ${key} end` : `&${target.length > 1 ? '' : ' '}${key}`;
-  return suggest('Sort the rows by the conflict target', passedThrough(file, call, call.args.indexOf(rows), 'Enum.sort_by', fun));
 }

@@ -7,7 +7,7 @@ import { callsTo, type FileFacts, moduleOf, parentOf, textOf } from '../../../el
 import type { Call, Expr } from '../../../elixir/ir';
 import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
@@ -46,7 +46,11 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
     ...others.map((call) => replace(withDefault(file, call).range, `${sum}(${argumentsOf(call)})`)),
     ...(removal ? [removal] : []),
   ];
-  return suggest({ title: 'Count under one key per replica', caveat: `Other modules have to read with \`${sum}/2\`.` }, ...edits, helpers);
+  return suggestTemplate(
+    { title: 'Count under one key per replica', caveat: `Other modules have to read with \`${sum}/2\`.` },
+    ...edits,
+    helpers,
+  );
 }
 
 const accesses = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map((name) => `DeltaCrdt.${name}`);

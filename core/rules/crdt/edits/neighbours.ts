@@ -5,7 +5,7 @@ import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, tagOf } from '../../../elixir/ir';
 import { appendItem, insertAt, insertLinesAfter, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
+import { assigned, codeOf, renameCall, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { wholeLines } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import { insertBefore } from '../../../lint/edits/statements';
@@ -16,7 +16,7 @@ import { localReplica, type Neighbours } from '../analysis/neighbours';
 /** `only` is the one element of the list that `call` is given. */
 export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr): readonly Suggestion[] {
   const edits = contains(call.range, only.range) ? (afterLoop(file, call, only) ?? ofAllNodes(file, call, only)) : undefined;
-  return suggest('Pass all neighbours in one call', ...(edits ?? []));
+  return suggestFix('Pass all neighbours in one call', ...(edits ?? []));
 }
 
 function setAll(file: FileFacts, call: Call, replaced: Expr, list: string): TextEdit {
@@ -74,5 +74,5 @@ export function mirrorEdits(
   const margin = indentationAt(file.text, call.range.start);
   if (lines[0]) edits.push(isAlone ? insertLinesAfter(file, call.range.end, lines, margin) : insertBefore(file, call, lines.join('\n')));
   const fix = { title: 'Set the neighbours of both', edits };
-  return isFix && (isAlone || !lines[0]) ? { fix } : { suggestions: () => [fix] };
+  return isFix && (isAlone || !lines[0]) ? { fix } : { suggestions: () => suggestFix(fix, ...edits) };
 }

@@ -2,7 +2,8 @@
 
 import type { FileFacts } from '../../../elixir/facts';
 import { isAlias, isAtom, keywordValue } from '../../../elixir/ir';
-import { addConfigAfter, addSettingAfter, editIn, removeLines, suggestionOf } from '../../../lint/edits/lists';
+import { suggestFix } from '../../../lint/edits/code';
+import { addConfigAfter, addSettingAfter, editIn, removeLines } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import type { Place } from '../../../text/positions';
@@ -21,21 +22,17 @@ const disabledLocksIn = ({ path, exprs }: FileFacts): readonly Place[] =>
     e.kind === 'attribute-write' && e.name === 'disable_migration_lock' && isAtom(e.value, 'true') ? { path, range: e.range } : [],
   );
 
-export function migrationLockSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
+export function migrationLockSuggestions(project: ProjectFacts): readonly Suggestion[] {
   const disabled = project.code.gather(['@disable_migration_lock'], disabledLocksIn);
   const removals = disabled.map(({ path, range }) => editIn(project, path, (text) => removeLines(text, range)));
   if (!disabled.some(({ path }) => /concurrent/i.test(project.textOf(path) ?? '')))
-    return suggestionOf(
-      { title: 'Remove @disable_migration_lock', caveat: 'Check that no index is built concurrently.' },
-      removals,
-      file.path,
-    );
+    return suggestFix({ title: 'Remove @disable_migration_lock', caveat: 'Check that no index is built concurrently.' }, ...removals);
   const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
   // The setting would also apply to the other databases that are migrated through a dynamic repository.
   const migratesOthers = project.code.filesWith(['dynamic_repo', 'Migrator']).length > 0;
   if (repos.length === 0 || migratesOthers || isBefore(project, 'ecto_sql', '3.9')) return [];
   const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
-  return suggestionOf('Migrate under an advisory lock', [...settings, ...removals], file.path);
+  return suggestFix('Migrate under an advisory lock', ...settings, ...removals);
 }
 
 /** For all environments: under Ecto's default lock, a concurrent index without the attribute would hang. */

@@ -1,16 +1,16 @@
 /** Suggestions for the code that creates a schema and its tables. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/edits/basic';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { configuredNodes, nodesSetting, withSetting } from '../../../lint/edits/settings';
+import { configuredNodes, nodesSetting, openValue, withSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
@@ -22,13 +22,6 @@ function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, 
   const visible = replaceableNodeList(file, nodes);
   const configured = configuredNodes(file, project, setting.key);
   return visible && configured ? replace(visible.range, configured) : undefined;
-}
-
-const sameList = 'Set the same list on every node.';
-
-export function configuredNodesSuggestions(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): readonly Suggestion[] {
-  const label = { title: 'Take the nodes from the configuration', caveat: sameList };
-  return withSetting(file, project, setting, suggest(label, useConfiguredNodes(file, project, nodes)));
 }
 
 /** For all of the tables at once, because only the first of a project is reported. */
@@ -45,34 +38,42 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   );
   if (majority.length === 0) return [];
   const copies = tables.flatMap((table) => table.copies.map(({ value }) => value));
+  const thirdNode = openValue(file, project, 'third_mnesia_node', 'the name of the third node');
   // A majority of two is both: a single node that is down would stop all writes.
   const third = unique(
     tables.flatMap(({ copies: [only, more] }) => {
       const nodes = only && !more ? definitionOf(file, only.value) : undefined;
-      return (nodes?.kind === 'list' && nodes.items.length === 2 && appendItem(file, nodes, tabStop(':third@host'))) || [];
+      return (nodes?.kind === 'list' && nodes.items.length === 2 && appendItem(file, nodes, thirdNode.code)) || [];
     }),
   );
   if (third.length > 0)
-    return [{ title: 'Add a third replica and require a majority', caveat: 'Name the third node.', edits: [...third, ...majority] }];
-  const caveat = project.code.mayCall(':mnesia.dirty_write')
-    ? 'Dirty writes skip the check.'
+    return suggestTemplate({ title: 'Add a third replica and require a majority', caveat: thirdNode.request }, ...third, ...majority);
+  const hasDirtyWrites = project.code.mayCall(':mnesia.dirty_write');
+  const caveat = hasDirtyWrites
+    ? 'Move the dirty writes into transactions: they skip the check.'
     : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
   const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
   // A node that boots alone is a majority of the nodes that it sees.
   if (configured.length === 0)
-    return copies.some((nodes) => replaceableNodeList(file, nodes)) ? [] : [{ title: 'Pass majority: true', caveat, edits: majority }];
-  const label = { title: 'Require a majority of the configured nodes', caveat: `${sameList} ${caveat}` };
-  return withSetting(file, project, setting, suggest(label, ...configured, ...majority));
+    return copies.some((nodes) => replaceableNodeList(file, nodes))
+      ? []
+      : [{ title: 'Pass majority: true', caveat, class: hasDirtyWrites ? 'template' : 'fix', edits: majority }];
+  const label = { title: 'Require a majority of the configured nodes', caveat: `Set the same list on every node. ${caveat}` };
+  return withSetting(file, project, setting, suggestTemplate(label, ...configured, ...majority));
 }
 
 /** For the replica that the `add_table_copy/3` at `callee` adds: that function takes no options. */
 export function changeMajoritySuggestions(file: FileFacts, callee: Range): readonly Suggestion[] {
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find((each) => each.callee.start === callee.start);
   const [table] = call?.args ?? [];
-  if (!call || !table) return [];
+  // A table in a variable is one of several, and the others may get no copy here.
+  if (!call || !table || constantOf(file, table) === undefined) return [];
   const code = `:mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
-  return suggest(
-    { title: 'Require a majority for writes to the table', caveat: 'It takes three replicas to survive a failure.' },
+  return suggestTemplate(
+    {
+      title: 'Require a majority for writes to the table',
+      caveat: 'Give the table at least three replicas, or one failure stops all writes.',
+    },
     insertBefore(file, call, code),
   );
 }
@@ -95,5 +96,5 @@ export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call)
   const edits = isAdjacent
     ? [replace(starting.range, stop), replaceCode(file, creating.range, lines.join('\n'))]
     : [replaceCode(file, creating.range, [stop, ...lines].join('\n'))];
-  return [{ title: 'Stop Mnesia while the schema is created', edits }];
+  return suggestFix('Stop Mnesia while the schema is created', ...edits);
 }

@@ -35,7 +35,13 @@ export function transactionSuggestions(code: Code, file: FileFacts, update: RowU
   const isInlined = ({ range }: TextEdit): boolean => contains(functionClauseOf(file, update.read)?.clause.range ?? range, range);
   const edits = inHelpers.includes(undefined) ? undefined : transactionEdits(code, file, update, all.filter(isInlined));
   return edits
-    ? [{ title: 'Read and write in one transaction, with a write lock', edits: [...edits, ...all.filter((edit) => !isInlined(edit))] }]
+    ? [
+        {
+          title: 'Read and write in one transaction, with a write lock',
+          class: 'fix',
+          edits: [...edits, ...all.filter((edit) => !isInlined(edit))],
+        },
+      ]
     : [];
 }
 

@@ -31,12 +31,16 @@ export const schemasDefinedIn = (file: FileFacts) =>
       table: stringValue(definition?.args[0]),
       key: primaryKeyOf(module),
       isKeyless: isAtom(module.attributes.get('primary_key')?.[0], 'false'),
-      fields: parts.flatMap(({ name, args: [first] }) => (name === 'field' && first?.kind === 'atom' ? first.value : [])),
       hasUpdatedAt: stamps !== undefined && !options.some((each) => keywordValue(each, 'updated_at')),
-      /** A row has more than its columns: associations, or virtual fields. */
-      hasExtras: parts.some(({ name, args }) => /^(?:belongs_to|has_\w+|many_to_many)$/.test(name) || keywordValue(args.at(-1), 'virtual')),
+      /** The fields that a query does not load: associations, virtual fields, and those with `load_in_query: false`. */
+      unloaded: parts.filter(isUnloaded).flatMap(({ args: [first] }) => (first?.kind === 'atom' ? first.value : [])),
     };
   });
+
+const isUnloaded = ({ name, args }: Call): boolean =>
+  /^(?:belongs_to|has_\w+|many_to_many)$/.test(name) ||
+  isAtom(keywordValue(args.at(-1), 'virtual'), 'true') ||
+  isAtom(keywordValue(args.at(-1), 'load_in_query'), 'false');
 
 export interface PrimaryKey {
   readonly name: string;

@@ -8,23 +8,16 @@ import { isWholeOf, statementOf, statementsAfter } from '../../../analysis/value
 import { ancestorsOf, enclosing, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, hasPart, isUnderscored, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, losesComment, replaceCode, suggest, tupleCode } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, losesComment, replaceCode, suggestToLab, tupleCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import type { Label } from '../../../text/labels';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { namesIn } from '../analysis/cache-keys';
 import { isRepo, writes } from '../analysis/commits';
 
 /** `moved` are statements of `body`, the function of a transaction or of a step of an `Ecto.Multi`. Withheld where they write rows themselves. */
-export function afterCommitSuggestions(
-  code: Code,
-  file: FileFacts,
-  title: Label | string,
-  body: Expr,
-  moved: readonly Call[],
-): readonly Suggestion[] {
+export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, moved: readonly Call[]): readonly Suggestion[] {
   const statements = statementsOf(body);
   const holder = enclosing(file, body, 'call');
   const kept = statements.filter((e) => !moved.includes(e as Call));
@@ -32,7 +25,7 @@ export function afterCommitSuggestions(
   if (moved.some((call) => isReboundIn(file, call, statementsAfter(file, call)))) return [];
   const calls = moved.map(({ range }) => codeOf(file, range));
   const edit = isRepo(holder) ? outOfFunction(file, holder, statements, moved, calls) : outOfMulti(file, holder, kept, calls);
-  return suggest(title, edit);
+  return suggestToLab('Move it after the commit', edit);
 }
 
 /** Whether a variable of the call has another value after these statements. */
@@ -137,5 +130,5 @@ export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, 
     : index === later.length - 1
       ? `${first(statement.range)}\n${result}`
       : `${codeOf(file, statement.range)}\n${call}`;
-  return suggest('Clear the cache after the write', removal, replaceCode(file, statement.range, moved));
+  return suggestToLab('Clear the cache after the write', removal, replaceCode(file, statement.range, moved));
 }

@@ -7,18 +7,19 @@ import { inputsOf, precedes, resultsOf } from '../../../analysis/values/data-flo
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
 import { patternsAt, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionClauseOf, parentOf } from '../../../elixir/facts';
-import { type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { assigned, codeOf, indented, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
-import type { Suggestion } from '../../../lint/rule';
+import type { EditClass, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import { type Label, labelOf } from '../../../text/labels';
 import { contains, type TextEdit } from '../../../text/positions';
 
 export interface CompareAndSet extends Label {
+  readonly class: EditClass;
   /** What stands above the attempt. */
   before(expected: string): string;
   /** The conditional write, after `edits` within the old one. */
@@ -30,17 +31,20 @@ export interface CompareAndSet extends Label {
 /** Through the function `defined` of the store, or else one that the user has to supply. */
 export function namedCompareAndSet(code: Code, file: FileFacts, update: NamedUpdate, defined: string | undefined): Suggestion | undefined {
   const { reading, writing, write, place } = update;
+  // `save(%{record | …})` has its key inside the value.
+  const keyCount = place.length === 0 && write.value.kind === 'map' && write.value.base ? 1 : place.length;
   // A default in place of a missing key would never equal what is stored.
-  if (reading.args.length > place.length || writing.args[place.length] !== write.value) return undefined;
+  if (reading.args.length > keyCount || writing.args[place.length] !== write.value) return undefined;
   const [isRaft, conflict] = [writing.via === 'raft', defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}'];
-  const name = tabStop(defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set'));
+  const name = defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set');
   return compareAndSetSuggestion(code, file, update, {
-    title: 'Write with a compare-and-set, and retry on a conflict',
+    class: 'template',
+    title: 'Write with a compare-and-set, and retry',
     caveat: defined
       ? `Check what \`${defined}\` returns for a conflict.`
-      : `The ${isRaft ? 'state machine' : 'store'} must supply the compare-and-set.`,
+      : `The ${isRaft ? 'state machine' : 'store'} must supply \`${name}\`.`,
     before: (expected) => `# Must return {:error, :conflict} if the stored value is no longer \`${expected}\`.`,
-    attempt: (expected, edits) => attemptOf(file, update, name, expected, edits),
+    attempt: (expected, edits) => attemptOf(file, update, tabStop(name), expected, edits),
     conflict: isRaft ? `{:ok, ${conflict}, _leader}` : conflict,
   });
 }
@@ -50,7 +54,8 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const clause = functionClauseOf(file, write.call);
   const parent = parentOf(file, write.call);
   const piped = pipeInto(file, update);
-  const statement = piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
+  const chain = parent?.kind === 'arrow' && atomOrTagOf(parent.pattern) === 'ok' ? parentOf(file, parent) : undefined;
+  const statement = chain ?? piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
   const rest = statementsAfter(file, statement);
   if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
   // A retry repeats whatever ran before the write.
@@ -66,6 +71,10 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
     (e) => /^(?:call|binary)$/.test(e.kind) || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
   );
   if (!retry || (bound ? isBoundTwice(file, clause, bound) : !isHoistable)) return undefined;
+  if (chain) {
+    const edit = bound && rest.length === 0 && retryInElse(file, chain, write.call, how, bound, retry);
+    return edit ? { ...labelOf(how), class: how.class, edits: [edit] } : undefined;
+  }
 
   const hoisted = bound ? [] : [replace(read.call.range, expected)];
   const updated = freshName(file, statement, 'updated');
@@ -88,7 +97,22 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const whole = { start: reads.range.start, end: Math.max(last.range.end, reads.range.end, ...holders) };
   const rewritten = () => (reads === statement ? written : codeOf(file, whole, [inner, ...hoisted]));
   const edits = [bound ? inner : replaceCode(file, whole, binding + rewritten())];
-  return { ...labelOf(how), edits };
+  return { ...labelOf(how), class: how.class, edits };
+}
+
+/** For a write in the last step of a `with`: the conflict becomes the first clause of its `else`. */
+function retryInElse(file: FileFacts, chain: Expr, write: Call, how: CompareAndSet, expected: string, retry: string): TextEdit | undefined {
+  const attempt = how.attempt(expected, []);
+  // `{:ok, _} <-` would take a conflict in an `:ok` tuple for a success.
+  if (!attempt || chain.kind !== 'with' || chain.steps.at(-1) !== parentOf(file, write) || how.conflict.startsWith('{:ok'))
+    return undefined;
+  const [first] = chain.otherwise;
+  const conflict = `${how.conflict} -> ${retry}`;
+  const added = first ? [replaceCode(file, first.range, `${conflict}\n${codeOf(file, first.range)}`)] : [];
+  const code = codeOf(file, chain.range, [replaceCode(file, write.range, attempt), ...added]);
+  if (!code.endsWith('\nend')) return undefined;
+  const whole = first ? code : `${code.slice(0, -'end'.length)}else\n  ${conflict}\n  other -> other\nend`;
+  return replaceCode(file, chain.range, `${how.before(expected)}\n${whole}`);
 }
 
 /** `value |> then(&Store.put(key, &1))`. */

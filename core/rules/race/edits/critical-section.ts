@@ -46,6 +46,7 @@ export function lockSuggestion(
       [node()]
     )`;
   return {
+    class: 'lab',
     title: isLocal ? 'Read and write under a lock on this node' : 'Read and write under a :global.trans lock',
     caveat: `Every writer must take the lock.${isLocal ? '' : mayBeApart ? ' It needs connected nodes, and no cluster was found.' : ' It does not hold across a partition.'}`,
     edits: [wrap(file, section, isLocal ? onNode : inCluster, lastStep)],

@@ -4,13 +4,10 @@ import { described } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, callBehind, usesOf } from '../../../analysis/values/bindings';
 import { sameValue } from '../../../analysis/values/data-flow';
-import { hasWord } from '../../../analysis/values/name-words';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
+import { writtenModuleOf } from '../../../lint/edits/code';
 import { addDirective } from '../../../lint/edits/definitions';
-import type { Suggestion } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import { schemaOf, schemasDefinedIn } from '../analysis/schemas';
@@ -54,20 +51,4 @@ export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
     named?.kind === 'alias' ? [named.name, textOf(file, named.range)] : changer ? [changer.module, writtenModuleOf(file, changer)] : [];
   const schema = described(file, code, module ?? (read && schemaOf(file, isRepo(read) ? read.args[0] : undefined)), schemasDefinedIn);
   return { ...schema, name: name ?? `${textOf(file, row.range)}.__struct__`, key: schema?.key?.name ?? 'id' };
-}
-
-/** Withheld where the schema shows that no column names the node. */
-export function ownRowsOnly(code: Code, file: FileFacts, call: Call): readonly Suggestion[] {
-  const [schema] = call.args;
-  if (!isRepo(call) || schema?.kind !== 'alias') return [];
-  const fields = described(file, code, schema.name, schemasDefinedIn)?.fields;
-  const column = fields ? fields.find((field) => hasWord(field, /^node$/)) : 'node';
-  if (!column) return [];
-  const from = queryMacro(file, call, 'from');
-  const query = `${from.name}(r in ${codeOf(file, schema.range)}, where: r.${tabStop(column)} == ^to_string(node()))`;
-  return suggest(
-    { title: 'Delete only the rows of this node', caveat: 'It needs a column that names the node.' },
-    ...from.edits,
-    replaceCode(file, schema.range, query),
-  );
 }

@@ -4,7 +4,7 @@ import { sameValue } from '../../../analysis/values/data-flow';
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { callsTo, type FileFacts, onceFor, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, onlyClauseOf } from '../../../elixir/ir';
-import { assigned, codeOf, renameCall, replaceCode, suggest } from '../../../lint/edits/code';
+import { assigned, codeOf, renameCall, replaceCode, suggestToLab } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -52,7 +52,7 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
     `Enum.each(${stale}, fn row -> :ets.delete_object(${name}, row) end)`,
     ...(isUsed && !isLoop ? ['true'] : []),
   ];
-  return suggest(
+  return suggestToLab(
     {
       title: 'Insert the new rows first, then delete the stale ones',
       caveat: 'Each refresh copies the table to the heap. If it is large, fill a second table and swap them instead.',

@@ -8,7 +8,7 @@ import type { FileFacts } from '../../../elixir/facts';
 import { type Expr, statementsOf, stringValue } from '../../../elixir/ir';
 import { codeOf, commentLinesIn, losesComment, replaceCode } from '../../../lint/edits/code';
 import type { Section } from '../../../lint/edits/sections';
-import type { Suggestion } from '../../../lint/rule';
+import type { EditClass, Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
 import { amountOf } from './update-counter';
 
@@ -28,7 +28,7 @@ export function incrementSuggestion(
   file: FileFacts,
   update: LostUpdate,
   { statements, range, exports }: Section,
-  build: (increment: Increment) => (Label & { readonly code: string }) | undefined,
+  build: (increment: Increment) => (Label & { readonly code: string; readonly class?: EditClass }) | undefined,
 ): Suggestion | undefined {
   const addition = additionOf(file, update);
   if (!addition) return undefined;
@@ -44,7 +44,9 @@ export function incrementSuggestion(
     return undefined;
 
   const built = build({ ...addition, sum: exports[0], isResultUsed: isResultUsed(file, last as Expr) });
-  return built && { ...labelOf(built), edits: [replaceCode(file, range, commentLinesIn(file, range) + built.code)] };
+  return (
+    built && { ...labelOf(built), class: built.class ?? 'fix', edits: [replaceCode(file, range, commentLinesIn(file, range) + built.code)] }
+  );
 }
 
 /** The same where the read and the write are steps of a `with`, or the write is its body. `command` returns `{:ok, sum}`. */
@@ -79,7 +81,7 @@ export function incrementInWith(
     isBody ? { start: range.start, end: lastStep.range.end } : range,
     `{:ok, ${sum ?? '_count'}} <- ${built.command}`,
   );
-  return { title: built.title, edits: isBody ? [steps, replaceCode(file, e.body.range, '{:ok, "OK"}')] : [steps] };
+  return { title: built.title, class: 'fix', edits: isBody ? [steps, replaceCode(file, e.body.range, '{:ok, "OK"}')] : [steps] };
 }
 
 /** The written value as the stored number plus or minus an amount. */

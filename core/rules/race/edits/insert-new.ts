@@ -17,7 +17,7 @@ import {
   removeWithSpaceAfter,
   renameCall,
   replaceCode,
-  suggest,
+  suggestFix,
 } from '../../../lint/edits/code';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
 import { isKnownBefore, sectionOf } from '../../../lint/edits/sections';
@@ -66,11 +66,11 @@ export function firstInsertSuggestions(code: Code, file: FileFacts, found: Condi
   const statement = statementOf(file, insert);
   const retry = clause && retryOf(file, clause);
   const rest = restOfBlock(file, statement);
-  if (rest.code === retry) return suggest('Use :ets.insert_new', renameCall(insert, 'insert_new'));
+  if (rest.code === retry) return suggestFix('Use :ets.insert_new', renameCall(insert, 'insert_new'));
   const isRepeatable = (call: Call) => call === asked || !precedes(file, call, insert) || call.name === 'new';
   if (retry && isBareCall(statement, insert) && endsFunction(file, statement) && effectsIn(clause, code, file).every(isRepeatable)) {
     const attempt = ifInserted(file, insert, rest.code || 'true', `# Another process inserted the row first.\n${retry}`);
-    return suggest('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
+    return suggestFix('Use :ets.insert_new, and retry if the row is there', replaceCode(file, rest.range, attempt));
   }
   const work = statementsOf(absent);
   const isClaimable =
@@ -82,7 +82,7 @@ export function firstInsertSuggestions(code: Code, file: FileFacts, found: Condi
     const range = codeRangeOf(absent);
     const without = work.at(-1) === statement ? replaceCode(file, statement.range, 'true') : removeWithSpaceAfter(file, statement.range);
     const attempt = ifInserted(file, insert, codeOf(file, range, [without]), retry);
-    return suggest(
+    return suggestFix(
       { title: 'Insert with :ets.insert_new before the work', caveat: 'If the work fails, the row stays.' },
       replaceCode(file, range, attempt),
     );

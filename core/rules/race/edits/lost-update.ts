@@ -1,4 +1,4 @@
-/** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set and a lock. */
+/** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set, and for the lab a lock. */
 
 import { callSiteOf, findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
@@ -26,7 +26,7 @@ import { oneRequestSuggestion } from './one-request';
 import { redisSuggestion } from './redis';
 import { selectReplaceSuggestion } from './select-replace';
 import { requestOf } from './state-requests';
-import { updateCounter } from './update-counter';
+import { isWholeCounter, updateCounter } from './update-counter';
 import { updateFunctionSuggestion } from './update-function';
 
 interface Subject {
@@ -59,7 +59,12 @@ export function lostUpdateSuggestions(
   const counted = updateCounter(code, file, update);
   const atomic = [
     own,
-    counted && { title: counted.title, caveat: counted.caveat, edits: counted.edits },
+    counted && {
+      title: counted.title,
+      caveat: counted.caveat,
+      class: isWholeCounter(code, file, update, all) ? ('fix' as const) : ('lab' as const),
+      edits: counted.edits,
+    },
     counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update),
     oneRequestSuggestion(code, file, [update, ...together.filter((each) => each !== update)], section),
   ].flatMap((each) => each ?? []);
@@ -84,12 +89,12 @@ export function lostUpdateSuggestions(
   return [optimistic, lock].flatMap((each) => each ?? []);
 }
 
-/** Withheld where the project shows that the store has no compare-and-set. */
+/** Withheld where the missing function would be a local one, which does not compile, or where a database has a better operation. */
 function optimisticSuggestion({ code, file }: Subject, update: NamedUpdate): Suggestion | undefined {
-  const { module, via, call } = update.writing;
+  const { module, call } = update.writing;
   if (/^(?::(?:counters|atomics|dets)|Application)$/.test(module)) return undefined;
   const defined = code.functionsOf(module).find(({ name, isPrivate }) => !isPrivate && /^(?:cas|compare_and_s(?:et|wap))$/.test(name));
-  const isMissing = via === 'message' || (!defined && (code.moduleNamed(module) !== undefined || call.local));
+  const isMissing = !defined && (call.local || isExternal(code, callSiteOf(file, call)));
   return isMissing ? undefined : namedCompareAndSet(code, file, update, defined?.name);
 }
 
@@ -173,6 +178,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
   if ([write.store, write.key].some((e) => e && !isKnownBefore(file, e, section))) return undefined;
   const increment = (build: Parameters<typeof incrementSuggestion>[3]) => incrementSuggestion(file, update, section, build);
   const within = (name: string, head: string, tail = ')'): Suggestion => ({
+    class: 'fix',
     title: `Read and write in ${name === 'ConCache.isolated' ? name : 'one transaction of the cache'}`,
     edits: [wrap(file, section, (body) => `${name}(${head} ->\n  ${body.replace(/\n(?=.)/g, '\n  ')}\nend${tail}`)],
   });
@@ -218,7 +224,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
     const isRead = section.exports.length > 0 || isResultUsed(file, section.statements.at(-1) as Expr);
     return isRead ? `with {:ok, result} <-\n       ${indented(run, '       ')} do\n  result\nend` : run;
   };
-  return { title: 'Read and write in one transaction of the cache', edits: [wrap(file, section, transaction)] };
+  return { title: 'Read and write in one transaction of the cache', class: 'fix', edits: [wrap(file, section, transaction)] };
 }
 
 /** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
@@ -244,13 +250,19 @@ function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Sug
     takesFunction.includes(name) ? defined(new RegExp(`^${name}$`)) : undefined,
   );
   return (
-    incrementSuggestion(file, update, section, ({ subtracts, amount, signed, sum }) => {
+    incrementSuggestion(file, update, section, ({ subtracts, amount, signed, sum, isResultUsed }) => {
       const exact = subtracts ? /^decr(?:ement)?$/ : /^incr(?:ement)?$/;
       const [byOne, byAmount] = [amount === '1' ? defined(exact, 0) : undefined, defined(exact)];
       const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
       const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
       return name && !sum
-        ? { title: `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`, caveat, code: `${name}(${args.join(', ')})` }
+        ? {
+            title: `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`,
+            caveat,
+            // Callers get the increment's result in place of the write's.
+            class: isResultUsed ? 'template' : 'fix',
+            code: `${name}(${args.join(', ')})`,
+          }
         : undefined;
     }) ??
     updateFunctionSuggestion(code, file, update, section, {

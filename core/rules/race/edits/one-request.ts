@@ -167,7 +167,7 @@ function moved(
     ...(logs ? (server?.logging ?? []).map((edit) => placedIn(file, path, edit)) : []),
   ];
   const calls = requests.map((each) => each.call);
-  return { ...labelFor(write, name), edits: [...edits, ...withoutHelpers(file, calls, edits)] };
+  return { ...labelFor(write, name), class: 'fix', edits: [...edits, ...withoutHelpers(file, calls, edits)] };
 }
 
 /** A store in another module gets a `get_and_update` that takes the section as a function. */
@@ -224,6 +224,7 @@ function withFunction(
   if (!client || (handler && !opening)) return undefined;
   return {
     ...labelFor(write, name),
+    class: 'fix',
     edits: [...client.edits, added(file, write.afterClient, definition), ...(handler && opening ? [added(file, opening, handler)] : [])],
   };
 }

@@ -48,6 +48,7 @@ export function redisSuggestion(code: Code, file: FileFacts, update: LostUpdate,
   return (
     counted ??
     compareAndSetSuggestion(code, file, update, {
+      class: 'fix',
       title: 'Compare and set in a Lua script, and retry on a conflict',
       before: () => elixir`
         ${script} = """
@@ -121,5 +122,10 @@ function reservingSuggestion(
     expiry[0] ? replaceCode(file, written.range, expiry[0]) : removeWithSpaceAfter(file, written.range),
     insertBefore(file, statementsOf(refused)[0] as Expr, add(!addition.subtracts, addition.amount).command),
   ];
-  return { title: `${title}, and undo it on a refusal`, caveat: 'Other readers can briefly see a number beyond the limit.', edits };
+  return {
+    title: `${title}, and undo it on a refusal`,
+    caveat: 'Other readers can briefly see a number beyond the limit.',
+    class: 'fix',
+    edits,
+  };
 }

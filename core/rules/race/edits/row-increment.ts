@@ -21,7 +21,17 @@ import {
   valueOfPair,
 } from '../../../elixir/ir';
 import { appendItem } from '../../../lint/edits/basic';
-import { assigned, clauseOf, codeOf, codeRangeOf, indented, losesComment, prefixOf, replaceCode, suggest } from '../../../lint/edits/code';
+import {
+  assigned,
+  clauseOf,
+  codeOf,
+  codeRangeOf,
+  indented,
+  losesComment,
+  prefixOf,
+  replaceCode,
+  suggestFix,
+} from '../../../lint/edits/code';
 import { leavesUnusedVariable, withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { passedThrough } from '../../../lint/edits/pipes';
@@ -91,7 +101,7 @@ export function rowIncrementSuggestions(
   const kept = [row, by, ...(guard?.bounds.map(({ right }) => right) ?? [])];
   const title = guard ? 'Check and increment in one update_all' : 'Increment in the database with update_all and inc:';
   const caveat = schema.table === undefined ? 'It does not set `updated_at`.' : undefined;
-  return suggest({ title, caveat }, ...macro.edits, ...withoutLeftovers(file, replaced, kept), edit);
+  return suggestFix({ title, caveat }, ...macro.edits, ...withoutLeftovers(file, replaced, kept), edit);
 }
 
 /** Of `old + by`, `old - by`, and the same with `Decimal`. */
@@ -179,5 +189,5 @@ export function guardedIncrementSuggestions(
   // The check stays where nothing else uses the row that was read.
   const choice = guard.bounds.some(({ left }) => leavesUnusedVariable(file, left)) ? undefined : guard.choice;
   const edit = onRowCount(code, file, statement, { ...guard, choice }, codeOf(file, update.range, [added]), success, isLast ? name : '');
-  return suggest('Put the check into the where', ...(own ? [] : macro.edits), edit);
+  return suggestFix('Put the check into the where', ...(own ? [] : macro.edits), edit);
 }

@@ -7,10 +7,10 @@ import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindin
 import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, descendants, type Expr, hasPart } from '../../../elixir/ir';
+import { type Call, descendants, type Expr, hasPart, keywordValue } from '../../../elixir/ir';
 import type { LibraryFunction } from '../../../libraries/library';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, indented, prefixOf, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, elixir, indented, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
 import { exportsOf, exprsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
@@ -18,6 +18,7 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
+import { isChangedInMemory } from '../analysis/row-history';
 import { queryMacro, schemaOfRow } from './ecto-query';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
@@ -61,10 +62,8 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
   const [code, name] = [codeAround(file, project), textOf(file, row.range)];
   const schema = schemaOfRow(code, file, row);
-  // A reloaded row has lost what was preloaded.
-  const usesAssociation = (use: Expr): boolean =>
-    [...ancestorsOf(file, use)].slice(0, 2).filter(({ kind }) => kind === 'field').length === 2;
-  const keepsExtras = schema.hasExtras ?? uses.some(usesAssociation);
+  // The reload would overwrite a changed field, or look in another tenant's table.
+  if (!read && (isChangedInMemory(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix'))) return [];
   if (uses.length > mostUses || (read ? ingredientsOf(file, read).some(refusesLock) : schema.isKeyless)) return [];
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
@@ -84,19 +83,12 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
     `${prefix}get!(${macro.name}(${schema.name}, "${lock}"), ${name}.${schema.key})`,
     freshName(file, update, 'locked'),
   ];
-  const merged = `${current} = ${locked}\n${name} = Map.merge(${name}, Map.take(${current}, ${schema.name}.__schema__(:fields)))\n`;
-  const reload = read ? '' : keepsExtras ? merged : `${name} = ${locked}\n`;
+  const merged = `${current} = ${locked}\n${name} = Map.merge(${name}, Map.take(${current}, ${schema.name}.__schema__(:query_fields)))\n`;
+  const reload = read ? '' : schema.unloaded?.length !== 0 ? merged : `${name} = ${locked}\n`;
   const edits = locking ? [locking.edit] : [];
   const directives = locking?.needsMacro === false ? [] : macro.edits;
-  const label = read
-    ? { title: `Lock the row with ${lock} in a transaction` }
-    : {
-        title: `Reload the row with ${lock} in a transaction`,
-        caveat: keepsExtras || schema.table ? undefined : 'Preload its associations again.',
-      };
-  if (around) {
-    return [{ ...label, edits: [...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits))] }];
-  }
+  const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
+  if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
   // The reason of a rollback in a nested transaction would be lost.
   if (exprsOf(section).some((e) => e.kind === 'call' && isRepo(e) && /^transact/.test(e.name))) return [];
   // An insert that fails in another branch would abort the transaction, and lose its error.
@@ -112,9 +104,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
     (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) || findIn(outside, code, file, e) !== undefined || mayActLater(e));
   const deferral = deferEffects(file, section.statements, operations, update, isEffect);
   if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
-  return [
-    { ...label, edits: [...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral))] },
-  ];
+  return suggestFix(title, ...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral)));
 }
 
 /** PostgreSQL locks no rows of such a query. */

@@ -77,6 +77,7 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
     ? mayBeMissing && def.clauses.length === 1 && addFunctionClause(file, def, swapMissing)
     : addFunction(file, read, `${comment}\n${mayBeMissing ? `${swapMissing}\n\n` : ''}${swapFound}`);
   return {
+    class: 'lab',
     title: 'Swap the row with :ets.select_replace, and retry',
     edits: [...edits, ...withoutHelpers(file, inserts, edits), ...(helper ? [helper] : [])],
   };

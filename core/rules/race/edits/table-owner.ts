@@ -10,7 +10,7 @@ import { statementOf, statementsAfter } from '../../../analysis/values/result-br
 import { callsIn, enclosing, type FileFacts, functionClauseOf, functionsIn, textOf } from '../../../elixir/facts';
 import { type Call, callsBelow, descendants, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, placedIn, replaceCode, suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import { indentationAt } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
@@ -46,7 +46,7 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
     start.range,
     start.newText.replace(placeholder, () => call),
   );
-  return suggest('Create the table when the application starts', placedIn(file, start.path, edit), ...exported);
+  return suggestFix('Create the table when the application starts', placedIn(file, start.path, edit), ...exported);
 }
 
 /** Whether the functions that use the table add to a count and compare it, while none of them reads a clock, subtracts or deletes. */

@@ -4,10 +4,10 @@ import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingAt, bindingOf, bindingsUsedOutside, usesOf } from '../../../analysis/values/bindings';
-import { branchesAround, dependenciesOf, dependsOn, ingredientsOf, sameValue } from '../../../analysis/values/data-flow';
+import { branchesAround, definitionOf, dependenciesOf, dependsOn, ingredientsOf, sameValue } from '../../../analysis/values/data-flow';
 import { isResultUsed, isStatement, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
-import { type FileFacts, parentOf } from '../../../elixir/facts';
+import { callsTo, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import {
   bothOrders,
   type Call,
@@ -28,8 +28,9 @@ import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { beforeStep, columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy, type Step } from '../analysis/ets-columns';
 import { mirrored, negated } from '../analysis/row-checks';
+import { hasTableOption, tableOf } from '../analysis/stores';
 
-export interface CounterEdit extends Suggestion {
+export interface CounterEdit extends Omit<Suggestion, 'class'> {
   /** It adds a constant, and nothing uses what was read. */
   readonly isPlain: boolean;
 }
@@ -73,6 +74,29 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate): 
     isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
   };
 }
+
+/** Whether the table allows the count, and no other writer undoes it or stores a float. `all` are the lost updates of the file. */
+export function isWholeCounter(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
+  const counter = counterOf(code, file, update);
+  const table = update.write.store && tableOf(file, update.write.store);
+  if (!counter || (table && ['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, table, option)))) return false;
+  const { row, sums } = counter;
+  const mayBeSame = (other: Row): boolean => {
+    const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
+    return other.table === row.table && (own === undefined || theirs === undefined || own === theirs);
+  };
+  return !obstaclesIn(all, { code, file }).some((other) => mayBeSame(other) && sums.some(({ at }) => other.columns.has(at)));
+}
+
+/** The rows of the lost updates that no `update_counter` can replace, and the columns that are given a float. */
+const obstaclesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>) => {
+  const rowsOf = (calls: readonly Call[]): readonly Row[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
+  const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
+    const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
+    return columns.size > 0 ? { ...row, columns } : [];
+  });
+  return [...fractional, ...rowsOf(all.filter((each) => !updateCounter(code, file, each)).map(({ write }) => write.call))];
+});
 
 function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: { call: write } }: LostUpdate): Counter | undefined {
   const [row, section, reading] = [rowWrittenBy(code, file, write), sectionOf(file, [read, write]), { code, file, read }];

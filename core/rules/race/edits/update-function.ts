@@ -76,5 +76,10 @@ export function updateFunctionSuggestion(
   const args = [...how.place.map((e) => codeOf(file, e.range)), fnOf(argument, body)];
   const call = `${name}(${args.join(', ')})`;
   const bound = section.exports.length === 0 ? call : assigned(exportsOf(section), call);
-  return { title: `Read and write in one ${name.replace(/^.*\./, '')}`, caveat: how.caveat, edits: [replaceCode(file, range, bound)] };
+  return {
+    title: `Read and write in one ${name.replace(/^.*\./, '')}`,
+    caveat: how.caveat,
+    class: 'fix',
+    edits: [replaceCode(file, range, bound)],
+  };
 }

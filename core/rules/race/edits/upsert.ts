@@ -14,27 +14,25 @@ import {
   resultsOfFunction,
 } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, keywordValue, pairsOf } from '../../../elixir/ir';
-import { replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, pairsOf } from '../../../elixir/ir';
+import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggestToLab } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
 import type { Suggestion } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
 
 /** Replacing a column with itself changes nothing, and makes the database return the row. MySQL has neither a conflict target nor `RETURNING`. */
-export function upsertSuggestions(
+function upsertSuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
   given: Call,
-  columns: readonly string[] | undefined,
-  isIndexed = false,
+  columns: readonly string[],
+  isIndexed: boolean,
 ): readonly Suggestion[] {
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
   const [insert] = helper ? resultsOfFunction(helper) : [given];
@@ -45,23 +43,16 @@ export function upsertSuggestions(
   if (helper && !onlyCallOf(file, helper)) return [];
   const options = insert.args[1];
   if (options && options.kind !== 'list') return [];
-  const written = keywordValue(options, 'conflict_target');
-  const named =
-    written?.kind === 'atom'
-      ? [written.value]
-      : written?.kind === 'list'
-        ? written.items.flatMap((e) => (e.kind === 'atom' ? e.value : []))
-        : columns;
-  const names = named?.length ? named.map((column) => `:${column}`) : [tabStop(':unique_column')];
+  const names = columns.map((column) => `:${column}`);
   const own = ['on_conflict', 'conflict_target', 'returning'].map((key) => keywordPair(options, key));
   const added = [
     ...pairsOf(options).flatMap((pair) => (own.includes(pair) ? [] : codeOf(file, pair.range))),
     `on_conflict: {:replace, [${names[0]}]}`,
-    `conflict_target: ${written ? codeOf(file, written.range) : `[${names.join(', ')}]`}`,
+    `conflict_target: [${names.join(', ')}]`,
     'returning: true',
   ];
-  const caveat = named?.length ? (written || isIndexed ? undefined : indexCaveat(named)) : 'Name the columns of the unique index.';
-  return suggest(
+  const caveat = isIndexed ? undefined : indexCaveat(columns);
+  return suggestToLab(
     { title: 'Upsert, and return the stored row', caveat },
     spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]),
   );
@@ -122,30 +113,8 @@ export function firstRowSuggestions(
       {:error, %{errors: [${columns[0]}: {_, [{:constraint, :unique} | _]}]}} -> ${retry}
       ${insert.name === 'insert' ? 'result -> result' : unwrapped}
     end`;
-  return suggest(
+  return suggestToLab(
     { title: 'Start over if another request inserted the row first', caveat: isIndexed ? undefined : indexCaveat(columns) },
     replaceCode(file, insert.range, retrying),
   );
-}
-
-/** Makes the key `nil` after a conflict, as the code that follows expects. */
-export function reloadSuggestions(file: FileFacts, insert: Call, key: string): readonly Suggestion[] {
-  const parent = parentOf(file, insert);
-  const statement = statementOf(file, insert);
-  const bound = parent?.kind === 'match' && parent === statement && parent.pattern.kind === 'variable' ? parent.pattern.name : undefined;
-  const isSubject = parent?.kind === 'case' && isWholeOf(statement, parent);
-  if (insert.name !== 'insert' || (!bound && !isSubject)) return [];
-  const [inserted, row] = [bound ?? freshName(file, insert, 'inserted'), freshName(file, insert, 'row')];
-  // After `case` the formatter indents the call from where it begins.
-  const call = codeOf(file, insert.range).replaceAll(isSubject ? `\n${' '.repeat('case '.length)}` : '\n', '\n');
-  const code = elixir`
-    ${assigned(inserted, call)}
-
-    # After a conflict the generated ${key} belongs to no row.
-    ${inserted} =
-      with {:ok, ${row}} <- ${inserted} do
-        {:ok, ${prefixOf(file, insert)}reload(${row}) || %{${row} | ${key}: nil}}
-      end`;
-  const rest = bound ? '' : `\n\n${codeOf(file, statement.range, [replace(insert.range, inserted)])}`;
-  return suggest('Reload the row to tell whether it was inserted', replaceCode(file, statement.range, code + rest));
 }

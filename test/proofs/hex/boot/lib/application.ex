@@ -3,16 +3,11 @@ defmodule Proofs.Application do
 
   def start(_type, _args) do
     children = [
-      Proofs.Store,
       {Cluster.Supervisor, [topologies(), [name: Proofs.Cluster]]},
-      Proofs.Repo,
-      {Oban, Application.fetch_env!(:proofs, Oban)},
       {Phoenix.PubSub, name: Proofs.PubSub},
       Proofs.Carts,
       Proofs.Names,
-      Proofs.Online,
       Proofs.Shelf,
-      Proofs.Startup,
       {Proofs.Tracker, name: Proofs.Tracker, pubsub_server: Proofs.PubSub},
       {Proofs.Seeds, nodes: Node.list()}
     ]

@@ -1,7 +1,7 @@
 version 1
 
-alias Proofs.{Carts, Devices, Listener, Names, Online, Owners, Pair, Seeds, Shelf, Startup}
-alias Proofs.{Store, Tracker, Visits}
+alias Proofs.{Carts, Devices, Listener, Names, Owners, Pair, Seeds, Shelf}
+alias Proofs.{Tracker, Visits}
 
 defp members, do: Enum.sort([node() | Node.list()])
 defp on_each(module, function, args), do: Enum.map(members(), &:erpc.call(&1, module, function, args))
@@ -49,9 +49,6 @@ drill "bugs that show in a cluster without faults" do
   end
 
   eventually "node-list-before-discovery", Seeds.all() != [] or node() == hd(members())
-  eventually "mnesia-schema-from-visible-nodes", Store.nodes() == members()
-  eventually "rows-wiped-at-start", Enum.sort(Online.nodes()) == Enum.map(members(), &to_string/1)
-  eventually "job-inserted-at-every-boot", length(Startup.jobs()) == 1
   eventually "horde-members-missing", Names.lookup(:billing) == [{named, nil}]
   eventually "hash-ring-forgets-self", match?([_], Enum.uniq(on_each(Owners, :of, [:key])))
   eventually "crdt-neighbours-overwrite", Enum.sort(Carts.users()) == members()

@@ -1,0 +1,74 @@
+/** A fix for a lost update is offered only if it covers every use of the value. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { createExtractor } from '../../core/elixir/extract';
+import { lint } from '../../core/lint/linter';
+import { offerContextOf } from '../support/suggestions';
+
+const extract = await createExtractor();
+
+/** The new code of the fixes for the first finding. */
+function fixesOf(text: string, project: Record<string, string> = {}): string {
+  const { path, options } = offerContextOf({ project }, text);
+  const finding = lint(extract(path, text), options).findings.find(({ rule }) => rule.id.endsWith('read-modify-write'));
+  assert.ok(finding, text);
+  const fixes = finding.fix ? [finding.fix] : (finding.suggestions?.() ?? []).filter((each) => each.class === 'fix');
+  return fixes.flatMap(({ edits }) => edits.map(({ newText }) => newText)).join('\n');
+}
+
+const schema = `defmodule Pass do
+  use Ecto.Schema
+
+  schema "passes" do
+    field :balance, :integer
+    field :fare, :integer
+    field :photo, :binary, load_in_query: false
+  end
+
+  def discounted(pass), do: %{pass | fare: 1}
+end`;
+
+const passes = (change: string) => `defmodule Passes do
+  def ride(%Pass{} = pass) do
+    pass |> ${change}(%{balance: pass.balance - pass.fare}) |> Repo.update()
+  end
+end`;
+
+const callers: Readonly<Record<string, boolean>> = {
+  'Passes.ride(pass)': true,
+  'Passes.ride(%{pass | photo: nil})': true,
+  'Passes.ride(Repo.reload!(%{pass | fare: 1}))': true,
+  'Passes.ride(%{pass | fare: 1})': false,
+  'pass |> Map.put(:fare, 1) |> Repo.preload(:owner) |> Passes.ride()': false,
+  'Passes.ride(struct(pass, Fares.today()))': false,
+  'Passes.ride(Pass.discounted(pass))': false,
+  'forward(put_in(pass.fare, 1))': false,
+  'Enum.each([%{pass | fare: 1}], &Passes.ride/1)': false,
+  'if pass.balance > 0, do: Passes.ride(pass)': false,
+};
+
+for (const [caller, isFixed] of Object.entries(callers)) {
+  test(`a row update has ${isFixed ? 'a' : 'no'} fix with the caller ${caller}`, () => {
+    const gate = `defmodule Gate do\n  def enter(pass) do\n    ${caller}\n  end\n\n  def forward(pass), do: Passes.ride(pass)\nend`;
+    const project = { 'lib/pass.ex': schema, 'lib/gate.ex': gate };
+    assert.match(fixesOf(passes('Pass.changeset'), project), isFixed ? /Map\.merge\(pass, .*:query_fields/ : /^$/);
+    assert.match(fixesOf(passes('Ecto.Changeset.change'), project), isFixed ? /update_all/ : /^$/);
+  });
+}
+
+const changing = (key: string, value: string) => `[{_, n}] = :ets.lookup(:gauges, ${key})\n    :ets.insert(:gauges, {${key}, ${value}})`;
+
+const writers: readonly (readonly [what: string, code: string, isFixed: boolean])[] = [
+  ['subtracts', changing('{:open, id}', 'n - 1'), true],
+  ['resets it', ':ets.insert(:gauges, {{:open, id}, 0})', true],
+  ['overwrites another key', changing('{:peak, id}', 'max(0, n - 1)'), true],
+  ['overwrites it', changing('{:open, id}', 'max(0, n - 1)'), false],
+  ['stores a float', ':ets.insert(:gauges, {{:open, id}, 0.0})', false],
+];
+
+for (const [what, code, isFixed] of writers) {
+  test(`an ETS counter has ${isFixed ? 'a' : 'no'} fix if another function ${what}`, () => {
+    const text = `defmodule Seats do\n  def up(id) do\n    ${changing('{:open, id}', 'n + 1')}\n  end\n\n  def down(id) do\n    ${code}\n  end\nend`;
+    assert.match(fixesOf(text), isFixed ? /update_counter/ : /^$/);
+  });
+}
