@@ -65,7 +65,8 @@ export class NodeGroup {
     if (!copy) throw new Error(`The group was opened without files for node ${label}.`);
     this.#files.set(label, copy);
     await copy.switchTo(this.run, project);
-    return prepareVm(this.run, project, label, [], { name, cookie: this.#cookie, members: this.members }, copy);
+    const { members } = this;
+    return prepareVm(this.run, project, label, [], { name, cookie: this.#cookie, members, clusterSize: members.length }, copy);
   }
 
   /** Runs the new version's migrations while the nodes serve. Returns why they failed, if they did. */

@@ -9,6 +9,7 @@ import { type Connections, type Copy, type Isolation, isolateDatabases, type Tem
 import { LabError } from './error';
 import { NodeGroup } from './group';
 import type { Environment } from './nodes/child';
+import { noticeClusterSize, setClusterSize } from './nodes/cluster-size';
 import { diskError } from './nodes/explain';
 import { Fence, plainBootTailMs } from './nodes/fence';
 import { introduce, LabNode, prepareVm } from './nodes/node';
@@ -101,6 +102,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
   try {
     run.progress(`This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${outside}.`);
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
+    noticeClusterSize(run, project);
     const newDatabases = (of: Project, initial?: Snapshot) => isolateDatabases(run, of, options.databaseHosts ?? [], use.inGroups, initial);
     const lab = new Lab(run, project, newDatabases, options.nodeNames ?? [], options.offline ?? false);
     if (!use.runsTests) await lab.isolated;
@@ -273,11 +275,12 @@ export class Lab {
     this.#workingCopies.push(...copies);
     // The tests wait for the migrations, which the boots would slow down.
     await this.isolated;
+    const clusterSize = this.#booted + count;
     const booting = copies.map(async (copy) => {
       const index = this.#booted++;
       const label = labelOf(index);
       const name = this.nameOf(index, label);
-      const installation = await prepareVm(this.run, this.project, label, erlFlags, { name, cookie: this.#cookie }, copy);
+      const installation = await prepareVm(this.run, this.project, label, erlFlags, { name, cookie: this.#cookie, clusterSize }, copy);
       const node = await LabNode.boot(this.run, this.project, label, name, installation, this.fence);
       this.#nodes.push(node);
       void node.vm.exited.then(() => this.#nodes.splice(this.#nodes.indexOf(node), 1));
@@ -299,6 +302,7 @@ export class Lab {
   /** Connects the two. `distribute` makes the VM a node, and returns its port. */
   async joinTests(vm: Vm, node: LabNode, distribute: (identity: { name: string; cookie: string }) => Promise<number>): Promise<void> {
     const name = this.nameOf(0, 'a');
+    await setClusterSize(this.run, vm, 2);
     await node.introduce([{ name, port: await distribute({ name, cookie: this.#cookie }) }]);
     await vm.call(introduce, { ports: new Map([[node.name, node.port]]) });
     await node.connect();
@@ -312,6 +316,7 @@ export class Lab {
   /** Makes exactly these nodes one cluster, and disconnects the lab's other nodes. */
   async connect(nodes: readonly LabNode[]): Promise<void> {
     await Promise.all(this.#nodes.map((node) => node.introduce(nodes.includes(node) ? nodes : [])));
+    await Promise.all(nodes.map(({ vm }) => setClusterSize(this.run, vm, nodes.length)));
     for (const node of nodes) await node.connect();
   }
 

@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { type Command, killGroup } from './child';
+import { clusterSizeOf } from './cluster-size';
 import { configurationError, nodeNamesError, startError, startTimeoutError } from './explain';
 import type { Fence } from './fence';
 import { variablesOf } from './layout';
@@ -42,6 +43,7 @@ const distributionFlags = '-start_epmd false -epmd_module Elixir.Netsplit.Epmd -
 export interface Identity {
   readonly name: string;
   readonly cookie: string;
+  readonly clusterSize: number;
   /** The names of the nodes that its cluster starts with, for a configuration that lists its members. */
   readonly members?: readonly string[];
 }
@@ -92,6 +94,7 @@ export async function prepareVm(
       MIX_ENV: project.mixEnv,
       MIX_BUILD_PATH: project.build,
       PORT: '0',
+      CLUSTER_SIZE: clusterSizeOf(run, identity?.clusterSize ?? 1),
       NETSPLIT_NODE: label,
       NETSPLIT_NODES: identity?.members?.join(','),
     },

@@ -77,7 +77,7 @@ test('quorum: an off-by-one majority is corrected', async () => {
 test('quorum: a majority of a membership that shrinks becomes one of the configured size', async () => {
   assert.match(
     await quickFix('roll_call.ex', 'quorum-from-visible-nodes'),
-    /div\(Application\.get_env\(:harbour, :cluster_size, .*\), 2\) \+ 1/,
+    /div\(configured_size\(\), 2\) \+ 1.*System\.fetch_env!\("CLUSTER_SIZE"\)/s,
   );
 });
 

@@ -101,7 +101,7 @@ test('--apply-suggestion writes the chosen suggestion, with the line ends of the
     const { status, stdout, stderr } = await netsplit(['check', '--apply-suggestion', 'lib/election.ex:3', ...flags], { cwd });
     assert.equal(status, 0, stderr);
     assert.ok(stdout.includes(`+    if leader_dead?() and ${condition} do\n`), stdout);
-    assert.match(stderr, /applied: Require a majority.*\n.*Set `:cluster_size` in the configuration/);
+    assert.match(stderr, /applied: Require a majority.*\n.*set `CLUSTER_SIZE` on every node/);
     const text = readFileSync(path.join(cwd, 'lib/election.ex'), 'utf8');
     assert.ok(text.includes(`    if leader_dead?() and ${condition} do\r\n`), text);
     assert.doesNotMatch(text, /[^\r]\n|[\uFDD0-\uFDD2]/);

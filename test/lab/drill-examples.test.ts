@@ -7,7 +7,7 @@ import { describe, test } from 'node:test';
 import { scenarios } from '../../lab/drill/scenarios/index';
 import type { DrillEvent, HistoryFile, Label, ScenarioName } from '../../lab/history/drill';
 import { bundle, outcomeOf } from '../cli/netsplit';
-import { labEnv, temporaryDirectory, writeProject } from '../support/lab';
+import { labEnv, mixExs, openTestLab, temporaryDirectory, writeProject } from '../support/lab';
 import { fetchRa, withRa } from '../support/ra';
 
 async function netsplit(cwd: string, status: number, ...args: readonly string[]): Promise<string> {
@@ -95,6 +95,35 @@ describe('drills', { concurrency: 2 }, () => {
       ['heal', []],
       ['end', 1],
     ]);
+  });
+
+  test('without any configuration, the edited election passes its drill, and mix test on one node', async () => {
+    const cwd = temporaryDirectory();
+    cpSync('test/fixtures/election-without-size', cwd, { recursive: true });
+    await netsplit(cwd, 0, 'check', '--apply-suggestion', 'lib/depot.ex:18');
+    assert.match(await netsplit(cwd, 0, 'drill'), /The lab sets CLUSTER_SIZE/);
+    const { status, stdout, stderr } = await outcomeOf(spawn('mix', ['test'], { cwd, env: labEnv }));
+    assert.equal(status, 0, stdout + stderr);
+  });
+
+  test('CLUSTER_SIZE follows the connected nodes, unless the user has set it', async () => {
+    const cwd = writeProject({ 'mix.exs': mixExs('sized') });
+    for (const [given, expected] of [
+      [undefined, '"2" "1"'],
+      ['7', '"7" "7"'],
+    ]) {
+      const lab = await openTestLab(cwd, { env: { CLUSTER_SIZE: given } });
+      try {
+        const nodes = await lab.boot(2);
+        const size = () => nodes[0]?.eval('System.get_env("CLUSTER_SIZE")');
+        const atBoot = await size();
+        await lab.connect(nodes.slice(0, 1));
+        assert.equal(`${atBoot} ${await size()}`, expected);
+        assert.deepEqual(lab.notices, []);
+      } finally {
+        await lab.close();
+      }
+    }
   });
 
   test('the generated inventory on :ra loses no acknowledged write in any scenario', withRa, async () => {

@@ -4,7 +4,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import type { Place } from '../../text/positions';
 import { callsInProject, firstMembers, isScript, serverStarts } from './analysis/ra';
-import { configuredMembersSuggestions, dataDirSuggestions } from './edits/ra-startup';
+import { dataDirSuggestions } from './edits/ra-startup';
 
 /** What brings members of a cluster to life on this node. */
 const servers = [':ra_system.start_default', ...serverStarts];
@@ -26,7 +26,6 @@ export default {
         severity: 'info',
         message:
           'Raft members taken from the connected nodes: nodes that boot separately form separate clusters. Read a fixed member list from the configuration.',
-        suggestions: () => configuredMembersSuggestions(file, project, members),
         ...(seen.range.start < members.range.start && { related: [{ message: 'The connected nodes are read here.', range: seen.range }] }),
       };
     }

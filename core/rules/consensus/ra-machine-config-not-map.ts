@@ -20,7 +20,7 @@ export default {
       yield {
         range: value.range,
         message: '`:ra` machine configuration is not a map: the server fails to start, and the cluster is not formed. Pass a map.',
-        suggestions: () => configMapSuggestions(file, config, value),
+        suggestions: () => configMapSuggestions(file, config, value, project),
       };
     }
   },

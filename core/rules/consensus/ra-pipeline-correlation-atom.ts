@@ -1,6 +1,7 @@
-import { boundTo } from '../../analysis/values/bindings';
+import { patternIds } from '../../analysis/summaries/field-writes';
+import { bindingOf, boundTo, usesOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { callsTo, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/edits/basic';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
@@ -37,9 +38,27 @@ function neverAnswered(value: Expr): boolean {
 
 function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterable<Suggestion> {
   if (call.args.length === 3 && (isAtom(correlation, 'low') || isAtom(correlation, 'normal')))
-    yield { title: 'Pass it as the priority, without a correlation', edits: [insertAt(correlation.range.start, ':no_correlation, ')] };
+    yield {
+      class: 'fix',
+      title: 'Pass it as the priority, without a correlation',
+      edits: [insertAt(correlation.range.start, ':no_correlation, ')],
+    };
   // Behind a variable, whatever stores the correlation gets the reference too.
   const value = (correlation.kind === 'variable' && boundTo(file, correlation)) || correlation;
-  if (!leavesUnusedVariable(file, value))
-    yield { title: 'Pass a reference', caveat: 'Keep it to match the `:ra_event`.', edits: [replace(value.range, 'make_ref()')] };
+  const binding = bindingOf(file, correlation);
+  const isKey = (use: Expr): boolean => {
+    const parent = parentOf(file, use);
+    return use === correlation || (parent?.kind === 'call' && /^Map(?:Set)?$/.test(parent.module ?? '') && parent.args[1] === use);
+  };
+  // A pattern that waits for the old value would never match the reference.
+  const isRepeated = file.exprs.some(
+    (e) => e !== value && e.kind === value.kind && patternIds(file).has(e.id) && textOf(file, e.range) === textOf(file, value.range),
+  );
+  if (!isRepeated && (!binding || usesOf(file, binding).every(isKey)) && !leavesUnusedVariable(file, value))
+    yield {
+      class: 'fix',
+      title: 'Pass a reference',
+      caveat: 'Keep it to match the `:ra_event`.',
+      edits: [replace(value.range, 'make_ref()')],
+    };
 }

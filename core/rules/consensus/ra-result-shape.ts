@@ -5,7 +5,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { coverageOf } from '../../lint/coverage';
 import { insertAt } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
 import { timeoutClauseSuggestions } from './edits/ra-timeout';
 
@@ -57,7 +57,7 @@ function* pairs(call: Call, use: Extract<Use, { kind: 'matched' }>): Iterable<Fi
       message: `Pattern never matches: \`:ra.${call.name}\` returns \`{:ok, reply, leader}\`, so a success crashes or is treated as a failure. Match all three elements.`,
       ...(!isIndexed || reply.kind === 'variable'
         ? { fix: { title: 'Match the leader too', edits } }
-        : { suggestions: () => suggest('Match {:ok, {{index, term}, reply}, leader}', ...edits) }),
+        : { suggestions: () => suggestFix('Match {:ok, {{index, term}, reply}, leader}', ...edits) }),
     };
   }
 }
@@ -74,7 +74,7 @@ function* bareReplies(file: FileFacts, call: Call, use: Extract<Use, { kind: 'ma
     yield {
       range: reply.range,
       message: `Wrong result shape: \`:ra.${call.name}\` binds \`${reply.name}\` to \`{{index, term}, reply}\`, not to the reply. Match \`{_index_and_term, ${reply.name}}\`.`,
-      suggestions: () => suggest('Match the index and term too', ...withIndexAndTerm(reply)),
+      suggestions: () => suggestFix('Match the index and term too', ...withIndexAndTerm(reply)),
     };
   }
 }

@@ -3,7 +3,6 @@ import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { bootstrapsIn } from './analysis/cluster-bootstrap';
 import { guardOfStep } from './analysis/guards';
-import { seedSuggestions } from './edits/seed-node';
 
 export default {
   id: 'bootstrap-by-sleep',
@@ -11,7 +10,6 @@ export default {
   category: 'consistency',
   severity: 'info',
   onlyInCluster: true,
-  hasSuggestions: true,
   triggers: { calls: nodeLists },
 
   *check(file, { project }) {
@@ -26,7 +24,6 @@ export default {
           ...(waits ? [{ message: 'The node waits for peers here.', range: waits.range }] : []),
           { message: 'The cluster is formed here.', range: forms.callee },
         ],
-        suggestions: () => seedSuggestions(file, asked, forms, project),
       };
     }
   },

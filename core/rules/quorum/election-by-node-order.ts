@@ -17,7 +17,7 @@ import { guardOfValue, type Scope } from './analysis/guards';
 import { departures } from './analysis/shrinking-members';
 import { namesOf, type Write, writesIn } from './analysis/state-writes';
 import { waysToClaims } from './analysis/takeovers';
-import { firstNodeSuggestions, namedLeaderSuggestions } from './edits/node-order';
+import { firstNodeSuggestions, pipedComparisonSuggestions } from './edits/node-order';
 
 export default {
   id: 'election-by-node-order',
@@ -74,7 +74,7 @@ export default {
         message,
         severity: 'info',
         silencedBy: guardOfValue(scope, value),
-        suggestions: () => namedLeaderSuggestions(file, value, pick, project),
+        suggestions: () => pipedComparisonSuggestions(file, value, pick, project),
       };
     }
   },

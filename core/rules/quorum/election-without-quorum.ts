@@ -10,7 +10,6 @@ import { guardOfStep, guardOfValue, type Scope } from './analysis/guards';
 import { nameRacesIn, uncheckedRacesIn } from './analysis/name-races';
 import { takeoversIn } from './analysis/takeovers';
 import { nameRaceSuggestions } from './edits/name-race';
-import { candidatesSuggestions } from './edits/node-order';
 import { takeoverSuggestions } from './edits/takeover';
 
 export default {
@@ -72,7 +71,6 @@ export default {
       yield {
         range: nodes.range,
         silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)),
-        suggestions: () => candidatesSuggestions(file, nodes, project),
         message:
           'Election among the visible nodes: each side of a partition elects its own leader. Require a majority of the configured nodes, or use consensus.',
       };

@@ -2,21 +2,17 @@ import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
 import { exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { namesTag } from '../../analysis/values/pattern-matching';
-import { callsTo, exprsAt, type FileFacts } from '../../elixir/facts';
+import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { quorumStrategy } from '../../libraries/horde';
-import { codeOf } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
 import { startsOf } from '../../project/sites';
-import { configuredMembers, nameBeside } from './edits/configured-total';
 
 export default {
   id: 'horde-quorum-with-auto-members',
   summary: "Horde's quorum is computed from the visible nodes, so each side of a partition has one.",
   category: 'partition-tolerance',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['UniformQuorumDistribution', 'set_members', 'members'], pattern: /\bHorde\b/ },
 
   *check(file, { project }) {
@@ -24,33 +20,19 @@ export default {
     if (project?.apps.some((app) => app.name === 'horde')) return;
     const supervisors = startsOf('Horde.DynamicSupervisor', { file, project });
     const quorate = supervisors.filter(({ given }) => given.distribution_strategy?.constants.includes(quorumStrategy));
-    for (const { given, callback } of quorate) {
+    for (const { given } of quorate) {
       if (given.members?.path !== file.path) continue;
       const { range, constants, visibleNodes } = given.members;
       if (!visibleNodes && !constants.includes(':auto')) continue;
-      const pair = exprsAt(file, range).find((e) => e.kind === 'pair');
-      yield {
-        ...finding(range, visibleNodes && [{ message: 'This lists only the nodes that are currently visible.', range: visibleNodes }]),
-        suggestions: () =>
-          pair && !isOverridden(file, project, given.name?.constants[0])
-            ? configuredMembers(file, pair.value, nameBeside(file, pair, callback), project)
-            : [],
-      };
+      yield finding(range, visibleNodes && [{ message: 'This lists only the nodes that are currently visible.', range: visibleNodes }]);
     }
     const names = quorate.map(({ given, callback }) => (callback ? undefined : given.name?.constants[0]));
-    const isAuto = quorate.some(({ given }) => given.members?.constants.includes(':auto'));
     for (const call of membersSetOnNodedown(file)) {
       const [supervisor, members] = call.args;
       const name = constantOf(file, supervisor);
       const nodes = members && visibleNodesBehind(file, members);
       if (nodes && names.some((other) => !other || (name ? name === other : supervisor?.kind === 'variable'))) {
-        yield {
-          ...finding(call.callee, [{ message: 'This list no longer includes the node that went down.', range: nodes.range }]),
-          suggestions: () =>
-            isAuto || isOverridden(file, project, name, call)
-              ? []
-              : configuredMembers(file, members, supervisor && codeOf(file, supervisor.range), project),
-        };
+        yield finding(call.callee, [{ message: 'This list no longer includes the node that went down.', range: nodes.range }]);
       }
     }
   },
@@ -63,18 +45,6 @@ function finding(range: Finding['range'], related: Finding['related']): Finding 
       'Horde quorum with dynamic membership: unreachable nodes stop counting, so each side of a partition has a quorum. Use a static, configured member list.',
     ...(related && { related }),
   };
-}
-
-const visibleMembersSetIn = (file: FileFacts) =>
-  callsTo(file, ['Horde.Cluster.set_members']).flatMap(({ id, args: [supervisor, members] }) =>
-    members && visibleNodesBehind(file, members) ? { path: file.path, id, name: constantOf(file, supervisor) } : [],
-  );
-
-/** Whether a call other than `own` may set the members of this supervisor to the visible nodes again. */
-function isOverridden(file: FileFacts, project: ProjectFacts | undefined, name: string | undefined, own?: Call): boolean {
-  const elsewhere = project?.code.gather(['set_members'], visibleMembersSetIn).filter(({ path }) => path !== file.path) ?? [];
-  const others = [...visibleMembersSetIn(file).filter(({ id }) => id !== own?.id), ...elsewhere];
-  return others.some((other) => !name || !other.name || other.name === name);
 }
 
 /** Calls of `Horde.Cluster.set_members` that run when a node goes down: in the clause for `:nodedown`, or a function that it calls. */

@@ -15,7 +15,7 @@ import { type Binary, bothOrders, type Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
 import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
-import { thisNodeFix, thisNodeSuggestions } from './edits/this-node';
+import { sizeSuggestions, thisNodeFix, thisNodeSuggestions } from './edits/this-node';
 
 export default {
   id: 'quorum-forgets-self',
@@ -27,7 +27,7 @@ export default {
   hasSuggestions: true,
   triggers: { calls: functionsThat('lists nodes') },
 
-  *check(file) {
+  *check(file, { project }) {
     for (const e of file.exprs) {
       const found = e.kind === 'binary' ? countWithoutSelf(file, e) : undefined;
       if (e.kind !== 'binary' || !found) continue;
@@ -47,7 +47,7 @@ export default {
         range: value.range,
         ...(isOnlyReported && { severity: 'info' }),
         message: messageOf(file, value, ', so the cluster size is one too low'),
-        suggestions: () => thisNodeSuggestions(file, value),
+        suggestions: () => sizeSuggestions(file, value, project),
       };
     }
   },

@@ -39,15 +39,15 @@ export default {
         yield { range: expr.range, message: messageForOthers, severity: 'info', strict: namesOthers };
         continue;
       }
-      const fix = majorityFix(file, comparison);
+      const fix = majorityFix(file, comparison, context.project);
       yield {
         range: expr.range,
         message: messageFor(shortName(file, total, 'members')),
         ...(through.length > 0 && { related: [{ message: 'Half is computed here.', range: bound.range }] }),
         ...(!fix
-          ? { suggestions: () => majoritySuggestions(file, comparison) }
+          ? { suggestions: () => majoritySuggestions(file, comparison, context.project) }
           : tellsCasesApart(file, comparison, context)
-            ? { suggestions: () => [{ ...fix, caveat: 'Check the code that handles a tie.' }] }
+            ? { suggestions: () => [{ ...fix, class: 'fix' as const, caveat: 'Check the code that handles a tie.' }] }
             : { fix }),
       };
     }
@@ -62,7 +62,7 @@ export default {
       // Someone may ask for more than this number.
       if (quorum.uses().some((use) => isOperand(parentOf(file, use)))) continue;
       const message = messageFor(shortName(file, quorum.total, 'members'));
-      yield { range: quorum.value.range, message, suggestions: () => majoritySuggestions(file, quorum) };
+      yield { range: quorum.value.range, message, suggestions: () => majoritySuggestions(file, quorum, context.project) };
     }
   },
 } satisfies Rule;

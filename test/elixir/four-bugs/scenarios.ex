@@ -99,7 +99,8 @@ defmodule Scenarios do
   end
 
   defp on_cluster(size, scenario) do
-    cluster = Cluster.start(Enum.map(1..size, &:"n#{&1}"), env: [depot: [cluster_size: size]])
+    System.put_env("CLUSTER_SIZE", "#{size}")
+    cluster = Cluster.start(Enum.map(1..size, &:"n#{&1}"))
 
     try do
       scenario.(cluster)

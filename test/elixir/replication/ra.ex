@@ -5,7 +5,7 @@ defmodule Orders do
   def boot, do: :ra.start()
 
   def form do
-    nodes = [node() | Node.list()]
+    nodes = Application.fetch_env!(:bank, :ra_nodes)
     :ra.start_cluster(:orders, {:module, Orders, [limit: 10]}, Enum.map(nodes, &{:orders, &1}))
   end
 

@@ -21,7 +21,7 @@ import {
   removeWithSpaceAfter,
   renameCall,
   replaceCode,
-  suggest,
+  suggestFix,
   writtenModuleOf,
 } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
@@ -61,7 +61,7 @@ export function effectSuggestions(file: FileFacts, machine: ModuleDef, calls: re
   // `:mod_call` needs an exported function.
   for (const { clause } of [...helpers].flatMap(({ clauses }) => clauses))
     edits.push(replace({ start: clause.range.start, end: clause.range.start + 'defp'.length }, 'def'));
-  return suggest('Return it as an effect, which only the leader runs', ...edits);
+  return suggestFix('Return it as an effect, which only the leader runs', ...edits);
 }
 
 /** What has to happen on each replica, returns a value that matters, or would block the leader on itself. */

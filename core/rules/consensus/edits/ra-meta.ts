@@ -30,7 +30,13 @@ function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): 
   const isClock = calls.every(clockOf);
   // The time is the same throughout a command, so it cannot measure one.
   const measures = calls.some((call) => clockOf(call) === 'monotonic' && !isOnlyOne(file, call, calls));
-  const passed = !measures && passMeta(file, machine, calls);
+  // Code that stays would compare its own monotonic time with the leader's time, or test the index for a reference.
+  const keepsOldKind = (other: Call): boolean =>
+    calls.some((call) =>
+      clockOf(call) === 'monotonic' ? clockOf(other) === 'monotonic' : call.name === 'make_ref' && other.name === 'is_reference',
+    );
+  const isPartial = file.exprs.some((e) => e.kind === 'call' && !calls.includes(e) && keepsOldKind(e));
+  const passed = !measures && !isPartial && passMeta(file, machine, calls);
   if (!passed) return undefined;
   const edits = [...passed.edits];
   for (const call of calls) {
@@ -41,7 +47,11 @@ function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): 
     if (!code) return undefined;
     edits.push(replace(call.range, code));
   }
-  return { title: isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value", edits };
+  return {
+    class: 'fix',
+    title: isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value",
+    edits,
+  };
 }
 
 function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
@@ -154,7 +164,12 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
     for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
       edits.push(placedIn(file, path, replace(range, before + code + after)));
   }
-  return { title: 'Pass the value in the command', caveat: 'Check all senders. An existing log needs a new machine version.', edits };
+  return {
+    class: 'template',
+    title: 'Pass the value in the command',
+    caveat: 'Check all senders. An existing log needs a new machine version.',
+    edits,
+  };
 }
 
 function nameFor({ module = '', name }: Call): string {

@@ -1,19 +1,20 @@
 /** Suggestions for the code and configuration that start `:ra`. */
 
+import { usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
-import type { FileFacts } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom } from '../../../elixir/ir';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { type FileFacts, findFunction, parentOf } from '../../../elixir/facts';
+import { type Call, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { editIn } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
-import { addRuntimeSetting, configuredNodes, nodesSetting, withSetting } from '../../../lint/edits/settings';
+import { addRuntimeSetting } from '../../../lint/edits/settings';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Label } from '../../../text/labels';
 import type { TextEdit } from '../../../text/positions';
 
@@ -33,7 +34,7 @@ function withSystemStart(file: FileFacts, near: Call, label: Label | string, use
         end
       end`,
   );
-  return helper ? suggest(label, use(`${name}()`), helper) : [];
+  return helper ? suggestFix(label, use(`${name}()`), helper) : [];
 }
 
 export const keepRunningSuggestions = (file: FileFacts, start: Call): readonly Suggestion[] =>
@@ -47,32 +48,47 @@ export function startSystemSuggestions(file: FileFacts, server: Call): readonly 
   return withSystemStart(file, server, label, (call) => insertBefore(file, server, `:ok = ${call}`));
 }
 
-export function configuredMembersSuggestions(file: FileFacts, project: ProjectFacts | undefined, members: Expr): readonly Suggestion[] {
-  const visible = replaceableNodeList(file, members);
-  const configured = configuredNodes(file, project, 'ra_nodes');
-  const edit = visible && configured ? replace(visible.range, configured) : undefined;
-  const label = { title: 'Take the members from the configuration', caveat: 'Set the same nodes on every member.' };
-  return withSetting(file, project, nodesSetting('ra_nodes'), suggest(label, edit));
-}
-
 export function dataDirSuggestions(project: ProjectFacts): readonly Suggestion[] {
-  const title = 'Set data_dir in production';
-  const read = addRuntimeSetting(project, `config :ra, data_dir: String.to_charlist(System.fetch_env!("${tabStop('RA_DATA_DIR')}"))`);
-  if (read) return suggest({ title, caveat: 'Point `RA_DATA_DIR` at a volume, and move an existing log there.' }, read);
-  const literal = `\n\nconfig :ra, data_dir: ~c"${tabStop('/var/lib/ra')}"`;
-  return suggest(
-    { title, caveat: 'Name a path on a volume, and move an existing log there.' },
-    editIn(project, 'config/prod.exs', (text) => insertAt(text.trimEnd().length, literal)),
+  const setting = `config :ra, data_dir: String.to_charlist(${tabStop('System.fetch_env!("RA_DATA_DIR")')})`;
+  const atBoot = addRuntimeSetting(project, setting);
+  const caveat = `Point \`RA_DATA_DIR\` at a volume${atBoot ? '' : ' where production is built'}, and move an existing log there.`;
+  return suggestTemplate(
+    { title: 'Set data_dir in production', caveat },
+    atBoot ?? editIn(project, 'config/prod.exs', (text) => insertAt(text.trimEnd().length, `\n\n${setting}`)),
   );
 }
 
 /** `given` is the argument, and `value` what it stands for. */
-export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr): readonly Suggestion[] {
+export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const isEmpty = isAtom(value, 'nil') || (value.kind === 'list' && value.items.length === 0);
   const isKeyword = value.kind === 'list' && !value.tail && value.items.every(({ kind }) => kind === 'pair');
   const code = codeOf(file, given.range);
   const literal = isEmpty ? '%{}' : value.kind === 'list' && value.bare ? `%{${code}}` : `%{${code.slice(1, -1)}}`;
   const map = !isEmpty && !isKeyword ? `%{${tabStop('config')}: ${code}}` : given === value ? literal : `Map.new(${code})`;
-  const label = isEmpty ? { title: 'Pass an empty map' } : { title: 'Pass a map', caveat: '`init/1` has to read it as one.' };
-  return [{ ...label, edits: [isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map)] }];
+  const title = isEmpty ? 'Pass an empty map' : 'Pass a map';
+  const edit = isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map);
+  const machine = tupleItems(parentOf(file, given))[1];
+  const inits = [...initsIn(file), ...(project?.code.gather([':ra_machine'], initsIn) ?? [])];
+  const takesMap = inits.find(({ module }) => module === constantOf(file, machine))?.takesMap ?? isEmpty;
+  return (isEmpty || isKeyword) && takesMap
+    ? suggestFix(title, edit)
+    : suggestTemplate({ title, caveat: '`init/1` has to read it as one.' }, edit);
+}
+
+/** For each module with an `init/1`, whether that ignores its argument or reads it only as a map can be read. */
+function initsIn(file: FileFacts): readonly { readonly module: string; readonly takesMap: boolean }[] {
+  const readsMap = (e: Expr | undefined): boolean =>
+    e?.kind === 'access' || e?.kind === 'field' || (e?.kind === 'call' && e.module === 'Map');
+  return file.modules.flatMap((module) => {
+    const takesMap = findFunction(module, 'init', 1)?.clauses.every(
+      ({
+        clause: {
+          patterns: [config],
+        },
+      }) =>
+        config?.kind === 'map' ||
+        (config?.kind === 'variable' && usesOfPattern(file, config).every((use) => readsMap(parentOf(file, use)))),
+    );
+    return takesMap === undefined ? [] : { module: module.name, takesMap };
+  });
 }

@@ -5,18 +5,21 @@ import { endsFunction, statementOf, statementsAfter } from '../../../analysis/va
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { addCaseClause } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
+
+const unknownOutcome = tabStop('{:error, :timeout}');
 
 /** Only where callers already get error tuples: elsewhere one would be dropped or taken for the reply, and an exit is the same crash. */
 export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
   const isLast = statementOf(file, branch) === branch && statementsAfter(file, branch).length === 0 && endsFunction(file, branch);
   if (!isLast || !resultsOf(branch).some((result) => atomOrTagOf(result) === 'error')) return [];
-  return suggest(
+  return suggestTemplate(
     { title: 'Add a clause for a timeout', caveat: 'After a timeout, the outcome is unknown.' },
-    addCaseClause(file, branch, '{:timeout, _server} -> {:error, :timeout}'),
+    addCaseClause(file, branch, `{:timeout, _server} -> ${unknownOutcome}`),
   );
 }
 
@@ -26,11 +29,11 @@ export function unknownOutcomeSuggestions(file: FileFacts, results: readonly Exp
     const reason = tupleItems(result)[1];
     if (isAtom(result, 'false')) return [];
     if (!leavesUnusedVariable(file, result))
-      return replace({ start: backoffBefore(file, result).range.start, end: result.range.end }, '{:error, :timeout}');
+      return replace({ start: backoffBefore(file, result).range.start, end: result.range.end }, unknownOutcome);
     return reason ? replaceCode(file, reason.range, `{:timeout, ${codeOf(file, reason.range)}}`) : [];
   });
   const label = { title: 'Return {:error, :timeout}', caveat: 'Callers have to treat the outcome as unknown.' };
-  return edits.length > 0 && edits.length === results.length ? [{ ...label, edits }] : [];
+  return edits.length === results.length ? suggestTemplate(label, ...edits) : [];
 }
 
 /** The sleep before a retry, else the result itself. */

@@ -3,13 +3,9 @@
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, isInCapture, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
-import { addToCounter, counterValue } from '../../../libraries/delta-crdt';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { argumentCodeOf, codeOf, prefixOf, replaceCode, suggest, writtenModuleOf } from '../../../lint/edits/code';
-import { addFunction } from '../../../lint/edits/definitions';
-import { freshName } from '../../../lint/edits/names';
+import { argumentCodeOf, codeOf, prefixOf, replaceCode, suggestFix, writtenModuleOf } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
 import type { Range, TextEdit } from '../../../text/positions';
 
 const mapType = 'DeltaCrdt.AWLWWMap';
@@ -21,7 +17,7 @@ export function mapTypeSuggestions(file: FileFacts, type: Range): readonly Sugge
     : /Set|SWOT/.test(name)
       ? 'A set is one key per element.'
       : undefined;
-  return [{ title: `Use ${mapType}`, caveat, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
+  return [{ class: 'fix', title: `Use ${mapType}`, caveat, edits: [replace(type, mapType), ...removeAlias(file, name)] }];
 }
 
 /** The line that makes the alias, where the replaced name is its only use. */
@@ -33,7 +29,7 @@ function removeAlias({ text }: FileFacts, name: string): readonly TextEdit[] {
 
 export function addTypeSuggestions(options: Expr): readonly Suggestion[] {
   const first = options.kind === 'list' ? options.items[0] : undefined;
-  return first ? [{ title: `Pass crdt: ${mapType}`, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
+  return first ? [{ class: 'fix', title: `Pass crdt: ${mapType}`, edits: [insertAt(first.range.start, `crdt: ${mapType}, `)] }] : [];
 }
 
 /** A function of a type, called as if the type were the process. */
@@ -44,12 +40,15 @@ export function typeCallSuggestions(file: FileFacts, call: Call): readonly Sugge
   const args = call.args.map((arg) => codeOf(file, arg.range));
   if (/^(?:start|start_link)$/.test(call.name) && args.length < 2) {
     const start = replaceCode(file, call.range, `DeltaCrdt.start_link(${[isMap ? written : mapType, ...args].join(', ')})`);
-    return [{ title: 'Start a replica with DeltaCrdt.start_link/2', edits: [start, ...(isMap ? [] : removeAlias(file, written))] }];
+    return [
+      { class: 'fix', title: 'Start a replica with DeltaCrdt.start_link/2', edits: [start, ...(isMap ? [] : removeAlias(file, written))] },
+    ];
   }
-  if (/^(?:in|de)crement$/.test(call.name)) return counterSuggestions(file, call, call.name, call.args.slice(1));
   const name = `${call.name}/${args.length}` === 'value/1' && isMap ? 'to_map' : call.name;
   if (!['put/3', 'get/2', 'delete/2', 'merge/2', 'to_map/1'].includes(`${name}/${args.length}`)) return [];
-  return [{ title: `Call DeltaCrdt.${name}`, edits: [replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written)] }];
+  return [
+    { class: 'fix', title: `Call DeltaCrdt.${name}`, edits: [replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written)] },
+  ];
 }
 
 /** For `mutate(crdt, operation, arguments)`, also without the arguments. */
@@ -58,7 +57,6 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
   const given = !list ? (op?.kind === 'tuple' ? op.items.slice(1) : []) : list.kind === 'list' && !list.tail ? list.items : undefined;
   const tag = op?.kind === 'tuple' && !list ? op.items[0] : op;
   if (!crdt || tag?.kind !== 'atom' || !given || call.applied) return [];
-  if (/^(?:inc|dec)(?:r|rement)?$/.test(tag.value)) return counterSuggestions(file, call, tag.value, given);
   const [target, ...args] = [crdt, ...given, ...call.args.slice(3)].map((arg) => argumentCodeOf(file, arg));
   const equivalents: readonly (readonly [RegExp, string, readonly string[]])[] = [
     [/^(?:add|put|set|insert|write)\/2$/, 'put', args],
@@ -67,31 +65,7 @@ export function mutateSuggestions(file: FileFacts, call: Call): readonly Suggest
     [/^(?:clear|reset)\/0$/, 'drop', [`Map.keys(DeltaCrdt.to_map(${target}))`, ...args]],
   ];
   const [, name, rest = []] = equivalents.find(([operation]) => operation.test(`${tag.value}/${given.length}`)) ?? [];
-  return name ? suggest(`Call DeltaCrdt.${name}`, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
-}
-
-/** `given`: nothing, an amount, a key, or a key and an amount. */
-function counterSuggestions(file: FileFacts, call: Call, operation: string, given: readonly Expr[]): readonly Suggestion[] {
-  const [crdt] = call.args;
-  const [first, second] = given;
-  const isKey =
-    first && (second || /^(?:atom|string|tuple)$/.test(first.kind) || /(?:^|_)(?:key|id|name)$/.test(textOf(file, first.range)));
-  const by = isKey ? second : first;
-  if (!crdt || given.length > 2 || (by && /^(?:binary|unary)$/.test(by.kind))) return [];
-  const amount = (operation.startsWith('dec') ? '-' : '') + (by ? codeOf(file, by.range) : '1');
-  const [add, sum] = [freshName(file, call, 'add_to_counter'), freshName(file, call, 'counter_value')];
-  const args = `${codeOf(file, crdt.range)}, ${isKey ? codeOf(file, first.range) : tabStop(':count')}, ${amount}`;
-  const title = 'Use one counter key per replica, and sum the keys on read';
-  // An earlier suggestion may have added the functions.
-  const isThere = file.text.includes('defp add_to_counter(crdt, key, amount)');
-  const helpers = isThere ? undefined : addFunction(file, call, `${counterValue(sum)}\n\n${addToCounter(add)}`);
-  if (isThere || helpers) {
-    const edit = returningOk(file, call, `${isThere ? 'add_to_counter' : add}(${args})`);
-    return edit ? [{ title, edits: [edit, ...(helpers ? [helpers] : [])] }] : [];
-  }
-  // A script has no functions.
-  const fn = addToCounter(add).replace(/^defp (\w+)\((.*)\) do$/m, '$1 = fn $2 ->');
-  return statementOf(file, call) === call ? [{ title, edits: [replaceCode(file, call.range, `${fn}\n\n${add}.(${args})`)] }] : [];
+  return name ? suggestFix(`Call DeltaCrdt.${name}`, returningOk(file, call, `DeltaCrdt.${name}(${[target, ...rest].join(', ')})`)) : [];
 }
 
 /** `code` returns the CRDT, where the call was taken to return `:ok`. */
@@ -115,7 +89,7 @@ export function dropOkSuggestions(file: FileFacts, call: Call, ok: Expr): readon
   else if (holder?.kind === 'match' && holder.value === call) edit = returningOk(file, call, code);
   else if (holder?.kind === 'clause' && branch?.kind === 'case' && branch.subject === call && statementOf(file, branch) === branch)
     edit = replaceCode(file, branch.range, `${code}\n${codeOf(file, holder.body.range).trim()}`);
-  return suggest({ title: 'Remove the match on :ok', caveat: 'The call exits on failure.' }, edit);
+  return suggestFix({ title: 'Remove the match on :ok', caveat: 'The call exits on failure.' }, edit);
 }
 
 /** `put` and `delete` answer the CRDT where `mutate` answers `:ok`: only where nobody looks at it. */

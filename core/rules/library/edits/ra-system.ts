@@ -16,9 +16,9 @@ export function* rewrittenCalls(file: FileFacts, call: Call, timed: boolean, has
   const isNamed = call.name.endsWith('cluster') && /^(?:atom|alias|attribute|variable)$/.test(name?.kind ?? '');
   if (isNamed && members && areNodeNames(file, members)) {
     const ids = args.map((arg, index) => (index === 2 ? `Enum.map(${arg}, &{${args[0]}, &1})` : arg));
-    yield { title: 'Pass the default system and {name, node} server ids', edits: callWith(ids) };
+    yield { class: 'fix', title: 'Pass the default system and {name, node} server ids', edits: callWith(ids) };
   }
-  if (!hasFix) yield { title: `Pass the default system${timed ? ', and remove the timeout' : ''}`, edits: callWith(args) };
+  if (!hasFix) yield { class: 'fix', title: `Pass the default system${timed ? ', and remove the timeout' : ''}`, edits: callWith(args) };
 }
 
 function areNodeNames(file: FileFacts, members: Expr): boolean {

@@ -16,20 +16,22 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
   if (at.kind === 'capture') {
     const meant = meantFunction(unknown);
     const code = textOf(file, at.range).replace(`${name}/`, `${meant}/`);
-    return meant && exports.get(meant)?.includes(arity) ? [{ title: `Capture ${meant}`, edits: [replace(at.range, code)] }] : [];
+    return meant && exports.get(meant)?.includes(arity)
+      ? [{ class: 'fix', title: `Capture ${meant}`, edits: [replace(at.range, code)] }]
+      : [];
   }
   const [, template, note] = replacements.find(([invented]) => invented === `${module}.${name}/${arity}`) ?? [];
   if (template) {
     const args = at.args.map((arg) => codeOf(file, arg.range));
     const code = template.replace(/\$(\d)/g, (_, index) => (note && index === '1' ? tabStop(args[0] ?? '') : (args[index - 1] ?? '')));
     const title = `Call ${template.replace(/\(.*/, '')}`;
-    return [{ title, caveat: note, edits: [replaceCode(file, at.range, code)] }];
+    return [{ class: note ? 'template' : 'fix', title, caveat: note, edits: [replaceCode(file, at.range, code)] }];
   }
   const last = at.args.at(-1);
   const isTimeout = last && (last.kind === 'integer' || /timeout|^:infinity$/.test(textOf(file, last.range)));
   const edit =
     isTimeout && exports.get(name)?.includes(arity - 1) && !leavesUnusedVariable(file, last) && spliceArguments(file, at, arity - 1, 1, []);
-  return edit ? [{ title: 'Remove the last argument', edits: [edit] }] : [];
+  return edit ? [{ class: 'fix', title: 'Remove the last argument', edits: [edit] }] : [];
 }
 
 /** The nearest name, where it takes as many arguments. */

@@ -26,28 +26,18 @@ import type { Slot } from './role';
 export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
   atomsIn(module, file).has('check_leader') ? ':check_leadership' : ':check_leader';
 
-/** Makes a `GenServer` run `check` when it starts, on a message of its own. The result includes `others`, which may be edits of `init/1`. */
-export function checkEdits(
-  file: FileFacts,
-  module: ModuleDef,
-  message: string,
-  check: string,
-  others: readonly TextEdit[] = [],
-): readonly TextEdit[] | undefined {
+/** Makes a `GenServer` run `check` when it starts, on a message of its own. */
+export function checkEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
   const init = module.behaviours.includes('GenServer') ? findFunction(module, 'init', 1) : undefined;
   if (!init) return undefined;
   const firsts = init.clauses.map(({ clause }) => statementsOf(clause.body)[0]?.range ?? clause.body.range);
-  const starts = firsts.map((range) => {
-    const within = others.filter((edit) => contains(range, edit.range));
-    return replaceCode(file, range, `send(self(), ${message})\n${codeOf(file, range, within)}`);
-  });
-  const rest = others.filter((edit) => !firsts.some((range) => contains(range, edit.range)));
+  const starts = firsts.map((range) => replaceCode(file, range, `send(self(), ${message})\n${codeOf(file, range)}`));
   const clause = elixir`
     # Steps down without a majority, and elects again after a boot or a partition.
     def handle_info(${message}, state) do
       ${check}
     end`;
-  return [...starts, ...rest, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];
+  return [...starts, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];
 }
 
 /** The clauses that may get an atom. */

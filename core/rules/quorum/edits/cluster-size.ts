@@ -2,7 +2,7 @@
 
 import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingAt } from '../../../analysis/values/bindings';
-import { ingredientsOf } from '../../../analysis/values/data-flow';
+import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { settings } from '../../../analysis/values/known-functions';
 import {
   ancestorsOf,
@@ -14,16 +14,16 @@ import {
   fullNameOf,
   functionClauseOf,
   moduleOf,
+  textOf,
 } from '../../../elixir/facts';
-import { descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
+import { calledName, callsBelow, descendants, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { insertAt } from '../../../lint/edits/basic';
-import { codeOf, elixir, suggest } from '../../../lint/edits/code';
-import { editIn } from '../../../lint/edits/lists';
+import { codeOf, elixir, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { addRuntimeSetting, appAtomOf, mayFixClusterSize } from '../../../lint/edits/settings';
-import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
+import { appAtomOf, mayFixClusterSize } from '../../../lint/edits/settings';
+import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
+import { configIn } from '../../../project/config';
 import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 import type { Label } from '../../../text/labels';
@@ -34,12 +34,10 @@ export interface ClusterSize {
   readonly code: string;
   /** It reads a variable, so a helper has to get it as an argument. */
   readonly isLocal: boolean;
-  /** What the user has to do: add the setting, or confirm a guess. */
+  /** What the user has to do: set the variable, or confirm a guess. */
   readonly request?: string;
-  /** Development and test lack the setting, and get the fallback. */
-  readonly hasFallback?: boolean;
-  /** What adds the setting. */
-  readonly setting?: SuggestedEdit;
+  /** It raises without `CLUSTER_SIZE`, so a node without distribution must not run it. */
+  readonly needsVariable?: boolean;
 }
 
 /** A title, with the sentences that apply as its caveat. */
@@ -48,66 +46,70 @@ export function titleWith(title: string, ...requests: readonly (string | false |
   return caveat ? { title, caveat } : { title };
 }
 
-/** A suggestion that reads the size, with the setting that this needs. None where two of the edits overlap. */
+/** A template that reads the size. None where two of the edits overlap. */
 export function suggestWith(
   size: ClusterSize | undefined,
   { title, caveat }: Label,
   ...edits: readonly (TextEdit | undefined)[]
 ): readonly Suggestion[] {
   const collide = edits.some((edit, at) => edits.slice(at + 1).some((other) => edit && other && overlaps(edit.range, other.range)));
-  return collide ? [] : suggest(titleWith(title, size?.request, caveat), ...edits, ...(size?.setting ? [size.setting] : []));
+  return collide ? [] : suggestTemplate(titleWith(title, size?.request, caveat), ...edits);
 }
 
 /** A value that may be the size of the cluster, or the list of its nodes. */
 interface Candidate {
   readonly name: string;
   readonly code: string;
-  readonly hasFallback?: boolean;
+  readonly needsVariable?: boolean;
 }
 
 /** Any name but `cluster_size` may mean something else: `:members` of a team, `replica_count` of one key. */
-function sizeFrom({ name, code, hasFallback = false }: Candidate, isLocal: boolean): ClusterSize {
-  return name === 'cluster_size'
-    ? { code, isLocal, hasFallback }
-    : { code: tabStop(code), isLocal, hasFallback, request: `Check that \`${name}\` covers all nodes.` };
+function sizeFrom({ name, code, needsVariable = false }: Candidate, isLocal: boolean): ClusterSize {
+  const isGuess = name !== 'cluster_size';
+  const requests = [
+    isGuess && `Check that \`${name}\` covers all nodes.`,
+    code.includes(fromVariable) && `Where \`:${name}\` is not configured, set \`CLUSTER_SIZE\` to the number of nodes.`,
+  ];
+  return { code: isGuess ? tabStop(code) : code, isLocal, needsVariable, request: requests.filter(Boolean).join(' ') };
 }
 
-const sizeName = /^(?:cluster_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
+/** The module reads the variable itself, which works in every environment and without `config/runtime.exs`. The lab sets it. */
+const fromVariable = 'String.to_integer(System.fetch_env!("CLUSTER_SIZE"))';
+
+const sizeName =
+  /^(?:(?:cluster|configured)_size|(?:total|expected)_nodes|(?:expected_)?(?:node|member|replica|voter)_count|num_(?:nodes|replicas))$/;
 const listName = /^(?:(?:cluster|all|expected|configured)_)?(?:nodes|members|voters)$/;
 
-/**
- * The size that the function, the module or the project already has; otherwise a new setting for production, where one can be asked for. Never a
- * guessed number. `fallback` is the size where the setting is absent.
- */
-export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined, fallback = '1'): ClusterSize | undefined {
+/** The size that the function, the module or the project already has; otherwise `CLUSTER_SIZE`, where the size can be fixed. Never a guessed number. */
+export function clusterSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
   const local = sizeInScope(file, near);
   if (local) return sizeFrom(local, true);
-  const app = appAtomOf(file, project);
-  const known = sizeInModule(file, near) ?? (project?.package ? undefined : sizeInConfig(app, project, fallback));
+  const paths = new Set(project?.config.flatMap(({ path, environment }) => (environment === 'test' ? [] : path)));
+  const ofOneNode = [...paths].flatMap((path) => project?.code.gatherIn(path, settingsOfOneNodeIn) ?? []);
+  const known = firstFound([sizesInModule(file, near), sizesInConfig(file, project)], (candidates) =>
+    sizeAmong(candidates.filter(({ name }) => !ofOneNode.includes(name))),
+  );
   if (known) return sizeFrom(known, false);
   if (!mayFixClusterSize(project)) return undefined;
-  if (!project || !app.startsWith(':'))
-    return { code: `Application.fetch_env!(${app}, :cluster_size)`, isLocal: false, request: 'Set `:cluster_size` in the configuration.' };
-  const code = `Application.get_env(${app}, :cluster_size, ${fallback})`;
-  const configured = sizeSetting(project, app);
-  // The whole expression is the stop, so that a number can be typed over it.
-  const asked = { code: tabStop(code), request: 'Set `:cluster_size` in the configuration of production.' };
-  return { isLocal: false, hasFallback: true, ...(configured ? { code, ...configured } : asked) };
+  const request = 'Fill in the number of nodes, or set `CLUSTER_SIZE` on every node: without it, a distributed node raises.';
+  return { code: tabStop(fromVariable), isLocal: false, needsVariable: true, request };
 }
 
-/** At boot an unknown size is required. A project without such a file is configured where it is built, which must not fail. */
-function sizeSetting(project: ProjectFacts, app: string): Pick<ClusterSize, 'setting' | 'request'> | undefined {
-  const [variable, size] = ['"CLUSTER_SIZE"', project.clusterSize?.size];
-  const settingOf = (read: string): string => `config ${app}, cluster_size: String.to_integer(${read})`;
-  const atBoot = addRuntimeSetting(project, settingOf(size ? `System.get_env(${variable}, "${size}")` : `System.fetch_env!(${variable})`));
-  const optional = elixir`
-    if cluster_size = System.get_env(${variable}) do
-      ${settingOf('cluster_size')}
-    end`;
-  const atEnd = (text: string) => insertAt(text.trimEnd().length, `\n\n${optional}`);
-  const setting = atBoot ?? firstFound(['config/prod.exs', 'config/config.exs'], (path) => editIn(project, path, atEnd));
-  return setting && { setting, request: `Set \`CLUSTER_SIZE\` to the number of nodes where production ${atBoot ? 'starts' : 'is built'}.` };
-}
+const isOneNode = (file: FileFacts, e: Expr | undefined): boolean =>
+  e !== undefined && /^(?:[01]|"[01]?"|\[(?:node\(\)|Node\.self\(\))?\])$/.test(textOf(file, e.range));
+
+/** `get_env(:shop, :nodes, [])`, `opts[:size] || 1`: where the setting is missing, each node would be its own majority. */
+const defaultsToOneNode = (file: FileFacts, e: Expr): boolean =>
+  exprsRunBy(file, ingredientsOf(file, e)).some((part) =>
+    part.kind === 'call'
+      ? /^(?:get|get_env|compile_env)$/.test(part.name) && isOneNode(file, part.args.at(-1))
+      : part.kind === 'binary' && part.operator === '||' && isOneNode(file, part.right),
+  );
+
+const settingsOfOneNodeIn = (file: FileFacts): readonly string[] =>
+  configIn(file).flatMap(({ keys, value }) =>
+    keys.length === 1 && (isOneNode(file, value) || defaultsToOneNode(file, value)) ? keys : [],
+  );
 
 /** The size for the quorum of an election. None where not all nodes are candidates, or where there are two: one of them could never take over. */
 export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFacts | undefined): ClusterSize | undefined {
@@ -117,7 +119,9 @@ export function electorateSizeAt(file: FileFacts, near: Expr, project: ProjectFa
 }
 
 const isFixed = (file: FileFacts, e: Expr): boolean =>
-  !shrinkingSourceOf(file, e) && !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
+  !shrinkingSourceOf(file, e) &&
+  !defaultsToOneNode(file, e) &&
+  !ingredientsOf(file, e).some((part) => part.kind === 'call' && libraryFunctionOf(part)?.visible);
 
 /** A parameter, or a field of one that the function reads anyway. */
 function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
@@ -138,9 +142,9 @@ function sizeInScope(file: FileFacts, near: Expr): Candidate | undefined {
   return field ? { name: field, code: `${state}.${field}` } : undefined;
 }
 
-function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
+function sizesInModule(file: FileFacts, near: Expr): readonly Candidate[] {
   const module = moduleOf(file, near);
-  if (!module) return undefined;
+  if (!module) return [];
   const attributes = [...module.attributes].filter(([, [value]]) => value && value.range.end < near.range.start && isFixed(file, value));
   const functions = module.functions.filter(
     (def) => def.arity === 0 && def !== functionClauseOf(file, near)?.def && def.clauses.every(({ clause }) => isFixed(file, clause.body)),
@@ -152,24 +156,26 @@ function sizeInModule(file: FileFacts, near: Expr): Candidate | undefined {
       ? { name: key.value, code: codeOf(file, call.range) }
       : [];
   });
-  return sizeAmong([
+  return [
     ...attributes.map(([name]) => ({ name, code: `@${name}` })),
     ...functions
       .filter(({ name }) => sizeName.test(name) || /^(?:configured|expected)_/.test(name))
-      .map(({ name }) => ({ name, code: `${name}()` })),
+      .map(({ name, clauses }) => {
+        const called = clauses.flatMap(({ clause }) => callsBelow(clause).map(calledName));
+        return { name, code: `${name}()`, needsVariable: called.includes('System.fetch_env!') && !called.includes('Node.alive?') };
+      }),
     ...reads,
-  ]);
+  ];
 }
 
-function sizeInConfig(app: string, project: ProjectFacts | undefined, fallback: string): Candidate | undefined {
-  const entries = project?.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && isInProduction(e)) ?? [];
-  return sizeAmong(
-    entries.map(({ keys: [name = ''], environment, conditions }) => {
-      if (environment === undefined && conditions === 0) return { name, code: `Application.fetch_env!(${app}, :${name})` };
-      const hasFallback = sizeName.test(name);
-      return { name, code: `Application.get_env(${app}, :${name}, ${hasFallback ? fallback : '[]'})`, hasFallback };
-    }),
-  );
+function sizesInConfig(file: FileFacts, project: ProjectFacts | undefined): readonly Candidate[] {
+  if (!project || project.package) return [];
+  const app = appAtomOf(file, project);
+  const entries = project.config.filter((e) => `:${e.app}` === app && e.keys.length === 1 && isInProduction(e));
+  return entries.flatMap(({ keys: [name = ''], environment, conditions }) => {
+    if (environment === undefined && conditions === 0) return { name, code: `Application.fetch_env!(${app}, :${name})` };
+    return sizeName.test(name) ? { name, code: `Application.get_env(${app}, :${name}) || ${fromVariable}`, needsVariable: true } : [];
+  });
 }
 
 function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
@@ -207,7 +213,7 @@ const counts = {
 export function quorumCheck(
   file: FileFacts,
   near: Expr,
-  { code, isLocal, hasFallback }: ClusterSize,
+  { code, isLocal }: ClusterSize,
   count: keyof typeof counts = 'visible',
   mayExist = false,
 ): QuorumCheck {
@@ -218,16 +224,19 @@ export function quorumCheck(
   const name = isDefined ? 'quorum?' : freshName(file, near, 'quorum?');
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
-  const isShort = isLocal || !code.includes('Application.');
-  // A size that holds in every environment must not keep a single node in development from leading.
-  const alone = isLocal || hasFallback ? '' : 'not Node.alive?() or ';
-  const test = `${alone}${counts[count]} >= div(${isShort && !isLocal ? code : 'cluster_size'}, 2) + 1`;
+  // A function reads a setting only when it is called, so `mix test` on one node needs none.
+  const reader = !isLocal && /(?:Application|System)\./.test(code) ? freshName(file, near, 'cluster_size') : undefined;
+  const total = reader ? `${reader}()` : isLocal ? 'cluster_size' : code;
+  const check = privateFunction(head, `not Node.alive?() or ${counts[count]} >= div(${total}, 2) + 1`);
   return {
     isDefined,
     call: (nodes = visibleNodes, size = code) => `${name}(${list(nodes, size)})`,
-    definition: elixir`
-      defp ${head} do
-        ${isShort ? test : `cluster_size = ${code}\n${test}`}
-      end`,
+    definition: reader ? `${check}\n\n${privateFunction(reader, code)}` : check,
   };
 }
+
+export const privateFunction = (head: string, body: string): string =>
+  elixir`
+    defp ${head} do
+      ${body}
+    end`;

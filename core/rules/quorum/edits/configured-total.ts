@@ -1,31 +1,38 @@
-/** Replaces the visible nodes in a quorum, or their number, with those of the configuration. */
+/** Replaces the number of visible nodes in a quorum with the configured size. */
 
 import { halfBased } from '../../../analysis/nodes/quorum';
-import { shrinkingSourceOf, visibleListBehind } from '../../../analysis/nodes/visible-nodes';
+import { shrinkingSourceOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingOf, isOnlyUse, parameterBehind, usesOf } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, calledFunction, definitionOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { operationOf } from '../../../analysis/values/evaluation/functions';
-import { type FileFacts, isInGuard, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Expr, keywordValue } from '../../../elixir/ir';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { type FileFacts, isInGuard, parentOf } from '../../../elixir/facts';
+import type { Expr } from '../../../elixir/ir';
+import { replaceCode } from '../../../lint/edits/code';
+import { addFunction } from '../../../lint/edits/definitions';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
-import { configuredNodes, nodesSetting, withSetting } from '../../../lint/edits/settings';
+import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import type { Range, TextEdit } from '../../../text/positions';
-import { clusterSizeAt, suggestWith, titleWith } from './cluster-size';
+import type { Range } from '../../../text/positions';
+import { clusterSizeAt, privateFunction, suggestWith } from './cluster-size';
 
 export function configuredTotalSuggestions(file: FileFacts, total: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const counts = countsBehind(file, total, 4);
-  const sizes = counts.flatMap((count) => clusterSizeAt(file, count, project, codeOf(file, count.range)) ?? []);
+  const sizes = counts.flatMap((count) => clusterSizeAt(file, count, project) ?? []);
   // A guard cannot read the configuration.
   if (counts.length === 0 || sizes.length < counts.length || counts.some((count) => isInGuard(file, count))) return [];
-  const dropped = counts.filter((_, index) => !sizes[index]?.hasFallback);
+  const open = sizes.find(({ needsVariable }) => needsVariable);
+  const name = freshName(file, total, 'configured_size');
+  const branches = `Node.alive?(), do: ${open?.code}, else: 1`;
+  const reader =
+    open && addFunction(file, total, `# Only a node without distribution is alone.\n${privateFunction(name, `if ${branches}`)}`);
+  const codes = sizes.map(({ code, needsVariable }) => (!needsVariable ? code : reader ? `${name}()` : `if(${branches})`));
   return suggestWith(
-    sizes[0],
+    open ?? sizes[0],
     { title: 'Compute the quorum from the configured cluster size' },
-    ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), sizes[index]?.code ?? '')),
-    ...withoutLeftovers(file, dropped).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
+    ...counts.map((count, index) => replaceCode(file, withParentheses(file, count), codes[index] ?? '')),
+    ...withoutLeftovers(file, counts).filter(({ newText }) => newText === '' || !sizes.some(({ isLocal }) => isLocal)),
+    ...(reader ? [reader] : []),
   );
 }
 
@@ -60,23 +67,4 @@ function withThisNode(file: FileFacts, e: Expr): Expr {
   const parent = parentOf(file, e);
   const sum = parent && operationOf(parent);
   return parent && sum?.name === '+' && sum.operands.some((operand) => operand.kind === 'integer' && operand.value === 1) ? parent : e;
-}
-
-export function configuredMembers(file: FileFacts, members: Expr, name: string | undefined, project: ProjectFacts | undefined) {
-  const title = titleWith('Take the members from the configuration', 'List all nodes there.');
-  const setting = nodesSetting('cluster_nodes');
-  const nodes = configuredNodes(file, project, setting.key);
-  const hasNoConfig = project?.config.length === 0 && ['config', 'runtime'].every((each) => !project.textOf(`config/${each}.exs`));
-  if (!nodes || hasNoConfig) return [];
-  const offer = (...edits: readonly TextEdit[]) => withSetting(file, project, setting, suggest(title, ...edits));
-  const visible = visibleListBehind(file, members);
-  if (visible && members.kind !== 'variable') return offer(replaceCode(file, visible.range, nodes), ...withoutLeftovers(file, [visible]));
-  if (name === undefined) return [];
-  return offer(replaceCode(file, members.range, `Enum.map(${nodes}, &{${name}, &1})`), ...withoutLeftovers(file, [members]));
-}
-
-/** The name of the supervisor whose option this is. */
-export function nameBeside(file: FileFacts, option: Expr, callback: string | undefined): string | undefined {
-  const name = keywordValue(parentOf(file, option), 'name');
-  return name ? codeOf(file, name.range) : callback !== undefined && callback === moduleOf(file, option)?.name ? '__MODULE__' : undefined;
 }

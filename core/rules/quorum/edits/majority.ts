@@ -17,22 +17,29 @@ import { wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { children, type Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
+import { usesOfNumber } from './number-uses';
 
 const title = 'Require a majority: more than half';
 
-export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumComparison): readonly Suggestion[] {
+type Project = ProjectFacts | undefined;
+
+/** None unless every other use of the half is a comparison of the same kind. As an index from zero, for one, it is already right. */
+export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumComparison, project: Project): readonly Suggestion[] {
   const { bound, total } = half;
   if (!contains(bound.range, total.range)) return [];
   const isExceeded = 'expr' in half && mustExceed(half);
+  const uses = usesOfNumber(file, bound, project, 'expr' in half ? half.expr : undefined);
+  if (uses.some((use) => use !== (isExceeded ? 'exceeded' : 'reached'))) return [];
   const roundsDown =
     bound.kind === 'call' ? /^(?:div|floor_div|bsr)$/.test(bound.name) : bound.kind === 'binary' && bound.operator === '>>>';
   const code = codeOf(file, bound.range);
   if (roundsDown && children(bound)[0] === total && !isExceeded) {
     const text = textOf(file, bound.range);
-    if (bound.kind === 'call' && bound.piped) return suggest(title, replace(bound.range, text + pipedIncrement(text)));
+    if (bound.kind === 'call' && bound.piped) return suggestFix(title, replace(bound.range, text + pipedIncrement(text)));
     return rewritten(file, bound, `${bound.kind === 'call' ? code : `(${code})`} + 1`);
   }
   // In `div(length(peers) + 1, 2)` the one is this node, not a way to round up.
@@ -45,12 +52,14 @@ export function majoritySuggestions(file: FileFacts, half: HalfBased | QuorumCom
 const mustExceed = ({ operator, refuses }: QuorumComparison): boolean => /^[<>]$/.test(operator) !== refuses;
 
 /** An edit after which exactly a majority is enough: of the quorum's definition where it has a name, else the smallest one. */
-export function majorityFix(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
+export function majorityFix(file: FileFacts, comparison: QuorumComparison, project: Project): Fix | undefined {
   const { operatorRange, bound } = comparison;
+  // Code that asks only half of the nodes would never get one answer more.
+  if (usesOfNumber(file, bound, project, comparison.expr).includes('other')) return undefined;
   if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
   }
-  const definition = definitionFix(file, comparison);
+  const definition = definitionFix(file, comparison, project);
   if (definition) return definition;
   const operator = oppositeAtEquality(comparison);
   if (operator !== undefined && isMajorityAfter(file, comparison, { operator })) {
@@ -60,7 +69,7 @@ export function majorityFix(file: FileFacts, comparison: QuorumComparison): Fix 
 }
 
 /** Corrects a named quorum where it is defined, so that every reader gets a majority. Undefined if one of them relies on it being half. */
-function definitionFix(file: FileFacts, comparison: QuorumComparison): Fix | undefined {
+function definitionFix(file: FileFacts, comparison: QuorumComparison, project: Project): Fix | undefined {
   const { bound, through } = comparison;
   const named = [bound, ...ancestorsOf(file, bound)].map((e) => namedByValue(file).get(e)).find(Boolean);
   const uses = named?.uses() ?? [];
@@ -72,7 +81,7 @@ function definitionFix(file: FileFacts, comparison: QuorumComparison): Fix | und
     return other ? mustExceed(other) || !needsOnly(other, 'half') : isOperand(parent);
   };
   if (mustExceed(comparison) || uses.some(reliesOnHalf)) return undefined;
-  const [suggestion] = majoritySuggestions(file, comparison);
+  const [suggestion] = majoritySuggestions(file, comparison, project);
   return suggestion && { title: 'Define the quorum as more than half', edits: suggestion.edits };
 }
 
@@ -85,7 +94,7 @@ const comparisonByExpr = onceFor((file: FileFacts) => new Map(quorumComparisonsI
 
 function rewritten(file: FileFacts, { range }: Expr, code: string): readonly Suggestion[] {
   const isCaptured = file.text[range.start - 1] === '&';
-  return suggest(title, replaceCode(file, range, isCaptured ? `(${code})` : code));
+  return suggestFix(title, replaceCode(file, range, isCaptured ? `(${code})` : code));
 }
 
 /** One more step for a pipeline, on a line of its own where the others are. */

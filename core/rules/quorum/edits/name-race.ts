@@ -3,7 +3,7 @@
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, functionClauseOf, isInGuard, parentOf, textOf } from '../../../elixir/facts';
-import { bothOrders, calledName, type Expr } from '../../../elixir/ir';
+import { bothOrders, calledName, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { codeOf, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
@@ -61,6 +61,10 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     if (slot.leading === 'true' && parent?.kind !== 'call') return gated(read);
     if (parent?.kind === 'binary' && parent.operator === '==' && textOf(file, parent.right.range) === slot.leading) return gated(parent);
     const otherwise = holdsName(slot) || slot.following === 'nil' ? '' : `, else: ${slot.following}`;
+    // `nil` may go to a comparison, or to a caller that already gets it while there is no leader.
+    const mayBeNil = writesIn(module, file).some(({ place, value }) => place.id === slot.write.place.id && isAtom(value, 'nil'));
+    const takesNil = parent?.kind === 'binary' ? /^[!=]==?$/.test(parent.operator) : tagOf(parent) === 'reply' && mayBeNil;
+    if (!otherwise && !takesNil) return undefined;
     return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
   const comment = '# Each side of a partition can register the name, but only one has a majority.';

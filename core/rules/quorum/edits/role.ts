@@ -2,7 +2,6 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { parameterBehind } from '../../../analysis/values/bindings';
-import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, findModule, firstFound, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
 import { calledName, type Expr, hasPart, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -38,15 +37,6 @@ export function slotsWrittenBy(file: FileFacts, module: ModuleDef, run: Readonly
   const rank = (slot: Slot): number =>
     (writesRole(file, module, slot.write) ? Number(holdsName(slot)) : 2) + (slot.write.place.kind === 'store' ? 0.5 : 0);
   return [...slots.values()].sort((a, b) => rank(a) - rank(b));
-}
-
-/** The slot for a write of the picked node, or of whether that is this node. */
-export function slotOfPick(file: FileFacts, module: ModuleDef, write: Write, pick: Expr): Slot | undefined {
-  const [read, value] = [readOf(file, module, write), definitionOf(file, write.written)];
-  if (read === undefined) return undefined;
-  if (value === pick) return { write, read, leading: 'node()', following: 'leader' };
-  const isComparison = value.kind === 'binary' && value.operator === '==' && [value.left, value.right].some((e) => isThisNode(file, e));
-  return isComparison ? { write, read, leading: 'true', following: 'false' } : undefined;
 }
 
 function isState(file: FileFacts, e: Expr | undefined): boolean {

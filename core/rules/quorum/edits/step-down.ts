@@ -69,7 +69,7 @@ export function stepDownOf(
 }
 
 /** The check that writes the role on every node. A follower keeps the name of the last leader while there is none. */
-export function roleCheck(file: FileFacts, election: Election, slots: Slots, message: string): string {
+function roleCheck(file: FileFacts, election: Election, slots: Slots, message: string): string {
   const learnsName = slots.some(holdsName) && !slots.some(holdsPid);
   const arms: Arm[] = [
     ['leader == node()', writing(file, slots, 'leading')],

@@ -1,15 +1,17 @@
 /** What a branch returns when its takeover is refused: the same kind of result, with the state unchanged and the timer running again. */
 
-import { bindingOf } from '../../../analysis/values/bindings';
+import { bindingOf, bindingsUsedIn } from '../../../analysis/values/bindings';
 import { definitionsOf, exprsRunBy, localCallsOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
+import { isResultUsed } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
-import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
+import { atomOrTagOf, callsBelow, descendants, type Expr, hasPart, isAtom, isVariable, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { codeOf } from '../../../lint/edits/code';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { contains } from '../../../text/positions';
+import { isSelf } from '../analysis/claims';
 import { lossMessageOf, reasonOf, timersFor } from '../analysis/takeovers';
 import { serverTimeoutOf } from './check-timer';
 
@@ -47,7 +49,10 @@ export function fallbackOf(
   if (shape === 'noreply' || (isReturned && /^handle_(?:info|cast|continue)$/.test(clause.def.name))) {
     return next && lines(before, `{:noreply, ${[next, ...serverTimeout(file, clause, isReturned)].join(', ')}}`);
   }
-  if (shape === 'reply') return next && `{:reply, ${tabStop('{:error, :not_elected}')}, ${next}}`;
+  if (shape === 'reply') {
+    const reply = oppositeOf(shapeOf(file, tupleItems(shapeOf(file, result))[1] ?? result));
+    return reply ? next && `{:reply, ${reply}, ${next}}` : openRefusal;
+  }
   const loop = callsBelow(clause.clause.body).some((e) => e.local && e.name === clause.def.name);
   const parameters = clause.clause.patterns.map(nameInPattern);
   if (isReturned && (loop || branch?.kind === 'receive')) {
@@ -56,14 +61,36 @@ export function fallbackOf(
     if (waits) return parameters.every(Boolean) ? `${clause.def.name}(${parameters.join(', ')})` : undefined;
   }
   if (state && returnsState(file, result, state)) return lines(before, next);
-  if (shape === 'ok') return lines(before, '{:error, :not_elected}');
-  // What another branch returns when there is nothing to do.
-  const idle =
-    branch &&
-    resultsOf(branch).find((other) => other !== result && other.kind === 'atom' && /^(?:ok|noop|follower|standby)$/.test(other.value));
   const outcome = shapeOf(file, result);
-  const reportsWin = isReturned && outcome.kind === 'atom' && !/^(?:ok|nil|true|false)$/.test(outcome.value);
-  return lines(before, idle ? textOf(file, idle.range) : reportsWin ? tabStop(':no_quorum') : undefined);
+  if (shape === 'ok' || isAtom(outcome, 'true') || isAtom(outcome, 'false')) return lines(before, oppositeOf(outcome));
+  // What another branch returns when there is nothing to do: an atom, or the leader that there is.
+  const isIdle = (other: Expr): boolean =>
+    other.kind === 'atom'
+      ? /^(?:ok|noop|follower|standby|false)$/.test(other.value)
+      : isSelf(file, outcome) &&
+        /^(?:variable|field)$/.test(other.kind) &&
+        bindingsUsedIn(file, other).every(({ at }) => precedes(file, at, last));
+  const idle = branch && resultsOf(branch).find((other) => other !== result && isIdle(other));
+  if (idle) return lines(before, textOf(file, idle.range));
+  const tellsWhoLeads =
+    isSelf(file, outcome) || clause.def.name.endsWith('?') || (outcome.kind === 'atom' && !/^(?:ok|nil)$/.test(outcome.value));
+  return lines(before, isRead(file, result, tellsWhoLeads) ? (oppositeOf(outcome) ?? openRefusal) : undefined);
+}
+
+/** For a result of which the code does not show what its readers take in its place. */
+export const openRefusal = tabStop('raise "no majority of the nodes is visible"');
+
+function oppositeOf(outcome: Expr): string | undefined {
+  if (atomOrTagOf(outcome) === 'ok') return tabStop('{:error, :not_elected}');
+  return isAtom(outcome, 'true') ? 'false' : isAtom(outcome, 'false') ? 'true' : undefined;
+}
+
+/** Whether code uses the value, here or in a caller. `unseen` is the answer for a function without callers in the file. */
+function isRead(file: FileFacts, e: Expr, unseen: boolean, hops = 4): boolean {
+  const own = functionClauseOf(file, e);
+  if (!own || !resultsOf(own.clause.body).includes(e)) return isResultUsed(file, e);
+  const calls = hops > 0 ? localCallsOf(file, own.def) : [];
+  return calls.length === 0 ? unseen : calls.some((call) => isRead(file, call, unseen, hops - 1));
 }
 
 /** The expression that gives a result its form, through variables and functions of the module. */

@@ -11,7 +11,7 @@ import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
-import { indentationAt, type TextEdit } from '../../../text/positions';
+import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { claimsIn, isThisNode } from '../analysis/claims';
 import { electsAmongSome, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import type { Gate } from '../analysis/step-downs';
@@ -22,7 +22,7 @@ import { type ClusterSize, electorateSizeAt, quorumCheck, suggestWith, titleWith
 import { electionIn } from './elected-node';
 import { innermostSite, promotionAt } from './promotion';
 import { stepDownOf } from './step-down';
-import { fallbackOf, namedState } from './takeover-fallback';
+import { fallbackOf, namedState, openRefusal } from './takeover-fallback';
 
 type Project = ProjectFacts | undefined;
 type Takeovers = readonly [Takeover, ...Takeover[]];
@@ -33,7 +33,7 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   const size = electorateSizeAt(file, takeover.site, project);
   if (!clause || !size) return [];
   const takeovers = withOthers(file, takeover);
-  if (size.isLocal && takeovers.length > 1) return [];
+  if ((size.isLocal && takeovers.length > 1) || leavesClaim(file, takeovers)) return [];
   const [, ...others] = takeovers;
   const inner = { ...takeover, site: innermostSite(file, takeover.site, takeover.claim) };
   // Other takeovers that end there are covered by its gate.
@@ -47,6 +47,13 @@ export function takeoverSuggestions(file: FileFacts, takeover: Takeover, project
   // Where the lowest node is a process that misses the failure, nobody takes over.
   const tieBreaks = !mayBreakTie ? [false] : isProcess(module) ? [false, true] : [true, false];
   return [...whole, ...tieBreaks.flatMap((breaksTie) => gateSuggestions(file, clause, takeovers, size, breaksTie))];
+}
+
+/** Whether a branch beside a takeover also makes this node the leader, and would do so without a majority. */
+function leavesClaim(file: FileFacts, takeovers: Takeovers): boolean {
+  const around = takeovers.map(({ site }) => bodyAround(file, site));
+  const isIn = (part: Expr | undefined, claim: Expr): boolean => part !== undefined && contains(part.range, claim.range);
+  return claimsIn(file).some((claim) => around.some(({ branch }) => isIn(branch, claim)) && !around.some(({ body }) => isIn(body, claim)));
 }
 
 /** Whether an edit may choose among the nodes by their names. */
@@ -223,6 +230,8 @@ function gateOf(file: FileFacts, site: Expr, condition: string, { change, retry 
   const [first, last] = [statements[0], statements.at(-1)];
   const fallback = first && fallbackOf(file, clause, statements, branch, all);
   if (!first || !last || fallback === undefined) return [undefined];
+  // Every boot begins without a majority.
+  if (retry && fallback.includes(openRefusal)) return [undefined];
   const isOnOwnLine =
     file.text.slice(first.range.start - indentationAt(file.text, first.range.start).length, first.range.start).trim() === '';
   const range = { start: first.range.start, end: isOnOwnLine ? endOfLastLine(file, last.range) : last.range.end };

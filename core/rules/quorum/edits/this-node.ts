@@ -6,10 +6,12 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { codeOf, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 import { pipedIncrement } from './majority';
+import { usesOfNumber } from './number-uses';
 
 const title = 'Count this node too';
 
@@ -31,7 +33,11 @@ export function thisNodeFix(file: FileFacts, count: Expr, others: readonly TextE
 }
 
 export const thisNodeSuggestions = (file: FileFacts, count: Expr, others: readonly TextEdit[] = []): readonly Suggestion[] =>
-  suggest(title, plusOne(file, count), ...others);
+  suggestFix(title, plusOne(file, count), ...others);
+
+/** For a count that is named as the size of the cluster. None where a use may rely on it being the number of the other nodes. */
+export const sizeSuggestions = (file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] =>
+  usesOfNumber(file, size, project).every((use) => use === 'halved' || use === 'exceeded') ? thisNodeSuggestions(file, size) : [];
 
 function plusOne(file: FileFacts, count: Expr): TextEdit {
   const parent = parentOf(file, count);

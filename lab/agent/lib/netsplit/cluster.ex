@@ -29,6 +29,12 @@ defmodule Netsplit.Cluster do
     nil
   end
 
+  @spec put_size(%{size: String.t()}) :: nil
+  def put_size(%{size: size}) do
+    System.put_env("CLUSTER_SIZE", size)
+    nil
+  end
+
   @spec connect(map) :: nil
   def connect(_) do
     for name <- reachable(), not connect_within(name, 100) do

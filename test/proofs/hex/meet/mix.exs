@@ -2,7 +2,7 @@ defmodule Proofs.MixProject do
   use Mix.Project
 
   def project, do: [app: :proofs, version: "0.1.0", deps: deps()]
-  def application, do: [mod: {Proofs.Application, []}, extra_applications: [:logger, :mnesia]]
+  def application, do: [mod: {Proofs.Application, []}, extra_applications: [:logger]]
 
   defp deps do
     [

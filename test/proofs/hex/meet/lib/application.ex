@@ -4,7 +4,6 @@ defmodule Proofs.Application do
   def start(_type, _args) do
     children = [
       {Horde.Registry, name: Proofs.Registry, keys: :unique, members: :auto},
-      Proofs.Founder,
       {Task, &start_if_alone/0}
     ]
 

@@ -12,7 +12,6 @@ drill "what both nodes took for themselves before they met" do
   scenarios [:meet]
   settle "15s"
 
-  at_most_one "bootstrap-by-sleep", Proofs.Founder.founder?()
   eventually "horde-name-conflict-swallowed", runs_once?(Proofs.Room)
   eventually "syn-wall-clock-conflict", runs_once?(Proofs.Pool)
 end

@@ -1,6 +1,6 @@
 version 1
 
-alias Proofs.{Orders, Stock, Topic}
+alias Proofs.{Orders, Topic}
 
 defp nodes_of_ra, do: Application.fetch_env!(:proofs, :ra_nodes)
 
@@ -21,7 +21,6 @@ drill "bugs of :ra that show in a cluster without faults" do
     run(:topic, Topic, {:publish, subscriber, :sold})
   end
 
-  eventually "ra-config-durability", match?([_, _, _], Stock.members(hd(nodes_of_ra())))
   eventually "ra-machine-side-effect", Topic.received(subscriber) == [:sold]
 
   eventually "ra-machine-nondeterministic",

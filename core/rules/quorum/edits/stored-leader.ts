@@ -1,24 +1,13 @@
-/** A leader that a server computes and stores, and does not compute again whenever the nodes change. */
+/** A leader that a server computes and stores, and whether it computes it again when the nodes change. */
 
 import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Expr, isVariable } from '../../../elixir/ir';
-import { replaceCode } from '../../../lint/edits/code';
-import { addFunction } from '../../../lint/edits/definitions';
-import { withoutLeftovers } from '../../../lint/edits/leftovers';
-import type { Suggestion } from '../../../lint/rule';
-import type { ProjectFacts } from '../../../project/project';
 import { role } from '../analysis/claims';
-import { hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import { namesOf, type Write, writesIn } from '../analysis/state-writes';
 import { runsOnLeader } from '../analysis/step-downs';
-import { atomsSentIn, checkEdits, checkMessageOf, serverTimeoutOf } from './check-timer';
-import { electorateSizeAt, suggestWith } from './cluster-size';
-import { electionIn } from './elected-node';
-import { onlyWritesRole, promotionAt } from './promotion';
-import { slotOfPick } from './role';
-import { roleCheck } from './step-down';
+import { atomsSentIn } from './check-timer';
 
 /** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e` or `other`. */
 export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
@@ -53,27 +42,4 @@ export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
   });
   const isTimed = atomsSentIn(file, module).some(({ call, message }) => call.name !== 'send' && messages.includes(message));
   return isTimed || (messages.includes('nodeup') && messages.includes('nodedown'));
-}
-
-/** The elected node takes the place of the pick, and a check keeps the `writes` up to date. */
-export function reelectionSuggestions(
-  file: FileFacts,
-  pick: Expr,
-  writes: readonly Write[],
-  project: ProjectFacts | undefined,
-): readonly Suggestion[] {
-  const module = moduleOf(file, pick);
-  if (!module || pick.kind !== 'call' || serverTimeoutOf(file, module)) return [];
-  const slots = writes.flatMap((write) => slotOfPick(file, module, write, pick) ?? []);
-  const [first, ...others] = slots;
-  const run = new Set(exprsRunBy(file, promotionAt(file, pick)));
-  if (!first || slots.length < writes.length || !onlyWritesRole(file, module, run, slots)) return [];
-  if (!runsOnEachNode(file, module, project) || hasOtherArbiter(file, module)) return [];
-  const election = electionIn(file, module, pick, { size: electorateSizeAt(file, pick, project), hasTimeout: false });
-  if (!election) return [];
-  const message = checkMessageOf(file, module);
-  const replaced = [replaceCode(file, pick.range, election.leader), ...withoutLeftovers(file, [pick])];
-  const edits = checkEdits(file, module, message, roleCheck(file, election, [first, ...others], message), replaced);
-  const label = { title: 'Elect on a timer, and only with a majority', caveat: 'Without one the leader is nil.' };
-  return edits ? suggestWith(election.size, label, ...edits, addFunction(file, pick, election.definitions)) : [];
 }

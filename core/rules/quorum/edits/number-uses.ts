@@ -1,0 +1,97 @@
+/** What code does with a number. An edit may add one to it only if all of its uses are right afterwards. */
+
+import { halfBased } from '../../../analysis/nodes/quorum';
+import { patternIds } from '../../../analysis/summaries/field-writes';
+import { plain } from '../../../analysis/summaries/summary';
+import { calledFunction } from '../../../analysis/values/data-flow';
+import { boundIn, type Onward, traceForward } from '../../../analysis/values/flow/forward';
+import { each, type Part } from '../../../analysis/values/flow/parts';
+import { isLogged } from '../../../analysis/values/logging';
+import { type FileFacts, fullNameOf, functionClauseOf, groupBy, parentOf } from '../../../elixir/facts';
+import { calledName, children, type Expr, isAtom } from '../../../elixir/ir';
+import type { ProjectFacts } from '../../../project/project';
+
+/** `reached`: a count has to be at least the number. `exceeded`: it has to be more. `other`: an index, or anything that is not followed. */
+export type NumberUse = 'reached' | 'exceeded' | 'equalled' | 'halved' | 'added to' | 'other';
+
+/** The uses besides `except`, also in the project's callers. To report it in a log or an error is none. */
+export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFacts | undefined, except?: Expr): readonly NumberUse[] {
+  const pair = parentOf(file, number);
+  const key = pair?.kind === 'pair' && pair.key.kind === 'atom' ? pair.key.value : undefined;
+  const fields = (key && project?.code.gather([`.${key}`], usesOfFieldsIn)) || [];
+  const elsewhere = fields.flatMap(({ path, name, uses }) => (path !== file.path && name === key ? uses : []));
+  return [...usesIn(file, [number], except), ...elsewhere].flatMap((use) => {
+    if (typeof use === 'string') return use;
+    const callers = project?.code.gatherCalling(use.returnedBy, usesOfResultsIn) ?? [];
+    return callers.flatMap(({ path, name, uses }) => (path !== file.path && name === use.returnedBy ? uses : []));
+  });
+}
+
+type LocalUse = NumberUse | { readonly returnedBy: string };
+
+function usesIn(file: FileFacts, numbers: readonly Expr[], except?: Expr): readonly LocalUse[] {
+  const { sinks, isCut } = traceForward(file, numberFlow, each(numbers, []));
+  return isCut ? ['other'] : sinks.flatMap(({ found, at }) => (at.by === except ? [] : found));
+}
+
+const usesOfResultsIn = (file: FileFacts) =>
+  [...file.calls].flatMap(([name, calls]) => {
+    const foreign = calls.filter(({ module }) => module !== undefined && !plain.has(module));
+    const uses = usesIn(file, foreign).map((use): NumberUse => (typeof use === 'string' ? use : 'other'));
+    return uses.length > 0 ? { path: file.path, name, uses } : [];
+  });
+
+const usesOfFieldsIn = (file: FileFacts) =>
+  [...groupBy(file.exprs, (e) => e.kind === 'field' && e.name)].map(([name, reads]) => ({
+    path: file.path,
+    name,
+    uses: usesIn(file, reads),
+  }));
+
+const numberFlow: Onward<LocalUse> = {
+  // The flow itself drops the index of `Enum.at/2`, which is no part of the result.
+  stopAt: (file, by, { e, path }) =>
+    by.kind === 'call' &&
+    path.length === 0 &&
+    !calledFunction(file, by) &&
+    !(/^(?:Map|Keyword)\.(?:put|get)$/.test(calledName(by)) && by.args[2] === e),
+  to(file, { kind, by, e, path }) {
+    if (by.kind === 'string' || isLogged(file, e) || path.some((selector) => selector.endsWith(':error'))) return [];
+    if (by.kind === 'attribute-write')
+      return each(
+        file.exprs.filter((read) => read.kind === 'attribute' && read.name === by.name),
+        path,
+      );
+    // A state or a message leaves the function, and comes back in another one.
+    const key = path.at(-1);
+    const isOption = kind === 'operand' && e.kind === 'list';
+    if (key?.startsWith('.') && !isOption) return readsOfKey(file, key.slice(1));
+    if (kind === 'returned') {
+      const def = functionClauseOf(file, by)?.def;
+      return def?.callback ? 'other' : def ? { returnedBy: fullNameOf(def) } : [];
+    }
+    if (calledName(by) === (key === 'result' ? 'Kernel.then' : 'Kernel.max')) return [[by, []]];
+    return kind === 'operand' && key === undefined ? operandUse(file, by, e) : 'other';
+  },
+};
+
+const readsOfKey = (file: FileFacts, key: string): readonly Part[] =>
+  file.exprs.flatMap((e): readonly Part[] => {
+    if (e.kind === 'pair') return isAtom(e.key, key) && patternIds(file).has(e.id) ? boundIn(file, e.value) : [];
+    const isRead =
+      e.kind === 'field'
+        ? e.name === key
+        : (e.kind === 'access' || /\.(?:get|fetch!?)$/.test(calledName(e))) && isAtom(children(e)[1], key);
+    return isRead ? [[e, []]] : [];
+  });
+
+function operandUse(file: FileFacts, by: Expr, number: Expr): NumberUse {
+  const operator = by.kind === 'binary' ? by.operator : by.kind === 'call' && by.module === 'Kernel' ? by.name : '';
+  const operands = children(by);
+  if (operator === '+') return 'added to';
+  if (!/^(?:[<>]=?|[!=]==?)$/.test(operator)) return halfBased(file, by) ? 'halved' : 'other';
+  // `size == 0` asks whether there are other nodes.
+  if (operands.some(({ kind }) => kind === 'integer')) return 'other';
+  if (/^[!=]/.test(operator)) return 'equalled';
+  return /^(?:>=|<)$/.test(operator) === (operands[1] === number) ? 'reached' : 'exceeded';
+}

@@ -1,0 +1,19 @@
+/** `CLUSTER_SIZE`, from which the templates for elections and quorums read the number of nodes. The lab sets it unless the user has. */
+import type { Project } from './project';
+import { request } from './protocol';
+import type { Run } from './run';
+import { sourcesOf } from './shared-stores';
+import type { Vm } from './vm';
+
+const putSize = request<{ size: string }, null>('Netsplit.Cluster', 'put_size');
+
+export const clusterSizeOf = (run: Run, nodes: number): string => run.env.CLUSTER_SIZE || String(nodes);
+
+/** For a running VM that becomes part of another cluster. */
+export const setClusterSize = (run: Run, vm: Vm, nodes: number): Promise<null> => vm.call(putSize, { size: clusterSizeOf(run, nodes) });
+
+/** A pass says nothing about a deployment that lacks the variable, so the report names it if the project reads it. */
+export function noticeClusterSize(run: Run, project: Project): void {
+  if (!run.env.CLUSTER_SIZE && /["']CLUSTER_SIZE["']/.test(sourcesOf(project)))
+    run.notice('The lab sets CLUSTER_SIZE to the number of nodes in each cluster. Set it in your deployment too.');
+}
