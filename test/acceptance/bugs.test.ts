@@ -55,7 +55,7 @@ const check = shared(() => run(['check', '--format', 'concise', '--fail-on', 'ne
 const review = shared(() => run(['review'], harbour));
 
 test('split brain: a node that promotes itself is made to check for a majority', async () => {
-  assertMentions(await quickFix('pilot.ex', 'election-without-quorum'), /quorum\?/, /div\(\w+, 2\) \+ 1/, /promote_self\(\)/);
+  assertMentions(await quickFix('pilot.ex', 'election-without-quorum'), /quorum\?/, /div\(cluster_size\(\), 2\) \+ 1/, /promote_self\(\)/);
 });
 
 test('clock drift: a lease on the wall clock moves to the monotonic clock', async () => {

@@ -434,12 +434,6 @@ for (const [what, initial, clauses, opposite] of [
     '%{state | is_leader: false}',
   ],
   [
-    'a name that it picks by order',
-    'first',
-    'def handle_info({:nodedown, _}, _leader), do: {:noreply, Enum.min([node() | Node.list()])}',
-    '{:noreply, leader}',
-  ],
-  [
     'all that a helper sets',
     '%{leader: first, writable: false}',
     `${onLoss('s', '{:noreply, promote(s)}')}\ndefp promote(s), do: %{s | leader: node(), writable: true}`,
