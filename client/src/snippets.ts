@@ -49,7 +49,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
 
     const hasHyphen = typed.includes('-');
     const items = snippets.map(
-      (snippet): CompletionItem => ({
+      (snippet, rank): CompletionItem => ({
         label: { label: snippet.prefix, description: snippet.title },
         kind: CompletionItemKind.Snippet,
         detail: snippet.description,
@@ -57,6 +57,7 @@ export function provideSnippets({ extensionUri }: ExtensionContext): Disposable 
         range: new Range(position.translate(0, -typed.length), position),
         // After `ra`, any further letter must close the list at once: `rate` is a fuzzy match of `ra-start-cluster`.
         filterText: hasHyphen ? snippet.prefix : typed,
+        sortText: String(rank).padStart(3, '0'),
         preselect: hasHyphen,
       }),
     );

@@ -12,7 +12,7 @@ const families: readonly string[] = ['ra', 'libcluster'];
 export interface Completion {
   /** The text before the cursor that a snippet replaces. */
   readonly typed: string;
-  /** Empty while `typed` is only the start of a word that will have snippets, such as `libcl`. */
+  /** The best one first. Empty while `typed` is only the start of a word that will have snippets, such as `libcl`. */
   readonly snippets: readonly Snippet[];
 }
 
@@ -28,6 +28,7 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   if (!code.endsWith(typed)) return undefined;
   const scope = scopeAtEndOf(code.slice(0, -typed.length));
   if (scope.hasVariable(firstWord(typed))) return undefined;
+  matching.sort((a, b) => rankOf(a, typed, scope) - rankOf(b, typed, scope));
   if (typed.includes('-')) return { typed, snippets: matching };
 
   const withoutHyphen = matching.filter(({ prefix }) =>
@@ -35,6 +36,12 @@ export function completionAt(snippets: readonly Snippet[], before: string, path:
   );
   if (withoutHyphen.length === 0) return undefined;
   return { typed, snippets: withoutHyphen.filter(({ prefix }) => firstWord(prefix) === typed) };
+}
+
+/** An exact match comes first. Then come modules at the top of a file, and functions inside a module. */
+function rankOf({ prefix, body }: Snippet, typed: string, { kind }: Scope): number {
+  if (prefix === typed) return 0;
+  return body[0]?.startsWith('defmodule') === (kind === 'file') ? 1 : 2;
 }
 
 function firstWord(prefix: string): string {

@@ -60,6 +60,11 @@ test('ra and libcluster list their families outside functions only', () => {
   for (const word of ['r', 'rat', 'raft', 'lib', 'oban', 'end', ':ra']) assert.deepEqual(offered(word), [], word);
 });
 
+test('the first entry fits the place: a module in an empty file, a function in a module', () => {
+  assert.equal(offered('ra-')[0], 'ra-cluster');
+  assert.deepEqual(offered(`${inModule}ra-c`), ['ra-command', 'ra-cluster']);
+});
+
 test('a prefix without a hyphen completes only outside modules', () => {
   for (const word of ['presence', 'relay', 'shards']) {
     assert.deepEqual(offered(`${inModule}end\n${word}`), [word]);

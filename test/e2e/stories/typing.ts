@@ -60,14 +60,13 @@ for (const name of fixtures) {
 step('ra lists its family, which a further letter closes and a hyphen keeps', async () => {
   const { keyboard } = workbench.page;
   await workbench.open('ledger.ex');
-  await typePrefix('ra', 'ra-add-member');
+  await typePrefix('ra', 'ra-cluster');
   await keyboard.type('te\n');
   await save('ledger.ex');
   assert.equal(readFileSync(pathOf('ledger.ex'), 'utf8'), 'rate\n');
   await keyboard.press('Control+a');
   await keyboard.press('Delete');
-  await typePrefix('ra', 'ra-add-member');
-  await typePrefix('-cl', 'ra-cluster');
+  await typePrefix('ra-cl', 'ra-cluster');
   await keyboard.press('Enter');
   await workbench.line('defmodule Shop.Ledger do').waitFor();
   await save('ledger.ex');
