@@ -17,7 +17,7 @@ const libcluster = { library: 'libcluster' } as const;
 const kubernetes = { ...libcluster, isForKubernetes: true, query: 'service', basename: 'application_name' } as const;
 
 export const dnsCluster = 'DNSCluster';
-export const dnsPoll = 'Cluster.Strategy.DNSPoll';
+const dnsPoll = 'Cluster.Strategy.DNSPoll';
 export const flame = { pool: 'FLAME.Pool', flyBackend: 'FLAME.FlyBackend' } as const;
 
 /** By module. */

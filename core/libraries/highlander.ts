@@ -37,5 +37,5 @@ export const parts: readonly PartKind[] = [
   },
 ];
 
-/** The package, and the module that wraps a child: `{Highlander, child}`. */
-export const singletonWrapper = { dependency: 'highlander', module: 'Highlander' };
+/** The module that wraps a child: `{Highlander, child}`. */
+export const singletonWrapper = { module: 'Highlander' };

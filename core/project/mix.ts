@@ -81,7 +81,7 @@ function releaseOf({ name, value }: Entry): Release {
   const templates = textOf(options.find((entry) => entry.name === 'rel_templates_path')?.value);
   const entry = options.find((each) => each.name === 'cookie');
   const literal = textOf(entry?.value);
-  const cookie = entry && { ...(literal !== undefined && { value: literal }), range: entry.expr.range, valueRange: entry.value.expr.range };
+  const cookie = entry && { ...(literal !== undefined && { value: literal }), range: entry.expr.range };
   return { name, ...(templates !== undefined && { templates }), ...(cookie && { cookie }) };
 }
 

@@ -76,7 +76,7 @@ export interface Release {
   /** `rel_templates_path`. */
   readonly templates?: string;
   /** In `mix.exs`. It has a value if it is a literal. */
-  readonly cookie?: { readonly value?: string; readonly range: Range; readonly valueRange: Range };
+  readonly cookie?: { readonly value?: string; readonly range: Range };
 }
 
 export interface ChildPlace extends Place {

@@ -7,12 +7,11 @@ import { fixture, git, netsplit, read, write } from './netsplit';
 test('manifests above the Mix project are read from its folder, and a change to them ends the cached report', async (t) => {
   const root = fixture(t, '../projects/monorepo');
   git(root, 'init');
-  const findings = async (): Promise<readonly { rule: string; suggestions: unknown }[]> =>
+  const findings = async (): Promise<readonly { rule: string }[]> =>
     JSON.parse((await netsplit(['check', '--format', 'json', '--fail-on', 'never'], { cwd: path.join(root, 'backend') })).stdout).findings;
 
   const [finding, ...others] = await findings();
   assert.deepEqual([finding?.rule, others], ['release-with-short-names', []]);
-  assert.match(JSON.stringify(finding?.suggestions), /\.\.\/deploy\/deployment\.yaml/);
 
   const before = read(root, 'deploy/deployment.yaml');
   write(root, { 'deploy/deployment.yaml': read('test/fixtures/projects/monorepo-fixed', 'deploy/deployment.yaml') });

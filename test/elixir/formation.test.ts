@@ -1,5 +1,5 @@
 /**
- * Boots faulty projects as real releases on loopback, then the same after Netsplit's suggestion. `dns_cluster` and libcluster are not installed, so a second
+ * Boots faulty projects as real releases on loopback, then the same after the change that the finding asks for. `dns_cluster` and libcluster are not installed, so a second
  * instance of the release connects to the name that the model says they dial, with the loopback address as the answer of DNS.
  */
 import assert from 'node:assert/strict';
@@ -9,7 +9,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import test, { after, type TestContext } from 'node:test';
-import { type Files, formationIn, suggestedFor } from '../support/formation';
+import { type Files, formationIn } from '../support/formation';
 import { freePort } from '../support/free-port';
 import { beamEnv, run } from './beam';
 
@@ -72,7 +72,7 @@ function outputOf(t: TestContext, command: string, args: readonly string[], env:
 
 const releases = new Map<string, string>();
 
-/** Builds the project, and returns the folder of its release. Several suggestions lead to the same project. */
+/** Builds the project, and returns the folder of its release. Several remedies lead to the same project. */
 function releaseOf(files: Files): string {
   const key = JSON.stringify(files);
   const built = releases.get(key);
@@ -145,8 +145,13 @@ const cases = [
   ],
 ] as const;
 
+const corrected = {
+  '127.0.0.1': { ...kubernetes, ...script('name', '$RELEASE_NAME@$POD_IP') },
+  '::1': { 'fly.toml': 'app = "shop"', ...script('name', '$RELEASE_NAME@$FLY_PRIVATE_IP', 'export ERL_AFLAGS="-proto_dist inet6_tcp"') },
+};
+
 for (const [id, given, address, failure] of cases) {
-  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release does not connect, and does after the suggestion`, {
+  test(`${id}${'rel/vm.args.eex' in given ? ' in vm.args' : ''}: the release does not connect, and does after the remedy`, {
     timeout: 240_000,
   }, async (t) => {
     const faulty = { ...project, ...given };
@@ -155,8 +160,7 @@ for (const [id, given, address, failure] of cases) {
       [id],
     );
     assert.match(await meeting(t, faulty, address), failure);
-    const [fixed] = suggestedFor(faulty);
-    assert.ok(fixed);
+    const fixed = { ...project, ...corrected[address] };
     assert.deepEqual(formationIn(fixed).contradictions, []);
     assert.match(await meeting(t, fixed, address), /connected: true/);
   });

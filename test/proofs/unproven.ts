@@ -1,7 +1,6 @@
 /** Rules with an edit that the lab's findings or drafts point to, and why they have no proof. */
 
 const discovery = 'The lab replaces discovery and reconnects the nodes itself.';
-const swarm = 'Swarm is unmaintained, and is not among the libraries of test:hex.';
 
 export const unproven: Readonly<Record<string, string>> = {
   'hidden-node-given-work': 'The lab has no hidden node: the console of a drill is visible.',
@@ -10,11 +9,9 @@ export const unproven: Readonly<Record<string, string>> = {
   'mnesia-no-partition-strategy':
     'A majority stops the writes of the minority, but Mnesia stays split after the cut. mnesia-split-not-healed reports that, without an edit.',
   'mnesia-schema-from-visible-nodes': 'Its only edit is for a schema that is created too late, which fails on one node too.',
-  'overlapping-partitions-disabled': 'A drill cuts whole sides apart, never a single link.',
   'ra-config-durability': 'Its edit sets the directory in production, and the lab refuses that environment.',
   'ra-timeout-as-failure': 'No scenario is sure to commit a command after its caller has timed out.',
   'remote-anonymous-function': 'It fails only between two versions, and a proof runs one.',
-  'session-on-one-node': 'Its edits are for the session stores of libraries, which the proofs do not have.',
-  'swarm-message-unhandled': swarm,
-  'swarm-static-quorum-misconfigured': swarm,
+  'swarm-static-quorum-misconfigured': 'Swarm is unmaintained, and is not among the libraries of test:hex.',
+  'syn-wall-clock-conflict': 'Its edit breaks a tie, and no scenario makes two nodes register in the same nanosecond.',
 };

@@ -94,7 +94,7 @@ end
   'lib/lots.ex': machine('Lots', 'draw'),
   'lib/raffle.ex': `\uFEFF${sender('Raffle', 'draw')}`,
   'lib/journal.ex': 'defmodule Shop.Journal do\n  def start do\n    :ra_system.start_default()\n  end\nend\n',
-  'rel/env.sh.eex': `export RELEASE_DISTRIBUTION=name\nif [ -n "$POD_IP" ]; then\n\texport RELEASE_NODE="shop@\${POD_ADDRESS}"\nfi\n`,
+  'rel/env.sh.eex': `export RELEASE_DISTRIBUTION=name\nif [ -n "$POD_IP" ]; then\n\texport RELEASE_COOKIE="pYSQXPnK7mk"\nfi\n`,
   Dockerfile: 'FROM elixir:1.17\nCOPY . .\nRUN mix release\nCMD ["/app/bin/shop", "start"]\n',
   'deploy/shop.yaml': `apiVersion: apps/v1
 kind: Deployment
@@ -112,8 +112,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
-            - name: RELEASE_COOKIE
-              value: "pYSQXPnK7mk"
+          command: ["/bin/sh", "-c", "/app/bin/migrate && /app/bin/shop start"]
 `,
 };
 
@@ -137,6 +136,6 @@ export const shapes: Readonly<Record<string, Shape>> = {
   'a second file that is open': { ...passed, file: 'lib/dice.ex', alsoOpen: 'lib/game.ex', stops: ['random'] },
   'a second file that is not open': { ...passed, file: 'lib/lots.ex' },
   'the end of another file, which has no final newline': { file: 'lib/journal.ex', at: ':ra_system', title: 'Set data_dir' },
-  'one line of a shell script with tabs': { file: 'rel/env.sh.eex', at: 'shop@', title: 'Name the node', stops: [`\${POD_IP}`] },
-  YAML: { file: 'deploy/shop.yaml', at: 'pYSQ', title: 'Read the cookie from a Secret', stops: ['shop-cookie'] },
+  'one line of a shell script with tabs': { file: 'rel/env.sh.eex', at: 'pYSQ', title: 'Read the cookie' },
+  YAML: { file: 'deploy/shop.yaml', at: 'bin/shop', title: 'Start the node with exec' },
 };

@@ -4,7 +4,7 @@ import { rules } from '../../core/project/formation/formation';
 import type { CheckId, ContradictionId, Fact } from '../../core/project/formation/model';
 import { rowsOf, shownDeployments } from '../../core/project/formation/rows';
 import { diagnoseProject } from '../../doctor/doctor';
-import { assertRepaired, type Files, formationIn, suggestedFor } from '../support/formation';
+import { assertReported, type Files, formationIn } from '../support/formation';
 
 const mix = (options = '') => `defmodule Shop.MixProject do\n  use Mix.Project\n  def project, do: [app: :shop${options}]\nend\n`;
 const application = (child: string) =>
@@ -139,7 +139,6 @@ const byPlatform = (more: string): Files =>
   );
 const hidden: readonly ContradictionId[] = ['peers-hidden-until-ready'];
 
-/** Each suggestion must leave no contradiction. */
 type Case = readonly [title: string, files: Files, contradictions: readonly ContradictionId[], checks?: readonly CheckId[] | undefined];
 
 const cases: readonly Case[] = [
@@ -534,7 +533,7 @@ for (const [title, given, contradictions, checks] of cases) {
       );
     assert.deepEqual(JSON.parse(JSON.stringify(formation)), formation);
     for (const { message } of formation.contradictions) assert.ok(message.length <= 160, message);
-    for (const id of contradictions) assertRepaired(files, id);
+    for (const id of contradictions) assertReported(files, id);
   });
 }
 
@@ -717,14 +716,13 @@ test('a copy of DNSCluster, a file in a folder `fly`, and a `vm.args` that `mix 
   ]);
 });
 
-test('without `rel/env.sh.eex` the suggestion edits the Dockerfile', () => {
-  const files = { ...base, ...dnsCluster, ...fly('[env]\nDNS_CLUSTER_QUERY = "shop.internal"\n') };
-  const [fixed = {}] = suggestedFor(files);
-  assert.deepEqual(formationIn(fixed).contradictions, []);
-  assert.deepEqual(
-    ['Node name', 'Address family'].flatMap((label) => rowsIn(fixed, label)),
-    ['`shop@<private IPv6>` (`RELEASE_NODE`)', 'IPv6 (`-proto_dist`)'],
-  );
+test('the remedy for an IPv6 name adds the flag, or changes the one that is there', () => {
+  const said = (...lines: readonly string[]): string => {
+    const names = script('export RELEASE_DISTRIBUTION=name', 'export RELEASE_NODE=shop@$FLY_PRIVATE_IP', ...lines);
+    return formationIn({ ...base, ...fly(''), ...names }).contradictions[0]?.message ?? '';
+  };
+  assert.match(said(), /Export `-proto_dist inet6_tcp` in `ERL_AFLAGS`\.$/);
+  assert.match(said('export ERL_AFLAGS="-proto_dist inet_tls"'), /Change `-proto_dist` to `inet6_tls`\.$/);
 });
 
 test('an empty variable stops the boot only if it is the whole basename or host', () => {
@@ -884,7 +882,7 @@ test('without a Dockerfile, a fallback to loopback is reported if the manifest s
   );
   for (const files of [fallingBack('FLY_PRIVATE_IP'), fallingBack('MY_IP'), branching, byPlatform('')]) {
     assert.deepEqual(found({ ...files, ...k8s() }), ['host-differs']);
-    assertRepaired({ 'mix.exs': mix(), ...dns, ...files, ...k8s() }, 'host-differs');
+    assertReported({ 'mix.exs': mix(), ...dns, ...files, ...k8s() }, 'host-differs');
     assert.deepEqual(found(files), []);
   }
   assert.deepEqual(found({ ...fallingBack('POD_IP'), ...k8s() }), []);

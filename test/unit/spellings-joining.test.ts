@@ -15,84 +15,73 @@ const supervisor = (name: string, children: string): Files =>
   moduleFile(name, `use Supervisor\n\ndef init(_) do\n  Supervisor.init(${children}, strategy: :one_for_one)\nend`);
 const server = (name: string, code: string): Files => moduleFile(name, `use GenServer\n${code}`);
 
-// Nodes that DNS finds have no fixed names, so no configured list is suggested.
 testVariations('node-list-before-discovery', libcluster, {
   'a variable, with DNSCluster': application('[{DNSCluster, query: "depot.internal"}, {Depot.Ring, peers}]', {
     before: `peers = «:erlang.nodes()¦${configured}»`,
   }),
-});
-
-testVariations(
-  'node-list-before-discovery',
-  libcluster,
-  {
-    Pow: application(`[${discovery}, {Pow.Store.Backend.MnesiaCache, extra_db_nodes: «Node.list()¦{Node, :list, []}»}]`),
-    'Pow, listed before discovery': application(
-      `[«¦${discovery}, »{Pow.Store.Backend.MnesiaCache, extra_db_nodes: {Node, :list, []}}«, ${discovery}¦»]`,
-    ),
-    Mnesiac: application(`[${discovery}, {Mnesiac.Supervisor, [${nodes}, [name: Depot.Mnesia]]}]`),
-    'Horde members, piped': application(`[${discovery}, {Horde.Registry, name: Depot.Names, keys: :unique, members: members()}]`, {
-      rest: `defp members, do: [node() | ${nodes}] |> Enum.map(&{Depot.Names, &1})`,
-    }),
-    'a variable': application(`[${discovery}, {Depot.Ring, peers}]`, {
-      before: `peers = «:erlang.nodes()¦${configured}»`,
-    }),
-    'a map as specification': application(`[${discovery}, %{id: :ring, start: {Depot.Ring, :start_link, [${nodes}]}}]`),
-    'a child for each node': application(
-      `[${discovery}] ++ for(peer <- ${nodes}, do: Supervisor.child_spec({Depot.Link, peer}, id: peer))`,
-    ),
-    'a helper that is given the list': application(`[${discovery}, ring(${nodes})]`, { rest: 'defp ring(peers), do: {Depot.Ring, peers}' }),
-    'a helper in another module': {
-      ...application(`[${discovery}, {Depot.Ring, Peers.all()}]`, { before: 'alias Depot.Peers' }),
-      ...moduleFile('Depot.Peers', `def all, do: Enum.sort([node() | others()])\ndefp others, do: ${nodes}`),
-    },
-    'a condition': application(`[${discovery}] ++ if(${nodes} == [], do: [Depot.Seeder], else: [])`),
-    'discovery in a supervisor of its own': {
-      ...application(`[Depot.Discovery, {Depot.Ring, ${nodes}}]`),
-      ...supervisor('Depot.Discovery', `[${discovery}]`),
-    },
-    'discovery from a helper module': {
-      ...application(`Depot.Discovery.children() ++ [{Depot.Ring, ${nodes}}]`),
-      ...moduleFile('Depot.Discovery', `def children, do: [${discovery}]`),
-    },
-    'a supervisor that is listed before discovery': {
-      ...application(`[«Depot.Stores, ${discovery}¦${discovery}, Depot.Stores»]`),
-      ...supervisor('Depot.Stores', '[{Depot.Ring, Node.list()}]'),
-    },
-    configuration: { 'config/runtime.exs': 'import Config\nconfig :depot, peers: «Node.list()¦fn -> Node.list() end»\n' },
-    'a closure': application(`[${discovery}, {Depot.Ring, peers: «Node.list()¦fn -> Node.list() end»}]`),
-    'a fallback': application(`[${discovery}, {Depot.Ring, «Node.list()¦Application.get_env(:depot, :nodes, Node.list())»}]`),
-    'added to configured nodes': application(`[${discovery}, {Depot.Ring, «[node()]¦${configured}» ++ Node.list()}]`),
-    'connected by hand first': application(`[${discovery}, {Depot.Ring, Node.list()}]`, {
-      before: '«¦join()»',
-      rest: `def join, do: Enum.each(${configured}, &Node.connect/1)`,
-    }),
-    'a helper that connects before it lists': application(`[${discovery}, {Depot.Ring, peers()}]`, {
-      rest: `defp peers do\n  «¦Enum.each(${configured}, &Node.connect/1)»\n  Node.list()\nend`,
-    }),
-    'another module that connects before it lists': {
-      ...application(`[${discovery}, {Depot.Ring, Depot.Peers.all()}]`),
-      ...moduleFile('Depot.Peers', 'def all do\n  «¦:net_adm.world()»\n  Node.list()\nend'),
-    },
-    'connected by the kernel': {
-      ...application(`[${discovery}, {Depot.Ring, Node.list()}]`),
-      'config/prod.exs': 'import Config\nconfig :kernel, «net_ticktime: 30¦sync_nodes_optional: [:"a@b"]»\n',
-    },
-    'a child that follows node events': {
-      ...application(`[${discovery}, {Depot.Ring, Node.list()}]`),
-      ...server('Depot.Ring', 'def init(peers), do: {«:ok¦:net_kernel.monitor_nodes(true)», peers}'),
-    },
-    'members that a listener updates': {
-      ...application(`[${discovery}, {Horde.Registry, name: Depot.Names, keys: :unique, members: Node.list()}]`),
-      ...server(
-        'Depot.Listener',
-        'def init(_), do: {:net_kernel.monitor_nodes(true), nil}\ndef handle_info(_, _), do: «Depot.Metrics.count¦Horde.Cluster.set_members»(:names, [])',
-      ),
-    },
-    'discovery in another application': application('[{Depot.Ring, Node.list()}]'),
+  Pow: application(`[${discovery}, {Pow.Store.Backend.MnesiaCache, extra_db_nodes: «Node.list()¦{Node, :list, []}»}]`),
+  'Pow, listed before discovery': application(
+    `[«¦${discovery}, »{Pow.Store.Backend.MnesiaCache, extra_db_nodes: {Node, :list, []}}«, ${discovery}¦»]`,
+  ),
+  Mnesiac: application(`[${discovery}, {Mnesiac.Supervisor, [${nodes}, [name: Depot.Mnesia]]}]`),
+  'Horde members, piped': application(`[${discovery}, {Horde.Registry, name: Depot.Names, keys: :unique, members: members()}]`, {
+    rest: `defp members, do: [node() | ${nodes}] |> Enum.map(&{Depot.Names, &1})`,
+  }),
+  'a variable': application(`[${discovery}, {Depot.Ring, peers}]`, {
+    before: `peers = «:erlang.nodes()¦${configured}»`,
+  }),
+  'a map as specification': application(`[${discovery}, %{id: :ring, start: {Depot.Ring, :start_link, [${nodes}]}}]`),
+  'a child for each node': application(`[${discovery}] ++ for(peer <- ${nodes}, do: Supervisor.child_spec({Depot.Link, peer}, id: peer))`),
+  'a helper that is given the list': application(`[${discovery}, ring(${nodes})]`, { rest: 'defp ring(peers), do: {Depot.Ring, peers}' }),
+  'a helper in another module': {
+    ...application(`[${discovery}, {Depot.Ring, Peers.all()}]`, { before: 'alias Depot.Peers' }),
+    ...moduleFile('Depot.Peers', `def all, do: Enum.sort([node() | others()])\ndefp others, do: ${nodes}`),
   },
-  { edits: true },
-);
+  'a condition': application(`[${discovery}] ++ if(${nodes} == [], do: [Depot.Seeder], else: [])`),
+  'discovery in a supervisor of its own': {
+    ...application(`[Depot.Discovery, {Depot.Ring, ${nodes}}]`),
+    ...supervisor('Depot.Discovery', `[${discovery}]`),
+  },
+  'discovery from a helper module': {
+    ...application(`Depot.Discovery.children() ++ [{Depot.Ring, ${nodes}}]`),
+    ...moduleFile('Depot.Discovery', `def children, do: [${discovery}]`),
+  },
+  'a supervisor that is listed before discovery': {
+    ...application(`[«Depot.Stores, ${discovery}¦${discovery}, Depot.Stores»]`),
+    ...supervisor('Depot.Stores', '[{Depot.Ring, Node.list()}]'),
+  },
+  configuration: { 'config/runtime.exs': 'import Config\nconfig :depot, peers: «Node.list()¦fn -> Node.list() end»\n' },
+  'a closure': application(`[${discovery}, {Depot.Ring, peers: «Node.list()¦fn -> Node.list() end»}]`),
+  'a fallback': application(`[${discovery}, {Depot.Ring, «Node.list()¦Application.get_env(:depot, :nodes, Node.list())»}]`),
+  'added to configured nodes': application(`[${discovery}, {Depot.Ring, «[node()]¦${configured}» ++ Node.list()}]`),
+  'connected by hand first': application(`[${discovery}, {Depot.Ring, Node.list()}]`, {
+    before: '«¦join()»',
+    rest: `def join, do: Enum.each(${configured}, &Node.connect/1)`,
+  }),
+  'a helper that connects before it lists': application(`[${discovery}, {Depot.Ring, peers()}]`, {
+    rest: `defp peers do\n  «¦Enum.each(${configured}, &Node.connect/1)»\n  Node.list()\nend`,
+  }),
+  'another module that connects before it lists': {
+    ...application(`[${discovery}, {Depot.Ring, Depot.Peers.all()}]`),
+    ...moduleFile('Depot.Peers', 'def all do\n  «¦:net_adm.world()»\n  Node.list()\nend'),
+  },
+  'connected by the kernel': {
+    ...application(`[${discovery}, {Depot.Ring, Node.list()}]`),
+    'config/prod.exs': 'import Config\nconfig :kernel, «net_ticktime: 30¦sync_nodes_optional: [:"a@b"]»\n',
+  },
+  'a child that follows node events': {
+    ...application(`[${discovery}, {Depot.Ring, Node.list()}]`),
+    ...server('Depot.Ring', 'def init(peers), do: {«:ok¦:net_kernel.monitor_nodes(true)», peers}'),
+  },
+  'members that a listener updates': {
+    ...application(`[${discovery}, {Horde.Registry, name: Depot.Names, keys: :unique, members: Node.list()}]`),
+    ...server(
+      'Depot.Listener',
+      'def init(_), do: {:net_kernel.monitor_nodes(true), nil}\ndef handle_info(_, _), do: «Depot.Metrics.count¦Horde.Cluster.set_members»(:names, [])',
+    ),
+  },
+  'discovery in another application': application('[{Depot.Ring, Node.list()}]'),
+});
 
 const warehouse = (code: string): Files => moduleFile('Depot.Warehouse', code);
 const reach = 'def reach(target, cookie) do\n  Node.set_cookie(cookie)\n  Node.connect(target)\nend';

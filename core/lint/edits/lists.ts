@@ -78,6 +78,10 @@ export function editIn(project: ProjectFacts, path: string, build: (text: string
   return edit && { ...edit, path };
 }
 
+/** Drops the path from the edits of the finding's own file. */
+export const relativeTo = (ownPath: string, edits: readonly (SuggestedEdit | undefined)[]): readonly (SuggestedEdit | undefined)[] =>
+  edits.map((edit) => (edit?.path === ownPath ? replace(edit.range, edit.newText) : edit));
+
 /** Adds `key: value` behind a setting that is written as such a pair. */
 export function addSettingAfter(project: ProjectFacts, { path, range }: ConfigEntry, pair: string): SuggestedEdit | undefined {
   return editIn(project, path, (text) =>
@@ -94,13 +98,6 @@ export function addConfigAfter(project: ProjectFacts, { path, range }: Place, ca
     const { length } = rest.slice(0, /\n[^\s\])}]/.exec(rest)?.index).trimEnd();
     return head?.[0] === 'config' ? insertAt(range.end + length, `\n\n${call}`) : undefined;
   });
-}
-
-/** Adds a dependency to `mix.exs`, behind that of `near`, or else behind the last one that production has. */
-export function addDependency(project: ProjectFacts, dependency: string, near?: string): SuggestedEdit | undefined {
-  const others = project.umbrella ? [] : [...project.dependencies.values()].filter(({ place, only }) => place && !only);
-  const place = (project.dependencies.get(near ?? '') ?? others.at(-1))?.place;
-  return place && editIn(project, place.path, (text) => addItemAfter(text, place.range, dependency));
 }
 
 /** The suggestion, or none if one of its edits could not be made. `ownPath` is the file of the finding. */

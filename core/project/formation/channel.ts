@@ -2,9 +2,7 @@
 import { postgresChannel } from '../../libraries/libcluster';
 import { literalOf } from '../platforms/values';
 import { isBefore, isUnreleased } from '../project';
-import { insertion, marginAt, remedy, rewriting, textIn } from './edits';
-import type { Dialer } from './node';
-import { type Doubt, type Edit, type Problem, placeOf, related, rpcOn, type Subject } from './problem';
+import { type Doubt, type Problem, placeOf, related, rpcOn, type Subject } from './problem';
 
 const { strategy, option: key, limit, quotedSince } = postgresChannel;
 
@@ -24,16 +22,9 @@ export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
     const isLong = channel !== undefined && channel.length > limit;
     if (channel && (isLong || (isUnquoted && isLocked && !plainIdentifier.test(channel)))) {
       const what = option ? `\`${key}\`` : 'the cookie, the default channel,';
-      const name =
-        option && !isLong
-          ? channel
-              .toLowerCase()
-              .replace(/\W/g, '_')
-              .replace(/^(?=\d)/, '_')
-          : ownName(subject);
       yield {
         id: 'invalid-channel',
-        message: `Invalid PostgreSQL channel: ${what} is ${isLong ? `longer than ${limit} bytes` : 'not a lower-case identifier'}, so no node finds another. Set ${option ? 'a valid one' : `\`${key}\``}.`,
+        message: `Invalid PostgreSQL channel: ${what} is ${isLong ? `longer than ${limit} bytes` : 'not a lower-case identifier'}, so no node finds another. Set \`${key}: "cluster"\`.`,
         place: placeOf(option ?? site),
         others: option
           ? related(
@@ -41,7 +32,6 @@ export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
               isLong ? 'This strategy listens on the channel.' : `Before ${quotedSince} this strategy does not quote the channel.`,
             )
           : related(node.cookie.place, 'The cookie is set here.'),
-        remedies: remedy('Name the channel', [option ? rewriting(subject, option, channel, name) : adding(subject, dialer, name)]),
       };
     } else if (!option && channel === undefined && (isUnquoted || node.cookie.value !== 'build')) {
       const form = isUnquoted
@@ -55,21 +45,4 @@ export function* testChannel(subject: Subject): Iterable<Problem | Doubt> {
       };
     }
   }
-}
-
-const ownName = ({ node }: Subject): string => `${node.release?.name.toLowerCase().slice(0, 50) ?? 'app'}_cluster`;
-
-function adding(subject: Subject, { site }: Dialer, name: string): Edit | undefined {
-  const range = site.topology?.config;
-  if (!range) return undefined;
-  const { path } = site;
-  const written = textIn(subject, { path, range });
-  const own = Object.values(site.options).filter(
-    (each) => each.path === path && range.start < each.range.start && each.range.end < range.end,
-  );
-  const [last] = own.sort((a, b) => b.range.end - a.range.end);
-  if (!last || !/^\[[\s\S]*\]$/.test(written))
-    return written.includes('\n') ? undefined : { path, range, newText: `Keyword.put(${written}, :${key}, "${name}")` };
-  const margin = marginAt(subject, path, last.range.start);
-  return insertion(path, last.range.end, `,${margin.trim() === '' ? `\n${margin}` : ' '}${key}: "${name}"`);
 }

@@ -1,40 +1,6 @@
-/** Whether the nodes of a cluster have the same cookie. */
-import { kindOf } from '../manifests';
 import { holesIn, literalOf } from '../platforms/values';
-import { marginAt, matchIn, remedy, valuePlace, wholeFile } from './edits';
-import { hostKindOf, type Node } from './node';
-import { type Doubt, type Edit, isOn, type Problem, placeOf, type Remedy, related, rpcOn, type Subject } from './problem';
-
-const required = `\${RELEASE_COOKIE:?}`;
-
-const cookiePlace = (subject: Subject, { start, cookie: { place, valueRange } }: Node) =>
-  place && valueRange ? { path: place.path, range: valueRange } : valuePlace(subject, 'RELEASE_COOKIE', start.variable('RELEASE_COOKIE'));
-
-/** In a command of a Compose file, `$$` leaves the variable to the container. */
-function requiring(subject: Subject): Edit | undefined {
-  const place = cookiePlace(subject, subject.node);
-  const isEscaped = subject.node.container?.platform === 'compose' && kindOf(place?.path ?? '') === 'yaml';
-  return place && { ...place, newText: isEscaped ? `$${required}` : required };
-}
-
-/** Compose takes the cookie of every service from its shell. Elsewhere this node gets that of the first one. */
-function withOneCookie(subject: Subject, cookie: string): readonly Remedy[] {
-  const { node, peers } = subject;
-  const replaced = (each: Node, newText: string): Edit | undefined => {
-    const place = cookiePlace(subject, each);
-    return place && { ...place, newText };
-  };
-  if (node.container?.platform !== 'compose') return remedy('Use the cookie of the other nodes', [replaced(node, cookie)]);
-  const services = peers.filter((each) => each.release === node.release && each.container?.place.path === node.container?.place.path);
-  const written = new Map(services.flatMap((each) => (each.cookie.value === 'literal' ? [[JSON.stringify(each.cookie.place), each]] : [])));
-  const edits = [...written.values()].map((each) => {
-    const edit = replaced(each, required);
-    // Braces end a plain scalar in a flow collection.
-    const isInFlow = edit && /[[{][^\n]{0,500}[^"']$/.test(marginAt(subject, edit.path, edit.range.start));
-    return isInFlow ? { ...edit, newText: '$RELEASE_COOKIE' } : edit;
-  });
-  return remedy({ title: 'Take both cookies from the environment', caveat: 'Set `RELEASE_COOKIE`.' }, edits);
-}
+import { hostKindOf } from './node';
+import { type Doubt, isOn, type Problem, placeOf, related, rpcOn, type Subject } from './problem';
 
 export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
   const { node, peers, dialers } = subject;
@@ -44,14 +10,11 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
   const { place } = cookie;
   const signs = /^[-+]+/.exec(literal ?? '')?.[0];
   if (place && signs !== undefined) {
-    const written = matchIn(subject, place, literal ?? '') ?? matchIn(subject, wholeFile(subject, place.path), literal ?? '');
-    const unsigned = written && { ...written, newText: literal?.slice(signs.length) ?? '' };
     yield {
       id: 'cookie-read-as-flag',
       message: `The cookie starts with \`${signs.charAt(0)}\`, so the VM reads it as a flag: the node does not boot, or uses another cookie. Start it with a letter or digit.`,
       place,
       others: [],
-      remedies: remedy('Remove the sign from the cookie', [unsigned]),
     };
     return;
   }
@@ -63,7 +26,6 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
         'Cookie mismatch: each node generates a random cookie when it starts, so the nodes reject each other. Give all of them one from a secret.',
       place,
       others: related(active.site, 'The nodes connect to each other.'),
-      remedies: remedy('Require the cookie from the environment', [requiring(subject)]),
     };
   }
   const [first] = peers;
@@ -86,7 +48,6 @@ export function* testCookies(subject: Subject): Iterable<Problem | Doubt> {
         'Cookie mismatch: two nodes of one cluster have different cookies, so they reject each other. Give both the same one from a secret.',
       place,
       others: related(first?.cookie.place, 'The other cookie is set here.'),
-      remedies: withOneCookie(subject, other),
     };
   }
   const isReachable = distribution.value === 'long' && node.dialers.length === 0 && hostKindOf(name.value?.host ?? []) !== 'loopback';

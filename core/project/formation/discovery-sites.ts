@@ -27,8 +27,6 @@ export interface Reference {
 
 export interface Option extends Place {
   readonly value: Written;
-  /** Of the string or atom, with its quotes, where it is written as one. */
-  readonly literal?: Range;
 }
 
 export interface DiscoverySite extends Place {
@@ -68,9 +66,7 @@ function optionsIn(file: FileFacts, list: Expr | undefined): Pick<DiscoverySite,
   const value = list && evaluate(file, list);
   const entries = value && entriesOf(value);
   const options = (entries ?? []).map(({ name, value: given, expr }): [string, Option] => {
-    const literal = expr.kind === 'pair' && expr.value.kind === 'string' ? expr.value : given.expr;
-    const isLiteral = textOf(given) !== undefined && (literal.kind === 'string' || literal.kind === 'atom');
-    return [name, { path: file.path, range: expr.range, value: writtenOf(given), ...(isLiteral && { literal: literal.range }) }];
+    return [name, { path: file.path, range: expr.range, value: writtenOf(given) }];
   });
   return {
     options: Object.fromEntries(options.reverse()),

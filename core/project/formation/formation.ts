@@ -21,7 +21,7 @@ import type { ContradictionId, Formation, Location } from './model';
 import { testNames } from './names';
 import { testNetwork } from './network';
 import { type Dialer, type Node, nodeOf } from './node';
-import { type Doubt, onNode, type Problem, placeOf, type Remedy, related, rpcOn, type Subject, type Test } from './problem';
+import { type Doubt, onNode, type Problem, placeOf, related, rpcOn, type Subject, type Test } from './problem';
 
 /** The rule that reports each contradiction. */
 export const rules: Readonly<Record<ContradictionId, string>> = {
@@ -151,7 +151,6 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
         project,
         node,
         peers,
-        nodes,
         configured,
         dialers: configured.filter(
           ({ site, finder }) => (isStarted || !site.topology) && !(finder.isForKubernetes && node.container?.platform === 'compose'),
@@ -165,7 +164,7 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
         found.set(key, {
           ...first,
           nodes: first.nodes.includes(node) ? first.nodes : [...first.nodes, node],
-          ...('others' in first && 'others' in item && { remedies: joined(first.remedies, item.remedies) }),
+          ...('others' in first && 'others' in item && joinedFix(first, item)),
         });
       }
     }
@@ -174,14 +173,11 @@ function analyse(project: ProjectFacts, all: readonly DiscoverySite[]): Analysis
   return { nodes, problems: items.filter((each) => 'others' in each), doubts: items.filter((each) => 'confirm' in each) };
 }
 
-/** One finding may hold for several nodes. Its remedies edit the files of all of them, and a place that they share once. */
-function joined(remedies: readonly Remedy[], more: readonly Remedy[]): readonly Remedy[] {
-  if (remedies.length === 0) return more;
-  return remedies.map(({ edits, ...label }) => {
-    const isNew = ({ path, range }: Place): boolean =>
-      !edits.some((edit) => edit.path === path && edit.range.start <= range.end && range.start <= edit.range.end);
-    return { ...label, edits: [...edits, ...(more.find((each) => each.title === label.title)?.edits.filter(isNew) ?? [])] };
-  });
+/** One finding may hold for several nodes. Its fix edits the file of each, and a file that they share once. */
+function joinedFix({ fix }: Problem, other: Problem): Pick<Problem, 'fix'> {
+  if (!fix || !other.fix) return {};
+  const added = other.fix.edits.filter(({ path }) => !fix.edits.some((edit) => edit.path === path));
+  return { fix: { ...fix, edits: [...fix.edits, ...added] } };
 }
 
 const startsCluster = ({ children, code }: ProjectFacts): boolean =>

@@ -3,12 +3,11 @@
 import { at, countOf, type Data, isTemplated, itemsAt, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource, namespaceOf, ofKind } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
-import { insertion, marginAt, remedy } from './edits';
 import { lookupMode, matches, namePlace, selectorOf } from './kubernetes-selectors';
 import type { Dialer } from './node';
-import { type Doubt, type Problem, placeOf, type Remedy, related, type Subject, wordOf } from './problem';
+import { type Doubt, type Problem, placeOf, related, type Subject, wordOf } from './problem';
 
-export function* access(subject: Subject, pod: Pod | undefined, dialer: Dialer): Iterable<Problem | Doubt> {
+export function* access(pod: Pod | undefined, dialer: Dialer): Iterable<Problem | Doubt> {
   const resource = lookupMode(dialer);
   const account = textAt(pod?.spec, 'serviceAccountName') ?? textAt(pod?.spec, 'serviceAccount') ?? 'default';
   const resources = pod?.bundle.resources ?? [];
@@ -31,15 +30,12 @@ export function* access(subject: Subject, pod: Pod | undefined, dialer: Dialer):
   const place = placeOf(dialer.site);
   if (resource !== undefined && near && !roles.includes(undefined)) {
     const [key, missing] = has(near, 'resources', resource) ? ['verbs', 'list'] : ['resources', resource];
-    const [item] = itemsAt(near, key);
     const list = at(near, key);
-    const title = `Allow the role to list ${resource}`;
     yield {
       id: 'role-lacks-resource',
       message: `Discovery lists ${resource}, which the role of the pods does not allow, so the API returns 403 and no cluster forms. Add \`${missing}\` to its \`${key}\`.`,
       place,
       others: related(list?.place, 'The role allows only this.'),
-      remedies: item ? withItem(subject, title, item, missing) : [],
     };
     return;
   }
@@ -54,12 +50,6 @@ export function* access(subject: Subject, pod: Pod | undefined, dialer: Dialer):
       expect: 'It prints `yes`.',
     },
   };
-}
-
-/** Inserts a word before the first item of a list, in either style. */
-function withItem(subject: Subject, title: string, { place, outer }: Data, word: string): readonly Remedy[] {
-  const before = marginAt(subject, place.path, outer.start);
-  return remedy(title, [insertion(place.path, outer.start, /^ *- +$/.test(before) ? `${word}\n${before}` : `"${word}", `)]);
 }
 
 export function* policies({ node }: Subject, pod: Pod): Iterable<Doubt> {

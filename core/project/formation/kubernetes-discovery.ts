@@ -3,13 +3,11 @@ import { at, type Data, entriesAt, isTemplated, itemsAt, textAt, textsAt } from 
 import { nameOfResource, namespaceOf, ofKind, podTemplateOf } from '../platforms/kubernetes';
 import { literalOf } from '../platforms/values';
 import type { Pod } from '../platforms/workload';
-import type { Option } from './discovery-sites';
-import { appending, prepending, remedy, replacingMapping, rewriting } from './edits';
 import { access, policies } from './kubernetes-access';
 import { readiness } from './kubernetes-readiness';
 import { lookupMode, matches, namePlace, type Selector, selectorOf } from './kubernetes-selectors';
 import type { Dialer } from './node';
-import { type Doubt, type Edit, isOn, type Problem, placeOf, type Remedy, related, type Subject, seeksOwnName, wordOf } from './problem';
+import { type Doubt, isOn, type Problem, placeOf, related, type Subject, seeksOwnName, wordOf } from './problem';
 
 /** Only `key=value` terms, and none about labels that Kubernetes or a tool adds. */
 function parseSelector({ query }: Dialer): Selector | undefined {
@@ -54,7 +52,7 @@ export function* testKubernetes(subject: Subject): Iterable<Problem | Doubt> {
     const { mechanism } = dialer.finder;
     const found =
       mechanism === 'kubernetes-api'
-        ? [...(pod ? labelled(subject, pod, dialer) : []), ...access(subject, pod, dialer)]
+        ? [...(pod ? labelled(subject, pod, dialer) : []), ...access(pod, dialer)]
         : pod && mechanism.startsWith('dns')
           ? [...service(subject, pod, dialer)]
           : [];
@@ -79,17 +77,13 @@ const endpoints = (what: string): Doubt['confirm'] => ({
   expect: 'It lists the address of every pod.',
 });
 
-/** The labels that select the pods of a workload. */
-const ownLabels = ({ workload, labels }: Pod): Selector => plainLabels(at(workload, 'spec', 'selector', 'matchLabels') ?? labels);
-
-const plainLabels = (labels: Data | undefined): Selector => selectorOf(labels).filter(([, value]) => !isTemplated(value));
-
-const selecting = (subject: Subject, dialer: Dialer, option: Option, labels: Selector): readonly Remedy[] => {
-  const selector = labels.map((pair) => pair.join('=')).join(',');
-  return selector === ''
-    ? []
-    : remedy('Select the pods by their own labels', [rewriting(subject, option, literalOf(dialer.query ?? []) ?? '', selector)]);
-};
+/** The sentence that tells which labels select the pods. */
+function selectorAdvice({ workload, labels }: Pod): string {
+  const own = selectorOf(at(workload, 'spec', 'selector', 'matchLabels') ?? labels)
+    .map((pair) => pair.join('='))
+    .join(',');
+  return own === '' || isTemplated(own) ? 'Use the labels of the pod template.' : `Make it select \`${own}\`.`;
+}
 
 function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem | Doubt> {
   const { project, node } = subject;
@@ -103,10 +97,6 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
   const named = all.filter((each) => nameOfResource(each) === name);
   const found = named.find((each) => !differ(namespace, namespaceOf(each))) ?? named[0];
   const headless = all.find((each) => isHeadless(each) && selects(each, pod.labels) && !isTemplated(nameOfResource(each)));
-  const query = literalOf(dialer.query ?? []) ?? '';
-  const lookUp = (part: string, instead: string) =>
-    rewriting(subject, option, query, query === '' ? instead : query.replace(part, instead));
-  const other = headless ? remedy('Look up the existing headless Service', [lookUp(name, nameOfResource(headless))]) : [];
   const isOwn = seeksOwnName(node, dialer);
   if (!found) {
     const isElsewhere =
@@ -122,7 +112,6 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
         message,
         place,
         others: related(namePlace(headless), 'The Service is named here.'),
-        remedies: other,
       };
     } else {
       const message = `Discovery looks up the Service \`${name}\`, which is not in the manifests under that name. It must be headless (\`clusterIP: None\`) and select these pods.`;
@@ -146,89 +135,36 @@ function* service(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem 
   if (differ(namespace, namespaceOf(found))) {
     const own = namespaceOf(found) ?? '';
     const given = dialer.site.options[dialer.finder.namespace ?? ''];
-    const title = 'Look in the namespace of the pods';
     const written = at(found, 'metadata', 'namespace')?.place;
     yield {
       id: 'service-in-other-namespace',
       message: `Discovery looks for \`${name}\` in the namespace \`${namespace}\`, but the Service is in \`${own}\`, so it finds no nodes. Use one namespace.`,
       place: placeOf(given ?? option),
       others: related(written, 'The namespace of the Service is set here.'),
-      remedies: given
-        ? remedy(title, [rewriting(subject, given, namespace ?? '', own)])
-        : wanted.namespace
-          ? remedy(title, [lookUp(`.${namespace}`, `.${own}`)])
-          : remedy('Move the Service to the namespace of the pods', [
-              written && { path: found.place.path, range: written.range, newText: namespace ?? '' },
-            ]),
     };
   } else if (!isHeadless(found) && !mayBeHeadless) {
-    const isInternal = (textAt(spec, 'type') ?? 'ClusterIP') === 'ClusterIP' && !at(spec, 'clusterIP');
-    const added = headless ? [] : addingService(subject, found, lookUp(name, `${name}-headless`));
     yield {
       id: 'service-not-headless',
       message: `The Service \`${name}\` is not headless, so DNS returns one virtual IP and no cluster forms. Look up a Service with \`clusterIP: None\`.`,
       place,
       others: related((at(spec, 'type') ?? at(found, 'metadata', 'name') ?? found).place, 'The Service has a virtual IP.'),
-      remedies: [
-        ...other,
-        ...added,
-        ...(isInternal && added.length === 0
-          ? remedy({ title: 'Make the Service headless', caveat: 'The Service must be deleted and created again.' }, [
-              prepending(subject, spec, { clusterIP: 'None' }),
-            ])
-          : []),
-      ],
     };
   } else if (isOwn && at(spec, 'selector') && podLabelsIn(pod).every((labels) => selects(found, labels) === false)) {
     const wrong = entriesAt(spec, 'selector').filter(([key, value]) => textAt(pod.labels, key) !== textAt(value));
-    const edits = wrong.flatMap(([key, value]) =>
-      textAt(pod.labels, key) === undefined ? [] : [{ ...value.place, newText: textAt(pod.labels, key) ?? '' }],
-    );
     yield {
       id: 'service-selects-no-pods',
-      message: `The selector of the Service \`${name}\` matches no pod, so discovery finds no nodes. Use the labels of the pod template.`,
+      message: `The selector of the Service \`${name}\` matches no pod, so discovery finds no nodes. ${selectorAdvice(pod)}`,
       place,
       others: [
         ...related(wrong[0]?.[1].place, 'The Service selects this label.'),
         ...related(pod.labels?.place, 'The pods have these labels.'),
       ],
-      remedies: remedy(
-        'Select the labels of the pods',
-        edits.length === wrong.length ? edits : [replacingMapping(subject, at(spec, 'selector'), Object.fromEntries(ownLabels(pod)))],
-      ),
     };
   } else if (itemsAt(spec, 'ports').length === 0) {
     const message = `The Service \`${name}\` has no port. Without one it has no SRV records, and on some clusters no addresses, so discovery may find no nodes.`;
     yield { id: 'service-without-port', message, place: namePlace(found), confirm: endpoints(name) };
   }
   if (isOwn && isHeadless(found) && selects(found, pod.labels) !== false) yield* readiness(subject, pod, found, place);
-}
-
-/** A second Service beside the one that balances the load. */
-function addingService({ project }: Subject, service: Data, lookUp: Edit | undefined): readonly Remedy[] {
-  const { path } = service.place;
-  const text = project.textOf(path) ?? '';
-  const [name, namespace] = [`${nameOfResource(service)}-headless`, namespaceOf(service)];
-  const selector = selectorOf(at(service, 'spec', 'selector'));
-  if (selector.length === 0 || isTemplated(`${selector}${namespace}`) || !text.includes(nameOfResource(service))) return [];
-  const lines = [
-    '---',
-    'apiVersion: v1',
-    'kind: Service',
-    'metadata:',
-    `  name: ${name}`,
-    ...(namespace ? [`  namespace: ${namespace}`] : []),
-    'spec:',
-    '  clusterIP: None',
-    '  selector:',
-  ];
-  lines.push(
-    ...selector.map(([key, value]) => `    ${key}: ${/^[a-z]/i.test(value) ? value : JSON.stringify(value)}`),
-    '  ports:',
-    '    - name: epmd',
-    '      port: 4369',
-  );
-  return remedy('Add a headless Service and look it up', [appending({ path, text }, `\n${lines.join('\n')}`), lookUp]);
 }
 
 function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem | Doubt> {
@@ -244,7 +180,6 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
       message: `Discovery looks in the namespace \`${namespace}\`, but the pods run in \`${own}\`, so it finds no nodes. Use one namespace.`,
       place: placeOf(given),
       others: related(at(pod.workload, 'metadata', 'namespace')?.place, 'The namespace of the pods is set here.'),
-      remedies: remedy('Look in the namespace of the pods', [rewriting(subject, given, namespace ?? '', own ?? '')]),
     };
   }
   const mode = lookupMode(dialer);
@@ -256,17 +191,11 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
   if (mode === 'pods' && podLabelsIn(pod).every((labels) => matches(selector, labels) === false)) {
     yield {
       id: 'selector-matches-nothing',
-      message: 'The selector matches no pod, so discovery finds no nodes. Use the labels of the pod template.',
+      message: `The selector matches no pod, so discovery finds no nodes. ${selectorAdvice(pod)}`,
       place,
       others: related(pod.labels?.place, 'The pods have these labels.'),
-      remedies: selecting(subject, dialer, option, ownLabels(pod)),
     };
   } else if (mode === 'endpoints' && services.every((each) => matches(selector, at(each, 'metadata', 'labels')) === false)) {
-    const labels = at(first, 'metadata', 'labels');
-    const missing = Object.fromEntries(selector.filter(([key]) => !at(labels, key)));
-    const canAdd = selector.every(([key, value]) => (textAt(labels, key) ?? value) === value);
-    const edit = labels ? prepending(subject, labels, missing) : prepending(subject, at(first, 'metadata'), { labels: missing });
-    const added = canAdd ? remedy('Add the labels to the Service', [edit]) : [];
     if (!first) {
       const message =
         'The selector is applied to Endpoints, which have the labels of their Service, and the manifests have no Service for these pods. Add one, or set `kubernetes_ip_lookup_mode: :pods`.';
@@ -278,7 +207,6 @@ function* labelled(subject: Subject, pod: Pod, dialer: Dialer): Iterable<Problem
           'The selector is applied to Endpoints, and no Service has these labels, so discovery finds no nodes. Label the Service, or look up `:pods`.',
         place,
         others: related(namePlace(first), 'Endpoints get the labels of this Service, not those of its pods.'),
-        remedies: added.length > 0 ? added : selecting(subject, dialer, option, plainLabels(labels)),
       };
     }
   }

@@ -3,13 +3,11 @@ import type { Place } from '../../text/positions';
 import { at, type Data, isTemplated, textAt, textsAt } from '../platforms/documents';
 import { kindOfResource, nameOfResource } from '../platforms/kubernetes';
 import type { Pod } from '../platforms/workload';
-import { prepending, remedy } from './edits';
 import { namePlace } from './kubernetes-selectors';
 import { bootWaitOf, peerTestAt } from './peer-waits';
-import { type Edit, hasSeveral, isOn, type Problem, related, type Subject } from './problem';
+import { hasSeveral, isOn, type Problem, related, type Subject } from './problem';
 
 const publish = 'publishNotReadyAddresses';
-const recreate = 'Kubernetes cannot change this policy in place. Delete the StatefulSet with `--cascade=orphan`, and apply it again.';
 const policy = 'podManagementPolicy';
 
 /** The place that keeps a pod from becoming ready while it is alone. */
@@ -27,11 +25,6 @@ function waitOf({ project, node }: Subject, { container }: Pod): Place | undefin
   return bootWaitOf(project, (node.container?.volumes.length ?? 0) > 0);
 }
 
-function setting(subject: Subject, spec: Data | undefined, key: string, value: string | boolean): Edit | undefined {
-  const written = at(spec, key);
-  return written ? { ...written.place, newText: String(value) } : prepending(subject, spec, { [key]: value });
-}
-
 /** `service` is the one through which discovery finds the pods, and `place` where it is named. */
 export function readiness(subject: Subject, pod: Pod, service: Data, place: Place): readonly Problem[] {
   const { project, node, dialers } = subject;
@@ -45,9 +38,6 @@ export function readiness(subject: Subject, pod: Pod, service: Data, place: Plac
   const isOrdered = kindOfResource(workload) === 'StatefulSet' && lacks(workload, policy, textAt(workload, 'spec', policy), 'Parallel');
   const wait = isHidden || isOrdered ? waitOf(subject, pod) : undefined;
   if (!wait) return [];
-  // Clients of a Service with a virtual IP would be sent to pods that are not ready.
-  const canPublish = textAt(service, 'spec', 'clusterIP') === 'None';
-  const title = isHidden ? 'Publish pods that are not ready' : 'Start the pods in parallel';
   return [
     {
       id: 'peers-hidden-until-ready',
@@ -60,10 +50,6 @@ export function readiness(subject: Subject, pod: Pod, service: Data, place: Plac
         ...related(isHidden ? namePlace(service) : undefined, `The Service \`${nameOfResource(service)}\` lists only ready pods.`),
         ...related(isOrdered ? namePlace(workload) : undefined, 'This StatefulSet starts a pod when the one before it is ready.'),
       ],
-      remedies: remedy({ title, caveat: isOrdered ? recreate : undefined }, [
-        ...(isHidden ? [canPublish ? setting(subject, at(service, 'spec'), publish, true) : undefined] : []),
-        ...(isOrdered ? [setting(subject, at(workload, 'spec'), policy, 'Parallel')] : []),
-      ]),
     },
   ];
 }

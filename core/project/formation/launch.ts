@@ -207,14 +207,13 @@ function launchOf(
 
   function commandOf(name: 'start' | 'rpc'): Command {
     const variables = new Map<string, Variable>();
-    for (const { name: key, value, range, valueRange } of image?.facts.variables ?? []) {
+    for (const { name: key, value, range } of image?.facts.variables ?? []) {
       const place = { path: image?.path ?? '', range };
       // The platform overrides the image.
       const unread = container?.unread ?? stray(key);
       variables.set(key, {
         value: unread && key.startsWith('RELEASE_') ? [{ label: `\${${key}}`, variable: key, unread }] : value,
         place,
-        valueRange,
       });
     }
     for (const [key, variable] of container?.variables ?? []) variables.set(key, variable);
@@ -237,9 +236,9 @@ function launchOf(
     const argumentsFile = readsTemplates ? template(name === 'start' ? 'vm.args' : 'remote.vm.args') : undefined;
     const expand = (word: string): Text => expandWord(withoutEex(word), { ...around, lookUp, assign() {} });
     const flags = [
-      ...(argumentsFile?.facts.settings ?? []).map(({ name: flag, value, range, valueRange }): readonly [string, Flag] => [
+      ...(argumentsFile?.facts.settings ?? []).map(({ name: flag, value, range }): readonly [string, Flag] => [
         flag,
-        { value: expand(value), place: { path: argumentsFile?.path ?? '', range }, valueRange },
+        { value: expand(value), place: { path: argumentsFile?.path ?? '', range } },
       ]),
       ...flagVariables.flatMap((holder) => flagsIn(holder, variable(holder), files)),
     ];
@@ -303,6 +302,6 @@ function flagsIn(holder: string, variable: Variable | undefined, files: readonly
   return readFlags(text).map(({ name, value: word }) => {
     const parts = interpolate(word, /[\uE100-\uE1FF]/g, ([mark]) => value.slice(mark.charCodeAt(0) - 0xe100).slice(0, 1));
     const exact = written.find((each) => each.name === name && each.value === literalOf(parts) && contains(range, each.range));
-    return [name, { value: parts, holder, place: { path, range: exact?.range ?? range }, ...(exact && { valueRange: exact.valueRange }) }];
+    return [name, { value: parts, holder, place: { path, range: exact?.range ?? range } }];
   });
 }

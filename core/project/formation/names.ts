@@ -6,10 +6,7 @@ import { settingOf } from '../config';
 import { isForTrial } from '../manifests';
 import { type Hole, holesIn, literalOf, show, type Text, withDefaults } from '../platforms/values';
 import type { TextFile } from '../text-files';
-import { insertion, matchIn, remedy, rewriting, wholeFile } from './edits';
 import { selectsOwnPods } from './kubernetes-discovery';
-import { addressOf, changing, flagFor, ownHostname } from './launch-edits';
-import { usualBase, withBase, withDomain, withHost, withLongNames, withShortNames, withStableName, withValidBase } from './name-remedies';
 import { type Dialer, hostKindOf, type Name, type Node } from './node';
 import {
   type Doubt,
@@ -18,6 +15,7 @@ import {
   isNearly,
   isOn,
   isOneOff,
+  matchIn,
   onNode,
   type Problem,
   placeOf,
@@ -25,6 +23,7 @@ import {
   rpcOn,
   type Subject,
   seeksOwnName,
+  wordOf,
 } from './problem';
 
 export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
@@ -44,6 +43,10 @@ export function* testNames(subject: Subject): Iterable<Problem | Doubt> {
 
 /** A topology that a condition in the code selects is meant to run somewhere. */
 const isMeant = (dialer: Dialer): boolean => isOn(dialer) || (dialer.site.topology !== undefined && !dialer.site.isSwitched);
+
+/** The basename that discovery looks for, or else the name of the release. */
+const usualBase = ({ node, dialers }: Subject): string =>
+  wordOf(dialers.find(({ basename }) => basename)?.basename, node.release?.name ?? 'app');
 
 const hostsOf = ({ site }: Dialer): readonly string[] =>
   (site.isCustom ? [] : (site.hosts?.nodes ?? [])).map((each) => each.slice(each.indexOf('@') + 1));
@@ -78,7 +81,6 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
       message,
       place,
       others: related(distribution.place, 'Distribution is turned off here.'),
-      remedies: withLongNames(subject, dialer),
     };
   }
   if (distribution.value !== 'short' || !needsLongNames(dialer)) return undefined;
@@ -92,13 +94,17 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
         'The image does not copy `rel/` before `mix release`, so the release has short names and no cluster forms. Add `COPY rel rel`.',
       place,
       others: [...built, ...related({ path: ignoredScript.path, range: ignored.range }, 'This is not in the release.')],
-      remedies: remedy('Copy rel/ before the release is built', [insertion(image.path, end, `\nCOPY ${source}rel rel`)]),
+      fix: {
+        title: 'Copy rel/ before the release is built',
+        edits: [{ path: image.path, range: { start: end, end }, newText: `\nCOPY ${source}rel rel` }],
+      },
     };
   }
+  const isByName = dialer.host?.host === 'fqdn' || hostsOf(dialer).some((host) => hostKindOf([host]) === 'fqdn');
   const message =
     distribution.origin === '`-sname`'
       ? 'Node discovery needs long names, but `-sname` gives the node a short one, so no cluster forms. Remove it and set `RELEASE_DISTRIBUTION=name`.'
-      : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${usualBase(subject)}@<address>\`.`;
+      : `Discovery needs long names, but the release ${distribution.place ? 'is set' : 'defaults'} to short ones, so no cluster forms. Set \`RELEASE_DISTRIBUTION=name\` and \`RELEASE_NODE=${usualBase(subject)}@<${isByName ? 'FQDN' : 'address'}>\`.`;
   const ignoredFlag = related(node.start.flag('-name')?.place, 'The VM ignores this flag, since it prefers the short name.');
   const others = [...related(distribution.place, 'Short names are set here.'), ...built, ...ignoredFlag];
   return {
@@ -106,7 +112,6 @@ function wrongMode(subject: Subject, dialer: Dialer): Problem | undefined {
     message,
     place,
     others: others.length > 0 ? others : byDefault(subject),
-    remedies: withLongNames(subject, dialer),
   };
 }
 
@@ -162,7 +167,7 @@ function notDistributed(subject: Subject): readonly Doubt[] {
 /** The place that stands for a default of `mix release`. */
 function byDefault(subject: Subject): Problem['others'] {
   const { image, container, release } = subject.node;
-  const mix = wholeFile(subject, 'mix.exs');
+  const mix = { path: 'mix.exs' };
   const declared = release && (matchIn(subject, mix, `${release.name}: [`) ?? matchIn(subject, mix, `app: :${release.name}`));
   const built = image?.facts.release && { path: image.path, range: image.facts.release };
   return related(declared ?? built ?? container?.place, 'By default a release has a short name: its own, at the hostname.');
@@ -192,7 +197,6 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
       place,
       others:
         variable === undefined ? [] : related(node.container?.place ?? imageStart(node), 'The variables of the container are set here.'),
-      remedies: isHost ? withHost(subject) : withBase(subject, usualBase(subject)),
     };
   }
   const strings = (text: Text): string => text.filter((each) => typeof each === 'string').join('');
@@ -212,15 +216,6 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
         node.container?.variables.get(unexpanded.replace(/\W/g, ''))?.place ?? node.container?.place,
         'The variables of the container are set here.',
       ),
-      remedies: !strings(name.host).includes('$')
-        ? withBase(subject, usualBase(subject))
-        : strings(name.base).includes('$')
-          ? changing(subject, 'Name the node after its release and address', {
-              base: usualBase(subject),
-              host: addressOf(node),
-              ...flagFor(node),
-            })
-          : withHost(subject),
     };
   }
   const character = forbidden.exec(name.base.map(sampleOf).join(''))?.[0];
@@ -232,7 +227,6 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
       message,
       place,
       others: related(source?.place, `The name gets \`${source?.text}\` from here.`),
-      remedies: withValidBase(subject, name, forbidden),
     };
   }
   const { distribution } = node;
@@ -243,7 +237,6 @@ function invalidName(subject: Subject, name: Name, hasWrongMode: boolean): Probl
     message: 'Invalid node name: a short name cannot have a dot in its host, so the node does not boot. Set `RELEASE_DISTRIBUTION=name`.',
     place,
     others: distribution.place ? related(distribution.place, 'Short names are set here.') : byDefault(subject),
-    remedies: changing(subject, 'Use long names', { mode: 'name' }),
   };
 }
 
@@ -272,9 +265,8 @@ function wrongHost(subject: Subject, name: Name, dialer: Dialer): Problem | unde
     place: placeOf(dialer.site),
     others: related(
       node.name.place ?? node.distribution.place,
-      node.name.place ? 'The node is named here.' : 'Long names are set here, without `RELEASE_NODE`.',
+      `${node.name.place ? 'The node is named here.' : 'Long names are set here, without `RELEASE_NODE`.'} The host must be \`${dialer.host?.label}\`.`,
     ),
-    remedies: withHost(subject, dialer),
   };
 }
 
@@ -298,17 +290,12 @@ function hostWithoutDot(subject: Subject): readonly Problem[] {
       : isSeveral && container?.isSure && configured.length > 0 && node.family.value !== undefined;
   const [first = node] = container?.platform === 'compose' ? alike : [];
   if (!isProven || !first.name.value || !first.name.place) return [];
-  const isFixed = literalOf(node.name.value?.host ?? []) !== undefined && !hasSeveral(node);
-  // Nodes with short names cannot connect to those that keep long ones.
-  const isMixed = cluster.some((peer) => peer.distribution.value === 'long' && !alike.includes(peer));
-  const keepsHost = !active.some(needsLongNames) && (isFixed || active.some(({ finder }) => finder.mechanism === 'hosts'));
   return [
     {
       id: 'long-name-without-dot',
       message: withoutDot(show(first.name.value.host)),
       place: first.name.place,
       others: related(first.distribution.place, 'Long names are set here.'),
-      remedies: !keepsHost ? withHost(subject) : isMixed ? [] : withShortNames(subject),
     },
   ];
 }
@@ -325,10 +312,8 @@ function unreachableName(subject: Subject, name: Name): readonly Problem[] {
     const host = hostsOf(dialer).find((each) => /^[\w-]+$/.test(each) && each !== 'localhost');
     const list = dialer.site.hosts && { path: dialer.site.path, range: dialer.site.hosts.range };
     if (host === undefined || !list) continue;
-    const qualified = remedy('Add the domain to the hosts', withDomain(subject, name, list));
-    const remedies = qualified.length > 0 ? qualified : changing(subject, 'Use short names', { mode: 'sname', host: ownHostname });
     const others = related(node.distribution.place, 'Long names are set here.');
-    return [{ id: 'long-name-without-dot', message: withoutDot(host), place: list, others, remedies }];
+    return [{ id: 'long-name-without-dot', message: withoutDot(host), place: list, others }];
   }
   const fixed = literalOf([...name.base, '@', ...name.host]);
   if (fixed === undefined || !hasSeveral(node) || !active.some((dialer) => dialer.finder.mechanism !== 'hosts')) return [];
@@ -338,7 +323,6 @@ function unreachableName(subject: Subject, name: Name): readonly Problem[] {
       message: `Duplicate node name: every replica is \`${fixed}\`, so they cannot connect to each other. Name each node after its address.`,
       place,
       others: related(node.container?.replicas?.place, 'Several replicas run.'),
-      remedies: withHost(subject),
     },
   ];
 }
@@ -354,8 +338,7 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
     );
     if (finder.mechanism !== 'dns' || finder.basename || site.isCustom || !isOn(dialer) || !isPerNode) return undefined;
     const message = `Node name mismatch: discovery looks for its own basename, but \`${own}\` differs on each node, so nodes never connect. Use a fixed one.`;
-    const remedies = withBase(subject, usualBase(subject));
-    return { id: 'basename-differs', message, place: placeOf(site), others: named, remedies };
+    return { id: 'basename-differs', message, place: placeOf(site), others: named };
   }
   const option = site.options[finder.basename ?? ''];
   const wanted = show(basename);
@@ -369,8 +352,6 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
     return isNearly(show(value.base), wanted) || (isOwnGroup && literalOf(value.base) !== undefined);
   };
   if (!peers.every(differs)) return undefined;
-  const isOneName = literalOf(name.base) !== undefined && peers.every((peer) => show(peer.name.value?.base ?? []) === own);
-  const isExpanded = literalOf(basename) !== undefined || !wanted.includes('<');
   return {
     id: 'basename-differs',
     message:
@@ -380,10 +361,6 @@ function wrongBasename(subject: Subject, name: Name, dialer: Dialer): Problem | 
       ),
     place: placeOf(option),
     others: named,
-    remedies: [
-      ...(isOneName ? remedy('Look for nodes with the name that the release uses', [rewriting(subject, option, wanted, own)]) : []),
-      ...(isExpanded ? withBase(subject, wanted) : []),
-    ],
   };
 }
 
@@ -417,7 +394,6 @@ function changingName(subject: Subject, name: Name): readonly Problem[] {
       message: `Mnesia's directory outlives a deploy but the node name changes with \`${unstable.label}\`, so its tables do not load. Use a stable name.`,
       place: placeOf(place),
       others: [...related(node.name.place, 'The node is named here.'), ...related(volume.place, 'The directory is on this volume.')],
-      remedies: withStableName(subject, name),
     },
   ];
 }

@@ -1,13 +1,7 @@
-/** Whether the network carries what the nodes send: address family, ports, multicast and DNS answers. */
-import { dnsPoll } from '../../libraries/discovery';
 import { pruning } from '../../libraries/libcluster';
-import type { Place } from '../../text/positions';
 import { literalOf, show } from '../platforms/values';
-import { appending, type Edits, insertion, matchIn, remedy, textIn, wholeFile } from './edits';
-import { changing, editsFor } from './launch-edits';
-import { longNamesFor } from './name-remedies';
 import { type Dialer, familyOf, hostKindOf, type Node } from './node';
-import { type Doubt, isOn, onNode, type Problem, placeOf, type Remedy, related, rpcOn, type Subject, wordOf } from './problem';
+import { type Doubt, isOn, matchIn, onNode, type Problem, placeOf, related, rpcOn, type Subject, wordOf } from './problem';
 
 export const prunes = ({ site }: Dialer): boolean => site.topology?.disconnects === true && pruning.test(site.module);
 
@@ -38,36 +32,6 @@ export function* testNetwork(subject: Subject): Iterable<Problem | Doubt> {
 
 const ipv6Flag = '-proto_dist inet6_tcp';
 
-/** The flag must reach the VM once: given twice, it is ignored. */
-function withIpv6(subject: Subject): readonly Remedy[] {
-  const { script, family, start, rpc } = subject.node;
-  const title = 'Run distribution over IPv6';
-  if (family.place) {
-    if (!rpc.flag('-proto_dist'))
-      return remedy(title, forEveryCommand(subject, family.place, protocolOf(subject.node).replace('inet_', 'inet6_')));
-    const given =
-      matchIn(subject, family.place, /\binet_/) ?? matchIn(subject, wholeFile(subject, family.place.path), /\binet_(?=tcp|tls)/);
-    return remedy(title, [given && { ...given, newText: 'inet6_' }]);
-  }
-  const local = script?.facts.settings.find(
-    ({ name, value, range }) => value.includes(ipv6Flag) && !start.variable(name) && (script.text[range.start - 1] ?? '\n') === '\n',
-  );
-  return script && local
-    ? remedy('Export the variable', [insertion(script.path, local.range.start, 'export ')])
-    : changing(subject, title, { flag: ipv6Flag });
-}
-
-const protocolOf = ({ start }: Node): string => show(start.flag('-proto_dist')?.value ?? []);
-
-/** Repeats the server's flag in `remote.vm.args.eex`, or moves it to where every command gets it. */
-function forEveryCommand(subject: Subject, place: Place, protocol: string): Edits {
-  const file = subject.node.rpc.argumentsFile;
-  const flag = `-proto_dist ${protocol}`;
-  const given = matchIn(subject, place, /-proto_dist\s+\w+/);
-  if (!file) return [given && { ...given, newText: '' }, ...editsFor(subject, { flag })];
-  return [...(protocol === protocolOf(subject.node) ? [] : [given && { ...given, newText: flag }]), appending(file, `\n${flag}`)];
-}
-
 function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
   const { node, dialers } = subject;
   const { name, family, container, distribution } = node;
@@ -76,14 +40,16 @@ function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
   // Without the platform's file, the flag may be there.
   const isShown = container?.isSure === true || family.place !== undefined;
   if (family.value === 'ipv4' && isShown) {
+    const protocol = show(node.start.flag('-proto_dist')?.value ?? []).replace('inet_', 'inet6_');
+    // The VM ignores a flag that it gets twice, so an existing one has to change.
+    const remedy = protocol ? `Change \`-proto_dist\` to \`${protocol}\`.` : `Export \`${ipv6Flag}\` in \`ERL_AFLAGS\`.`;
     yield {
       id: 'ipv6-without-proto-dist',
-      message: `The node is named after an IPv6 address but distribution uses IPv4, so no node or remote shell connects. Add \`${ipv6Flag}\`.`,
+      message: `The node is named after an IPv6 address but distribution uses IPv4, so no node or remote shell connects. ${remedy}`,
       place: name.place,
       others: family.place
         ? related(family.place, 'IPv4 is chosen here.')
         : related(dialers.find(isOn)?.site ?? container?.place, 'The nodes connect by these addresses.'),
-      remedies: withIpv6(subject),
     };
   } else if (family.value !== 'ipv6') {
     yield {
@@ -104,7 +70,6 @@ function* addressFamily(subject: Subject): Iterable<Problem | Doubt> {
       message: `Only the server gets \`-proto_dist\`, so \`rpc\` and \`remote\` use IPv4 and cannot reach it. Set the flag in \`ERL_AFLAGS\` or \`remote.vm.args.eex\`.`,
       place: family.place,
       others: related(name.place, 'The node is named after an IPv6 address.'),
-      remedies: remedy('Give the flag to the remote shell too', forEveryCommand(subject, family.place, protocolOf(node))),
     };
   }
 }
@@ -118,20 +83,18 @@ function* sharedPort(subject: Subject): Iterable<Problem> {
   if (!min || !release || !isFixed || port === 0 || rpc.flag('-dist_listen') || rpc.unreadFlag('-dist_listen')) return;
   const pattern = max ? /inet_dist_listen_max[\s\\]{1,99}([^\s"'\\]{1,99})/ : /inet_dist_listen_min[\s\\]{1,99}([^\s"'\\]{1,99})/;
   const { place } = max ?? min;
-  const last = matchIn(subject, place, pattern) ?? matchIn(subject, wholeFile(subject, place.path), pattern);
-  const widened = last && { ...last, newText: `${max ? '' : `${textIn(subject, last)} inet_dist_listen_max `}${port + 10}` };
+  const last = matchIn(subject, place, pattern) ?? matchIn(subject, { path: place.path }, pattern);
   yield {
     id: 'fixed-port-shared',
     message: `\`bin/${release.name} rpc\` gets the server's fixed port ${port} too, and fails with \`eaddrinuse\`. Move the flags to \`vm.args.eex\`, or allow a range.`,
     place: min.place,
     others: related(last, 'The range has only this port.'),
-    remedies: remedy({ title: 'Allow a range of ports', caveat: 'The server takes the first.' }, [widened]),
   };
 }
 
 function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt> {
   const { node } = subject;
-  const { container, name } = node;
+  const { container } = node;
   const { site } = dialer;
   if (!container || container.platform === 'compose') return;
   if (!container.withoutMulticast || !container.isSure || !isOn(dialer)) {
@@ -145,23 +108,11 @@ function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt>
     return;
   }
   const isFly = container.platform === 'fly';
-  const query = isFly ? `${container.names[0]}.internal` : 'service.namespace';
-  const config = site.topology?.config;
-  const known = name.value && literalOf(name.value.base);
-  const base = known ?? node.release?.name ?? 'app';
-  const byAddress = { ...dialer, host: { label: '<IP address>', host: 'address' } } as const;
-  const names = name.value ? editsFor(subject, { ...longNamesFor(subject, byAddress), ...(known === undefined && { base }) }) : [];
-  const options = `[query: "${query}", node_basename: "${base}"]`;
-  const edits = [
-    { ...placeOf(site), newText: config ? dnsPoll : `${dnsPoll}, config: ${options}`, confirm: query },
-    ...(config ? [{ path: site.path, range: config, newText: options, confirm: query }] : []),
-  ];
   yield {
     id: 'no-multicast',
-    message: `Gossip discovery needs UDP multicast, which ${isFly ? "Fly.io's private network" : 'a VPC'} does not carry, so no cluster forms. Use DNS discovery.`,
+    message: `Gossip discovery needs UDP multicast, which ${isFly ? "Fly.io's private network" : 'a VPC'} does not carry, so no cluster forms. Use \`DNSPoll\` with ${isFly ? `\`${container.names[0]}.internal\`` : 'a Cloud Map name'}.`,
     place: placeOf(site),
     others: related(container.withoutMulticast, isFly ? 'The app runs on Fly.io.' : 'The tasks use the network of the VPC.'),
-    remedies: remedy({ title: 'Find the nodes through DNS', caveat: 'Set the name to look up.' }, [...edits, ...names]),
   };
 }
 

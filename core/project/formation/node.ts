@@ -7,7 +7,7 @@ import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Finder, finders, otherStrategy, ownDnsCluster } from '../../libraries/discovery';
 import { code } from '../../text/markdown';
-import type { Place, Range } from '../../text/positions';
+import type { Place } from '../../text/positions';
 import { settingOf } from '../config';
 import { isInProduction } from '../environment';
 import { commandFlags } from '../platforms/shell';
@@ -32,8 +32,8 @@ import type { Bounds, CookieSource, HostKind } from './model';
 
 /** A `Fact` before its place has a line. Without a `place` a value is a default. */
 export type Setting<Value> =
-  | { readonly value: Value; readonly origin: string; readonly place?: Place | undefined; readonly valueRange?: Range | undefined }
-  | { readonly value?: undefined; readonly reason: string; readonly place?: Place | undefined; readonly valueRange?: undefined };
+  | { readonly value: Value; readonly origin: string; readonly place?: Place | undefined }
+  | { readonly value?: undefined; readonly reason: string; readonly place?: Place | undefined };
 
 export interface Name {
   readonly base: Text;
@@ -42,10 +42,11 @@ export interface Name {
   readonly isHostImplied?: true;
 }
 
+/** A `-name` or `-sname` flag. */
+type NameFlag = Flag & { readonly mode: 'long' | 'short' };
+
 export interface Node extends Launch {
   readonly name: Setting<Name>;
-  /** The `-name` or `-sname` that decides it, if any. */
-  readonly nameFlag: (Flag & { readonly mode: 'long' | 'short' }) | undefined;
   /** No platform that the files do not show can override the name. */
   readonly isNameCertain: boolean;
   /** `isOffByDefault`: it is unknown, because the platform may override a default of `none`. */
@@ -92,7 +93,6 @@ export function nodeOf(project: ProjectFacts, launch: Launch, sites: readonly Di
   return {
     ...launch,
     name,
-    nameFlag,
     isNameCertain: isPlatformShown || !isOverridable,
     distribution,
     family: familyOf(start),
@@ -133,7 +133,7 @@ function parsed<Value>(
 ): Setting<Value> {
   const literal = literalOf(withDefaults(given.value));
   const value = literal === undefined ? undefined : parse(literal.trim());
-  if (value !== undefined) return { value, origin, place: given.place, valueRange: given.valueRange };
+  if (value !== undefined) return { value, origin, place: given.place };
   return literal === undefined
     ? unknownOf(given.value, given.place)
     : { reason: `${origin} has a value that is not valid`, place: given.place };
@@ -164,7 +164,7 @@ function withoutMixRelease({ dependencies }: ProjectFacts, { image, start, scrip
 }
 
 /** The VM takes the first `-sname`, or else the first `-name`. The script of `mix release` passes one of its own before `vm.args` and `ERL_FLAGS`. */
-function nameFlagOf(project: ProjectFacts, launch: Launch): Node['nameFlag'] {
+function nameFlagOf(project: ProjectFacts, launch: Launch): NameFlag | undefined {
   const { start, image, script, mixStart } = launch;
   const [short, long] = [start.flag('-sname'), start.flag('-name')];
   const flag = short ? { ...short, mode: 'short' as const } : long && { ...long, mode: 'long' as const };
@@ -175,7 +175,7 @@ function nameFlagOf(project: ProjectFacts, launch: Launch): Node['nameFlag'] {
   return own === 'none' || (short ? isFirst || own === 'name' : isFirst && own === 'name') ? flag : undefined;
 }
 
-function distributionOf(project: ProjectFacts, launch: Launch, flag: Node['nameFlag']): Node['distribution'] {
+function distributionOf(project: ProjectFacts, launch: Launch, flag: NameFlag | undefined): Node['distribution'] {
   if (flag) return { value: flag.mode, origin: flag.mode === 'long' ? '`-name`' : '`-sname`', place: flag.place };
   if (launch.mixStart) {
     const started = callOf(project, 'start');
@@ -202,7 +202,7 @@ function distributionOf(project: ProjectFacts, launch: Launch, flag: Node['nameF
 
 function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distribution'], flag: Flag | undefined): Node['name'] {
   const { start, release } = launch;
-  if (distribution.value === 'none') return { ...distribution, value: { base: ['nonode'], host: ['nohost'] }, valueRange: undefined };
+  if (distribution.value === 'none') return { ...distribution, value: { base: ['nonode'], host: ['nohost'] } };
   if (distribution.value === undefined && /starts distribution/.test(distribution.reason)) return distribution;
   if (launch.mixStart && distribution.value === undefined) return distribution;
   const variable = read(start, 'RELEASE_NODE') && { ...start.variable('RELEASE_NODE'), value: start.lookUp('RELEASE_NODE') };
@@ -222,7 +222,7 @@ function nameOf(project: ProjectFacts, launch: Launch, distribution: Node['distr
       : [{ ...(typeof hostname === 'object' && hostname.changes && { changes: true }), label: '<FQDN>', host: 'fqdn', isName: true }];
   const value: Name = { base, host: host ?? implied, ...(!host && { isHostImplied: true }) };
   if (!given) return release ? { value, origin: ofMixRelease } : { reason: 'did not find the name of a release' };
-  return { value, origin: flag ? 'a flag of the VM' : '`RELEASE_NODE`', place: given.place, valueRange: given.valueRange };
+  return { value, origin: flag ? 'a flag of the VM' : '`RELEASE_NODE`', place: given.place };
 }
 
 export function hostKindOf(host: Text): HostKind {
@@ -281,17 +281,16 @@ function cookieOf(project: ProjectFacts, { start, release, container, script }: 
     const cookieText = given === flag ? given.value : start.lookUp('RELEASE_COOKIE');
     const origin = secret?.reason ?? (given === flag ? '`-setcookie`' : '`RELEASE_COOKIE`');
     return {
-      cookie: given.place ? { value, origin, place: given.place, valueRange: given.valueRange } : unknownOf(given.value, undefined),
+      cookie: given.place ? { value, origin, place: given.place } : unknownOf(given.value, undefined),
       cookieText,
     };
   }
   if (release?.cookie) {
-    const { value, range, valueRange } = release.cookie;
+    const { value, range } = release.cookie;
     const cookie = {
       value: value === undefined ? 'variable' : 'literal',
       origin: '`cookie:` of the release',
       place: { path: 'mix.exs', range },
-      valueRange,
     } as const;
     return { cookie, cookieText: [value ?? opaque] };
   }

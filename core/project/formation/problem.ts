@@ -1,29 +1,19 @@
 /** What the tests of a formation return, and the questions that they share. */
 
-import type { Label } from '../../text/labels';
-import type { Place } from '../../text/positions';
+import type { Place, TextEdit } from '../../text/positions';
 import { holesIn, literalOf, show, type Text } from '../platforms/values';
 import type { ProjectFacts } from '../project';
 import type { Check, ContradictionId } from './model';
 import type { Dialer, Node } from './node';
 
-/** A contradiction, with what a rule needs for its suggestions. */
+/** A contradiction. Its message says what to change. */
 export interface Problem {
   readonly id: ContradictionId;
   readonly message: string;
   readonly place: Place;
   readonly others: readonly (Place & { readonly message: string })[];
-  readonly remedies: readonly Remedy[];
-}
-
-export interface Remedy extends Label {
-  readonly edits: readonly Edit[];
-}
-
-export interface Edit extends Place {
-  readonly newText: string;
-  /** The part of the new text that the user has to confirm or replace. */
-  readonly confirm?: string;
+  /** Present only where the remedy does not depend on other nodes or environments. */
+  readonly fix?: { readonly title: string; readonly edits: readonly (Place & TextEdit)[] };
 }
 
 export type Doubt = Omit<Check, 'place' | 'deployments'> & { readonly place: Place };
@@ -33,8 +23,6 @@ export interface Subject {
   readonly node: Node;
   /** The nodes of the same environment and platform, this one included. */
   readonly peers: readonly Node[];
-  /** The nodes of all deployments. */
-  readonly nodes: readonly Node[];
   /** The discovery that is meant for this node, and not turned off. */
   readonly configured: readonly Dialer[];
   /** Those of them that a supervisor starts, and that can work on its platform. */
@@ -46,6 +34,19 @@ export type Test = (subject: Subject) => Iterable<Problem | Doubt>;
 export const placeOf = ({ path, range }: Place): Place => ({ path, range });
 
 export const related = (place: Place | undefined, message: string): Problem['others'] => (place ? [{ ...placeOf(place), message }] : []);
+
+/** The first match in a file, or in a range of it. If the pattern ends with a group, the result is only that part. */
+export function matchIn(
+  { project }: Subject,
+  { path, range }: Pick<Place, 'path'> & Partial<Place>,
+  pattern: RegExp | string,
+): Place | undefined {
+  const text = project.textOf(path)?.slice(range?.start, range?.end) ?? '';
+  const match = typeof pattern === 'string' ? Object.assign([pattern], { index: text.indexOf(pattern) }) : pattern.exec(text);
+  if (!match || match.index < 0) return undefined;
+  const end = (range?.start ?? 0) + match.index + (match[0]?.length ?? 0);
+  return { path, range: { start: end - (match.at(-1)?.length ?? 0), end } };
+}
 
 export const isOn = ({ enabled }: Dialer): boolean => enabled.value === true;
 

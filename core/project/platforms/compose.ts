@@ -93,7 +93,6 @@ function environmentOf(files: Files, directory: string, layers: readonly Data[])
       variables.set(name, {
         value: interpolated(textAt(value) ?? `$${name}`, place),
         place,
-        ...(value && { valueRange: value.place.range }),
       });
     }
   }

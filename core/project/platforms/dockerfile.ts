@@ -29,7 +29,6 @@ export interface ImageVariable {
   readonly name: string;
   readonly value: Text;
   readonly range: Range;
-  readonly valueRange: Range;
 }
 
 export interface Command {
@@ -102,7 +101,7 @@ export function readDockerfile(text: string): ImageFacts {
       const quote = /^(["']).*\1$/.test(raw) ? 1 : 0;
       const [range, valueRange] = [rangeOf(property.getRange()), { start: start + quote, end: end - quote }];
       if (isReleaseVariable(name)) settings.push(...variableSettings(name, value, range, code, valueRange));
-      const variable = { name, value: /^'.*\$|\\\$/.test(raw) ? [opaque] : expanded(value), range, valueRange };
+      const variable = { name, value: /^'.*\$|\\\$/.test(raw) ? [opaque] : expanded(value), range };
       if ((stage.variables?.length ?? 0) < 500) stage.variables = [...(stage.variables ?? []), variable];
     }
   }

@@ -56,7 +56,7 @@ function containerOf(definition: Data, container: Data, service: Data | undefine
   const variables = new Map<string, Variable>();
   for (const { name, value, place } of variablesIn(field(container, 'environment'))) {
     const text = (textAt(value) ?? unknownMark).replace(/\$\{[^}]{0,200}\}|<[\w-]{1,50}>/g, unknownMark);
-    variables.set(name, { value: templated(text, place), place, ...(value && { valueRange: value.place.range }) });
+    variables.set(name, { value: templated(text, place), place });
   }
   for (const { name, place } of variablesIn(field(container, 'secrets')))
     variables.set(name, secretOf('a secret of the task definition', place));

@@ -84,8 +84,8 @@ export function flyContainer(path: string, { strings = [], workloads }: FlyFacts
       place,
     });
   }
-  for (const { path: key, value, range, valueRange } of strings) {
-    if (key.startsWith('env.')) variables.set(key.slice('env.'.length), { value: [value], place: { path, range }, valueRange });
+  for (const { path: key, value, range } of strings) {
+    if (key.startsWith('env.')) variables.set(key.slice('env.'.length), { value: [value], place: { path, range } });
   }
   const [least] = [...workloads].sort((a, b) => b.count - a.count);
   const command = find('processes.app') ?? find('experimental.cmd');

@@ -117,7 +117,7 @@ function environmentOf({ bundle, workload, container }: Pod): Pick<Container, 'v
     const from = secret === undefined ? `ConfigMap ${shown(name ?? '')}` : `Secret ${shown(secret)}`;
     if (!found || at(found, 'isPartial')) unread = { reason: `it may come from the ${from}`, place: source.place };
     for (const { name: key, value, place } of variablesIn(at(found, 'data'))) {
-      if (value) variables.set((textAt(source, 'prefix') ?? '') + key, variableOf(value, place, substituted(textAt(value) ?? '', place)));
+      if (value) variables.set((textAt(source, 'prefix') ?? '') + key, { value: substituted(textAt(value) ?? '', place), place });
     }
   }
   const written = variablesIn(at(container, 'env'));
@@ -134,14 +134,12 @@ function environmentOf({ bundle, workload, container }: Pod): Pick<Container, 'v
     if (isTemplated(name)) unread ??= { reason: 'a template may add it', place };
     else if (secret !== undefined) variables.set(name, secretOf(`the Secret ${shown(secret)}`, place));
     else if (field !== undefined) variables.set(name, { value: fieldOf(field, workload), place });
-    else if (mapped) variables.set(name, variableOf(mapped, mapped.place, substituted(textAt(mapped) ?? '', mapped.place)));
+    else if (mapped) variables.set(name, { value: substituted(textAt(mapped) ?? '', mapped.place), place: mapped.place });
     else if (from) variables.set(name, { value: [{ ...unreadHole('it comes from `valueFrom`', place), isSet: true }], place });
-    else if (value) variables.set(name, variableOf(value, place, expanded(textAt(value) ?? '', place)));
+    else if (value) variables.set(name, { value: expanded(textAt(value) ?? '', place), place });
   }
   return { variables, ...(unread && { unread }) };
 }
-
-const variableOf = (data: Data, place: Place, value: Text): Variable => ({ value, place, valueRange: data.place.range });
 
 const substituted = (text: string, place: Place): Text => templated(text.replace(/\$\{?\w+\}?/g, '\uE000'), place);
 

@@ -233,12 +233,9 @@ export function runShell(script: string, locate: (range: Range) => Place, before
   function assign(word: Token, isExported: boolean): void {
     const [head, name, appends] = /^(\w+)(\+)?=/.exec(word.text) ?? [];
     if (head === undefined || name === undefined) return;
-    const quote = /^(?:"[^"]*"|'[^']*')$/.test(word.text.slice(head.length)) ? 1 : 0;
     const place = locate(word);
-    const isExact = place.range.start === word.start && place.range.end === word.end;
-    const valueRange = { start: word.start + head.length + quote, end: word.end - quote };
     const value = [...(appends ? valueIn(state, name) : []), ...expand(word, head.length)];
-    set(name, { value: value.length > 100 ? [opaque] : value, place, ...(isExact && { valueRange }) }, isExported);
+    set(name, { value: value.length > 100 ? [opaque] : value, place }, isExported);
   }
 
   function test(words: readonly Token[]): Outcome {

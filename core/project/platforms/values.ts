@@ -1,5 +1,5 @@
 /** Values of environment variables, of which parts are known only at run time. */
-import type { Place, Range } from '../../text/positions';
+import type { Place } from '../../text/positions';
 import type { HostKind } from '../formation/model';
 
 export type Text = readonly (string | Hole)[];
@@ -44,8 +44,6 @@ export interface Variable {
   readonly value: Text;
   /** The name with its value. */
   readonly place: Place;
-  /** The value without quotes, where it is written in the same file. */
-  readonly valueRange?: Range;
   /** A shell variable that is not exported. */
   readonly isLocal?: true;
 }

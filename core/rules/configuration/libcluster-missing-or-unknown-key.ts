@@ -5,14 +5,13 @@ import { keywordPair } from '../../elixir/ir';
 import { type Strategy, strategyNamed, topologyKeys } from '../../libraries/libcluster';
 import { basisOf, exactVersionOf, forVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
-import { suggestionOf } from '../../lint/edits/lists';
+import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
 import { isUnreleased } from '../../project/project';
 import { isNeverRun, isUnread, type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { nearest } from '../../text/nearest';
 import { isForRunningAlone } from './analysis/topology-stage';
-import { movedIntoConfig, movedOutOfConfig, renameKey, withKeys, withoutKey, withValue } from './edits/topology';
+import { movedIntoConfig, movedOutOfConfig, renameKey, withKeys, withoutKey, withString, withValue } from './edits/topology';
 
 export default {
   id: 'libcluster-missing-or-unknown-key',
@@ -87,7 +86,7 @@ function keysBeside(file: FileFacts, topology: TopologyExpr, strategy: Strategy)
         ? movedIntoConfig(file, topology, pair, own)
         : meant === undefined || keywordPair(topology.options, meant)
           ? withoutKey(file, pair)
-          : suggestionOf(`Rename it to ${meant}`, [replace(key.range, textOf(file, key.range).replace(name, meant))]);
+          : suggestFix(`Rename it to ${meant}`, replace(key.range, textOf(file, key.range).replace(name, meant)));
     const finding = {
       range: key.range,
       message: `Unknown or misplaced topology key: libcluster ignores \`${name}\` here.${advice}`,
@@ -143,13 +142,8 @@ function severityOf(strategy: Strategy, meant: string | undefined): 'error' | 'w
 }
 
 /** A value that the strategy has no clause for. */
-function wrongValue(
-  file: FileFacts,
-  topology: TopologyExpr,
-  strategy: Strategy,
-  { name, value }: Entry,
-  { project }: Context,
-): Finding | undefined {
+function wrongValue(file: FileFacts, topology: TopologyExpr, strategy: Strategy, entry: Entry, { project }: Context): Finding | undefined {
+  const { name, value } = entry;
   const allowed = strategy.values?.[name];
   if (allowed) {
     const given = keyOf(value) ?? (value.kind === 'text' || value.kind === 'number' ? '' : undefined);
@@ -159,7 +153,7 @@ function wrongValue(
     const meant =
       nearest(value.kind === 'text' ? value.parts.join('') : given, allowed) ??
       allowed.find((atom) => value.kind === 'text' && value.parts[0] === atom);
-    const suggestions = () => (meant ? [meant] : allowed).flatMap((atom) => withValue(file, topology, value.expr, atom, project));
+    const suggestions = () => (meant ? [meant] : allowed).flatMap((atom) => withValue(file, topology, entry, atom, project));
     return {
       basis: basisOf(given, allowed, value.kind !== 'atom'),
       range: value.expr.range,
@@ -170,13 +164,7 @@ function wrongValue(
   const needsText = (name === 'secret' && !isNil(value)) || name === 'query' || name === 'node_basename';
   if (!needsText || (value.kind !== 'atom' && value.kind !== 'module' && value.kind !== 'number')) return undefined;
   const outcome = name === 'secret' ? 'crashes on a `secret`' : `finds no nodes with a \`${name}\``;
-  const written = value.kind === 'module' ? value.name : `${value.value}`;
-  const suggestions = () =>
-    name === 'secret'
-      ? suggestionOf({ title: 'Read the secret from the environment', caveat: 'Set `CLUSTER_SECRET`.' }, [
-          replace(value.expr.range, 'System.fetch_env!("CLUSTER_SECRET")'),
-        ])
-      : suggestionOf('Make it a string', [replace(value.expr.range, `"${tabStop(written)}"`)]);
+  const suggestions = () => withString(file, entry, project);
   return {
     range: value.expr.range,
     message: `Wrong option type: libcluster's \`${shortName(topology)}\` ${outcome} that is not a string. Pass a string.`,

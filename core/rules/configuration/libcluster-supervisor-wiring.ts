@@ -6,7 +6,8 @@ import { type Expr, isAlias, keywordValue, type Pair, tupleItems } from '../../e
 import { connectionFunctions, functionKeys } from '../../libraries/libcluster';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { insertAt, replace } from '../../lint/edits/basic';
-import { removeItem, suggestionOf } from '../../lint/edits/lists';
+import { suggestFix } from '../../lint/edits/code';
+import { removeItem } from '../../lint/edits/lists';
 import type { Finding, Fix, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { isInProduction } from '../../project/environment';
@@ -61,7 +62,7 @@ function* wrongShape(file: FileFacts, argument: Expr): Iterable<Finding> {
       message:
         'Invalid `Cluster.Supervisor` argument: bare topologies crash it at startup. Wrap them in a list: `[topologies]` or `[topologies, options]`.',
       ...(isPairs
-        ? { suggestions: () => suggestionOf(title, [insertAt(argument.range.start, '[['), insertAt(argument.range.end, ']]')]) }
+        ? { suggestions: () => suggestFix(title, insertAt(argument.range.start, '[['), insertAt(argument.range.end, ']]')) }
         : { fix: { title, edits } }),
     };
     return;
@@ -110,7 +111,7 @@ function* sameNames(file: FileFacts): Iterable<Finding> {
         related: [{ message: 'The other topology with this name.', range: first.nameRange ?? first.range }],
         suggestions: () =>
           sameValue(file, first.options, topology.options)
-            ? suggestionOf('Remove this copy of the topology', [removeItem(file.text, entry.range)])
+            ? suggestFix('Remove this copy of the topology', removeItem(file.text, entry.range))
             : withOwnName(file, topology, nameRange),
       };
   }

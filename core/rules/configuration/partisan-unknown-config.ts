@@ -9,7 +9,8 @@ import {
 } from '../../libraries/partisan';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
-import { addItemAfter, suggestionOf } from '../../lint/edits/lists';
+import { suggestFix } from '../../lint/edits/code';
+import { addItemAfter, relativeTo } from '../../lint/edits/lists';
 import { removeSetting } from '../../lint/edits/manifests';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { configIn, settingOf } from '../../project/config';
@@ -47,8 +48,8 @@ export default {
       const start = text.indexOf(key, range.start + (text.startsWith('-partisan', range.start) ? '-partisan'.length : 0));
       const suggestions = () =>
         meant === undefined || isThere
-          ? suggestionOf('Remove the flag', isAlone ? [removeSetting(text, range)] : [])
-          : suggestionOf(`Use ${meant}`, [replace({ start, end: start + key.length }, meant)]);
+          ? suggestFix('Remove the flag', ...(isAlone ? [removeSetting(text, range)] : []))
+          : suggestFix(`Use ${meant}`, replace({ start, end: start + key.length }, meant));
       const finding = {
         range,
         basis: basisOfKey(key),
@@ -114,7 +115,7 @@ function unreadBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: Co
     range: entry.keyRange,
     message: `Unknown configuration key: Partisan ignores \`${name}\` under \`hyparview:\`. ${meant === undefined ? 'Remove it.' : `Did you mean \`${meant}\`?`}`,
     severity: 'warning',
-    suggestions: () => (fix ? [fix] : withoutSetting(file, entry)),
+    suggestions: () => (fix ? suggestFix(fix.title, ...fix.edits) : withoutSetting(file, entry)),
   };
 }
 
@@ -164,7 +165,10 @@ function* withoutEffect(file: FileFacts, context: Context, entry: ConfigEntry): 
     message: `HyParView settings have no effect with \`:${manager}\`. Use \`:partisan_hyparview_peer_service_manager\`, or remove them.`,
     severity: 'info',
     suggestions: () => [
-      ...suggestionOf({ title: 'Use the HyParView manager', caveat: 'Change it on every node at once.' }, [switched], file.path),
+      ...suggestFix(
+        { title: 'Use the HyParView manager', caveat: 'Change it on every node at once.' },
+        ...relativeTo(file.path, [switched]),
+      ),
       ...withoutSetting(file, entry),
     ],
   };

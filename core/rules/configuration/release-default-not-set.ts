@@ -1,5 +1,5 @@
 import { replace } from '../../lint/edits/basic';
-import { suggestionOf } from '../../lint/edits/lists';
+import { suggestFix } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import type { Range, TextEdit } from '../../text/positions';
 
@@ -21,7 +21,7 @@ export default {
         range,
         message: `Inverted shell test: this default overwrites \`${name}\` when it is set, and is skipped when it is empty. Test with \`-z\`.`,
         suggestions: () =>
-          suggestionOf('Assign the default when the variable is empty', [invertedTest(project.textOf(path) ?? '', range, name)]),
+          suggestFix('Assign the default when the variable is empty', invertedTest(project.textOf(path) ?? '', range, name)),
       };
     }
   },

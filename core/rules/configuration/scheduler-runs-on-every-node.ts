@@ -1,13 +1,14 @@
 import type { FileFacts } from '../../elixir/facts';
 import { keywordPair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
+import { suggestFix } from '../../lint/edits/code';
+import { removeItem } from '../../lint/edits/lists';
 import type { Finding, Rule } from '../../lint/rule';
 import { startConditionOf } from '../../project/child-conditions';
 import { configIn } from '../../project/config';
 import { type ChildPlace, type ProjectFacts, versionOf } from '../../project/project';
 import { isOnOneNode } from '../../project/single';
 import { jobForOne, schedulersOf } from './analysis/quantum';
-import { onOneNode } from './edits/scheduler';
 
 export default {
   id: 'scheduler-runs-on-every-node',
@@ -26,9 +27,7 @@ export default {
     for (const scheduler of schedulers) {
       const places = (project.children.get(scheduler) ?? []).filter((place) => place.path === file.path && !isSingle(project, place));
       const job = places.length > 0 ? jobForOne(project, scheduler) : undefined;
-      if (job)
-        for (const { range } of places)
-          yield { range, message: onEachNode, related: [job], suggestions: () => onOneNode(project, scheduler, file.path) };
+      if (job) for (const { range } of places) yield { range, message: onEachNode, related: [job] };
     }
   },
 } satisfies Rule;
@@ -51,5 +50,16 @@ function* ignoredOptions(file: FileFacts, project: ProjectFacts, schedulers: Rea
     uses.flatMap(({ options }) => keywordPair(options, 'global') ?? []).map(({ range }) => ({ name, range })),
   );
   for (const { name, range } of [...configured, ...declared].filter(({ name }) => schedulers.has(name)))
-    yield { range, message, severity: 'error', suggestions: () => onOneNode(project, name, file.path, { path: file.path, range }) };
+    yield {
+      range,
+      message,
+      severity: 'error',
+      suggestions: () => (isWrapped(project, name) ? suggestFix('Remove the global option', removeItem(file.text, range)) : []),
+    };
+}
+
+/** Whether the scheduler already runs on one node, so that removing the option is the whole remedy. */
+function isWrapped(project: ProjectFacts, scheduler: string): boolean {
+  const children = project.children.get(scheduler) ?? [];
+  return children.length > 0 && children.every((child) => isOnOneNode(project, child));
 }

@@ -11,7 +11,6 @@ import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
-import { withSharedStore, withSharedStoreOfChild } from './edits/session';
 
 const stores = new Map(libraries.flatMap(({ sessions = {} }) => Object.entries(sessions)));
 
@@ -22,7 +21,6 @@ export default {
   designKind: 'session',
   isAboutLocalStore: true,
   severity: 'warning',
-  hasSuggestions: true,
   readsSummaries: true,
   triggers: {
     words: [...namesOf([...stores.keys()]), ...cacheTriggers.words],
@@ -36,14 +34,14 @@ export default {
     for (const e of file.exprs) {
       if (e.kind !== 'call' || e.name !== 'plug') continue;
       const advice = adviceFor(file, e, project);
-      if (advice !== undefined) yield { ...inMemory(e, advice), suggestions: () => withSharedStore(file, project, e) };
+      if (advice !== undefined) yield inMemory(e, advice);
     }
     for (const [child, { store, unless, below, advice }] of stores) {
       if (store || !childrenIn(file).some(({ module }) => module === child)) continue;
       if (unless?.some((key) => isSet(project, key, below))) continue;
       for (const start of project.children.get(child) ?? []) {
         if (start.path !== file.path) continue;
-        yield { ...inMemory(start, advice), suggestions: () => withSharedStoreOfChild(file, project, child) };
+        yield inMemory(start, advice);
       }
     }
   },

@@ -1,4 +1,5 @@
-import { suggestionOf } from '../../lint/edits/lists';
+import { suggestFix } from '../../lint/edits/code';
+import { relativeTo } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import { lostSignals } from '../../project/shutdown';
@@ -23,7 +24,7 @@ export default {
         message:
           'The shell does not forward SIGTERM, so every deploy kills the node without a graceful shutdown. Start the release with `exec`.',
         ...(script && { related: [{ message: 'The script starts the release without `exec`.', path: script.path, range: script.range }] }),
-        suggestions: () => suggestionOf('Start the node with exec', execEdits(project, lost), path),
+        suggestions: () => suggestFix('Start the node with exec', ...relativeTo(path, execEdits(project, lost))),
       };
     }
   },

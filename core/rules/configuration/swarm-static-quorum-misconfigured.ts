@@ -3,8 +3,9 @@ import { textOf } from '../../analysis/values/evaluation/value';
 import type { FileFacts } from '../../elixir/facts';
 import { isAlias } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
-import { addConfigAfter, addSettingAfter, suggestionOf } from '../../lint/edits/lists';
-import type { Context, Finding, Rule } from '../../lint/rule';
+import { suggestFix, suggestTemplate } from '../../lint/edits/code';
+import { addConfigAfter, addSettingAfter, relativeTo } from '../../lint/edits/lists';
+import type { Context, Finding, Rule, SuggestedEdit, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { configIn, settingOf } from '../../project/config';
 import { isInProduction } from '../../project/environment';
@@ -55,7 +56,7 @@ function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | u
   const edit = addSettingAfter(project, entry, pair) ?? addConfigAfter(project, entry, `config :swarm, ${pair}`);
   yield {
     range: entry.value.range,
-    suggestions: () => suggestionOf(titleFor(nodes), [edit], entry.path),
+    suggestions: () => majoritySuggestions(nodes, ...relativeTo(entry.path, [edit])),
     message: `Missing \`static_quorum_size\`: the default is 2, so with four or more nodes both sides of a partition can run every process. Set it to ${nodes ? majority(nodes.count) : 'a majority of the nodes'}.`,
     ...(nodes && { related: [{ message: `The cluster has ${nodes.count} nodes.`, path: nodes.path, range: nodes.range }] }),
   };
@@ -63,10 +64,13 @@ function* withoutSize({ project }: Context, entry: ConfigEntry, nodes: Nodes | u
 
 const majority = (count: number): number => Math.floor(count / 2) + 1;
 
-const majorityCode = (nodes: Nodes | undefined): string => (nodes ? `${majority(nodes.count)}` : `div(${tabStop('5')}, 2) + 1`);
+const majorityCode = (nodes: Nodes | undefined): string =>
+  nodes ? `${majority(nodes.count)}` : `div(${tabStop('String.to_integer(System.fetch_env!("CLUSTER_SIZE"))')}, 2) + 1`;
 
-const titleFor = (nodes: Nodes | undefined): string =>
-  nodes ? `Require ${majority(nodes.count)} of ${nodes.count} nodes` : 'Require a majority';
+const majoritySuggestions = (nodes: Nodes | undefined, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] =>
+  nodes
+    ? suggestFix(`Require ${majority(nodes.count)} of ${nodes.count} nodes`, ...edits)
+    : suggestTemplate({ title: 'Require a majority', caveat: 'Fill in the number of nodes, or set `CLUSTER_SIZE`.' }, ...edits);
 
 function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefined): Iterable<Finding> {
   const value = evaluate(file, entry.value);
@@ -74,7 +78,7 @@ function* wrongSize(file: FileFacts, entry: ConfigEntry, nodes: Nodes | undefine
   const isKnown = value.kind === 'number' || (value.kind === 'text' && textOf(value) !== undefined);
   const range = entry.value.range;
   if (!isKnown) return;
-  const suggestions = () => suggestionOf(titleFor(nodes), [replace(range, majorityCode(nodes))]);
+  const suggestions = () => majoritySuggestions(nodes, replace(range, majorityCode(nodes)));
   if (!Number.isInteger(size) || size < 1) {
     yield {
       range,

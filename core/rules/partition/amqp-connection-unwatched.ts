@@ -1,13 +1,11 @@
 import { atomsIn, callsTo, isProcess, type ModuleDef } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
-import { stopWithChannel } from './edits/connections';
 
 export default {
   id: 'amqp-connection-unwatched',
   summary: 'A RabbitMQ consumer does not monitor its connection.',
   category: 'partition-tolerance',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['AMQP'] },
 
   *check(file) {
@@ -21,7 +19,6 @@ export default {
         range: open.callee,
         message:
           'Unmonitored AMQP connection: if it drops, this consumer stays alive but receives no more messages. Monitor the channel’s `pid`, and reconnect on `:DOWN`.',
-        suggestions: () => stopWithChannel(file, module, open, consume),
       };
     }
   },

@@ -9,7 +9,7 @@ import type { Rule } from '../../lint/rule';
 import { runsAlone, runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 import { dialElsewhere, dials, isNodeSetup, isOwnCookie, laterCalls, reachesOneNode, targetOf } from './analysis/cookies';
-import { cookieForOneNode } from './edits/connections';
+import { cookieForOneNode } from './edits/cookie';
 
 const setters = ['Node.set_cookie', ':erlang.set_cookie'];
 

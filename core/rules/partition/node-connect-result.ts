@@ -2,9 +2,8 @@ import { isTruthTest, isUnread } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Capture } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule } from '../../lint/rule';
-import { checkedConnectSuggestions } from './edits/connections';
 
 const connects = ['Node.connect/1', ':net_kernel.connect_node/1'];
 
@@ -19,11 +18,11 @@ export default {
   *check(file) {
     for (const call of callsTo(file, connects)) {
       if (isTruthTest(file, call) && parentOf(file, call)?.kind !== 'match') yield truthy(file, call);
-      else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield dropped(file, call);
+      else if (isUnread(file, call) && parentOf(file, call)?.kind !== 'match') yield dropped(call);
     }
     for (const capture of ['Node.connect', ':net_kernel.connect_node'].flatMap((name) => file.captures.get(name) ?? [])) {
       const parent = parentOf(file, capture);
-      if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(file, capture);
+      if (parent?.kind === 'call' && parent.name === 'each' && parent.module === 'Enum') yield dropped(capture);
     }
   },
 } satisfies Rule;
@@ -36,14 +35,13 @@ function truthy(file: FileFacts, call: Call): Finding {
     range: call.range,
     message:
       'Failed connection treated as success: connecting returns the truthy `:ignored` when distribution is not started. Compare the result with `true`.',
-    suggestions: () => suggest('Compare with true', edit),
+    suggestions: () => suggestFix('Compare with true', edit),
   };
 }
 
-function dropped(file: FileFacts, at: Call | Capture): Finding {
+function dropped(at: Call | Capture): Finding {
   return {
     range: at.range,
     message: 'Connection result ignored: a wrong cookie or node name goes unnoticed. Match `true`, or handle `false` and `:ignored`.',
-    suggestions: () => checkedConnectSuggestions(file, at),
   };
 }

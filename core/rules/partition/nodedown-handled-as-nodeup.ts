@@ -1,6 +1,6 @@
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Clause, calledName, children, descendants, type Expr, isVariable, type Variable } from '../../elixir/ir';
-import { replaceCode, suggest } from '../../lint/edits/code';
+import { replaceCode, suggestFix } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import { type EventPattern, eventPatternsOf } from './analysis/node-events';
 import { removalOf } from './edits/nodedown';
@@ -28,7 +28,7 @@ export default {
               '`:nodedown` handled like `:nodeup`: this adds the node that went down, so it stays a member. Remove the node instead.',
             related: [{ message: 'The `:nodeup` clause does the same.', range: copied.up.range }],
             suggestions: () =>
-              suggest('Remove the node', removal === undefined ? undefined : replaceCode(file, copied.down.range, removal)),
+              suggestFix('Remove the node', removal === undefined ? undefined : replaceCode(file, copied.down.range, removal)),
           };
           break;
         }

@@ -36,7 +36,7 @@ export default {
     const suggestions = () =>
       old.length > 0 ? migrationSuggestions(file, old, project && !startsScope(project) ? project : undefined) : [];
     for (const call of old) yield { ...removed(call), suggestions };
-    for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* foreignPid(file, call);
+    for (const call of callsTo(file, [':pg.join/2', ':pg.join/3', ':pg.leave/2', ':pg.leave/3'])) yield* foreignPid(file, call, project);
     const [first] = callsTo(file, unscoped);
     if (first && project && !startsScope(project)) {
       yield {
@@ -71,7 +71,7 @@ function removed(call: Call): Finding {
   };
 }
 
-function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
+function* foreignPid(file: FileFacts, call: Call, project: ProjectFacts | undefined): Iterable<Finding> {
   const pid = call.args.at(-1);
   if (!pid) return;
   const origins = originsOf(file, pid);
@@ -83,7 +83,7 @@ function* foreignPid(file: FileFacts, call: Call): Iterable<Finding> {
     message: areMembers
       ? `Remote pids passed to \`:pg.${name}\`: \`get_members\` returns pids from all nodes, and \`${name}\` raises for remote ones. Use \`get_local_members\` on each node.`
       : `Possibly remote pid: \`:pg.${name}\` raises for a process on another node. Run it on \`node(pid)\` with \`:erpc\`.`,
-    suggestions: () => onOwnNodeSuggestions(file, call, pid, areMembers),
+    suggestions: () => onOwnNodeSuggestions(file, call, pid, areMembers, project),
   };
 }
 

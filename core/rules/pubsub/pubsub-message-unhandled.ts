@@ -70,7 +70,7 @@ function betweenVersions(
   listener: Listener,
   project: ProjectFacts,
   previous: ProjectFacts,
-  suggest: (messages: readonly Message[]) => readonly Suggestion[],
+  clausesFor: (messages: readonly Message[]) => readonly Suggestion[],
 ): Omit<Finding, 'range'> | undefined {
   const old = previous.code.gatherAt(listener.name, listenersIn).find(({ name }) => name === listener.name);
   if (!old) return undefined;
@@ -85,7 +85,7 @@ function betweenVersions(
   if (dropped.length === 0) return undefined;
   return {
     message: `Unhandled broadcast in a rolling deploy: old nodes still send ${listed(dropped)}, which crashes this process. Keep the clause for one more release.`,
-    suggestions: () => suggest(dropped.map(({ message }) => message)),
+    suggestions: () => clausesFor(dropped.map(({ message }) => message)),
   };
 }
 

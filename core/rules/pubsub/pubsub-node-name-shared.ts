@@ -2,14 +2,10 @@ import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { evaluate, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { namesThisNode } from '../../analysis/values/known-functions';
-import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { calledName, type Expr, isAlias, isAtom, keywordValue, type List, valueOfPair } from '../../elixir/ir';
+import { type FileFacts, parentOf } from '../../elixir/facts';
+import { calledName, type Expr, isAlias, isAtom, keywordValue, valueOfPair } from '../../elixir/ir';
 import { redisAdapter } from '../../libraries/phoenix-pubsub';
-import { replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
-import { withoutLeftovers } from '../../lint/edits/leftovers';
-import { addItems } from '../../lint/edits/lists';
-import type { Finding, Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import { runsInProduction } from '../../project/environment';
 import { runsAlone, runsSeveral } from '../../project/evidence';
 import { writtenOf } from '../../project/formation/discovery-sites';
@@ -19,14 +15,12 @@ import { hasSeveral, isOneOff, related as relatedAt } from '../../project/format
 import { literalOf } from '../../project/platforms/values';
 import { isBefore, type ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
-import { contains } from '../../text/positions';
 
 export default {
   id: 'pubsub-node-name-shared',
   summary: 'All replicas give the Redis adapter of `Phoenix.PubSub` the same node name.',
   category: 'correctness',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['PubSub'], pattern: [/Redis/, /adapter/] },
 
   *check(file, { project }) {
@@ -43,7 +37,7 @@ export default {
       const isWhole = start !== undefined && definitionOf(file, start.options) === list && !list.tail;
       if (!given && !isWhole && (project?.code.mentions('node_name') ?? true)) continue;
       const finding = sharedName(file, given, project);
-      if (finding) yield { ...finding, range: (given ?? pair).range, suggestions: () => randomName(file, list, given, project) };
+      if (finding) yield { ...finding, range: (given ?? pair).range };
     }
   },
 } satisfies Rule;
@@ -87,16 +81,4 @@ function sharedName(file: FileFacts, given: Expr | undefined, project: ProjectFa
       : 'Duplicate PubSub node name: each instance takes the broadcasts of the others for its own and drops them. Give each its own `node_name`.';
   const isSeveral = shared !== undefined || ((constant !== undefined || !node?.container) && project !== undefined && runsSeveral(project));
   return { message, related, ...(!isSeveral && { severity: 'info' }) };
-}
-
-/** None where the value is computed once for all instances, or where code addresses an instance by its name. */
-function randomName(file: FileFacts, list: List, given: Expr | undefined, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const isAtBoot = functionClauseOf(file, list) !== undefined || /(?:runtime|releases)\.exs$/.test(file.path);
-  if (!isAtBoot || project?.code.mentions('direct_broadcast')) return [];
-  if (given && (given.kind === 'attribute' || !contains(list.range, given.range))) return [];
-  const random = 'Base.encode16(:crypto.strong_rand_bytes(8))';
-  return suggest(
-    'Give each instance a random node name',
-    ...(given ? [replace(given.range, random), ...withoutLeftovers(file, [given])] : [addItems(file.text, list, [`node_name: ${random}`])]),
-  );
 }

@@ -8,10 +8,10 @@ import { firstFound } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { calledName } from '../../elixir/ir';
 import { replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { suggestTemplate } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
+import { openValue } from '../../lint/edits/settings';
 import type { Rule, Suggestion } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
 import { settingOf } from '../../project/config';
 import type { ProjectFacts } from '../../project/project';
 import { startsIn } from '../../project/sites';
@@ -39,7 +39,7 @@ export default {
           message: isVariable
             ? `PubSub \`${name}\` comes from the environment: nodes with different values silently lose broadcasts. Set it identically on all nodes, or use a constant.`
             : `PubSub \`${name}\` depends on the CPU count: nodes with different sizes silently lose broadcasts. Use a constant.`,
-          suggestions: () => literalSuggestions(file, value),
+          suggestions: () => fixedSizeSuggestions(file, value, project),
           ...(isVariable && { severity: 'info' as const }),
           ...((path !== file.path || !contains(range, value.range)) && {
             related: [{ message: 'The size comes from here.', range, path }],
@@ -51,10 +51,12 @@ export default {
 } satisfies Rule;
 
 /** A variable that only holds the size gets the number, so that it stays in use. */
-function literalSuggestions(file: FileFacts, size: Expr): readonly Suggestion[] {
+function fixedSizeSuggestions(file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const value = (size.kind === 'variable' && leavesUnusedVariable(file, size) && boundTo(file, size)) || size;
-  const label = { title: 'Use a fixed size', caveat: 'Set the size that the running nodes have.' };
-  return leavesUnusedVariable(file, value) ? [] : suggest(label, replace(value.range, tabStop('1')));
+  const { code, request } = openValue(file, project, 'fixed_pool_size', 'the size that the running nodes have');
+  return leavesUnusedVariable(file, value)
+    ? []
+    : suggestTemplate({ title: 'Use a fixed size', caveat: request }, replace(value.range, code));
 }
 
 type Input = 'machine' | 'variable' | { readonly app: string; readonly keys: readonly string[] };

@@ -3,7 +3,6 @@ import { moduleOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
-import { conflictClauseSuggestions } from './edits/name-conflict';
 
 /** Resolvers of `:global` that only send a message, by the size of the tuple that they send. */
 const notifying: Readonly<Record<string, 2 | 3>> = { random_notify_name: 2, notify_all_name: 3 };
@@ -13,10 +12,9 @@ export default {
   summary: 'A process does not handle the `:global_name_conflict` message that its resolver sends.',
   category: 'partition-tolerance',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { calls: [':global.register_name', ':global.re_register_name'] },
 
-  *check(file, { project }) {
+  *check(file) {
     for (const { call, resolver } of registrationsIn(file)) {
       const size = resolver && sizeOf(resolver);
       const module = moduleOf(file, call);
@@ -26,7 +24,6 @@ export default {
       yield {
         range: resolver.range,
         message: `Unhandled name conflict: after a partition the loser only receives ${sent} and keeps running. Add a clause that stops it.`,
-        suggestions: () => conflictClauseSuggestions(file, module, resolver, project),
       };
     }
   },

@@ -4,7 +4,6 @@ import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../el
 import type { Expr } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isSharedClusterName, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
-import { reRegisterSuggestions, resolverSuggestions } from './edits/name-conflict';
 
 export default {
   id: 'global-default-resolver-kills',
@@ -13,7 +12,6 @@ export default {
   designKind: 'leader',
   severity: 'info',
   yieldsTo: ['global-name-already-started'],
-  hasSuggestions: true,
   triggers: { words: ['global'], pattern: /:global\s*[.,]/ },
 
   *check(file) {
@@ -21,16 +19,13 @@ export default {
       if (registry !== ':global' || resolver || !process) continue;
       const module = moduleOf(file, call);
       const isOwn = module !== undefined && ownRegistration(file, module)?.at === call;
-      yield {
-        ...finding(call.callee, isOwn ? cleanEndOf(file, module) : undefined),
-        suggestions: () => resolverSuggestions(file, call, isOwn ? module : undefined),
-      };
+      yield finding(call.callee, isOwn ? cleanEndOf(file, module) : undefined);
     }
     for (const { clause, name } of namedStartsIn(file)) {
       const isShared = name.registry === ':global' && isSharedClusterName(file, name) !== undefined;
       const { module } = clause.def;
       const end = isShared && !registrationsIn(file, module).some(({ resolver }) => resolver) ? cleanEndOf(file, module) : undefined;
-      if (end) yield { ...finding(name.at.range, end), suggestions: () => reRegisterSuggestions(file, module, name.term) };
+      if (end) yield finding(name.at.range, end);
     }
   },
 } satisfies Rule;

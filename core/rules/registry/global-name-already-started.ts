@@ -2,8 +2,7 @@ import { described } from '../../analysis/summaries/descriptions';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { atomsIn, type FileFacts, moduleOf } from '../../elixir/facts';
 import { isGuarded, registries, wordsFor } from '../../libraries/functions';
-import { singletonWrapper } from '../../libraries/highlander';
-import { placedIn, suggest } from '../../lint/edits/code';
+import { placedIn, suggestTemplate } from '../../lint/edits/code';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
 import { isUnreachable, runsAlone, runsSeveral } from '../../project/evidence';
@@ -14,7 +13,7 @@ import type { TakenAnswer } from '../../project/usage/already-started';
 import { clusterNameOf, isOfThisNode, isSharedClusterName, type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
 import { restartOf } from './analysis/restarted-children';
 import { givenTheSameIn, onDemand, serversIn, singletonsBeside, staticChildren } from './analysis/supervised-starts';
-import { onDemandSuggestions, standbyIn, standbySuggestions, wrapSuggestions } from './edits/standby';
+import { standbyIn, standbySuggestions } from './edits/standby';
 
 export default {
   id: 'global-name-already-started',
@@ -54,12 +53,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
       ...(start.name.made && { path: start.name.made.path }),
     },
   ];
-  const standby = () => [
-    ...(everywhere && children.length === 1 && project?.dependencies.has(singletonWrapper.dependency)
-      ? wrapSuggestions(file, everywhere)
-      : []),
-    ...standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project)),
-  ];
+  const standby = () => standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project));
   const condition = project && everywhere && startConditionOf(project, everywhere);
   if (everywhere) related.push({ message: startedHere(condition), range: everywhere.range, path: everywhere.path });
   else {
@@ -67,13 +61,11 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
     const started = onDemand(file, module, start.name.registry, shared, project);
     if (started) {
       related.push({ message: 'A supervisor starts it here.', range: started.range, path: started.path });
-      const suggestions = () => onDemandSuggestions(file, start, taken, started, project);
       return {
         range: taken.at === start.call ? start.call.callee : taken.at.range,
         ...dies(taken, started, start.name.registry),
         designKind: 'entity',
         related,
-        suggestions,
       };
     }
     // Under a wrapper that starts it on one node.
@@ -163,7 +155,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
       // Where no second node can join, one note says it for the whole list.
       ...((runsAlone(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
       severity: weightOf(name.registry, true, project, startConditionOf(project, child)),
-      suggestions: () => (standby ? suggest(standby.title, ...edits) : []),
+      suggestions: () => (standby ? suggestTemplate(standby, ...edits) : []),
       message:
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. Make `start_link` monitor the pid and take over.',
     };

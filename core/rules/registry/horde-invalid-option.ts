@@ -4,7 +4,7 @@ import { type Expr, isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import { addOption, removeItem } from '../../lint/edits/lists';
 import type { Context, Finding, Rule, Suggestion } from '../../lint/rule';
 import { isBefore, isUnreleased } from '../../project/project';
@@ -36,7 +36,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
         message:
           'Unsupported `keys` option: Horde supports only `keys: :unique` and raises at startup. Use unique keys, or `:pg` for keys that processes share.',
         suggestions: () =>
-          suggest(
+          suggestFix(
             { title: 'Use unique keys', caveat: 'Move keys that several processes share to `:pg`.' },
             given.keys && replace(given.keys.range, 'keys: :unique'),
           ),
@@ -46,7 +46,7 @@ function* findingsIn(file: FileFacts, context: Context): Iterable<Finding> {
       yield {
         range: start.at,
         message: `Missing required option: Horde raises at startup without \`${known[0]}\`. Add it to the options.`,
-        suggestions: () => suggest(`Add ${required}`, addOption(file, start.options, required)),
+        suggestions: () => suggestFix(`Add ${required}`, addOption(file, start.options, required)),
       };
     for (const [name, { range }] of Object.entries(given)) {
       const unread = known.includes(name) ? undefined : adviceFor(name, known);
@@ -76,9 +76,9 @@ function adviceFor(name: string, known: readonly string[]): string | undefined {
 
 /** `shutdown` and `restart` say something that belongs elsewhere, so they are not removed. */
 function unreadSuggestions(file: FileFacts, name: string, range: Range, unset: readonly string[]): readonly Suggestion[] {
-  if (name in ignoredOptions) return name === 'partitions' ? suggest('Remove partitions', removeItem(file.text, range)) : [];
+  if (name in ignoredOptions) return name === 'partitions' ? suggestFix('Remove partitions', removeItem(file.text, range)) : [];
   const meant = file.text.startsWith(`${name}:`, range.start) ? nearest(name, unset) : undefined;
-  return meant ? suggest(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
+  return meant ? suggestFix(`Change to ${meant}`, replace({ start: range.start, end: range.start + name.length }, meant)) : [];
 }
 
 /** Every mention of `Horde.Supervisor`: in calls, children and `use`. */

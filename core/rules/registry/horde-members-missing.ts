@@ -1,19 +1,13 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { quorumStrategy } from '../../libraries/horde';
-import { suggest } from '../../lint/edits/code';
-import { addOption } from '../../lint/edits/lists';
-import type { Related, Rule, Suggestion } from '../../lint/rule';
-import type { ProjectFacts } from '../../project/project';
-import { type Around, gatherAround, type StartSite, siteOf, startsIn, startsOf } from '../../project/sites';
-import { placeOfClusterName } from '../../project/usage/cluster-names';
+import type { Related, Rule } from '../../lint/rule';
+import { type Around, gatherAround, type StartSite, siteOf, startsOf } from '../../project/sites';
 
 export default {
   id: 'horde-members-missing',
   summary: 'A Horde registry or supervisor has no `members`, so it is local to its node.',
   category: 'consistency',
   severity: 'info',
-  hasSuggestions: true,
   triggers: { calls: ['Horde.Registry.*', 'Horde.DynamicSupervisor.*'] },
 
   *check(file, context) {
@@ -32,7 +26,6 @@ export default {
         range: start.range,
         message: (other ? halfJoined : alone)[isRegistry ? 'registry' : 'supervisor'],
         ...(other && { severity: 'warning', related: [other] }),
-        suggestions: () => autoMembers(file, start, project),
       };
     }
   },
@@ -40,14 +33,6 @@ export default {
 
 /** An `init` outside a module that says `use`: its other options were not gathered. */
 const isElsewhere = ({ callback, isComplete }: StartSite): boolean => callback !== undefined && isComplete;
-
-function autoMembers(file: FileFacts, { what, given, range, callback }: StartSite, project: ProjectFacts): readonly Suggestion[] {
-  if (callback || given.distribution_strategy?.constants.includes(quorumStrategy)) return [];
-  // A child that every node starts under one name would keep the second node from booting.
-  if (what === 'Horde.Registry' && [...project.children.keys()].some((child) => placeOfClusterName(file, project.code, child))) return [];
-  const start = startsIn(file).find(({ at }) => at.start === range.start);
-  return suggest('Add members: :auto', start && addOption(file, start.options, 'members: :auto'));
-}
 
 const alone = {
   registry:

@@ -4,12 +4,8 @@ import { resultsOf } from '../../analysis/values/data-flow';
 import { clauseMatching } from '../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type FunctionClause, findFunction, type ModuleDef } from '../../elixir/facts';
 import { type Expr, tagOf, tupleItems } from '../../elixir/ir';
-import { elixir, suggest } from '../../lint/edits/code';
-import { addCallbackClause } from '../../lint/edits/definitions';
 import type { Related, Rule } from '../../lint/rule';
 import { ownRegistration } from '../../project/usage/cluster-names';
-import type { TextEdit } from '../../text/positions';
-import { duplicateStop, stayingStopped } from './edits/name-conflict';
 
 export default {
   id: 'horde-name-conflict-swallowed',
@@ -17,7 +13,6 @@ export default {
   category: 'partition-tolerance',
   designKind: 'entity',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['trap_exit'], pattern: /\bHorde\b|\bvia(?:_\w+)?\(/ },
 
   *check(file, { project }) {
@@ -33,10 +28,6 @@ export default {
         message:
           'Unhandled Horde name conflict: this process traps exits, so the duplicate keeps running. Stop on `{:EXIT, _, {:name_conflict, …}}` in `handle_info`.',
         related: relatedTo(registration.at, taker),
-        suggestions: () =>
-          module.behaviours.includes('GenServer')
-            ? suggest('Stop on a name conflict', ...stayingStopped(file, module, project), ...stopOnConflict(file, module))
-            : [],
       };
     }
   },
@@ -62,15 +53,6 @@ function takerOf(module: ModuleDef): FunctionClause | 'crash' | undefined {
 
 /** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */
 const conflict = ['EXIT', undefined, ['name_conflict', undefined, undefined, undefined]];
-
-function stopOnConflict(file: FileFacts, module: ModuleDef): readonly TextEdit[] {
-  const { result, edits } = duplicateStop(file, module);
-  const stop = elixir`
-    def handle_info({:EXIT, _from, {:name_conflict, _key, _registry, _winner}}, state) do
-      ${result}
-    end`;
-  return [...edits, ...addCallbackClause(file, module, 'handle_info', conflict, stop)];
-}
 
 /** It has a guard, names the conflict, stops, or does something else than to go on. */
 function isHandled({ clause }: FunctionClause): boolean {

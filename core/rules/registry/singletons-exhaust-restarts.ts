@@ -5,7 +5,7 @@ import { ancestorsOf, callsTo, type FileFacts } from '../../elixir/facts';
 import { arrowValuesOf, type Expr, isAlias, isEnumeration, tupleItems } from '../../elixir/ir';
 import { singletonWrapper } from '../../libraries/highlander';
 import { replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import { addOption } from '../../lint/edits/lists';
 import type { Rule } from '../../lint/rule';
 
@@ -38,7 +38,7 @@ export default {
         message: `Restart limit too low: a node that joins can lose all ${count} singletons at once, and this supervisor exits after ${allowed} restarts. Raise \`max_restarts\`.`,
         related: singletons.map(({ range }) => ({ message: 'A name conflict restarts this child.', range })),
         suggestions: () =>
-          suggest(
+          suggestFix(
             'Allow a restart for each singleton',
             limit ? replace(limit.range, raised) : addOption(file, given, `max_restarts: ${raised}`),
           ),

@@ -4,13 +4,9 @@ import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
-import { placedIn, suggest } from '../../lint/edits/code';
-import type { Rule, Suggestion } from '../../lint/rule';
+import type { Rule } from '../../lint/rule';
 import { startedOnDemand } from '../../project/on-demand';
-import { restartOf } from './analysis/restarted-children';
 import { type MissingClauses, missingClausesOf } from './analysis/swarm';
-import { withRestart } from './edits/standby';
-import { swarmClauses } from './edits/swarm';
 
 const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
 
@@ -19,7 +15,6 @@ export default {
   summary: 'A process does not handle the messages that Swarm sends to move or stop it.',
   category: 'partition-tolerance',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { calls: starting },
 
   *check(file, { project }) {
@@ -31,7 +26,6 @@ export default {
         range: call.callee,
         message: server.message,
         related: [{ message: 'Swarm starts the process with this function.', ...server.place }],
-        suggestions: () => suggestionsFor(file, server, code),
       };
     }
   },
@@ -46,40 +40,18 @@ function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code)
     const [child, other] = new Set(startedOnDemand(code).flatMap((each) => (each.by === by ? each.module : [])));
     return other ? undefined : described(file, code, child, serversIn);
   };
-  const server = described(file, code, module.name, serversIn) ?? (by ? childOfSupervisor() : undefined);
-  return server && { ...server, by };
+  return described(file, code, module.name, serversIn) ?? (by ? childOfSupervisor() : undefined);
 }
 
 const serversIn = (file: FileFacts) =>
   perModule(file, (module) => {
     if (!module.behaviours.includes('GenServer')) return undefined;
-    const missing = missingClausesOf(module);
-    const message = mayHaveHiddenClauses(module) ? undefined : messageFor(missing);
+    const message = mayHaveHiddenClauses(module) ? undefined : messageFor(missingClausesOf(module));
     return {
-      name: module.name,
       message,
-      edits: message ? swarmClauses(file, module, missing) : [],
-      restart: restartOf(module) ?? 'permanent',
-      transient: withRestart(file, module, ':transient'),
       place: { path: file.path, range: module.nameRange },
     };
   });
-
-/** A supervisor would restart a permanent child on the node that Swarm moves it from. */
-function suggestionsFor(file: FileFacts, server: NonNullable<ReturnType<typeof startedBy>>, code: Code): readonly Suggestion[] {
-  const children = startedOnDemand(code).filter(({ module }) => module === server.name);
-  const isSpecUnknown = children.length === 0 && (!server.by || code.mayReach(server.by, /start_child/, 3));
-  if (server.edits.length === 0 || isSpecUnknown || children.some(({ restart }) => restart === 'permanent')) return [];
-  const isPermanent = children.some(({ restart = server.restart }) => restart === 'permanent');
-  const edits = [...(isPermanent ? [server.transient] : []), ...server.edits];
-  return suggest(
-    {
-      title: 'Add the missing clauses for Swarm',
-      caveat: 'After a netsplit, the surviving copy keeps its own state unless you merge them.',
-    },
-    ...edits.map((edit) => edit && placedIn(file, server.place.path, edit)),
-  );
-}
 
 /** What the first message does that the process does not take. */
 function messageFor({ handoff, die, conflict }: MissingClauses): string | undefined {

@@ -9,7 +9,7 @@ import type { Finding, Rule } from '../../lint/rule';
 import { type ProjectFacts, versionOf } from '../../project/project';
 import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
 import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './analysis/syn';
-import { onOwnNodeSuggestions, stopLoserSuggestions, tieBreakSuggestions } from './edits/syn';
+import { tieBreakSuggestions } from './edits/syn';
 
 export default {
   id: 'syn-wall-clock-conflict',
@@ -110,7 +110,6 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
       severity,
       message:
         '`:syn` resolver never stops the losing process: `:syn` leaves that to a custom resolver, so both keep running. Stop the loser here.',
-      suggestions: () => stopLoserSuggestions(file, clause),
     };
   }
   const endings = endingsOnEveryNode(file, clause);
@@ -125,7 +124,6 @@ function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {
     message: raising
       ? '`:syn` resolver stops the loser on both nodes: the second stop raises, and `:syn` unregisters the name there. Check `node(pid) == node()` first.'
       : '`:syn` resolver runs on both nodes, so the losing process is stopped twice. Check `node(pid) == node()` first, so that only its own node stops it.',
-    suggestions: () => onOwnNodeSuggestions(file, ending.call),
   };
 }
 

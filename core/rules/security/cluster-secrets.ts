@@ -8,7 +8,6 @@ import { type TopologyExpr, topologiesIn } from '../../project/topologies';
 import { type Cookie, cookieSetters, cookiesInCode, cookiesInManifests, isForTrying } from './analysis/cookies';
 import { isConditional, isOpenGossip } from './analysis/gossip';
 import { untrustedSource } from './analysis/untrusted';
-import { withAllowList, withGossipSecret } from './edits/access';
 import { withoutCookie } from './edits/cookie';
 
 /** Calls that are told which node to reach, or what to run there. */
@@ -61,7 +60,6 @@ function* openGossip(file: FileFacts, context: Context, topology: TopologyExpr):
     ...(isConditional(file, topology.options) && { severity: 'info' as const }),
     message:
       'Gossip without a secret: any datagram is decoded with `binary_to_term`, and libcluster connects to the node that it names. Set `secret:` under `config:`.',
-    suggestions: () => withGossipSecret(file, topology, context),
   };
 }
 
@@ -83,7 +81,6 @@ function* foreignCalls(file: FileFacts, call: Call, indices: readonly number[]):
     severity: 'error',
     related: [{ message: 'The untrusted value enters here.', range: first.source.at.range }],
     silencedBy: allowListIn(functionClauseOf(file, call) ?? file, file),
-    suggestions: () => withAllowList(file, named),
   };
 }
 

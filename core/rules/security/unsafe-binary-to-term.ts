@@ -5,15 +5,12 @@ import { decoder } from '../../libraries/phoenix';
 import type { Rule } from '../../lint/rule';
 import { exchangesNodeNames } from './analysis/node-names';
 import { type Entry, untrustedSource } from './analysis/untrusted';
-import { decodeSafely, withSafeDecoder } from './edits/decoder';
 
 export default {
   id: 'unsafe-binary-to-term',
   summary: 'Unsafe deserialization: untrusted data is decoded with `binary_to_term`, which can create atoms and functions.',
   category: 'security',
   severity: 'error',
-  fixable: 'unsafe',
-  hasSuggestions: true,
   triggers: { calls: [':erlang.binary_to_term'] },
 
   *check(file, context) {
@@ -23,14 +20,12 @@ export default {
       const source = bytes && untrustedSource(file, bytes, context.project?.code);
       if (!source || (source.found === 'signed' && isSafe) || (source.found === 'socket' && isClient(file))) continue;
       const hasNewAtoms = !isSafe && source.found !== 'request' && exchangesNodeNames(file, context.project?.code);
-      const fix = hasNewAtoms ? undefined : decodeSafely(context, call, isSafe);
       yield {
         range: call.callee,
         message: messageFor(source.found, isSafe, hasNewAtoms),
         ...(isSafe && { severity: runIn(file).has(call) ? 'warning' : 'info' }),
         ...((source.found === 'signed' || source.found === 'queue') && { severity: 'info' as const }),
         related: [{ message: 'The untrusted data enters here.', ...source.at }],
-        ...(fix ? { fix } : { suggestions: () => (hasNewAtoms ? [] : withSafeDecoder(file, context.project, call)) }),
       };
     }
   },

@@ -1,4 +1,5 @@
 import type { FileFacts } from '../../elixir/facts';
+import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, SuppressedRule, Suppression } from '../../lint/rule';
 import { removal, replaceBy, wholeComment } from './edits/comments';
 
@@ -16,8 +17,8 @@ export default {
     for (const suppression of suppressions) {
       if (suppression.error) {
         const { message, range, instead } = suppression.error;
-        const remove = { title: 'Remove this comment', edits: [{ range: wholeComment(file.text, suppression.range), newText: '' }] };
-        yield { range, message, ...(instead === undefined ? { suggestions: () => [remove] } : { fix: replaceBy(range, instead) }) };
+        const suggestions = () => suggestFix('Remove this comment', { range: wholeComment(file.text, suppression.range), newText: '' });
+        yield { range, message, ...(instead === undefined ? { suggestions } : { fix: replaceBy(range, instead) }) };
       }
       for (const rule of suppression.rules) yield* findingFor(file, suppression, rule);
     }

@@ -3,7 +3,7 @@ import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/ori
 import { callsTo, type FileFacts, groupBy } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
-import { placedIn, suggest } from '../../lint/edits/code';
+import { placedIn, suggestTemplate } from '../../lint/edits/code';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { launchesIn } from '../../project/formation/formation';
 import type { ProjectFacts } from '../../project/project';
@@ -71,7 +71,7 @@ function rendezvousSuggestions(file: FileFacts, project: ProjectFacts | undefine
   const others = project?.code.gather([/phash|crc32|adler32|Murmur|crypto\.hash|md5|xxh32/, /\bNode\b|nodes\b/], editsIn) ?? [];
   const places = [...editsIn(file), ...others.filter(({ path }) => path !== file.path)];
   if (places.some(({ edits }) => edits.length === 0)) return [];
-  return suggest(
+  return suggestTemplate(
     { title: 'Use rendezvous hashing', caveat: 'Keys move once: deploy to all nodes together.' },
     ...places.flatMap(({ path, edits }) => edits.map((edit) => placedIn(file, path, edit))),
   );

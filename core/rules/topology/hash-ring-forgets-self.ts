@@ -1,8 +1,12 @@
-import { type FileFacts, moduleOf, textOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { usesOfPattern } from '../../analysis/values/bindings';
+import { onlyCallOf } from '../../analysis/values/data-flow';
+import { statementOf } from '../../analysis/values/result-branches';
+import { enclosing, type FileFacts, functionClauseOf, moduleOf, textOf } from '../../elixir/facts';
+import type { Call, Expr } from '../../elixir/ir';
 import { functionsThat } from '../../libraries/functions';
 import { replace } from '../../lint/edits/basic';
 import type { Rule } from '../../lint/rule';
+import { contains } from '../../text/positions';
 import { isEmptyRing, mentionsThisNode, othersIn, type RingFilling, ringFillingsOf } from './analysis/hash-rings';
 
 export default {
@@ -25,7 +29,9 @@ export default {
         message:
           'Hash ring excludes the local node: each node builds a different ring, so they disagree on who owns a key. Add `node()` to the list.',
         related: [{ message: 'The nodes are added to the ring here.', range: filling.call.callee }],
-        fix: { title: 'Add the local node to the ring', edits: [replace(others.range, `[node() | ${textOf(file, others.range)}]`)] },
+        ...(feedsOnlyRing(file, others, filling.call) && {
+          fix: { title: 'Add the local node to the ring', edits: [replace(others.range, `[node() | ${textOf(file, others.range)}]`)] },
+        }),
       };
     }
   },
@@ -33,4 +39,12 @@ export default {
 
 function lacksSelf(file: FileFacts, { call, ring }: RingFilling): boolean {
   return (ring === undefined || isEmptyRing(file, ring)) && !mentionsThisNode(file, moduleOf(file, call));
+}
+
+/** Whether the list has no reader but the ring. Another one, such as a broadcast to the peers, would get the local node too. */
+function feedsOnlyRing(file: FileFacts, list: Expr, fill: Call, steps = 6): boolean {
+  if (contains(statementOf(file, list).range, fill.range)) return true;
+  const [match, def] = [enclosing(file, list, 'match'), functionClauseOf(file, list)?.def];
+  const [use, other] = match ? usesOfPattern(file, match.pattern) : [def && onlyCallOf(file, def)];
+  return use !== undefined && !other && steps > 0 && feedsOnlyRing(file, use, fill, steps - 1);
 }

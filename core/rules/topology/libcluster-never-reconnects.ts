@@ -4,7 +4,7 @@ import { textOf as knownText, lookUp, type Value } from '../../analysis/values/e
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Pair } from '../../elixir/ir';
 import { compareVersions } from '../../libraries/versions';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
@@ -88,6 +88,6 @@ function neverAgain(file: FileFacts, topology: TopologyExpr, { project }: Contex
   return {
     range: strategy.value.range,
     message: `No reconnect after a netsplit: this libcluster strategy connects only once, at boot. ${advice}`,
-    ...(fix ? { fix } : { suggestions: () => suggest(label, ...edits) }),
+    ...(fix ? { fix } : { suggestions: () => suggestFix(label, ...edits) }),
   };
 }

@@ -9,7 +9,7 @@ import { arrowValuesOf, type Call, type Clause, calledName, conditionOf, descend
 import { clients } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
-import { connectAllSuggestions, handleFailureSuggestions, rescheduleSuggestions } from './edits/strategy';
+import { connectAllSuggestions, rescheduleSuggestions } from './edits/strategy';
 
 const connecting = ['Cluster.Strategy.connect_nodes/4', '?.connect_nodes/4', 'Node.connect/1', ':net_kernel.connect_node/1'];
 
@@ -93,7 +93,6 @@ function* dying(file: FileFacts, module: ModuleDef, project: ProjectFacts | unde
       range: call.callee,
       message:
         'Unhandled discovery error: it crashes the strategy, and repeated crashes stop `Cluster.Supervisor`. Log the error and retry on the next poll.',
-      suggestions: () => handleFailureSuggestions(file, call, (e) => e.kind === 'call' && plansLook(file, e)),
     };
   }
 }

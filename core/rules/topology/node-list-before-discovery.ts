@@ -17,14 +17,12 @@ import {
   supervisorCallsIn,
 } from '../../project/usage/discovery-order';
 import { lazyOptionOf, nodeListFunctions, nodeListReadFor } from './analysis/node-list-reads';
-import { configuredPeersSuggestions, nodesFromVariableSuggestions, readAtStartSuggestions } from './edits/node-list';
 
 export default {
   id: 'node-list-before-discovery',
   summary: 'The connected nodes are read at boot before node discovery has started, so the list is always empty.',
   category: 'consistency',
   severity: 'warning',
-  hasSuggestions: true,
   triggers: { words: ['Supervisor', 'config'], pattern: /\bSupervisor\.(?:start_link|init)\b|\bNode\.list\b|:erlang\.nodes\b/ },
 
   *check(file, { project }) {
@@ -49,7 +47,6 @@ function inConfiguration(file: FileFacts): readonly Finding[] {
       range: read.range,
       message:
         'Node list read in configuration: no node is connected yet, so it is always empty. List the nodes, or read them after discovery starts.',
-      suggestions: () => nodesFromVariableSuggestions(file, read),
     }));
 }
 
@@ -97,10 +94,6 @@ function inChildren(file: FileFacts, project: ProjectFacts | undefined, call: Ca
         about: `${read.range.start}`,
         message: `Node list read before discovery starts: it is always empty, so ${outcome}. ${remedy}`,
         ...(discovery && { related: [{ message: 'Discovery starts here, after the list is read.', range: discovery.range }] }),
-        suggestions: () => [
-          ...(isArgument && isListedFirst === false ? readAtStartSuggestions(file, project, child, spec, read) : []),
-          ...configuredPeersSuggestions(file, project, read),
-        ],
       },
     ];
   });

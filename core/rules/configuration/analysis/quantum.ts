@@ -9,7 +9,7 @@ import { isInProduction } from '../../../project/environment';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `Module` or `{Module, options}`. */
-export function strategyOf(e: Expr | undefined): string | undefined {
+function strategyOf(e: Expr | undefined): string | undefined {
   const module = e?.kind === 'tuple' ? e.items[0] : e;
   return module?.kind === 'alias' ? module.name : undefined;
 }

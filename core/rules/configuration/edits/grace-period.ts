@@ -1,7 +1,8 @@
 /** Gives a node the time to drain, in the file of its platform. */
 
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { editIn, suggestionOf } from '../../../lint/edits/lists';
+import { suggestFix } from '../../../lint/edits/code';
+import { editIn, relativeTo } from '../../../lint/edits/lists';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { launchesIn } from '../../../project/formation/formation';
 import type { Grace } from '../../../project/platforms/lifecycle';
@@ -45,7 +46,7 @@ export function longerGrace(
   const paths = [container.place.path, ...launches.map(({ image }) => image?.path)];
   const lost = lostSignals(project.deploymentFiles, launches).filter((each) => paths.includes(each.path));
   edits.push(...lost.slice(0, 1).flatMap((each) => execEdits(project, each)));
-  return suggestionOf(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', edits, path);
+  return suggestFix(interrupt ? 'Stop the node with SIGTERM, and let it drain' : 'Raise the grace period', ...relativeTo(path, edits));
 }
 
 /** Below the name of the application in `fly.toml`, below that of the service, or above the containers of the pod. */

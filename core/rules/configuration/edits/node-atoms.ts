@@ -5,7 +5,7 @@ import { definitionsOf } from '../../../analysis/values/data-flow';
 import { exprsIn, type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { suggest } from '../../../lint/edits/code';
+import { suggestFix } from '../../../lint/edits/code';
 import { passedThrough, wrappedIn } from '../../../lint/edits/pipes';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
@@ -15,15 +15,15 @@ const title = 'Convert the node names to atoms';
 
 export function atomSuggestions(file: FileFacts, e: Expr, shape: Shape, { isMixed, source }: Strings): readonly Suggestion[] {
   const literals = asLiterals(file, e);
-  if (literals) return suggest(title, ...literals);
+  if (literals) return suggestFix(title, ...literals);
   const isCharlist = source?.path === file.path && /^(?:'|~[cC])|to_charlist/.test(textOf(file, source.range));
   if (isMixed || isCharlist) return [];
   if (e.kind === 'capture')
-    return suggest(title, replace(e.range, `&${textOf(file, e.range).replace(/^&|\/1$/g, '')}(String.to_atom(&1))`));
+    return suggestFix(title, replace(e.range, `&${textOf(file, e.range).replace(/^&|\/1$/g, '')}(String.to_atom(&1))`));
   if (shape === 'list' && isInCapture(file, e)) return [];
   const [name, rest] = shape === 'list' ? ['Enum.map', '&String.to_atom/1'] : ['String.to_atom', ''];
   const call = parentOf(file, e);
-  return suggest(
+  return suggestFix(
     title,
     call?.kind === 'call' ? passedThrough(file, call, call.args.indexOf(e), name, rest) : wrappedIn(file, e, name, rest),
   );

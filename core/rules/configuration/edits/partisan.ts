@@ -3,7 +3,8 @@
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { hyparviewKeys, oldHyparviewKeys, partisanManagerFor, partisanManagers } from '../../../libraries/partisan';
 import { replace } from '../../../lint/edits/basic';
-import { addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
+import { suggestFix } from '../../../lint/edits/code';
+import { addItems, removeItem } from '../../../lint/edits/lists';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ConfigEntry } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -43,7 +44,7 @@ export function moveBelow(file: FileFacts, entries: readonly ConfigEntry[]): Fix
 export const isPair = (file: FileFacts, { range }: ConfigEntry): boolean => /^\w+:\s/.test(textOf(file, range));
 
 export const withoutSetting = (file: FileFacts, entry: ConfigEntry): readonly Suggestion[] =>
-  suggestionOf('Remove this setting', isPair(file, entry) ? [removeItem(file.text, entry.range)] : []);
+  suggestFix('Remove this setting', ...(isPair(file, entry) ? [removeItem(file.text, entry.range)] : []));
 
 /** One key, into the `hyparview:` that is there or a new one. */
 export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], entry: ConfigEntry, name: string): readonly Suggestion[] {
@@ -56,10 +57,10 @@ export function movedBelow(file: FileFacts, entries: readonly ConfigEntry[], ent
   const edits = list
     ? [addItems(file.text, list, [pair]), removeItem(file.text, entry.range)]
     : [replace(entry.range, `hyparview: [${pair}]`)];
-  return suggestionOf('Move it under hyparview:', edits);
+  return suggestFix('Move it under hyparview:', ...edits);
 }
 
 export const workingManagers = ({ value }: ConfigEntry): readonly Suggestion[] =>
   [...partisanManagers.keys()]
     .filter((manager) => !manager.includes('static'))
-    .flatMap((manager) => suggestionOf(`Use :${manager}`, [replace(value.range, `:${manager}`)]));
+    .flatMap((manager) => suggestFix(`Use :${manager}`, replace(value.range, `:${manager}`)));

@@ -5,13 +5,14 @@ import { evaluate } from '../../../analysis/values/evaluation/evaluate';
 import type { Entry } from '../../../analysis/values/evaluation/value';
 import { snakeCaseOf } from '../../../analysis/values/name-words';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
-import { type Expr, keywordPair, type List, type Pair, pairsOf } from '../../../elixir/ir';
+import { type Expr, keywordPair, type List, type Pair, pairsOf, tupleItems } from '../../../elixir/ir';
 import { baseNames, strategies } from '../../../libraries/libcluster';
 import { replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
-import { codeOf, replaceCode } from '../../../lint/edits/code';
+import { codeOf, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { withoutLeftovers } from '../../../lint/edits/leftovers';
-import { addItemAfter, addItems, removeItem, suggestionOf } from '../../../lint/edits/lists';
+import { addItemAfter, addItems, removeItem } from '../../../lint/edits/lists';
+import type { OpenValue } from '../../../lint/edits/settings';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
@@ -31,48 +32,68 @@ function addToConfig(file: FileFacts, topology: TopologyExpr, pairs: readonly st
   return topology.strategy && addItemAfter(file.text, topology.strategy.range, `config: [${pairs.join(', ')}]`);
 }
 
-/** A key with a conventional value, for the user to confirm. */
-function samplePair(key: string, project: ProjectFacts | undefined): string {
-  const app = project?.releaseNames[0] ?? 'my_app';
-  const label = app.replaceAll('_', '-');
-  if (key === 'hosts') return `hosts: [${tabStop(`:"${app}@10.0.0.1", :"${app}@10.0.0.2"`)}]`;
-  const samples: Record<string, string> = { query: `${label}.internal`, kubernetes_selector: `app=${label}`, namespace: 'default' };
-  return `${key}: "${tabStop(baseNames.includes(key) ? app : (samples[key] ?? `${label}-headless`))}"`;
+/** A tab stop for an option: the name of the only release for a basename, else a variable that raises if it is not set. */
+function openOption(key: string, project: ProjectFacts | undefined): OpenValue {
+  const [release, other] = project?.releaseNames ?? [];
+  if (baseNames.includes(key) && release && !other) return { code: `"${tabStop(release)}"`, request: `Check \`${key}\`.` };
+  const variable = `CLUSTER_${key.replace(/^kubernetes_/, '').toUpperCase()}`;
+  const read = `System.fetch_env!("${variable}")`;
+  return {
+    code: tabStop(key === 'hosts' ? `Enum.map(String.split(${read}, ","), &String.to_atom/1)` : read),
+    request: `Fill in \`${key}\`, or set \`${variable}\`.`,
+  };
 }
 
-const listed = (keys: readonly string[]): string => keys.map((key) => `\`${key}\``).join(' and ');
-
+/** A template that adds the missing `keys` and makes the other `edits`; a fix if no key is missing. */
 export function withKeys(
   file: FileFacts,
   topology: TopologyExpr,
   keys: readonly string[],
   project: ProjectFacts | undefined,
+  title = keys.length > 1 ? 'Add the missing keys' : `Add ${keys[0]}`,
+  edits: readonly TextEdit[] = [],
 ): readonly Suggestion[] {
-  const pairs = keys.map((key) => samplePair(key, project));
+  if (keys.length === 0) return suggestFix(title, ...edits);
+  const options = keys.map((key) => ({ key, ...openOption(key, project) }));
+  const pairs = options.map(({ key, code }) => `${key}: ${code}`);
   // Without a timeout, `Epmd` connects only once.
   if (keys.includes('hosts') && !keywordPair(configOf(file, topology), 'timeout')) pairs.push('timeout: 30_000');
-  return suggestionOf({ title: keys.length > 1 ? 'Add the missing keys' : `Add ${keys[0]}`, caveat: `Fill in ${listed(keys)}.` }, [
-    addToConfig(file, topology, pairs),
-  ]);
+  return suggestTemplate({ title, caveat: options.map(({ request }) => request).join(' ') }, ...edits, addToConfig(file, topology, pairs));
+}
+
+/** Replaces an option's value in the option itself: a variable or an attribute that holds it may have other readers. */
+function replaceValue(file: FileFacts, { expr }: Entry, code: string): readonly TextEdit[] {
+  const value = expr.kind === 'pair' ? expr.value : tupleItems(expr, 2)[1];
+  return value ? [replace(value.range, code), ...withoutLeftovers(file, [value])] : [];
 }
 
 /** Replaces a value with an atom. The mode `:hostname` also needs the name of the service. */
 export function withValue(
   file: FileFacts,
   topology: TopologyExpr,
-  value: Expr,
+  entry: Entry,
   atom: string,
   project: ProjectFacts | undefined,
 ): readonly Suggestion[] {
-  const [title, edit, service] = [`Use :${atom}`, replace(value.range, `:${atom}`), 'kubernetes_service_name'];
-  if (atom !== 'hostname' || keywordPair(configOf(file, topology), service)) return suggestionOf(title, [edit]);
-  return suggestionOf({ title, caveat: 'Fill in the service.' }, [edit, addToConfig(file, topology, [samplePair(service, project)])]);
+  const [edits, service] = [replaceValue(file, entry, `:${atom}`), 'kubernetes_service_name'];
+  const missing = atom === 'hostname' && !keywordPair(configOf(file, topology), service) ? [service] : [];
+  return edits.length > 0 ? withKeys(file, topology, missing, project, `Use :${atom}`, edits) : [];
+}
+
+/** A name that is written as an atom becomes a string. A secret, and a value that is no name, are left to the user. */
+export function withString(file: FileFacts, entry: Entry, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const { name, value } = entry;
+  const title = name === 'secret' ? 'Read the secret from the environment' : 'Make it a string';
+  if (name !== 'secret' && value.kind === 'atom' && /^(?!(?:nil|true|false|ignore)$)[\w.-]+$/.test(value.value))
+    return suggestFix(title, ...replaceValue(file, entry, `"${value.value}"`));
+  const { code, request } = openOption(name, project);
+  return suggestTemplate({ title, caveat: request }, ...replaceValue(file, entry, code));
 }
 
 export function withoutKey(file: FileFacts, entry: Expr): readonly Suggestion[] {
-  return suggestionOf(
+  return suggestFix(
     'Remove this key',
-    parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range), ...withoutLeftovers(file, [entry])] : [],
+    ...(parentOf(file, entry)?.kind === 'list' ? [removeItem(file.text, entry.range), ...withoutLeftovers(file, [entry])] : []),
   );
 }
 
@@ -90,7 +111,7 @@ export function movedIntoConfig(file: FileFacts, topology: TopologyExpr, pair: P
   const edits = topology.config
     ? [addToConfig(file, topology, [code]), removeItem(file.text, pair.range)]
     : [replaceCode(file, pair.range, `config: [${code}]`)];
-  return suggestionOf('Move it under config:', edits);
+  return suggestFix('Move it under config:', ...edits);
 }
 
 /** Moves an option of the topology itself, such as `connect:`, out of `config:`. */
@@ -98,7 +119,7 @@ export function movedOutOfConfig(file: FileFacts, topology: TopologyExpr, entry:
   const { strategy, options } = topology;
   if (!strategy || entry.kind !== 'pair' || keywordPair(options, name)) return withoutKey(file, entry);
   const edits = [addItemAfter(file.text, strategy.range, codeOf(file, entry.range)), removeItem(file.text, entry.range)];
-  return suggestionOf('Move it out of config:', edits);
+  return suggestFix('Move it out of config:', ...edits);
 }
 
 /** Uses the strategy that was meant, with the keys that it needs. Without one, each strategy whose keys are all there. */
@@ -115,7 +136,8 @@ export function withStrategy(
   return (meant === undefined ? fitting.map(([name]) => name) : [meant]).flatMap((name) => {
     const strategy = strategies.get(name);
     const title = `Use ${name.replace('Cluster.Strategy.', '')}`;
-    if (!strategy) return suggestionOf({ title, caveat: 'Needs its package and its options.' }, [replace(given.range, name)]);
+    // A strategy of another package also needs that dependency and its own options.
+    if (!strategy) return [];
     const renamed = new Map<string, TextEdit>();
     for (const { key } of pairsOf(list)) {
       const to = key.kind === 'atom' ? strategy.renamed[key.value] : undefined;
@@ -123,10 +145,7 @@ export function withStrategy(
     }
     const isKnown = list !== undefined || !topology.config;
     const missing = strategy.required.filter((key) => isKnown && !keywordPair(list, key) && !renamed.has(key));
-    const pairs = missing.map((key) => samplePair(key, project));
-    const added = missing.length > 0 ? [addToConfig(file, topology, pairs)] : [];
-    const caveat = missing.length > 0 ? `Fill in ${listed(missing)}.` : undefined;
-    return suggestionOf({ title, caveat }, [replace(given.range, name), ...renamed.values(), ...added]);
+    return withKeys(file, topology, missing, project, title, [replace(given.range, name), ...renamed.values()]);
   });
 }
 
@@ -135,15 +154,15 @@ export function withOwnName(file: FileFacts, { name, strategyName = '' }: Topolo
   const kind = snakeCaseOf(lastPart(strategyName));
   const isTaken = kind === '' || topologiesIn(file).some((other) => other.name === `${name}_${kind}`);
   const fresh = `${name}_${isTaken ? topologiesIn(file).length : kind}`;
-  return suggestionOf('Give this topology its own name', [replace(range, textOf(file, range).replace(name, tabStop(fresh)))]);
+  return suggestFix('Give this topology its own name', replace(range, textOf(file, range).replace(name, fresh)));
 }
 
 export function withOwnId(file: FileFacts, child: Expr, given: Expr | undefined, number: number): readonly Suggestion[] {
-  const id = tabStop(`:cluster_supervisor_${number}`);
+  const id = `:cluster_supervisor_${number}`;
   const edit = given
     ? replace(given.range, id)
     : replaceCode(file, child.range, `Supervisor.child_spec(${codeOf(file, child.range)}, id: ${id})`);
-  return suggestionOf('Give this child its own id', [edit]);
+  return suggestFix('Give this child its own id', edit);
 }
 
 /** In the application that depends on libcluster. */
@@ -151,5 +170,5 @@ export function withSupervisor(project: ProjectFacts): readonly Suggestion[] {
   const app = appAt(project.apps, project.dependencies.get('libcluster')?.place?.path ?? '')?.name;
   const topologies = 'Application.get_env(:libcluster, :topologies, [])';
   const child = addChildren(project, app, (namespace) => [`{Cluster.Supervisor, [${topologies}, [name: ${namespace}.ClusterSupervisor]]}`]);
-  return suggestionOf('Start Cluster.Supervisor with the application', [child]);
+  return suggestFix('Start Cluster.Supervisor with the application', child);
 }

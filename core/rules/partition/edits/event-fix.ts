@@ -3,6 +3,7 @@
 import { type FileFacts, type FunctionClause, type ModuleDef, textOf } from '../../../elixir/facts';
 import { children, isUnderscored } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
+import { suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { indentationAt, lineEnding, type TextEdit } from '../../../text/positions';
 import type { UnhandledEvents } from '../analysis/event-clauses';
@@ -64,5 +65,5 @@ export function subscribeAsMatched(
   const list = [...entries.filter(isReason).map(() => ':nodedown_reason'), ...entries.filter((entry) => !isReason(entry))];
   const code = wanted === 'map' ? `%{${entries.join(', ')}}` : `[${list.join(', ')}]`;
   const edit = options ? replace(options.range, code) : insertAt(on.range.end, `, ${code}`);
-  return [{ title: `Subscribe with a ${wanted} of options`, caveat: wanted === 'map' ? 'Needs OTP 25.1.' : undefined, edits: [edit] }];
+  return suggestFix({ title: `Subscribe with a ${wanted} of options`, caveat: wanted === 'map' ? 'Needs OTP 25.1.' : undefined }, edit);
 }

@@ -16,7 +16,7 @@ import {
   type Variable,
 } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, insertAfter, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, elixir, insertAfter, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addCallbackClause, requireLogger } from '../../../lint/edits/definitions';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -53,7 +53,7 @@ export function nodedownSuggestions(
   const undone = up && undo(file, up);
   const info = size === 3 ? ', _info' : '';
   const ignored = `def handle_info({:nodeup, _node${info}}, state), do: {:noreply, state}`;
-  if (up && undone !== undefined && !ignoresNodeup) return suggest('Remove the node on :nodedown', insertClauseAfter(file, up, undone));
+  if (up && undone !== undefined && !ignoresNodeup) return suggestFix('Remove the node on :nodedown', insertClauseAfter(file, up, undone));
   const isInHandler = !up || (!parentOf(file, up.clause) && functionClauseOf(file, up.tuple)?.def.name === 'handle_info');
   if (!module.behaviours.includes('GenServer') || !isInHandler) return [];
   const clause = elixir`
@@ -67,7 +67,11 @@ export function nodedownSuggestions(
     up && !ignoresNodeup
       ? [insertClauseAfter(file, up, code)]
       : addCallbackClause(file, module, 'handle_info', ['nodedown', undefined, undefined].slice(0, size), code);
-  return suggest({ title: 'Handle :nodedown', caveat: 'Remove what is kept about the node.' }, ...requireLogger(file, module), ...added);
+  return suggestTemplate(
+    { title: 'Handle :nodedown', caveat: 'Remove what is kept about the node.' },
+    ...requireLogger(file, module),
+    ...added,
+  );
 }
 
 function insertClauseAfter(file: FileFacts, { clause }: EventPattern, code: string): TextEdit {
@@ -130,7 +134,12 @@ export function startWithNodes(file: FileFacts, subscription: Call, at: Expr, st
   if (![...descendants(at)].some((e) => removalOf(file, e, node.name) !== undefined)) return [];
   const type = keywordValue(subscription.args[1], 'node_type');
   const nodes = `Node.list(${isAtom(type, 'all') ? ':connected' : isAtom(type, 'hidden') ? ':hidden' : ''})`;
-  const doesMore = clause.body.kind === 'block' && clause.body.body.some((e) => e.kind === 'call' && e.module !== 'Logger');
-  const title = { title: 'Start with the connected nodes', caveat: doesMore ? 'Also run the `:nodeup` logic for them.' : undefined };
-  return suggest(title, replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
+  // The nodes that are already connected would miss whatever else the clause does for a node.
+  if (
+    statementsOf(clause.body)
+      .slice(0, -1)
+      .some((e) => e.kind !== 'call' || !/^(?:Logger|IO)$/.test(e.module ?? ''))
+  )
+    return [];
+  return suggestFix('Start with the connected nodes', replace(start.range, start.kind === 'list' ? nodes : `MapSet.new(${nodes})`));
 }

@@ -5,7 +5,7 @@ import { everyCallSeen } from '../../../analysis/values/data-flow';
 import { type FileFacts, type FunctionDef, functionClauseOf, textOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
-import { renameCall } from '../../../lint/edits/code';
+import { renameCall, suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 
@@ -15,7 +15,7 @@ export function localSuggestions(file: FileFacts, callback: FunctionDef, broadca
   const callers = sitesLeadingTo<Expr>(broadcasts, { ...inFile(file), stopAt: (call) => defOf(call) === callback || undefined });
   const edits = broadcasts.flatMap((call) => makeLocal(file, call) ?? []);
   const isOwn = callers.map(defOf).every((def) => !def || def === callback || everyCallSeen(file, def));
-  return isOwn && edits.length === broadcasts.length ? [{ title: 'Broadcast to this node only', edits }] : [];
+  return isOwn && edits.length === broadcasts.length ? suggestFix('Broadcast to this node only', ...edits) : [];
 }
 
 /** The local functions cannot fail, and have no name with `!`. */

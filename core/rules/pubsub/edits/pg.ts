@@ -7,9 +7,10 @@ import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { addChildren } from '../../../lint/edits/children';
-import { codeOf, elixir, placedIn, removeWithSpaceAfter, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, placedIn, removeWithSpaceAfter, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
+import { openValue } from '../../../lint/edits/settings';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
@@ -22,7 +23,7 @@ function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | und
 }
 
 export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readonly Suggestion[] {
-  return suggest("Start the default scope in the application's supervisor", startScope(file, project));
+  return suggestFix("Start the default scope in the application's supervisor", startScope(file, project));
 }
 
 /** All calls of the file at once. `unstarted` is the project, if nothing in it starts the default scope. */
@@ -33,7 +34,7 @@ export function migrationSuggestions(file: FileFacts, calls: readonly Call[], un
   const label = scope
     ? { title: 'Use :pg, and start its default scope' }
     : { title: 'Use :pg', caveat: 'Its default scope has to be running.' };
-  return [{ ...label, edits: [...edits, ...(scope ? [scope] : [])] }];
+  return suggestFix(label, ...edits, ...(scope ? [scope] : []));
 }
 
 function migrate(file: FileFacts, call: Call): TextEdit | undefined {
@@ -48,7 +49,13 @@ function migrate(file: FileFacts, call: Call): TextEdit | undefined {
 }
 
 /** Runs `join` or `leave` on the node of each process. */
-export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, areMembers: boolean): readonly Suggestion[] {
+export function onOwnNodeSuggestions(
+  file: FileFacts,
+  call: Call,
+  pids: Expr,
+  areMembers: boolean,
+  project: ProjectFacts | undefined,
+): readonly Suggestion[] {
   if (call.applied) return [];
   const source = bindingOf(file, pids)?.source;
   const value = definitionOf(file, pids);
@@ -57,16 +64,15 @@ export function onOwnNodeSuggestions(file: FileFacts, call: Call, pids: Expr, ar
   const pid = isOne && pids.kind === 'variable' ? pids.name : freshName(file, call, isOne ? 'pid' : 'member');
   const args = [...call.args.slice(0, -1).map((arg) => codeOf(file, arg.range)), pid];
   const mfa = `:pg, :${call.name}, [${args.join(', ')}]`;
+  const timeout = openValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
   // Among many members one slow node must not stall the caller.
-  const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, 5_000)`;
+  const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, ${timeout.code})`;
   const loop = elixir`
     Enum.each(${codeOf(file, pids.range)}, fn ${pid} ->
       ${remote}
     end)`;
   const code = !isOne ? loop : pids.kind === 'variable' ? remote : `${pid} = ${codeOf(file, pids.range)}\n${remote}`;
   if (code.includes('\n') && statementOf(file, call) !== call) return [];
-  return suggest(
-    `Call :pg.${call.name} on the process's node${areMembers ? ', without waiting' : ''}`,
-    replaceCode(file, call.range, code),
-  );
+  const [title, edit] = [`Call :pg.${call.name} on the process's node`, replaceCode(file, call.range, code)];
+  return areMembers ? suggestFix(`${title}, without waiting`, edit) : suggestTemplate({ title, caveat: timeout.request }, edit);
 }

@@ -14,7 +14,7 @@ import {
   textOf,
 } from '../../../elixir/facts';
 import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
-import { codeOf, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, placedIn, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunctionClause } from '../../../lint/edits/definitions';
 import { insertBefore, removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -41,18 +41,15 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
   const state = names.find((name) => name !== '') ?? 'state';
   const own = messages.map((message) => `def handle_info(${patternOf(message)}, ${state}), do: ${tabStop(`{${reply}, ${state}}`)}`);
   const caveat = 'It ignores the message: fill in what this process should do with it.';
-  const offers = [
-    [{ title: `Add a clause for ${own.length > 1 ? 'each message' : 'the message'}`, caveat }, own.join('\n')],
-    ['Add a catch-all clause that ignores other messages', `def handle_info(_message, ${state}), do: {${reply}, ${state}}`],
-  ] as const;
-  return offers.flatMap(([title, code]) => suggest(title, addFunctionClause(file, def, code)));
+  const title = `Add a clause for ${own.length > 1 ? 'each message' : 'the message'}`;
+  return suggestTemplate({ title, caveat }, addFunctionClause(file, def, own.join('\n')));
 }
 
 /** `call` stands in the callback, and `to` is the `subscribe` that it leads to. */
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
-  return [...moveToMount(file, call), ...suggest('Unsubscribe from the topic first', first && placedIn(file, path, first))];
+  return [...moveToMount(file, call), ...suggestFix('Unsubscribe from the topic first', first && placedIn(file, path, first))];
 }
 
 /** Only a topic that depends on nothing is known in `mount`, and only `handle_params` is certain to run right after it. */
@@ -67,7 +64,7 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
   const { body } = mount.clause;
   const subscribe = `if connected?(${socket.name}), do: ${codeOf(file, call.range)}`;
   const first = statementsOf(body)[0];
-  return removal && first ? [{ title: 'Subscribe in mount/3', edits: [insertBefore(file, first, subscribe), removal] }] : [];
+  return suggestFix('Subscribe in mount/3', first && insertBefore(file, first, subscribe), removal);
 }
 
 /** For each `subscribe` the edit that makes it idempotent: `unsubscribe` removes every subscription of the process to the topic. */

@@ -72,7 +72,7 @@ export const serversIn = (file: FileFacts) =>
   }));
 
 /** The function clauses that expect that somebody else may have started a process, or whose callers do. */
-export function expectingIn(file: FileFacts): readonly Range[] {
+function expectingIn(file: FileFacts): readonly Range[] {
   const signs = file.exprs.filter((e) => isAtom(e, 'already_started') || (e.kind === 'call' && lookupOf(file, e)));
   const clauses = [...new Set(signs.flatMap((e) => functionClauseOf(file, e) ?? []))];
   const called = clauses.flatMap((clause) => callsIn(file, clause)).flatMap((call) => calledFunction(file, call)?.clauses ?? []);

@@ -1,36 +1,18 @@
 /** What `start_link` of a cluster-wide singleton returns when another node has the name. */
 
-import { defineOnward } from '../../../analysis/solver/flow-onward';
 import { perModule } from '../../../analysis/summaries/descriptions';
-import { codeAround } from '../../../analysis/summaries/project-code';
-import { usesOfPattern } from '../../../analysis/values/bindings';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import {
-  ancestorsOf,
-  enclosing,
-  type FileFacts,
-  findFunction,
-  functionClauseOf,
-  type ModuleDef,
-  parentOf,
-  textOf,
-} from '../../../elixir/facts';
-import { type Call, type Clause, descendants, type Expr, isAtom, keywordValue, tagOf } from '../../../elixir/ir';
-import { singletonWrapper } from '../../../libraries/highlander';
-import { insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, losesComment, placedIn, replaceCode, suggest } from '../../../lint/edits/code';
+import { ancestorsOf, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Clause, descendants, type Expr, tagOf } from '../../../elixir/ir';
+import { replace } from '../../../lint/edits/basic';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
-import { addOption } from '../../../lint/edits/lists';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
-import type { ProjectFacts } from '../../../project/project';
-import type { TakenAnswer } from '../../../project/usage/already-started';
-import type { NamedStart } from '../../../project/usage/cluster-names';
-import { contains, type Place, type TextEdit } from '../../../text/positions';
+import type { TextEdit } from '../../../text/positions';
 import { restartOf } from '../analysis/restarted-children';
-import { expectingIn, startsWithGivenName } from '../analysis/supervised-starts';
+import { startsWithGivenName } from '../analysis/supervised-starts';
 
 type Edits = readonly (TextEdit | undefined)[];
 
@@ -52,28 +34,19 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
         {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
       end
     end`;
-  const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`, true);
+  const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`);
   // A supervisor gives up after three restarts, and a node that goes down takes all its singletons with it.
-  const caveat = singletons > 3 ? `Raise the supervisor’s \`max_restarts\` above ${singletons}.` : undefined;
-  return suggest({ title: 'Stand by, and take over when the running one exits', caveat }, ...edits, addFunction(file, start, helper));
+  const limit = singletons > 3 ? ` Raise the supervisor’s \`max_restarts\` above ${singletons}.` : '';
+  const caveat = `Use it only if a supervisor starts this process on several nodes.${limit}`;
+  return suggestTemplate(
+    { title: 'Stand by, and take over when the running one exits', caveat },
+    ...edits,
+    addFunction(file, start, helper),
+  );
 }
 
-export function wrapSuggestions(file: FileFacts, { path, range }: Place): readonly Suggestion[] {
-  const edits = [insertAt(range.start, `{${singletonWrapper.module}, `), insertAt(range.end, '}')];
-  return suggest(`Start it on one node with ${singletonWrapper.module}`, ...edits.map((edit) => placedIn(file, path, edit)));
-}
-
-/** Sets `restart:` in the child specification that `use` writes. */
-export function withRestart(file: FileFacts, module: ModuleDef, mode: ':temporary' | ':transient'): TextEdit | undefined {
-  const use = module.uses.find((each) => /^(?:GenServer|Agent)$/.test(each.module));
-  if (!use || findFunction(module, 'child_spec', 1)) return undefined;
-  const restart = keywordValue(use.options, 'restart');
-  if (restart) return replace(restart.range, mode);
-  return use.options ? addOption(file, use.options, `restart: ${mode}`) : insertAt(use.range.end, `, restart: ${mode}`);
-}
-
-function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string, readsPid: boolean): Edits {
-  const added = `{:error, {:already_started, ${readsPid ? 'pid' : '_pid'}}} -> ${codeFor('pid')}`;
+function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string): Edits {
+  const added = `{:error, {:already_started, pid}} -> ${codeFor('pid')}`;
   if (result === start) return [aroundStart(file, start, added)];
   const clause = [...ancestorsOf(file, result)].find((e): e is Clause => e.kind === 'clause' && mayMatch(e.patterns[0], taken));
   const holder = clause && parentOf(file, clause);
@@ -86,9 +59,8 @@ function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: st
   // A link to the other process would tie the supervisor itself to it.
   const statements = clause.body.kind === 'block' ? clause.body.body : [];
   const links = statements.filter((e) => e !== result && /^(?:true = )?Process\.link\(/.test(textOf(file, e.range)));
-  const isRead = readsPid || usesOfPattern(file, pid).length > links.length + (textOf(file, result.range).includes(pid.name) ? 1 : 0);
   const name = pid.name.startsWith('_') ? freshName(file, start, 'owner') : pid.name;
-  const renamed = isRead === !pid.name.startsWith('_') ? [] : [replace(pid.range, isRead ? name : `_${name}`)];
+  const renamed = name === pid.name ? [] : [replace(pid.range, name)];
   // `{:error, …} = error -> error` would leave its variable unused.
   if (result.kind === 'variable') return [undefined];
   return [...renamed, ...links.map((link) => removeStatement(file, link)), replace(result.range, codeFor(name))];
@@ -109,35 +81,6 @@ function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | u
   const success = clauseOf(codeOf(file, parent.pattern.range), rest.code);
   return replaceCode(file, rest.range, caseOn(file, start, [success, clause, 'other -> other']));
 }
-
-export function onDemandSuggestions(
-  file: FileFacts,
-  start: NamedStart,
-  taken: TakenAnswer,
-  started: StartedChild,
-  project: ProjectFacts | undefined,
-): readonly Suggestion[] {
-  const { module } = start.clause.def;
-  if (!started.isTakenOver) {
-    const title = { title: 'Use restart: :temporary', caveat: 'Callers must start it again on demand.' };
-    return taken.kind === 'error' && !started.restart ? suggest(title, withRestart(file, module, ':temporary')) : [];
-  }
-  const code = codeAround(file, project);
-  const noticesIgnore = (each: StartedChild): boolean =>
-    code.gatherIn(each.path, expectingIn).some((range) => contains(range, each.range)) || brokenByIgnore(code, each).sinks.includes(true);
-  const starts = startedOnDemand(code).filter((each) => each.module === module.name);
-  if (project?.package || code.mayCall(`${module.name}.start_link`) || starts.some(noticesIgnore)) return [];
-  return suggest('Return :ignore if the name is taken', ...whenTaken(file, start.call, taken.at, () => ':ignore', false));
-}
-
-/** For each use of the result of a start: whether `:ignore` in place of an error would break it. */
-const brokenByIgnore = defineOnward<boolean>('uses of a start that do not expect :ignore', {
-  to(file, { kind, by }) {
-    if (kind === 'returned') return functionClauseOf(file, by)?.def.callback ? true : undefined;
-    const branching = kind === 'pattern' ? enclosing(file, by, 'case', 'match', 'arrow') : undefined;
-    return branching?.kind !== 'case' || !branching.clauses.some(({ patterns }) => isAtom(patterns[0], 'ignore'));
-  },
-});
 
 /** The suggestion for a `start_link` that passes on the name that it is given. */
 export const standbyIn = (file: FileFacts) =>

@@ -1,15 +1,16 @@
 /** Lets the caller that loses the race to start a named process use the winner's process. */
 
-import { endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { branchesFor, endsFunction, isWholeOf, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
+import { type Call, calledName, callsBelow, type Expr, hasPart, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, indented, replaceCode, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, indented, replaceCode, suggestFix, suggestToLab } from '../../../lint/edits/code';
 import { retryOf } from '../../../lint/edits/retries';
 import { sectionOf, wrap } from '../../../lint/edits/sections';
 import { addCaseClause, caseOn, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { starterOf } from '../../../project/usage/cluster-names';
+import { contains } from '../../../text/positions';
 
 export interface Race {
   readonly lookup: Call;
@@ -19,29 +20,39 @@ export interface Race {
 }
 
 export function startRaceSuggestions(file: FileFacts, race: Race): readonly Suggestion[] {
-  const found = race.registration ? stopLoser(file, race, race.registration) : acceptAlreadyStarted(file, race.start);
+  const found = race.registration ? stopLoser(file, race, race.registration) : acceptAlreadyStarted(file, race);
   return found.length > 0 ? found : underLock(file, race);
 }
 
-function acceptAlreadyStarted(file: FileFacts, start: Call): readonly Suggestion[] {
+/** Whether code after the start makes a call that a caller who finds the process does not make. The loser of the race would repeat it. */
+function setsUpProcess(file: FileFacts, { lookup, start }: Race, following: readonly Expr[]): boolean {
+  const whenFound = branchesFor(file, lookup).flatMap(({ body }) => (contains(body.range, start.range) ? [] : callsBelow(body)));
+  const isShared = (call: Call): boolean => whenFound.some((other) => textOf(file, other.range) === textOf(file, call.range));
+  return following.some((e) => !calledName(e).startsWith('Logger.') && !callsBelow(e).every(isShared));
+}
+
+function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[] {
+  const { start } = race;
   const title = 'Treat :already_started as success';
   const parent = parentOf(file, start);
   const success = parent?.kind === 'case' ? parent.clauses[0] : undefined;
   const pattern = parent?.kind === 'match' ? parent.pattern : success?.patterns[0];
   const pid = pattern?.kind === 'tuple' && tagOf(pattern) === 'ok' && pattern.items.length === 2 ? pattern.items[1] : undefined;
   if (!parent || !pattern || pid?.kind !== 'variable') return [];
+  const following = success ? statementsOf(success.body) : statementsAfter(file, parent);
+  const offer = setsUpProcess(file, race, following) ? suggestToLab : suggestFix;
   const taken = (name: string) => `{:error, {:already_started, ${name}}}`;
   if (parent.kind === 'case' && success)
-    return suggest(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd()));
+    return offer(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd()));
   if (statementOf(file, parent) !== parent) return [];
   const [after, rest] = [statementsAfter(file, parent), restOfBlock(file, parent)];
   const both = (body: string, name = pid.name) => caseOn(file, start, [clauseOf(`{:ok, ${name}}`, body), clauseOf(taken(name), body)]);
-  if (after.length === 0) return suggest(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
+  if (after.length === 0) return offer(title, replaceCode(file, parent.range, both('{:ok, pid}', 'pid')));
   const isOnlyReturned = !rest.code.includes('\n') && !after.some((e) => hasPart(e, 'call'));
-  if (isOnlyReturned) return suggest(title, replaceCode(file, rest.range, both(rest.code)));
-  if (pid.name.startsWith('_')) return suggest(title, replaceCode(file, parent.range, both(':ok')));
+  if (isOnlyReturned) return offer(title, replaceCode(file, rest.range, both(rest.code)));
+  if (pid.name.startsWith('_')) return offer(title, replaceCode(file, parent.range, both(':ok')));
   const code = both(pid.name);
-  return code.startsWith('case') ? suggest(title, replaceCode(file, parent.range, `${pid.name} = ${code}`)) : [];
+  return code.startsWith('case') ? offer(title, replaceCode(file, parent.range, `${pid.name} = ${code}`)) : [];
 }
 
 /** Stops the process that did not get the name, and runs the function again, which now finds the other one. */
@@ -55,7 +66,7 @@ function stopLoser(file: FileFacts, { lookup, start }: Race, registration: Call)
   const rest = restOfBlock(file, statement);
   const lost = `# Another caller was faster: use its process.\n${stop}\n${retry}`;
   const code = caseOn(file, registration, [clauseOf(':yes', rest.code || ':yes'), clauseOf(':no', lost)]);
-  return suggest('Stop the new process if the name is taken', replaceCode(file, rest.range, code));
+  return suggestFix('Stop the new process if the name is taken', replaceCode(file, rest.range, code));
 }
 
 function stopCodeFor(file: FileFacts, start: Call | undefined, pid: string): string | undefined {
@@ -73,5 +84,5 @@ function underLock(file: FileFacts, { lookup, start }: Race): readonly Suggestio
   const section = sectionOf(file, [lookup, start]);
   if (!name || !section || isInCapture(file, lookup)) return [];
   const locked = (body: string) => `:global.trans({{:start, ${codeOf(file, name.range)}}, self()}, fn ->\n  ${indented(body, '  ')}\nend)`;
-  return suggest('Look it up and start it under a cluster-wide lock', wrap(file, section, locked));
+  return suggestToLab('Look it up and start it under a cluster-wide lock', wrap(file, section, locked));
 }

@@ -12,7 +12,7 @@ import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 export const isOpenGossip = (file: FileFacts, context: Context, topology: TopologyExpr): boolean =>
   lacksSecret(file, context, topology) && !hasAlternative(file, topology);
 
-export function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr): boolean {
+function lacksSecret(file: FileFacts, context: Context, topology: TopologyExpr): boolean {
   const { strategy, strategyName, config } = topology;
   if (!strategy || strategyName !== gossip || !isInProduction(topology)) return false;
   const value = config && evaluate(file, config.value);

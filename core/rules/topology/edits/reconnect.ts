@@ -7,7 +7,6 @@ import type { FileFacts } from '../../../elixir/facts';
 import { keywordValue } from '../../../elixir/ir';
 import { appendItem, replace } from '../../../lint/edits/basic';
 import type { Fix } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
 import type { TopologyExpr } from '../../../project/topologies';
 import type { TextEdit } from '../../../text/positions';
 
@@ -24,5 +23,5 @@ export function addInterval(file: FileFacts, { config, options }: TopologyExpr):
 
 export function replacedInfinity(file: FileFacts, { config }: TopologyExpr): TextEdit | undefined {
   const timeout = config && keywordValue(definitionOf(file, config.value), 'timeout');
-  return timeout && replace(timeout.range, tabStop('30_000'));
+  return timeout && replace(timeout.range, '30_000');
 }

@@ -7,7 +7,6 @@ defmodule Proofs.MixProject do
   defp deps do
     [
       {:delta_crdt, "~> 0.6"},
-      {:horde, "~> 0.10"},
       {:libcluster, "~> 3.5"},
       {:libring, "~> 1.7"},
       {:phoenix_pubsub, "~> 2.1"}

@@ -4,7 +4,6 @@ defmodule Proofs.Application do
   def start(_type, _args) do
     children = [
       Proofs.Captain,
-      Proofs.Keeper,
       Proofs.Primary,
       Proofs.Promoter,
       {Proofs.Standby, :"a@127.0.0.1"},

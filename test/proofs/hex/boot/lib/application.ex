@@ -6,10 +6,8 @@ defmodule Proofs.Application do
       {Cluster.Supervisor, [topologies(), [name: Proofs.Cluster]]},
       {Phoenix.PubSub, name: Proofs.PubSub},
       Proofs.Carts,
-      Proofs.Names,
       Proofs.Shelf,
-      {Proofs.Tracker, name: Proofs.Tracker, pubsub_server: Proofs.PubSub},
-      {Proofs.Seeds, nodes: Node.list()}
+      {Proofs.Tracker, name: Proofs.Tracker, pubsub_server: Proofs.PubSub}
     ]
 
     # The crashes of one proof must not stop the others.

@@ -1,10 +1,9 @@
 version 1
 
-alias Proofs.{Captain, Cart, Half, Indexer, Keeper, Mirror, Primary, Promoter, Scheduler}
+alias Proofs.{Captain, Half, Mirror, Primary, Promoter, Scheduler}
 alias Proofs.{Standby, Visible}
 
 defp first?, do: node() == Enum.min([node() | Node.list()])
-defp holder(name), do: GenServer.whereis({:global, name})
 
 drill "bugs that show in a 3 | 2 split" do
   nodes 5
@@ -23,9 +22,4 @@ drill "bugs that show in a 3 | 2 split" do
   at_most_one "quorum-half-is-not-majority", first?() and Half.may_write?(5)
 
   eventually "remote-call-exit-uncaught", Mirror.synced?()
-  eventually "global-conflict-message-unhandled", is_pid(holder(Indexer))
-
-  eventually "global-default-resolver-kills",
-             is_pid(holder(Cart)) and
-               Enum.all?(Keeper.started(Cart), &(&1 == holder(Cart) or Cart.saved?(&1)))
 end

@@ -1,6 +1,6 @@
 version 1
 
-alias Proofs.{Carts, Devices, Listener, Names, Owners, Pair, Seeds, Shelf}
+alias Proofs.{Carts, Devices, Listener, Owners, Pair, Shelf}
 alias Proofs.{Tracker, Visits}
 
 defp members, do: Enum.sort([node() | Node.list()])
@@ -25,8 +25,6 @@ drill "bugs that show in a cluster without faults" do
   settle "20s"
 
   setup do
-    {:ok, named} = Names.start(:billing)
-
     on_each(Carts, :connect, [])
     for node <- members(), do: :erpc.call(node, Carts, :put, [node, [:tea]])
 
@@ -48,8 +46,6 @@ drill "bugs that show in a cluster without faults" do
     Tracker.track(listener, :ann)
   end
 
-  eventually "node-list-before-discovery", Seeds.all() != [] or node() == hd(members())
-  eventually "horde-members-missing", Names.lookup(:billing) == [{named, nil}]
   eventually "hash-ring-forgets-self", match?([_], Enum.uniq(on_each(Owners, :of, [:key])))
   eventually "crdt-neighbours-overwrite", Enum.sort(Carts.users()) == members()
   eventually "crdt-one-way-neighbours", Enum.all?([one, other], &(Pair.size(&1) == 2))

@@ -1,7 +1,7 @@
-/** Every mistake in how nodes meet, in every file that can hold it: the finding shows both places, and each suggestion repairs it. */
+/** Every mistake in how nodes meet, in every file that can hold it: the finding shows both places. */
 import test from 'node:test';
 import type { ContradictionId } from '../../core/project/formation/model';
-import { assertRepaired, type Files } from '../support/formation';
+import { assertReported, type Files } from '../support/formation';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -99,7 +99,7 @@ for (const [title, id, variables, given] of mistakes) {
   test(title, () => {
     for (const [layout, filesWith] of Object.entries(layouts)) {
       const files = { 'mix.exs': mix, Dockerfile: image, ...given, ...filesWith(variables) };
-      assertRepaired(files, id, layout);
+      assertReported(files, id, layout);
     }
   });
 }
