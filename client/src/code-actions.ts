@@ -2,6 +2,7 @@
 import {
   type CodeAction,
   commands,
+  type Disposable,
   CodeActionKind as EditorKind,
   type Range,
   SnippetString,
@@ -23,6 +24,7 @@ import {
 } from 'vscode-languageclient';
 import { type BaselineParams, caveatCommand, explainCommand } from '../../core/workspace/protocol';
 import type { Confirmed, ConfirmedFinding } from './confirmed';
+import { previewEdit } from './refactor-preview';
 
 export const codeActionsOf =
   (clientOf: () => BaseLanguageClient, confirmed: Confirmed): NonNullable<Middleware['provideCodeActions']> =>
@@ -64,7 +66,28 @@ export const isAction = (sent: SentAction | Command): sent is SentAction => !Com
 export const isFixOf = (rule: string, { title, edit, diagnostics = [] }: SentAction): boolean =>
   edit !== undefined && !title.startsWith('Disable ') && diagnostics.some(({ code }) => code === rule);
 
-export async function asCodeAction({ protocol2CodeConverter: convert }: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
+const previewCommand = '_netsplit.previewEdit';
+
+/** An edit that needs a preview becomes a command. VS Code would show its caveat only afterwards, and would save its files. */
+export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Promise<CodeAction> {
+  const { edit, ...rest } = sent;
+  if (!edit?.changeAnnotations) return withEdit(client, sent);
+  return client.protocol2CodeConverter.asCodeAction({ ...rest, command: Command.create(sent.title, previewCommand, sent) });
+}
+
+export function registerPreview(client: BaseLanguageClient): Disposable {
+  return commands.registerCommand(previewCommand, async (sent: SentAction) => {
+    const documentChanges = sent.edit?.documentChanges ?? [];
+    const first = documentChanges.find(TextDocumentEdit.is);
+    const { edit, command } = await withEdit(client, { ...sent, edit: { documentChanges } });
+    if (!edit || !first || !client.validateWorkspaceEdit({ documentChanges }))
+      return void window.showErrorMessage('The fix was not applied: the file has changed.');
+    if (command) await commands.executeCommand(command.command);
+    await previewEdit(edit, client.protocol2CodeConverter.asUri(first.textDocument.uri), sent.title);
+  });
+}
+
+async function withEdit({ protocol2CodeConverter: convert }: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
   const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRule(given.command, given)) } : given;
   const changes = sent.edit?.documentChanges ?? [];
   // Only one document has snippet edits, and it has no others.

@@ -15,7 +15,7 @@ import {
   simulateCommand,
 } from '../../core/workspace/protocol';
 import { discardCancelledPulls } from './cancelled-pulls';
-import { codeActionsOf, showCaveatWhole } from './code-actions';
+import { codeActionsOf, registerPreview, showCaveatWhole } from './code-actions';
 import { createConfiguration } from './configuration';
 import { configure } from './configure';
 import { createConfirmed } from './confirmed';
@@ -123,9 +123,10 @@ export async function activate(
     commands.registerCommand('netsplit.investigate', (argument?: unknown) => investigate(started, diagnosisPanel, argument)),
     registerDiagnose(started, diagnosisPanel, streamFile),
     commands.registerCommand('netsplit.learn', (argument?: unknown) => learn(context, started, argument)),
-    commands.registerCommand('netsplit.explainRule', (rule?: unknown) => explainRule(context, rule)),
+    commands.registerCommand('netsplit.explainRule', (rule?: unknown, heading?: unknown) => explainRule(context, rule, heading)),
     registerWalkthrough(context, started),
     registerFixAll(started),
+    registerPreview(started),
     commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
     commands.registerCommand(configureCommand, (given: ConfigureArguments) => configure(started, given)),
     commands.registerCommand('netsplit.createConfig', () => createConfiguration()),

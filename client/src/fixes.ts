@@ -32,7 +32,7 @@ async function fixAll(client: BaseLanguageClient): Promise<string> {
   const name = document.uri.path.split('/').at(-1);
   const uri = client.code2ProtocolConverter.asUri(document.uri);
   const [action] = await actionsAt(client, uri, Range.create(0, 0, document.lineCount, 0), fixAllKind);
-  if (!action) return `No safe fixes in ${name}. Unsafe fixes and suggestions, if any, are in the light bulb menu.`;
+  if (!action) return `No safe fixes in ${name}. Other fixes and templates, if any, are in the light bulb menu.`;
   const before = await findingsIn(client, uri);
   if (!(await apply(client, action))) return `The fixes were not applied: ${name} is read-only or has changed.`;
   // The action is one edit, made in as many passes as the fixes needed.
@@ -86,7 +86,7 @@ export async function chooseFix(
     return void window.showInformationMessage(`This file has no fix for ${rule} now. Run the drill again.`);
   const selection = client.protocol2CodeConverter.asRange(finding.range);
   await window.showTextDocument(file, { viewColumn: editor.viewColumn ?? viewColumn, selection });
-  const choices = fixes.map((action) => ({ label: action.title, action }));
+  const choices = fixes.map((action) => ({ label: action.title, detail: action.command?.arguments?.[0], action }));
   const chosen = await window.showQuickPick(choices, { title: `Fix ${rule}`, placeHolder: 'Which edit?', ignoreFocusOut: true });
   if (chosen && !(await apply(client, chosen.action)))
     void window.showErrorMessage('The fix was not applied: the file is read-only or has changed.');
@@ -109,11 +109,11 @@ async function actionsAt(
   return (actions ?? []).filter(isAction);
 }
 
-/** Returns whether the edit was made. */
+/** Returns whether the edit was made or previewed. */
 async function apply(client: BaseLanguageClient, action: CodeAction): Promise<boolean> {
   if (!action.edit || !client.validateWorkspaceEdit(action.edit)) return false;
   const { edit, command } = await asCodeAction(client, action);
-  if (!edit || !(await workspace.applyEdit(edit))) return false;
-  if (command) await commands.executeCommand(command.command);
+  if (edit && !(await workspace.applyEdit(edit))) return false;
+  if (command) await commands.executeCommand(command.command, ...(command.arguments ?? []));
   return true;
 }

@@ -9,7 +9,7 @@ export function pagesOf(context: ExtensionContext): Uri {
 }
 
 /** Shows the page of a rule; without one, of the rule that the user picks, those under the caret first. */
-export async function explainRule(context: ExtensionContext, rule: unknown): Promise<void> {
+export async function explainRule(context: ExtensionContext, rule: unknown, heading?: unknown): Promise<void> {
   const rules = rulesOf(context);
   const chosen = typeof rule === 'string' ? rule : await pickRule(rules);
   if (chosen === undefined) return;
@@ -19,12 +19,19 @@ export async function explainRule(context: ExtensionContext, rule: unknown): Pro
   }
   const page = Uri.joinPath(pagesOf(context), `${chosen}.md`);
   try {
-    await commands.executeCommand('markdown.showPreview', page);
+    await commands.executeCommand('markdown.showPreview', page.with({ fragment: typeof heading === 'string' ? anchorOf(heading) : '' }));
   } catch {
     // The preview is an extension, which can be turned off.
     await window.showTextDocument(page);
   }
 }
+
+/** The id that the Markdown preview gives a heading. */
+const anchorOf = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}_ -]/gu, '')
+    .replaceAll(' ', '-');
 
 interface GeneralSettings {
   readonly properties: {

@@ -2,7 +2,7 @@
 
 import { fenced } from '../text/markdown';
 import { pageOf } from './pages/index';
-import type { Page } from './pages/page';
+import type { Page, ShownExample } from './pages/page';
 import type { Rule } from './rule';
 
 /** Title, summary, table, rationale, examples with their carets, how to disable it, references. `marker` stands above what is written by hand. */
@@ -32,6 +32,11 @@ export function explainBriefly(rule: Rule): string {
   const remedied = examples.flatMap(({ withOneRemedy }) => withOneRemedy ?? []).sort((a, b) => a.length - b.length);
   const shown = [...remedied, ...examples.map(({ markdown }) => markdown)];
   return `${[`${rule.id}: ${rule.summary}`, rationale, ...shown.slice(0, 1), `To suppress a finding: \`${comment(rule)}\``].join('\n\n')}\n`;
+}
+
+/** The example on the rule's page that shows reported code and its correction. */
+export function correctedExampleOf(rule: Rule): ShownExample | undefined {
+  return pageOf(rule).examples.find(({ withOneRemedy }) => withOneRemedy !== undefined);
 }
 
 /** Why a rule matters, in the first sentence of its rationale. */

@@ -102,7 +102,7 @@ function withWholeEdits(file: FileFacts, { fix, suggestions, ...finding }: Findi
 function withFormattedFix(file: FileFacts, { fix, ...finding }: Finding): Finding {
   if (!fix) return finding;
   if (!makesLineTooLong(file.text, fix.edits)) return { ...finding, fix };
-  return { ...finding, suggestions: () => [{ title: fix.title, edits: fix.edits }, ...(finding.suggestions?.() ?? [])] };
+  return { ...finding, suggestions: () => [{ title: fix.title, class: 'fix', edits: fix.edits }, ...(finding.suggestions?.() ?? [])] };
 }
 
 /** What the rules say about the files of a project that are not Elixir. */

@@ -60,7 +60,7 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
   const editClass = label.class ?? (hasTabStop(edits) ? 'template' : 'fix');
-  const refusal = refusalOf(label, files, context);
+  const refusal = refusalOf({ ...label, class: editClass }, files, context);
   return refusal ?? { ...labelOf(withMocks(label, files, context)), class: editClass, edits: offered };
 }
 

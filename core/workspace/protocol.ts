@@ -23,7 +23,7 @@ export interface DirectoryEntry {
   readonly kind: 'file' | 'directory' | 'other';
 }
 
-/** Command of the client: shows the page of the rule whose id is its argument. */
+/** Command of the client: shows the page of the rule whose id is its first argument. A second one is the heading to open it at. */
 export const explainCommand = 'netsplit.explainRule';
 
 /** Command of the client: applies the fix of a finding; its argument is `FixArguments`. */

@@ -49,6 +49,7 @@ export function offersWithLab(
   const context = {
     ...offering,
     ...gate,
+    curing: [finding.rule],
     path: settings.path,
     textOf: (path: string) => (path === settings.path ? code : project?.textOf(path)),
     isElixir: (path: string) => (path === settings.path ? settings.subject === 'elixir' : isElixir(path)),

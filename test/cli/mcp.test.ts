@@ -253,7 +253,7 @@ test('check shows the suggestions of a finding as diffs', async (t) => {
   const { text } = await call('check');
   assert.match(
     text,
-    /\n {2}Suggestion: Write with a compare-and-set.*\n {4}The store must supply.*\n {4}@@ lib\/a\.ex:2\n.*\n {4}- {2}Storage\.put\(key, value - 1\)\n {4}\+/,
+    /\n {2}Suggestion: Write with a compare-and-set.* \[class: template\]\n {4}The store must supply.*\n {4}@@ lib\/a\.ex:2\n.*\n {4}- {2}Storage\.put\(key, value - 1\)\n {4}\+/,
   );
 });
 

@@ -19,15 +19,13 @@ async function findingsIn(t: TestContext, files: Record<string, string>) {
   return JSON.parse(stdout).findings;
 }
 
-test('--fix never applies a suggestion, and the long format shows it as a diff', async (t) => {
+test('--fix never applies a template, and the long format has its caveat but no diff', async (t) => {
   const cwd = directory(t, { 'counter.ex': counter });
   const { status, stdout } = await netsplit(['check', '--fix', '--unsafe-fixes', '--format', 'pretty'], { cwd });
   assert.equal(status, 1);
   assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
-  assert.match(
-    stdout,
-    /= suggestion: Write with a compare-and-set.*\n +The store must supply.*\n +@@ counter\.ex:5\n.*\n +- {4}Storage\.put\(key, value - 1\)\n +\+ /,
-  );
+  assert.match(stdout, /= suggestion: Write with a compare-and-set.* \(fill in\)\n +The store must supply/);
+  assert.doesNotMatch(stdout, /\+ .*compare_and_set/);
   assert.match(stdout, /1 has a suggestion/);
 });
 
@@ -35,6 +33,7 @@ test('JSON has each suggestion with its tab stops, and no fix', async (t) => {
   const [{ fix, suggestions }] = await findingsIn(t, { 'lib/counter.ex': counter });
   assert.equal(fix, undefined);
   assert.equal(suggestions.length, 1);
+  assert.equal(suggestions[0].class, 'template');
   const [{ path: file, newText, tabStops }] = suggestions[0].edits;
   assert.deepEqual([file, newText.slice(tabStops[0].start, tabStops[0].end)], ['lib/counter.ex', 'compare_and_set']);
 });
@@ -43,6 +42,7 @@ test('a fix that would leave too long a line is a suggestion that breaks the lin
   const line = `    length(${'v'.repeat(57)}) >= div(length(members), 2)`;
   const [{ fix, suggestions }] = await findingsIn(t, { 'lib/b.ex': `defmodule B do\n  def won_vote?(members) do\n${line}\n  end\nend\n` });
   assert.equal(fix, undefined);
+  assert.equal(suggestions[0].class, 'fix');
   assert.equal(suggestions[0].edits[0].newText, `${line.replace('>= ', '>=\n      ')} + 1\n`);
 });
 
@@ -101,7 +101,7 @@ test('--apply-suggestion writes the chosen suggestion, with the line ends of the
     const { status, stdout, stderr } = await netsplit(['check', '--apply-suggestion', 'lib/election.ex:3', ...flags], { cwd });
     assert.equal(status, 0, stderr);
     assert.ok(stdout.includes(`+    if leader_dead?() and ${condition} do\n`), stdout);
-    assert.match(stderr, /applied: Require a majority.*\n.*set `CLUSTER_SIZE` on every node/);
+    assert.match(stderr, /set `CLUSTER_SIZE` on every node.*\n.*applied: Require a majority/);
     const text = readFileSync(path.join(cwd, 'lib/election.ex'), 'utf8');
     assert.ok(text.includes(`    if leader_dead?() and ${condition} do\r\n`), text);
     assert.doesNotMatch(text, /[^\r]\n|[\uFDD0-\uFDD2]/);
@@ -124,6 +124,13 @@ test('--apply-suggestion writes nothing where it cannot tell what is meant', asy
     }),
   );
   assert.equal(readFileSync(path.join(cwd, 'counter.ex'), 'utf8'), counter);
+});
+
+test('--apply-suggestion names the remedy of a finding without an edit', async (t) => {
+  const cwd = directory(t, { 'a.ex': 'defmodule A do\n  def evict(node), do: Node.disconnect(node)\nend\n' });
+  const { status, stderr } = await netsplit(['check', '--apply-suggestion', 'a.ex:2'], { cwd });
+  assert.equal(status, 2);
+  assert.match(stderr, /a\.ex:2 has no edit\. .+ run `netsplit explain node-disconnect-overlap`/);
 });
 
 const quorum =

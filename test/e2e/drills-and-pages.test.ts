@@ -5,4 +5,5 @@ import './stories/simulator';
 import './stories/review';
 import './stories/diagnosis';
 import './stories/edits';
+import './stories/preview';
 import './stories/typing';

@@ -37,6 +37,9 @@ export interface Workbench {
   choose(title: string): Promise<void>;
   /** Takes a code action at the caret with the keyboard: asked for again where VS Code drops the request on a busy machine. */
   quickFix(title: string): Promise<void>;
+  /** The panel of the refactor preview. */
+  readonly preview: Locator;
+  endPreview(button: 'Apply' | 'Discard'): Promise<void>;
   /** Keeps what is seen as a picture. */
   picture(name: string): Promise<void>;
 }
@@ -108,6 +111,8 @@ export function workbenchOf(page: Page): Workbench {
       await action(title).click({ timeout: 15_000 });
     }, dismiss);
 
+  const preview = page.locator('.bulk-edit-panel');
+
   return {
     page,
     editor,
@@ -130,6 +135,12 @@ export function workbenchOf(page: Page): Workbench {
     completions: () => page.locator('.suggest-widget.visible'),
     choose: async (title) => action(title).click(),
     quickFix,
+    preview,
+    endPreview: async (name) => {
+      await preview.locator('.monaco-list-row').first().waitFor();
+      await preview.getByRole('button', { name }).click();
+      await preview.waitFor({ state: 'hidden' });
+    },
     picture: (name) => keepPicture(page, name),
   };
 }

@@ -81,7 +81,7 @@ async function* defectsOfEdits(rule: Rule, place: Place, text: string, asksElixi
   const { context, findings } = linted(rule, place, text);
   const outcomes = findings.flatMap(({ fix, suggestions }) => [
     ...(fix ? [outcomeOfFix(fix, context)] : []),
-    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, context)),
+    ...(suggestions?.() ?? []).map((suggestion) => outcomeOfSuggestion(suggestion, { ...context, curing: [rule] })),
   ]);
   for (const outcome of outcomes) {
     counts.gated++;

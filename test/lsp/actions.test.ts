@@ -36,7 +36,7 @@ test('all findings of a rule are fixed at once', async (t) => {
   assert.equal(await applied(document, wonByHalf, `Fix all ${quorum} findings`), mended);
 });
 
-test('the menu says which fix has to be reviewed', async (t) => {
+test('an unsafe fix is not preferred', async (t) => {
   const { actionsOn } = await opened(
     t,
     `defmodule A do\n  def f(table) do\n    :global.trans({A, table}, fn -> pop(table) end)\n  end\nend\n`,

@@ -30,7 +30,7 @@ const modern = {
 async function opened(t: TestContext, text: string | undefined, capabilities = pulls, files: Record<string, string> = {}) {
   const folder = temporaryFolder(t, 'no-cluster');
   for (const [name, content] of Object.entries(files)) writeFileSync(path.join(folder, name), content);
-  const commands = ['netsplit.explainRule', 'netsplit.simulate'];
+  const commands = ['netsplit.explainRule', 'netsplit.simulate', 'netsplit.design'];
   const editor = await startEditor(t, inMemory, { capabilities, folders: [uriOf(folder)], initializationOptions: { commands } });
   const uri = uriOf(folder, 'lib/prices.ex');
   await editor.open(uri, text ?? readFileSync(path.join(folder, 'lib/prices.ex'), 'utf8'));
@@ -54,13 +54,13 @@ test('edits come first and Disable last; no suggestion is preferred or part of f
   const { editor, uri, actionsOn } = await opened(t, counter);
   const actions = await actionsOn('Storage.put');
   assert.deepEqual(
-    actions.map(({ title }) => title.split(' ')[0]).filter((word) => word !== 'Show'),
+    actions.map(({ title }) => title.split(' ')[0]).filter((word) => word !== 'Show' && word !== 'Design'),
     ['Write', 'Explain', 'Disable', 'Disable'],
   );
   assert.ok(actions.every(({ isPreferred }) => !isPreferred));
   assert.deepEqual(await editor.codeActions(uri, rangeOf(counter, 'Storage.put'), { only: ['source.fixAll'] }), []);
   const hover = await editor.hover(uri, rangeOf(counter, 'Storage.put').start);
-  assert.match((hover!.contents as MarkupContent).value, /Suggestion: Write with a compare-and-set/);
+  assert.match((hover!.contents as MarkupContent).value, /Template: Write with a compare-and-set.* \(fill in\)/);
 });
 
 test('a snippet edit has a tab stop, and expands to the text that other clients get', async (t) => {
@@ -91,7 +91,7 @@ test('a caveat is in the hover, and follows the edit as a message', async (t) =>
   const { editor, uri, actionsOn } = await opened(t, text);
   const caveat = 'Its default scope has to be running.';
   const hover = await editor.hover(uri, rangeOf(text, ':pg2').start);
-  assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Suggestion: Use :pg  \n  ${caveat}\n`));
+  assert.ok((hover!.contents as MarkupContent).value.includes(`\n- Fix: Use :pg  \n  ${caveat}\n`));
   const [action] = await actionsOn(':pg2');
   const shown = new Promise((resolve) => editor.connection.onNotification('window/showMessage', resolve));
   await editor.connection.sendRequest('workspace/executeCommand', action?.command);
@@ -99,13 +99,13 @@ test('a caveat is in the hover, and follows the edit as a message', async (t) =>
   await assert.rejects(editor.connection.sendRequest('workspace/executeCommand', { command: action?.command?.command }), /with a text/);
 });
 
-test('a hover has one suggestion a line, and each link names an entry of the light bulb, marked for review', async (t) => {
+test('a hover has one suggestion a line, and each link names an entry of the light bulb', async (t) => {
   const editor = await startEditor(t, inMemory, { initializationOptions: { commandLinks: true } });
   const uri = uriOf(temporaryFolder(t), 'counter.ex');
   await editor.open(uri, counter);
   const range = rangeOf(counter, 'Storage.put');
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
-  const links = [...value.matchAll(/^- Suggestion: \[(.+)\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
+  const links = [...value.matchAll(/^- (?:Fix|Template): \[(.+)\]\(command:netsplit\.applyFix\?(\S+)\) *$/gm)];
   const titles = (await editor.codeActions(uri, range)).slice(0, 1).map(({ title }) => title);
   assert.deepEqual(
     links.map(([, text, query = '']) => [text, JSON.parse(decodeURIComponent(query))[0].title]),
@@ -114,7 +114,7 @@ test('a hover has one suggestion a line, and each link names an entry of the lig
 });
 
 test('a caveat that suggestions share stands once in the hover, and follows each edit whole', async (t) => {
-  const { editor, uri, actionsOn } = await opened(t, readFileSync('test/fixtures/four-bugs/lib/depot/standby.ex', 'utf8'));
+  const { editor, uri, actionsOn } = await opened(t, standby);
   const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
   const { value } = (await editor.hover(uri, range.start))!.contents as MarkupContent;
   const actions = await actionsOn(textAt(editor.textOf(uri), range));
@@ -130,6 +130,36 @@ test('a suggestion is laid out for the line length in .formatter.exs', async (t)
   });
   await editor.apply((await actionsOn('Storage.put'))[0]!);
   assert.match(editor.textOf(uri), /case Storage\.compare_and_set\(\n/);
+});
+
+const standby = readFileSync('test/fixtures/four-bugs/lib/depot/standby.ex', 'utf8');
+
+async function firstAction(...given: Parameters<typeof opened>): Promise<CodeAction> {
+  const { editor, uri } = await opened(...given);
+  const [{ range } = assert.fail('no finding')] = await editor.diagnostics(uri);
+  return (await editor.codeActions(uri, range))[0] ?? assert.fail('no action');
+}
+
+test('a long edit asks for confirmation where the client can preview it, and a short one does not', async (t) => {
+  const previewing = { ...pulls, workspace: { ...pulls.workspace, workspaceEdit: { documentChanges: true, changeAnnotationSupport: {} } } };
+  const [long, plain] = [await firstAction(t, standby, previewing), await firstAction(t, standby)];
+  const annotation = { label: long.title, needsConfirmation: true, description: long.command?.arguments?.[0] };
+  assert.deepEqual([long.edit?.changeAnnotations, plain.edit?.changeAnnotations], [{ preview: annotation }, undefined]);
+  assert.deepEqual(
+    changesOf(long)[0].edits,
+    changesOf(plain)[0].edits.map((edit: object) => ({ ...edit, annotationId: 'preview' })),
+  );
+  assert.deepEqual(Object.keys((await firstAction(t, counter, previewing)).edit ?? {}), ['documentChanges']);
+});
+
+test('with PostgreSQL, the wizard comes before the template of an election', async (t) => {
+  const mix = 'defmodule A.MixProject do\n  use Mix.Project\n  def project, do: [app: :a, deps: [{:postgrex, "~> 0.19"}]]\nend\n';
+  assert.equal((await firstAction(t, standby, pulls, { 'mix.exs': mix })).title, 'Design this…');
+});
+
+test('a finding without an edit leads first to the corrected example', async (t) => {
+  const { title, command } = await firstAction(t, 'defmodule A do\n  def evict(node), do: Node.disconnect(node)\nend\n');
+  assert.deepEqual([title, command?.arguments], ['Show how to fix this', ['node-disconnect-overlap', 'Evicting one node']]);
 });
 
 const declaration = async ({ actionsOn }: Awaited<ReturnType<typeof opened>>) =>

@@ -355,7 +355,7 @@ function* defectsOfSuggestions({ rule, example, lint, lintWithAll, lintAmong }: 
     const before = lint(bad).own;
     for (const [index, finding] of before.entries()) {
       const suggestions = suggestionsIn(example, finding);
-      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, offerContextOf(example, bad)));
+      const outcomes = suggestions.map((one) => outcomeOfSuggestion(one, { ...offerContextOf(example, bad), curing: [rule] }));
       const results = outcomes.filter((outcome) => 'files' in outcome);
       yield* outcomes.filter((outcome) => 'reason' in outcome).map(refusalText);
       if (results.length < outcomes.length) continue;

@@ -53,8 +53,12 @@ export function outcomeOfSuggestion(suggestion: Suggestion, context: OfferContex
 export const refusalText = ({ title, reason }: Refusal): string => `the gate refuses “${title}”: it ${reason}.`;
 
 /** What each suggestion makes of the text. One that is refused fails the test. */
-export function resultsOfSuggestions({ suggestions }: Finding, place: Place, text: string): readonly Edited[] {
-  const context = offerContextOf(place, text);
+export function resultsOfSuggestions(
+  { suggestions, rule }: Finding & { readonly rule?: Rule },
+  place: Place,
+  text: string,
+): readonly Edited[] {
+  const context = { ...offerContextOf(place, text), curing: rule ? [rule] : [] };
   return (suggestions?.() ?? []).map((suggestion) => {
     const outcome = outcomeOfSuggestion(suggestion, context);
     return 'files' in outcome ? outcome : assert.fail(`${refusalText(outcome)}\n${text}`);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { refusalOf } from '../../core/lint/gate/gate';
+import type { EditClass } from '../../core/lint/rule';
 import { offerOf } from '../../core/lint/suggestion';
 import { offerContextOf } from '../support/suggestions';
 import { mixFile } from '../support/variations';
@@ -10,10 +11,11 @@ interface Edit {
   /** By path. `«old¦new»` marks what the edit changes. */
   readonly others?: Readonly<Record<string, string>>;
   readonly caveat?: string;
+  readonly class?: EditClass;
 }
 
 /** `code` is the body of a module. */
-function reasonFor(code: string, { others = {}, caveat }: Edit = {}): string | undefined {
+function reasonFor(code: string, { others = {}, ...label }: Edit = {}): string | undefined {
   const path = 'lib/stock.ex';
   const files = Object.entries({ [path]: `defmodule Stock do\n${code}\nend\n`, ...mixFile(), ...others }).map(([name, text]) => {
     const [before = '', after = ''] = ['$1', '$2'].map((side) => text.replace(/«([^¦]*)¦([^»]*)»/g, side));
@@ -21,7 +23,7 @@ function reasonFor(code: string, { others = {}, caveat }: Edit = {}): string | u
   });
   const project = Object.fromEntries(files.map((file) => [file.path, file.before]));
   const edited = files.filter(({ before, after }) => before !== after);
-  return refusalOf({ title: 'Edit', caveat }, edited, offerContextOf({ path, project }, project[path] ?? ''))?.reason;
+  return refusalOf({ title: 'Edit', ...label }, edited, offerContextOf({ path, project }, project[path] ?? ''))?.reason;
 }
 
 const shelf = {
@@ -30,6 +32,11 @@ const shelf = {
 const runtime = (added: string) => ({ 'config/runtime.exs': `import Config\n${added}` });
 const readsSize = 'def size, do: «length([])¦Application.fetch_env!(:depot, :cluster_size)»';
 const lease = (before: string, after: string) => `defstruct [:until]\ndef grant, do: %Stock{until: «${before}¦${after}»}`;
+const remote = (timeout = ', 100') => `:rpc.call(peer, Shelf, :count, []${timeout})`;
+const handled = `case ${remote()} do\n{:badrpc, _} -> 0\ncount -> count\nend`;
+const counts = (before: string, after: string) => `def count(peer), do: («${before}¦${after}») + 1`;
+const inTask = (code: string) => `Task.await(Task.async(fn -> ${code} end))`;
+const hidesBadrpc = /hides a finding of `rpc-badrpc-unhandled`/;
 
 const refused: readonly (readonly [RegExp, string, Edit?])[] = [
   [/unbound variable `key`/, 'def get(id), do: {id«¦, key»}'],
@@ -60,6 +67,13 @@ const refused: readonly (readonly [RegExp, string, Edit?])[] = [
   [/setting `cluster_size`/, readsSize, { others: { 'config/test.exs': 'import Config\nconfig :depot, cluster_size: 1\n' } }],
   [/setting `PEER`/, 'def peer, do: «node()¦System.fetch_env!("PEER")»'],
   [/finding of `quorum-half-is-not-majority`/, 'def quorum?(votes, total), do: length(votes) «>¦>=» div(total, 2)'],
+  [hidesBadrpc, counts(remote(), inTask(remote()))],
+  [hidesBadrpc, counts(remote(''), inTask(remote()))],
+  [hidesBadrpc, `def count(peer) do\nn = «${remote()}¦${inTask(remote())}»\nn + 1\nend`],
+  [
+    hidesBadrpc,
+    'def sum(peers), do: peers |> «Enum.map¦Task.async_stream»(&:rpc.call(&1, Shelf, :count, [], 100))«¦ |> Enum.map(&elem(&1, 1))» |> Enum.sum()',
+  ],
   [/syntax error/, 'def get, do: «1¦(»'],
 ];
 
@@ -78,6 +92,10 @@ const passing: readonly (readonly [string, Edit?])[] = [
   [`@opaque t :: %Stock{}\n${lease('System.system_time()', 'System.monotonic_time()')}`],
   ['use GenServer\ndef init(_), do: {:ok, %{since: «DateTime.utc_now()¦System.monotonic_time()»}}'],
   [readsSize, { others: runtime('«¦config :depot, cluster_size: 3\n»') }],
+  [counts(remote(''), handled)],
+  [counts(remote(''), inTask(handled))],
+  [`def count(peer), do: «${remote('')}¦${inTask(remote())}»`],
+  [readsSize, { others: runtime(''), caveat: 'Set `:cluster_size`.', class: 'template' }],
   [readsSize, { caveat: 'Set `:cluster_size`.' }],
   ['def size, do: «length([])¦Application.get_env(:depot, :cluster_size, 3)»'],
   ['def quorum?(votes, total), do: length(votes) «>¦>=» div(total, 2)', { caveat: '`quorum-half-is-not-majority` remains.' }],

@@ -3,9 +3,11 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
 import { callsTo } from '../../core/elixir/facts';
+import { suggestFix } from '../../core/lint/edits/code';
 import type { Case, Example } from '../../core/lint/pages/page';
 import { defaultPath, readCases } from '../../core/lint/pages/read';
 import type { Finding, Rule } from '../../core/lint/rule';
+import { tabStop } from '../../core/lint/suggestion';
 import { dedent } from '../../core/text/positions';
 import { defectsOf, editsOf } from '../support/harness';
 import { withEdits } from '../support/rule-cases';
@@ -193,9 +195,9 @@ const wrong: readonly { readonly what: string; readonly rule: Sample; readonly d
   { what: 'a title with backticks', rule: withTitle('Pass `5_000`'), defect: /has backticks/ },
   { what: 'a title that the menu cuts', rule: withTitle(`Pass ${'a'.repeat(56)}`), defect: /has 61 characters/ },
   {
-    what: 'a title that the menu cuts with its mark',
-    rule: { ...withTitle(`Pass ${'a'.repeat(47)}`), fixable: 'unsafe' },
-    defect: /has 61 characters/,
+    what: 'a fix with a tab stop',
+    rule: withFindings((f) => [{ ...f, suggestions: () => suggestFix('Wait', { range: f.range, newText: tabStop('wait') }) }]),
+    defect: /has a tab stop/,
   },
   {
     what: 'two edits with one title',

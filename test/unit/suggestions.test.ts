@@ -8,6 +8,7 @@ import { codeOf, elixir, replaceCode } from '../../core/lint/edits/code';
 import { addFunction } from '../../core/lint/edits/definitions';
 import { freshName } from '../../core/lint/edits/names';
 import { insertBefore, removeStatement } from '../../core/lint/edits/statements';
+import { correctedExampleOf } from '../../core/lint/explain';
 import { pageOf } from '../../core/lint/pages/index';
 import { offerOf, tabStop } from '../../core/lint/suggestion';
 import { rules } from '../../core/rules';
@@ -44,6 +45,13 @@ test('every default rule has an edit, or says why none can exist', () => {
   );
   assert.deepEqual(
     without.map(({ id }) => id),
+    [],
+  );
+});
+
+test('every rule has a corrected example, which the light bulb opens for a finding without an edit', () => {
+  assert.deepEqual(
+    rules.filter((rule) => !correctedExampleOf(rule)).map(({ id }) => id),
     [],
   );
 });

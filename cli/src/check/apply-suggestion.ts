@@ -1,5 +1,6 @@
 /** `netsplit check --apply-suggestion PATH:LINE`: what the light bulb does in an editor. */
 import path from 'node:path';
+import type { LintFinding } from '../../../core/lint/linter';
 import { applyEdits } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
 import { fixAsOffer } from '../../../core/workspace/fixing';
@@ -9,21 +10,22 @@ import { writeFixed } from '../files/write-fixed';
 import { suggestionDiff } from '../format/suggestion-diff';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
 import { type Parsed, wholeNumber } from '../options/arguments';
+import { designCommandOf } from '../output/design-command';
 import { findingsOf, regionOf, suggestionsOf } from '../output/report';
 import type { Host } from '../terminal/host';
 import { oneLine } from '../terminal/text';
 import { type Change, patchOf } from './patch';
 
 /** Which edit of the line is meant, counted from 1. */
-export function readChoice(parsed: Parsed): number {
-  return wholeNumber(parsed, 'choice', { most: 9999 }) ?? 1;
+export function readChoice(parsed: Parsed): number | undefined {
+  return wholeNumber(parsed, 'choice', { most: 9999 });
 }
 
 type Edited = Change & { readonly before: string };
 
 interface Wanted {
   readonly line: number;
-  readonly choice: number;
+  readonly choice: number | undefined;
   /** Prints a patch, and writes nothing. */
   readonly diff: boolean;
 }
@@ -33,15 +35,19 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
   const { before } = await lintTargets({ ...request, fixing: 'none', suggesting: true });
   const shown = request.targets[0]?.shown ?? '';
   const place = `${shown}:${line}`;
-  const editable = findingsOf(before)
-    .filter(({ path: file, finding }) => file === shown && (finding.fix || suggestionsOf(finding).length > 0))
+  const inFile = findingsOf(before)
+    .filter(({ path: file }) => file === shown)
     .map(({ finding }) => ({ finding, line: regionOf(before, shown, finding.range).start.line }));
+  const editable = inFile.filter(({ finding }) => finding.fix || suggestionsOf(finding).length > 0);
   const findings = editable.filter((one) => one.line === line).map(({ finding }) => finding);
   const suggestions = findings.flatMap(suggestionsOf);
   // Fixes come last, so that the number of a suggestion does not depend on them.
   const offers = [...suggestions, ...findings.flatMap(fixAsOffer)];
-  const offer = offers[choice - 1];
+  const preferred = suggestions[0]?.class === 'template' ? (offers[suggestions.length] ?? offers[0]) : offers[0];
+  const offer = choice === undefined ? preferred : offers[choice - 1];
   if (offers.length === 0) {
+    const here = inFile.find((one) => one.line === line);
+    if (here) throw new Failure(`the finding at ${place} has no edit. ${remedyInWords(here.finding)}`);
     const lines = [...new Set(editable.map((one) => one.line))];
     const others = lines.length > 0 ? `Lines of this file that have one: ${lines.join(', ')}.` : 'No other line of this file has one.';
     throw new Failure(`no finding at ${place} has a fix or a suggestion. ${others}`);
@@ -56,6 +62,7 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
     const edits = offer.edits.filter((edit) => (edit.path ?? shown) === file);
     return { target, before: source.text, after: applyEdits(source.text, edits), encoding: source.encoding };
   });
+  if (offer.caveat) host.note(oneLine(offer.caveat));
   if (diff) {
     host.stdout.write(changes.map((change) => patchOf(change, host, 'Remove `--diff` to apply the edit.')).join(''));
   } else {
@@ -63,10 +70,15 @@ export async function applySuggestion(request: LintRequest, { line, choice, diff
     host.stdout.write(`${suggestionDiff(offer, shown, before.documents).join('\n')}\n`);
   }
   host.note(oneLine(`${diff ? 'would apply' : 'applied'}: ${offer.title}`));
-  if (offer.caveat) host.note(oneLine(offer.caveat));
   for (const [index, other] of offers.entries()) {
     if (other !== offer) host.note(oneLine(`not applied (--choice ${index + 1}): ${other.title}`));
   }
+}
+
+function remedyInWords(finding: LintFinding): string {
+  const design = designCommandOf(finding);
+  const example = `For a corrected example, run \`netsplit explain ${finding.rule.id}\`.`;
+  return oneLine([finding.message, example, ...(design ? [`To compare designs, run \`${design.command}\`.`] : [])].join(' '));
 }
 
 function write(changes: readonly Edited[], host: Host): void {

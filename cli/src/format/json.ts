@@ -63,13 +63,15 @@ function jsonEdits(report: Report, path: string, finding: LintFinding | undefine
     ...(fix && {
       fix: {
         title: fix.title,
+        class: 'fix',
         safety: safetyOf(finding),
         edits: fix.edits.map((edit) => ({ path, range: regionOf(report, path, edit.range), newText: edit.newText })),
       },
     }),
     ...(suggestions.length > 0 && {
-      suggestions: suggestions.map(({ title, caveat, edits }) => ({
+      suggestions: suggestions.map(({ title, class: editClass, caveat, edits }) => ({
         title,
+        class: editClass,
         ...(caveat && { caveat }),
         edits: edits.map(({ path: file = path, range: place, newText, tabStops }) => ({
           path: file,

@@ -70,6 +70,7 @@ function findingText(report: Report, path: string, finding: LintFinding, colours
   for (const [index, suggestion] of suggestionsOf(finding).entries()) {
     const caveat = caveats.own[index];
     lines.push(suggested(suggestion), ...(caveat ? [`${indent}   ${oneLine(caveat)}`] : []));
+    if (suggestion.class === 'template') continue;
     const paint = { '+': colours.green, '-': colours.red } as Partial<Record<string, Colours['dim']>>;
     for (const line of suggestionDiff(suggestion, path, report.documents))
       lines.push(`${indent}   ${(paint[line.charAt(0)] ?? colours.dim)(line)}`);

@@ -15,6 +15,8 @@ export interface Fault {
   readonly reason: string;
   /** A caveat that has this name in backticks leaves the fault to the user. */
   readonly name?: string;
+  /** Only a template may leave this fault to the user. */
+  readonly needsTemplate?: boolean;
 }
 
 /** An edit that is not offered: a bug of the code that built it. */

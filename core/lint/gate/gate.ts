@@ -8,10 +8,11 @@ import type { ProjectFacts } from '../../project/project';
 import type { Label } from '../../text/labels';
 import { type LintFinding, type LintOptions, lint, lintManifest, lintProject, type Manifest, ruleBudget } from '../linter';
 import { createManifestPrefilter, createPrefilter, speakingIn } from '../prefilter';
-import type { Rule } from '../rule';
+import type { EditClass, Rule } from '../rule';
 import type { Change, Fault, Refusal } from './change';
 import { changedTypes } from './changed-types';
 import { deadCode } from './dead-code';
+import { hiddenFindings } from './hidden-findings';
 import { undefinedNames } from './undefined-names';
 
 export interface GateContext {
@@ -19,6 +20,8 @@ export interface GateContext {
   readonly options: LintOptions;
   /** By path: the findings before the edit, where they are known already. */
   readonly known?: ReadonlyMap<string, readonly LintFinding[]>;
+  /** The rules whose findings the edit is meant to cure. */
+  readonly curing?: readonly Rule[];
   /** Parses the files where there is no project. */
   readonly sources: Pick<Sources, 'of'>;
 }
@@ -30,15 +33,26 @@ export interface EditedFile {
   readonly after: string;
 }
 
+interface ClassifiedLabel extends Label {
+  readonly class?: EditClass;
+}
+
 /** Why the edit is refused; undefined if it passes. */
-export function refusalOf({ title, caveat = '' }: Label, files: readonly EditedFile[], context: GateContext): Refusal | undefined {
+export function refusalOf(
+  { title, caveat = '', class: editClass }: ClassifiedLabel,
+  files: readonly EditedFile[],
+  context: GateContext,
+): Refusal | undefined {
   const stated = caveat.match(/`[^`]+`/g)?.flatMap((code) => code.match(/[@\w][\w?!-]*/g) ?? []) ?? [];
-  for (const { reason, name } of faultsOf(files, context)) if (name === undefined || !stated.includes(name)) return { title, reason };
+  for (const { reason, name, needsTemplate } of faultsOf(files, context)) {
+    const isLeftToUser = name !== undefined && stated.includes(name) && (!needsTemplate || editClass === 'template');
+    if (!isLeftToUser) return { title, reason };
+  }
   return undefined;
 }
 
 /** The cheapest checks come first: the first fault ends the search. */
-function* faultsOf(files: readonly EditedFile[], { options, sources, known }: GateContext): Iterable<Fault> {
+function* faultsOf(files: readonly EditedFile[], { options, sources, known, curing = [] }: GateContext): Iterable<Fault> {
   const real = options.context.project;
   const supposed = real?.supposing(new Map(files.map(({ path, after }) => [path, after])));
   const project = supposed && asDeclared(supposed, options.cluster);
@@ -49,8 +63,12 @@ function* faultsOf(files: readonly EditedFile[], { options, sources, known }: Ga
       return { source, findings: () => (source ? findingsInCode(source, within) : findingsInManifest({ path, text }, within)) };
     };
     const [old, now] = [versionOf(before, real), versionOf(after, project)];
-    if (old.source && now.source) yield* faultsOfCode({ before: old.source.facts(), after: now.source.facts(), project });
-    yield* newFindings(now.findings(), () => known?.get(path) ?? old.findings());
+    const change = old.source && now.source && { before: old.source.facts(), after: now.source.facts(), project };
+    if (change) yield* faultsOfCode(change);
+    const remaining = now.findings();
+    yield* newFindings(remaining, () => known?.get(path) ?? old.findings());
+    const findingsIn = (text: string) => (text === after ? remaining : versionOf(text, real).findings());
+    if (change) yield* hiddenFindings(change, (text) => findingsIn(text).filter(({ rule }) => !curing.includes(rule)));
   }
 }
 

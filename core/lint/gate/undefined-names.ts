@@ -100,7 +100,9 @@ function missingSettings(change: Change): readonly Fault[] {
     const name = names.at(-1);
     if (!project || name === undefined || names.includes(undefined) || isSet(project, name, names.length > 1 ? names[0] : undefined))
       return [];
-    return { reason: `reads the setting \`${name}\`, which the project does not set`, name };
+    // A fix adds the setting itself, where there is a file for it.
+    const needsTemplate = names.length > 1 && project.textOf('config/runtime.exs') !== undefined;
+    return { reason: `reads the setting \`${name}\`, which the project does not set`, name, needsTemplate };
   });
 }
 

@@ -1,6 +1,7 @@
 /** What can be done about findings: fixes, comments that turn rules off, explanations. Edits of texts; nothing of LSP. */
 
 import { groupBy } from '../../../core/elixir/facts';
+import { correctedExampleOf } from '../../../core/lint/explain';
 import type { LintFinding } from '../../../core/lint/linter';
 import type { Offer, OfferedEdit } from '../../../core/lint/suggestion';
 import { type Directive, parseDirectives } from '../../../core/lint/suppression';
@@ -33,7 +34,7 @@ export interface Action extends Label {
 
 /** Something that the client shows: a rule's page, a scenario, the design wizard, or a new race file or drill file. Or it changes the configuration. */
 export type ActionCommand =
-  | { readonly name: 'explain'; readonly rule: string }
+  | { readonly name: 'explain'; readonly rule: string; readonly heading?: string }
   | { readonly name: 'configure'; readonly configure: ConfigureArguments }
   | { readonly name: 'simulate'; readonly preset: string }
   | { readonly name: 'design'; readonly design: DesignArguments }
@@ -48,7 +49,7 @@ export interface Available {
   readonly declaration: Action | undefined;
 }
 
-/** Everything that can be done about these findings, with the commands that the client has: edits first, and turning a rule off last. */
+/** Everything that can be done about these findings, with the commands that the client has: remedies first, and turning a rule off last. */
 export function quickActions(
   linted: Linted,
   lintText: LintText,
@@ -57,12 +58,18 @@ export function quickActions(
 ): readonly Action[] {
   const byRule = [...new Map(findings.map((finding) => [finding.rule.id, finding])).values()];
   const byLine = [...new Map(findings.map((finding) => [`${finding.rule.id} ${lineOf(linted, finding)}`, finding])).values()];
+  const suggested = (finding: LintFinding): readonly Offer[] => offers.get(finding) ?? [];
+  const withoutEdit = byRule.filter((finding) => !finding.fix && suggested(finding).length === 0);
+  const designing = commands.has('design') ? designs(linted, findings) : [];
+  const leading = designing.filter((design) => design.findings.some((finding) => hasBetterDesign(linted, finding, suggested(finding))));
   return [
     ...findings.flatMap(fixOf),
-    ...findings.flatMap((finding) => (offers.get(finding) ?? []).map((offer) => suggestionOf(finding, offer))),
+    ...leading,
+    ...findings.flatMap((finding) => suggested(finding).map((offer) => suggestionOf(finding, offer))),
     ...byRule.flatMap((finding) => fixAllOfRule(linted, finding)),
+    ...(commands.has('explain') ? withoutEdit.flatMap((finding) => correctedExample(finding, byRule.length > 1)) : []),
+    ...designing.filter((design) => !leading.includes(design)),
     ...(declaration ? [declaration] : []),
-    ...(commands.has('design') ? designs(linted, findings) : []),
     ...(commands.has('reproduce') ? reproductions(linted, findings, 'reproduce') : []),
     ...(commands.has('drill') ? reproductions(linted, findings, 'drill') : []),
     ...(commands.has('explain') ? byRule.map(explanation) : []),
@@ -70,6 +77,18 @@ export function quickActions(
     ...byLine.flatMap((finding) => disableForLine(linted, lintText, finding)),
     ...byRule.flatMap((finding) => disableForFile(linted, lintText, finding)),
   ];
+}
+
+/** With PostgreSQL, the wizard's advisory lock is a better remedy than a template for a home-made election. */
+function hasBetterDesign({ project }: Linted, finding: LintFinding, [first]: readonly Offer[]): boolean {
+  return first?.class === 'template' && designKindOf(finding) === 'leader' && project?.dependencies.has('postgrex') === true;
+}
+
+function correctedExample(finding: LintFinding, namesRule: boolean): readonly Action[] {
+  const { id } = finding.rule;
+  const heading = correctedExampleOf(finding.rule)?.title;
+  const title = `Show how to fix ${namesRule ? id : 'this'}`;
+  return heading === undefined ? [] : [{ title, kind: 'fix', findings: [finding], command: { name: 'explain', rule: id, heading } }];
 }
 
 function suggestionOf(finding: LintFinding, offer: Offer): Action {

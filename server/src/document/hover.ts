@@ -3,8 +3,9 @@
 import { reasonOf } from '../../../core/lint/explain';
 import { pageOf } from '../../../core/lint/pages/index';
 import type { Rule } from '../../../core/lint/rule';
+import type { Offer } from '../../../core/lint/suggestion';
 import type { Lesson } from '../../../core/teach/lesson';
-import { caveatsOf, type Label } from '../../../core/text/labels';
+import { caveatsOf } from '../../../core/text/labels';
 import { proseMarkdown } from '../../../core/text/markdown';
 
 /** A link of a hover; text alone where the client has nothing to open. */
@@ -17,7 +18,7 @@ export interface Link {
 export interface Remedies {
   /** The title of its fix in the menu. */
   readonly fix: string | undefined;
-  readonly suggestions: readonly Label[];
+  readonly suggestions: readonly Offer[];
   /** The link that applies the entry of the menu with this title. */
   hrefOf(title: string): string | undefined;
 }
@@ -34,7 +35,7 @@ function remedyParagraphs({ fix, suggestions, hrefOf }: Remedies): readonly stri
   const { own, shared } = caveatsOf(suggestions);
   const items = [
     ...(fix === undefined ? [] : [item('Fix', fix)]),
-    ...suggestions.map(({ title }, index) => item('Suggestion', title, own[index])),
+    ...suggestions.map((offer, index) => item(offer.class === 'template' ? 'Template' : 'Fix', offer.title, own[index])),
   ];
   return items.length === 0 ? [] : [items.join('\n'), ...shared.map(proseMarkdown)];
 }

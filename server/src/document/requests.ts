@@ -191,7 +191,7 @@ export function createAnswers({ rules, documents, files, linting, workspace, sup
       return Promise.all(
         actions.map(async (action) => {
           const edits = await editsOf(action, { uri, version, text: linted.text }, linted.settings.root);
-          return convert.toCodeAction(action, toWorkspaceEdit(edits, uri, support), diagnosticOf);
+          return convert.toCodeAction(action, toWorkspaceEdit(action, edits, uri, support), diagnosticOf);
         }),
       );
     },

@@ -121,7 +121,8 @@ export function toCodeAction(action: Action, edit: WorkspaceEdit, diagnosticOf: 
 }
 
 function toCommand(title: string, command: ActionCommand): Command {
-  if (command.name === 'explain') return { title, command: explainCommand, arguments: [command.rule] };
+  if (command.name === 'explain')
+    return { title, command: explainCommand, arguments: [command.rule, ...(command.heading ? [command.heading] : [])] };
   if (command.name === 'configure') return { title, command: configureCommand, arguments: [command.configure] };
   if (command.name === 'design') return { title, command: designCommand, arguments: [command.design] };
   if (command.name === 'reproduce') return { title, command: reproduceCommand, arguments: [command.file] };

@@ -2,6 +2,8 @@
 import type { CreateFile, SnippetTextEdit, TextDocumentEdit, TextEdit, WorkspaceEdit } from 'vscode-languageserver';
 import type { OfferedEdit } from '../../../core/lint/suggestion';
 import type { Support } from '../protocol/client-capabilities';
+import type { Action } from './actions';
+import { plainText } from './hover';
 import { linesOf, toRange } from './to-protocol';
 
 /** What an action changes in one file. */
@@ -14,21 +16,33 @@ export interface FileEdit {
   readonly edits: readonly OfferedEdit[];
 }
 
+const mostLinesUnseen = 10;
+const annotationId = 'preview';
+
+/** Whether the user should see a quick fix before it is applied: it changes another file, or many lines. Fix on save cannot ask. */
+function needsPreview({ kind, edits = [] }: Action, text: string): boolean {
+  const countLines = (code: string): number => code.trimEnd().split('\n').length;
+  const sizes = edits.map(({ range, newText }) => Math.max(countLines(text.slice(range.start, range.end)), countLines(newText)));
+  return kind === 'fix' && (edits.some(({ path }) => path !== undefined) || sizes.reduce((sum, size) => sum + size, 0) > mostLinesUnseen);
+}
+
 /** Only `active` gets snippet edits: the protocol allows them in one document. */
-export function toWorkspaceEdit(files: readonly FileEdit[], active: string, support: Support): WorkspaceEdit {
+export function toWorkspaceEdit(action: Action, files: readonly FileEdit[], active: string, support: Support): WorkspaceEdit {
   const plain = ({ text = '', edits }: FileEdit): TextEdit[] => {
     const lines = linesOf(text);
     return edits.map(({ range, newText }) => ({ range: toRange(lines, range), newText }));
   };
   if (!support.documentChanges) return { changes: Object.fromEntries(files.map((file) => [file.uri, plain(file)])) };
+  const isPreviewed = support.changeAnnotations && needsPreview(action, files.find(({ uri }) => uri === active)?.text ?? '');
   const documentChanges = files.flatMap((file): readonly (CreateFile | TextDocumentEdit)[] => {
     const { uri, version, text } = file;
     const hasSnippets = support.snippetEdits && uri === active && file.edits.some(({ tabStops }) => tabStops);
     const edits = hasSnippets ? withSnippets(file.edits, plain(file)) : plain(file);
-    const change = { textDocument: { uri, version }, edits };
+    const change = { textDocument: { uri, version }, edits: isPreviewed ? edits.map((edit) => ({ ...edit, annotationId })) : edits };
     return text === undefined ? [{ kind: 'create', uri }, change] : [change];
   });
-  return { documentChanges };
+  const annotation = { label: action.title, needsConfirmation: true, ...(action.caveat && { description: plainText(action.caveat) }) };
+  return { documentChanges, ...(isPreviewed && { changeAnnotations: { [annotationId]: annotation } }) };
 }
 
 /**

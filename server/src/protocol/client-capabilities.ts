@@ -14,6 +14,7 @@ export interface Support {
   readonly folders: boolean;
   readonly documentChanges: boolean;
   readonly snippetEdits: boolean;
+  readonly changeAnnotations: boolean;
   readonly createsFiles: boolean;
   readonly codeActionLiterals: boolean;
   readonly hoverMarkdown: boolean;
@@ -38,6 +39,7 @@ export function supportOf(params: InitializeParams): Support {
     folders: workspace?.workspaceFolders === true,
     documentChanges: workspace?.workspaceEdit?.documentChanges === true,
     snippetEdits: workspace?.workspaceEdit?.snippetEditSupport === true,
+    changeAnnotations: workspace?.workspaceEdit?.changeAnnotationSupport !== undefined,
     createsFiles: workspace?.workspaceEdit?.resourceOperations?.includes('create') === true,
     codeActionLiterals: textDocument?.codeAction?.codeActionLiteralSupport !== undefined,
     hoverMarkdown: textDocument?.hover?.contentFormat?.includes(MarkupKind.Markdown) === true,

@@ -83,7 +83,7 @@ suite('Findings', () => {
       .flatMap(({ contents }) => contents.map((part) => (part instanceof MarkdownString ? part.value : String(part))))
       .join('\n');
     assert.match(text, /^Two majorities always share a member/);
-    assert.match(text, /- Fix: \[Require one more than half \\?\(review\\?\)\]\(command:/);
+    assert.match(text, /- Fix: \[Require one more than half\]\(command:/);
   });
 });
 

@@ -1,0 +1,46 @@
+/** Findings that disappear only because an edit moves their call into another process, where no rule follows its result. */
+import { runnersOf } from '../../analysis/calls/call-graph';
+import { isCompared, isResultUsed } from '../../analysis/values/result-branches';
+import { type FileFacts, textOf } from '../../elixir/facts';
+import type { Call } from '../../elixir/ir';
+import { functionsThat } from '../../libraries/functions';
+import { applyEdits, contains } from '../../text/positions';
+import type { LintFinding } from '../linter';
+import type { Change, Fault } from './change';
+
+/** `findingsIn` lints a version of the file. It omits the rule that the edit is meant to cure. */
+export function hiddenFindings(change: Change, findingsIn: (text: string) => readonly LintFinding[]): readonly Fault[] {
+  const { before, after } = change;
+  return movedCalls(change).flatMap(([old, moved]) => {
+    // New arguments, such as a timeout, may cure a finding. They are tried at the call's old place, to tell their effect from the move's.
+    const newText = old.args.length === moved.args.length ? textOf(before, old.range) : textOf(after, moved.range);
+    const place = { start: old.range.start, end: old.range.start + newText.length };
+    const unmoved = findingsIn(applyEdits(before.text, [{ range: old.range, newText }]));
+    const remaining = findingsIn(after.text);
+    return unmoved
+      .filter(({ range, related = [] }) => contains(place, range) || related.some((at) => !at.path && contains(place, at.range)))
+      .filter((finding) => countOfRule(remaining, finding) < countOfRule(unmoved, finding))
+      .map(({ rule }) => ({ reason: `hides a finding of \`${rule.id}\` without curing it` }));
+  });
+}
+
+const countOfRule = (findings: readonly LintFinding[], { rule }: LintFinding): number => findings.filter((one) => one.rule === rule).length;
+
+/** Each call, before and after, whose result or failure now leaves another process unexamined. */
+function movedCalls({ before, after }: Change): readonly (readonly [Call, Call])[] {
+  return [...before.calls].flatMap(([name, calls]) => {
+    const now = after.calls.get(name);
+    if (now?.length !== calls.length) return [];
+    return calls.flatMap((old, index) => {
+      const moved = now[index] as Call;
+      const isMoved = spawnsAround(after, moved) > spawnsAround(before, old);
+      return isMoved && isResultUsed(before, old) && !isHandled(after, moved) ? [[old, moved] as const] : [];
+    });
+  });
+}
+
+const spawning: ReadonlySet<string> = new Set(functionsThat('another process'));
+
+const spawnsAround = (file: FileFacts, call: Call): number => runnersOf(file, call).filter((runner) => spawning.has(runner)).length;
+
+const isHandled = (file: FileFacts, call: Call): boolean => isCompared(file, call) || runnersOf(file, call).includes('catch');
