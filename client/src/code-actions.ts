@@ -78,29 +78,36 @@ export function asCodeAction(client: BaseLanguageClient, sent: SentAction): Prom
 export function registerPreview(client: BaseLanguageClient): Disposable {
   return commands.registerCommand(previewCommand, async (sent: SentAction) => {
     const documentChanges = sent.edit?.documentChanges ?? [];
-    const first = documentChanges.find(TextDocumentEdit.is);
+    const files = documentChanges.filter(TextDocumentEdit.is);
+    const first = files.find(hasSnippets) ?? files[0];
     const { edit, command } = await withEdit(client, { ...sent, edit: { documentChanges } });
     if (!edit || !first || !client.validateWorkspaceEdit({ documentChanges }))
       return void window.showErrorMessage('The fix was not applied: the file has changed.');
     if (command) await commands.executeCommand(command.command);
-    await previewEdit(edit, client.protocol2CodeConverter.asUri(first.textDocument.uri), sent.title);
+    await previewEdit(sent.title, edit, client.protocol2CodeConverter.asUri(first.textDocument.uri), snippetEditsOf(client, first));
   });
 }
 
-async function withEdit({ protocol2CodeConverter: convert }: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
+async function withEdit(client: BaseLanguageClient, given: SentAction): Promise<CodeAction> {
+  const convert = client.protocol2CodeConverter;
   const sent = given.edit && given.command ? { ...given, command: withoutArguments(withRule(given.command, given)) } : given;
   const changes = sent.edit?.documentChanges ?? [];
   // Only one document has snippet edits, and it has no others.
-  const snippets = changes.filter(TextDocumentEdit.is).find(({ edits }) => edits.some(SentSnippet.is));
+  const snippets = changes.filter(TextDocumentEdit.is).find(hasSnippets);
   if (!snippets) return convert.asCodeAction(sent);
   const action = await convert.asCodeAction({ ...sent, edit: { documentChanges: changes.filter((change) => change !== snippets) } });
-  const edits = snippets.edits
+  action.edit?.set(convert.asUri(snippets.textDocument.uri), snippetEditsOf(client, snippets));
+  return action;
+}
+
+const hasSnippets = ({ edits }: TextDocumentEdit): boolean => edits.some(SentSnippet.is);
+
+function snippetEditsOf({ protocol2CodeConverter: convert }: BaseLanguageClient, { edits }: TextDocumentEdit): SnippetTextEdit[] {
+  return edits
     .filter(SentSnippet.is)
     .map(({ range, snippet }) =>
       Object.assign(new SnippetTextEdit(convert.asRange(range), new SnippetString(snippet.value)), { keepWhitespace: true }),
     );
-  action.edit?.set(convert.asUri(snippets.textDocument.uri), edits);
-  return action;
 }
 
 /** Adds the rule of the action to the arguments of a caveat, for the button of its notification. */

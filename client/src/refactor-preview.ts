@@ -1,17 +1,41 @@
 /** Applies an edit through VS Code's refactor preview. */
-import { Position, type Uri, type WorkspaceEdit, window, workspace } from 'vscode';
+import { Position, Range, SnippetTextEdit, type TextEditor, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
 
 /**
  * VS Code opens the preview only if a change needs confirmation, and it unticks that change. So the mark goes on a change that does nothing,
- * and the real ones stay ticked. No file is saved.
+ * and the real ones stay ticked. `snippets` are the parts of `edit` in `file`, if it has tab stops. No file is saved.
  */
-export async function previewEdit(edit: WorkspaceEdit, file: Uri, label: string): Promise<void> {
+export async function previewEdit(label: string, edit: WorkspaceEdit, file: Uri, snippets: readonly SnippetTextEdit[]): Promise<void> {
   const confirmation = { label, needsConfirmation: true };
   // The preview does not list the creation of a file that exists.
   if (file.scheme === 'untitled') edit.insert(file, new Position(0, 0), '', confirmation);
   else edit.createFile(file, { ignoreIfExists: true }, confirmation);
-  const editor = window.activeTextEditor;
+  const column = window.activeTextEditor?.viewColumn;
+  if (!(await workspace.applyEdit(edit))) return;
+  await restoreTabStops(await window.showTextDocument(await workspace.openTextDocument(file), column), snippets);
+}
+
+const firstStop = /(?<!\\)\$\{1:(?:\\.|[^\\}])*\}/;
+
+/** The server's snippets have only escapes and tab stops. */
+const insertedText = (snippet: string): string => snippet.replace(/\\(.)|\$\{\d+:|\}/g, '$1');
+
+/** If the preview's diff was open, VS Code has inserted the snippets as plain text. This replaces that text with the snippets. */
+async function restoreTabStops({ document, selection }: TextEditor, snippets: readonly SnippetTextEdit[]): Promise<void> {
+  const [stop] = firstStop.exec(snippets.map(({ snippet }) => snippet.value).join('')) ?? [];
+  if (stop === undefined || document.getText(selection) === insertedText(stop)) return;
+  const again: SnippetTextEdit[] = [];
+  let addedLines = 0;
+  for (const { range, snippet } of snippets) {
+    const text = insertedText(snippet.value);
+    const start = range.start.translate(addedLines);
+    const inserted = new Range(start, document.positionAt(document.offsetAt(start) + text.length));
+    // The user has unticked a change.
+    if (document.getText(inserted) !== text) return;
+    again.push(Object.assign(new SnippetTextEdit(inserted, snippet), { keepWhitespace: true }));
+    addedLines = inserted.end.line - range.end.line;
+  }
+  const edit = new WorkspaceEdit();
+  edit.set(document.uri, again);
   await workspace.applyEdit(edit);
-  // The panel may keep the focus, which a tab stop needs.
-  if (editor) await window.showTextDocument(editor.document, editor.viewColumn);
 }

@@ -1,4 +1,4 @@
-/** Findings that disappear only because an edit moves their call into another process, where no rule follows its result. */
+/** Findings that disappear only because an edit moves their call into another process, where their rule loses track of its result. */
 import { runnersOf } from '../../analysis/calls/call-graph';
 import { isCompared, isResultUsed } from '../../analysis/values/result-branches';
 import { type FileFacts, textOf } from '../../elixir/facts';
