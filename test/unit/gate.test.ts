@@ -35,7 +35,7 @@ const lease = (before: string, after: string) => `defstruct [:until]\ndef grant,
 const remote = (timeout = ', 100') => `:rpc.call(peer, Shelf, :count, []${timeout})`;
 const handled = `case ${remote()} do\n{:badrpc, _} -> 0\ncount -> count\nend`;
 const counts = (before: string, after: string) => `def count(peer), do: («${before}¦${after}») + 1`;
-const inTask = (code: string) => `hd(Task.await_many([Task.async(fn -> ${code} end)]))`;
+const inTask = (code: string) => `hd(Task.await_many([Task.async(fn -> ${code} end)], 200))`;
 const hidesBadrpc = /hides a finding of `rpc-badrpc-unhandled`/;
 
 const refused: readonly (readonly [RegExp, string, Edit?])[] = [
@@ -72,7 +72,7 @@ const refused: readonly (readonly [RegExp, string, Edit?])[] = [
   [hidesBadrpc, `def count(peer) do\nn = «${remote()}¦${inTask(remote())}»\nn + 1\nend`],
   [
     hidesBadrpc,
-    'def sum(peers), do: peers |> Enum.map(&«¦Task.async(fn -> »:rpc.call(&1, Shelf, :count, [], 100)«¦ end)) |> Task.await_many(») |> Enum.sum()',
+    'def sum(peers), do: peers |> Enum.map(&«¦Task.async(fn -> »:rpc.call(&1, Shelf, :count, [], 100)«¦ end)) |> Task.await_many(200») |> Enum.sum()',
   ],
   [/syntax error/, 'def get, do: «1¦(»'],
 ];
