@@ -137,5 +137,5 @@ export const shapes: Readonly<Record<string, Shape>> = {
   'a second file that is not open': { ...passed, file: 'lib/lots.ex' },
   'the end of another file, which has no final newline': { file: 'lib/journal.ex', at: ':ra_system', title: 'Set data_dir' },
   'one line of a shell script with tabs': { file: 'rel/env.sh.eex', at: 'pYSQ', title: 'Read the cookie' },
-  YAML: { file: 'deploy/shop.yaml', at: 'bin/shop', title: 'Start the node with exec' },
+  YAML: { file: 'deploy/shop.yaml', at: '/app/bin/migrate', title: 'Start the node with exec' },
 };
