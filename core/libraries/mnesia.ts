@@ -168,6 +168,3 @@ export const changeConfig = ':mnesia.change_config';
 
 /** Whether a function, by its full name, is Mnesia's own. */
 export const isOfMnesia = (name: string): boolean => name.startsWith(':mnesia.');
-
-/** These wait for all nodes of the schema. */
-export const schemaChanges = /^:mnesia\.(?:change|create|add|del|move)_\w+$/;

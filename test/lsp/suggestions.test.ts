@@ -76,7 +76,7 @@ test('a snippet edit has a tab stop, and expands to the text that other clients 
 
 test('beside a tab stop every edit of the document is a snippet of whole lines', async (t) => {
   const { actionsOn } = await opened(t, shapesProject['lib/peers.ex'], modern);
-  const [{ edits }] = changesOf((await actionsOn('Task.Supervisor'))[0]);
+  const [{ edits }] = changesOf((await actionsOn('Process.alive?'))[0]);
   assert.deepEqual(
     edits.map(({ range, snippet }: SnippetTextEdit) => [range.start.character, snippet.value.includes('${1:')]),
     [

@@ -50,20 +50,16 @@ export const shapesProject: Readonly<Record<string, string>> = {
   'config/runtime.exs': 'import Config\n\nconfig :shop, port: 4000',
   'lib/mirror.ex': server.replaceAll('\n', '\r\n'),
   'lib/peers.ex': `defmodule Shop.Peers do
-  use GenServer
+  def status(name) do
+    pid = :global.whereis_name(name)
 
-  require Logger
-
-  def init(_), do: {:ok, []}
-
-  def handle_info({:nodedown, _node}, state) do
-    if state != [] do
-      tasks = for peer <- Node.list(), do: Task.Supervisor.async({Shop.Tasks, peer}, Shop.Shelf, :replica, [state, :all])
-      {:noreply, Enum.map(tasks, &Task.await/1)}
-    else
-      {:noreply, state}
+    if is_pid(pid) do
+      %{name: name, pid: pid, kind: :worker, tries: 10, registry: :global, up: Process.alive?(pid)}
     end
   end
+
+  defp process_alive?, do: true
+  def local?, do: process_alive?()
 end
 `,
   'lib/stock.ex': `defmodule Shop.Stock do
@@ -77,11 +73,12 @@ end
 end
 `,
   'lib/totals.ex': `defmodule Shop.Totals do
-  def count(peer, sku) do
-    :erpc.call(peer, fn -> Shop.Shelf.count(sku) + 1 end, 5_000)
+  def write(value) do
+    writer = node()
+    %{value: value, at: System.os_time(), node: writer}
   end
 
-  def none, do: 0
+  def merge(a, b), do: if(a.at > b.at, do: a, else: b)
 end`,
   'lib/events.ex': `defmodule Shop.Events do
   def members(group) do
@@ -121,8 +118,8 @@ const passed = { at: ':rand.uniform', title: 'Pass the value in the command' };
 export const shapes: Readonly<Record<string, Shape>> = {
   'a first hunk that breaks a line, and a tab stop in a later one': {
     file: 'lib/peers.ex',
-    at: 'Task.Supervisor',
-    title: 'Use async_nolink',
+    at: 'Process.alive?',
+    title: 'Run the call on',
   },
   'nested code with $, }, \\ and CRLF': {
     file: 'lib/mirror.ex',
@@ -130,8 +127,18 @@ export const shapes: Readonly<Record<string, Shape>> = {
     title: 'Catch the exit and log it',
     stops: ['{:noreply, state}'],
   },
-  'several tab stops': { file: 'lib/stock.ex', at: ':rpc.call', title: 'Add a timeout', stops: ['5_000', '{:error, :timeout}'] },
-  'a tab stop that is mirrored in another hunk': { file: 'lib/totals.ex', at: 'fn ->', title: 'Move it into', stops: ['count_on_node'] },
+  'several tab stops': {
+    file: 'lib/stock.ex',
+    at: ':rpc.call',
+    title: 'Add a timeout',
+    stops: ['Application.fetch_env!(:shop, :rpc_timeout)', '{:error, :timeout}'],
+  },
+  'a tab stop that is mirrored in another hunk': {
+    file: 'lib/totals.ex',
+    at: 'a.at > b.at',
+    title: 'Use a hybrid',
+    stops: ['previous_at'],
+  },
   'no tab stop': { file: 'lib/events.ex', at: ':pg2', title: 'Use :pg' },
   'a second file that is open': { ...passed, file: 'lib/dice.ex', alsoOpen: 'lib/game.ex', stops: ['random'] },
   'a second file that is not open': { ...passed, file: 'lib/lots.ex' },

@@ -104,16 +104,12 @@ const age = 'def age(job), do: DateTime.diff(DateTime.utc_now(), job.at)';
 for (const [title, code, caller] of [
   ['in a public struct', `defstruct [:at]\ndef new, do: %Job{at: DateTime.utc_now()}\n${age}`],
   ['sent to another node by a caller', `def new, do: %{at: DateTime.utc_now()}\n${age}`, 'send({Peer, x}, Job.new())'],
+  ['in a map that callers hold', `def new, do: %{at: DateTime.utc_now()}\n${age}`],
   ['also set by a call', `def new, do: %{at: DateTime.utc_now()}\ndef touch(job), do: Map.put(job, :at, DateTime.utc_now())\n${age}`],
 ] as const) {
   test(`a date gets no monotonic edit: ${title}`, () =>
     assert.deepEqual(check('Job', code, caller), { severities: ['info'], results: [] }));
 }
-
-test('a date in a map that callers hold stays a date', () => {
-  const [result = ''] = check('Job', `def new, do: %{at: DateTime.utc_now()}\n${age}`).results;
-  assert.match(result, /%\{at: DateTime\.utc_now\(\), at_monotonic: /);
-});
 
 test('a table that another module reads keeps its clock', () => {
   assert.equal(check('Prices', cache('at')).results.length, 1);
@@ -124,16 +120,14 @@ test('a table that another module reads keeps its clock', () => {
 });
 
 test('a date that a public function returns stays a date', () => {
-  const [result = ''] = check('Pause', pause).results;
-  assert.ok(result.includes(`ends: ${now} + seconds`), result);
-  assert.match(result, /ends_monotonic: System\.monotonic_time/);
+  assert.deepEqual(check('Pause', pause).results, []);
 });
 
 test('a field of the same name in a published record neither hides the finding nor is edited', () => {
   const event = `Events.publish(%{at: ${now}})`;
   const { severities, results } = check('Peers', reporting(event));
   assert.deepEqual(severities, ['warning']);
-  assert.ok(results[0]?.includes(event) && results[0].includes('monotonic_time'), results[0]);
+  assert.deepEqual(results, []);
 });
 
 const valid = `def valid?(lease), do: ${now} < lease.expiry`;
@@ -153,7 +147,57 @@ for (const [title, code] of Object.entries({
   test(`a lease is shared: ${title}`, () => {
     const { severities, results } = check('Lease', `${code}\n${valid}`);
     assert.deepEqual(severities, ['info']);
-    assert.ok(results.length > 0);
-    for (const result of results) assert.doesNotMatch(result, /monotonic/);
+    assert.deepEqual(results, []);
   });
 }
+
+const quotes = (extra: string) => `
+  def put(key) do
+    :ets.insert(:quotes, {key, %{ends: DateTime.add(DateTime.utc_now(), 60)}})
+  end
+  def fresh?(key), do: DateTime.compare(DateTime.utc_now(), row(key).ends) == :lt
+  defp row(key) do
+    [{_, row}] = :ets.lookup(:quotes, key)
+    row
+  end
+  ${extra}`;
+const rows = (extra: string) => `
+  def put(key), do: :ets.insert(:rows, {key, ${now} + 60})
+  def fresh?(key) do
+    [{_, ends}] = :ets.lookup(:rows, key)
+    ${now} < ends
+  end
+  ${extra}`;
+const sweep = (table: string, spec: string) => `def sweep, do: :ets.select_delete(${table}, ${spec})`;
+
+test('a time whose uses are all traced gets the edit', () => {
+  for (const code of [quotes(''), rows(''), rows(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", ${now}}], [true]}]`))])
+    assert.doesNotMatch(check('Prices', code).results[0] ?? 'os_time', /os_time|utc_now/, code);
+});
+
+const otherUses: Readonly<Record<string, readonly [code: string, caller?: string]>> = {
+  'map_get in a guard': [quotes(sweep(':quotes', '[{{:_, :"$1"}, [{:<, {:map_get, :ends, :"$1"}, DateTime.utc_now()}], [true]}]'))],
+  'arithmetic in a guard': [rows(sweep(':rows', `[{{:_, :"$1"}, [{:>, {:-, ${now}, :"$1"}, 0}], [true]}]`))],
+  'element in a guard': [rows(sweep(':rows', `[{:"$1", [{:<, {:element, 2, :"$1"}, ${now}}], [true]}]`))],
+  'a constant in a guard': [rows(sweep(':rows', `[{{:_, :"$1"}, [{:<, :"$1", {:const, ${now}}}], [true]}]`))],
+  'a specification from elsewhere': [quotes(sweep(':quotes', 'Specs.expired()'))],
+  update_element: [rows(`def touch(key), do: :ets.update_element(:rows, key, {2, ${now} + 60})`)],
+  'a part of the date': [quotes('def late?(key), do: row(key).ends.hour > 20')],
+  'a struct pattern': [quotes('def set?(key) do\ncase row(key).ends do\n%DateTime{} -> true\n_ -> false\nend\nend')],
+  'a sorter': [quotes('def oldest(keys), do: Enum.min_by(keys, &row(&1).ends, DateTime)')],
+  'a message to another server': [quotes('def tell(key), do: send(Audit, {:ends, row(key).ends})')],
+  'a lazy default': [quotes('def add(key, row), do: :ets.insert(:quotes, {key, Map.put_new_lazy(row, :ends, &DateTime.utc_now/0)})')],
+  'a table that is handed out': [rows('def table, do: :rows'), ':ets.lookup(Prices.table(), x)'],
+  'a map that callers build': [`def poll(job), do: if(${now} - job.at > 60, do: %{job | at: ${now}})`],
+};
+
+for (const [title, [code, caller]] of Object.entries(otherUses)) {
+  test(`another use withholds the edit: ${title}`, () =>
+    assert.deepEqual(check('Prices', code, caller), { severities: ['info'], results: [] }));
+}
+
+test('a persistent term that another module reads keeps its clock', () => {
+  const code = pause.replace(/def status.*/, '');
+  assert.equal(check('Pause', code, ':persistent_term.get(:other)').results.length, 1);
+  assert.deepEqual(check('Pause', code, ':persistent_term.get(:pause)').results, []);
+});

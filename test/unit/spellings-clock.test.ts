@@ -260,19 +260,6 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     end`,
   ],
   [
-    'a date that is also shown',
-    'warning',
-    `
-    defmodule Lease do
-      def grant(ttl) do
-        %{ends: System.os_time(:second) + ttl«¦, ends_monotonic: System.monotonic_time(:second) + ttl»}
-      end
-
-      def describe(lease), do: "until #{lease.ends}"
-      def valid?(lease), do: System.«os¦monotonic»_time(:second) < lease.ends«¦_monotonic»
-    end`,
-  ],
-  [
     'a lease that is granted elsewhere, by its age',
     'warning',
     `
@@ -290,25 +277,6 @@ const spellings: readonly (readonly [title: string, severity: string, code: stri
     defmodule Lease do
     «¦  # Set expiry_monotonic on this node: System.monotonic_time(:millisecond) + ttl
     »  def valid?(lease), do: «DateTime.before?(DateTime.utc_now(), lease[:expiry])¦System.monotonic_time(:millisecond) < lease.expiry_monotonic»
-    end`,
-  ],
-  [
-    'an opaque struct whose date is also shown, where nil must raise',
-    'warning',
-    `
-    defmodule Lease do
-      defstruct [:expiry«¦, :expiry_monotonic»]
-      @opaque t :: %__MODULE__{}
-
-      def new(ttl) do
-        %Lease{expiry: System.os_time() + ttl«¦, expiry_monotonic: System.monotonic_time() + ttl»}
-      end
-
-      def describe(lease), do: "until #{lease.expiry}"
-
-      def valid?(lease) do
-        «System.os_time() < lease.expiry¦System.monotonic_time() - lease.expiry_monotonic < 0»
-      end
     end`,
   ],
   [
@@ -439,6 +407,9 @@ const sharedLeases: Readonly<Record<string, readonly [code: string, ...others: s
   'sent to other nodes': [`def grant, do: :erpc.multicast(Node.list(), Lease, :put, [%{expiry: System.os_time(:second) + 5}])\n${reader}`],
   'written to a store': [`def grant, do: Store.put(:lease, %{expiry: System.os_time(:second) + 5})\n${reader}`],
   'read from a store': [`def held?, do: valid?(Store.get(:lease))\n${reader}`],
+  'held by this node, by a pinned pattern': [
+    'def held? do\nme = node()\n{^me, expiry} = Store.get(:lease)\nSystem.os_time(:second) < expiry\nend',
+  ],
   'decoded from JSON': ['def valid?(lease), do: System.os_time(:second) < lease["expiry"]'],
   'a column': [reader, 'defmodule LeaseRow do\nuse Ecto.Schema\nschema "leases" do\nfield :expiry, :integer\nend\nend'],
   'loaded by a caller': [reader, 'defmodule Job do\ndef run(id), do: Lease.valid?(App.Repo.get!(Row, id))\nend'],
@@ -452,6 +423,9 @@ const travellingLeases: typeof sharedLeases = {
   'a struct of another module': [`def grant, do: %Term{expiry: System.os_time(:second) + 5}\n${reader}`],
   'held by this node': [`${grant}\ndef valid?(lease), do: lease.holder == node() and System.os_time(:second) < lease.expiry`],
   'held by this node, in a guard': [`${grant}\ndef valid?(%{holder: h, expiry: at}) when h == node(), do: System.os_time(:second) < at`],
+  'held by another node': [`${grant}\ndef valid?(lease), do: lease.holder != node() and System.os_time(:second) < lease.expiry`],
+  'free or already ours': [`${grant}\ndef take?(lease), do: lease.holder == node() or System.os_time(:second) > lease.expiry`],
+  'checked by the leader': [`${grant}\ndef over?(leader, lease), do: leader == node() and System.os_time(:second) > lease.expiry`],
   'signed with the node': [`def grant, do: %{by: node(), expiry: System.os_time(:second) + 5}\n${reader}`],
   'sent by a caller': [`${grant}\n${reader}`, caller('GenServer.cast({Worker, peer}, {:lease, Lease.grant(peer)})')],
   'stored by a caller': [`${grant}\n${reader}`, caller(':mnesia.dirty_write({:leases, peer, Lease.grant(peer)})')],
@@ -465,7 +439,7 @@ const travellingLeases: typeof sharedLeases = {
 };
 
 for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...travellingLeases })) {
-  test(`a shared lease gets a margin and no monotonic time: ${title}`, () => {
+  test(`a shared lease gets no monotonic time, and a margin only for its holder: ${title}`, () => {
     const text = `defmodule Lease do\n${code}\nend`;
     const findings = findingsIn(text, others);
     assert.deepEqual(
@@ -473,7 +447,7 @@ for (const [title, [code, ...others]] of Object.entries({ ...sharedLeases, ...tr
       [title in sharedLeases ? 'info' : 'warning'],
     );
     const results = resultsOfSuggestions(findings[0]!, {}, text).map(({ files }) => files['lib/example.ex'] ?? '');
-    assert.equal(results.length, 2);
+    assert.equal(results.length, title.startsWith('held by this node') ? 1 : 0);
     for (const result of results) {
       assert.match(result, /max_clock_skew/);
       assert.doesNotMatch(result, /monotonic/);

@@ -527,50 +527,6 @@ const lists: Readonly<Record<string, List>> = {
       },
     ],
   },
-  takesItsTime: {
-    cases: [
-      {
-        after: 'supabase/realtime',
-        rule: 'rpc-infinite-timeout',
-        says: 'info',
-        code: `
-          def run(host, tenant) do
-            case :rpc.call(host, Tills, :start, [tenant]) do
-              {:badrpc, reason} -> {:error, reason}
-              answer -> answer
-            end
-          end`,
-      },
-      {
-        after: 'pass-agent/loomkin',
-        rule: 'rpc-infinite-timeout',
-        says: 'info',
-        code: `
-          def run(host, spec) do
-            case :rpc.call(host, Tills, :start_child, [spec]) do
-              {:badrpc, reason} -> {:error, reason}
-              answer -> answer
-            end
-          end`,
-      },
-    ],
-  },
-  limitNames: {
-    stays: 'it guards a fix',
-    cases: [
-      {
-        rule: 'rpc-infinite-timeout',
-        says: 'info',
-        code: `
-          def run(host, timeout) do
-            case :rpc.call(host, Tills, :count, [timeout]) do
-              {:badrpc, reason} -> {:error, reason}
-              answer -> answer
-            end
-          end`,
-      },
-    ],
-  },
   isFound: {
     cases: [
       {

@@ -25,10 +25,8 @@ export default {
         reported.add(value.id);
         const reading = readingOf(file, value);
         const deadline = isDeadline(file, value);
-        const advice =
-          deadline && /(?:broadcast|sent) to (?:an)?other node/.test(sink.what)
-            ? 'Use `System.system_time/1`, or send a duration.'
-            : 'Use `System.system_time/1`.';
+        const isMessage = /(?:broadcast|sent) to (?:an)?other node/.test(sink.what);
+        const advice = isMessage ? 'Let the receiver read its own clock, or send a duration.' : 'Use `System.system_time/1`.';
         const elsewhere = !contains(sink.call.range, value.range);
         yield {
           range: value.range,
@@ -36,7 +34,7 @@ export default {
           ...(sink.call.module === undefined && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `Monotonic time ${sink.what}: it is meaningless on another node or after a restart. ${advice}`,
-          suggestions: () => systemTimeSuggestions(file, value),
+          suggestions: () => (isMessage ? [] : systemTimeSuggestions(file, value, sink.call, project)),
           related: [
             ...(elsewhere ? [{ message: 'The value leaves the VM here.', range: sink.call.callee }] : []),
             ...(reading && reading !== value ? [{ message: 'The clock is read here.', range: reading.range }] : []),

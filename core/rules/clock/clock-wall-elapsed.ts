@@ -12,7 +12,7 @@ import { decidesLease } from './analysis/lease-words';
 import { decidesLiveness } from './analysis/liveness';
 import { purposeOf } from './analysis/purposes';
 import { timeCheckAt } from './analysis/time-checks';
-import { elapsedSuggestions, helperSuggestions, useMonotonicTime } from './edits/elapsed';
+import { elapsedSuggestions, useMonotonicTime } from './edits/elapsed';
 
 /** A public function that only reads the clock: the difference may be taken in another file. */
 const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
@@ -103,10 +103,7 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
       .filter(({ clock, path }) => clock === name && path !== file.path)
       .map(({ path, range }) => ({ message: 'The elapsed time is computed here.', range, path }));
     if (related.length === 0) continue;
-    // A measurement takes two readings; any further caller may need a date.
-    const { code } = context.project;
-    const suggestions = () => (code.callsTo(name).length > 2 * related.length ? [] : helperSuggestions(file, reading, name));
-    yield { range: reading.range, message: sharedMessage, related, suggestions };
+    yield { range: reading.range, message: sharedMessage, related };
   }
 }
 

@@ -72,7 +72,7 @@ export default {
         silencedBy: margin && { message: 'This margin enters the comparison.', range: margin.range },
         message: isLocal ? givenMessage : sharedMessage,
         ...(travel && { related: [travel] }),
-        suggestions: () => [...skewSuggestions(file, check), ...monotonic()],
+        suggestions: () => [...skewSuggestions(file, check, project), ...monotonic()],
       };
     }
   },

@@ -2,6 +2,7 @@ import { functionWords, namesLease, wordsIn, wordsOf } from '../../analysis/valu
 import { type FileFacts, functionClauseOf, groupBy, moduleOf } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
+import type { ProjectFacts } from '../../project/project';
 import { expires, isSameKey, type RedisCommand, redisCommandsIn, setsOnce } from './analysis/redis';
 import { compareAndDeleteSuggestions, expirySuggestions, setOnceSuggestions } from './edits/redis';
 
@@ -14,11 +15,11 @@ export default {
   hasSuggestions: true,
   triggers: { words: ['SETNX', 'NX', 'setnx', 'nx', 'SET'] },
 
-  *check(file) {
+  *check(file, { project }) {
     const commands = redisCommandsIn(file);
     const locks = commands.filter((command) => setsOnce(command) && isLock(file, command));
     // Beside a lock that is taken properly, a plain `SET` renews it.
-    if (locks.length === 0) yield* takenInTwoSteps(file, commands);
+    if (locks.length === 0) yield* takenInTwoSteps(file, commands, project);
     for (const lock of locks) {
       // What nobody deletes may mark what was done once and for all.
       const deleted = commands.some(
@@ -30,7 +31,7 @@ export default {
         ...(!deleted && { severity: 'info' as const }),
         message:
           'Redis lock acquired without a TTL: if the holder crashes, it is never released. Set the expiry in the same `SET` command: `"NX", "PX", ttl`.',
-        suggestions: () => expirySuggestions(file, lock),
+        suggestions: () => expirySuggestions(file, lock, project),
       };
     }
     const byModule = groupBy(commands, (command) => moduleOf(file, command.list));
@@ -56,7 +57,7 @@ export default {
   },
 } satisfies Rule;
 
-function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[]): Iterable<Finding> {
+function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[], project: ProjectFacts | undefined): Iterable<Finding> {
   for (const together of groupBy(commands, ({ list }) => functionClauseOf(file, list)).values()) {
     const [read, write] = together;
     if (!read || !/^(?:GET|EXISTS)$/.test(read.verb) || write?.verb !== 'SET' || expires(file, write) === undefined) continue;
@@ -67,7 +68,7 @@ function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[]): I
       message:
         'Check-then-set race: two nodes can both find this Redis lock free and acquire it. Use a single `SET` with `"NX"`, and check the reply.',
       related: [{ message: 'The lock is checked here.', range: read.list.range }],
-      suggestions: () => setOnceSuggestions(file, write, expires(file, write) === true),
+      suggestions: () => setOnceSuggestions(file, write, project),
     };
   }
 }

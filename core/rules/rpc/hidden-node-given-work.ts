@@ -6,7 +6,7 @@ import { type Call, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/
 import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
 import { replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix, suggestTemplate } from '../../lint/edits/code';
 import type { Related, Rule, Suggestion } from '../../lint/rule';
 import { tabStop } from '../../lint/suggestion';
 import { isInProduction } from '../../project/environment';
@@ -73,7 +73,7 @@ const starting = [
 function visibleOnly(file: FileFacts, { args: [kinds], piped }: Call): readonly Suggestion[] {
   const written = kinds ? textOf(file, kinds.range) : '';
   if (!kinds || piped || !/:(?:connected|known|visible)/.test(written)) return [];
-  return suggest('Exclude hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
+  return suggestFix('Exclude hidden nodes', replace(kinds.range, /:(?:this|known)/.test(written) ? '[:this, :visible]' : ''));
 }
 
 /** Only with the hosts that the configuration lists already: on made-up nodes the job would never run. */
@@ -82,7 +82,7 @@ function namedNodes(file: FileFacts, strategy: Expr, project: ProjectFacts | und
   const hosts = project?.config.filter((entry) => entry.keys.at(-1) === 'hosts' && isInProduction(entry)).at(-1)?.evaluated;
   const names = hosts?.kind === 'list' && !hosts.open ? hosts.items.map((host) => host.kind === 'atom' && `:"${host.value}"`) : [];
   const isKnown = names.length > 0 && !names.includes(false);
-  return suggest(
+  return suggestTemplate(
     'List the nodes that may run the job',
     nodes && isKnown ? replace(nodes.range, tabStop(`[${names.join(', ')}]`)) : undefined,
   );

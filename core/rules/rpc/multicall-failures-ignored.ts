@@ -2,7 +2,7 @@ import { isStatement } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, parentOf } from '../../elixir/facts';
 import { type Call, type Expr, type Fn, isAtom, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
-import { suggest } from '../../lint/edits/code';
+import { suggestFix } from '../../lint/edits/code';
 import type { Rule } from '../../lint/rule';
 import type { Range } from '../../text/positions';
 import { logBadNodes } from './edits/timeout';
@@ -27,7 +27,7 @@ export default {
         message:
           'Multicall failures are ignored: a node that does not reply is skipped silently, so a partial result looks complete. Handle or log the failed nodes.',
         suggestions: () =>
-          libraryFunctionOf(call)?.failures === 'pair' ? suggest('Log the nodes that do not reply', ...logBadNodes(file, call)) : [],
+          libraryFunctionOf(call)?.failures === 'pair' ? suggestFix('Log the nodes that do not reply', ...logBadNodes(file, call)) : [],
       };
     }
   },

@@ -1,13 +1,14 @@
 import { isInTask } from '../../analysis/processes/entry-points';
 import { evaluate, numberOf } from '../../analysis/values/evaluation/evaluate';
 import { keyOf, type Value } from '../../analysis/values/evaluation/value';
+import { comesOnlyFrom } from '../../analysis/values/origins';
 import { mayMatch, type Shape } from '../../analysis/values/pattern-matching';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { tagOf } from '../../elixir/ir';
-import { spliceArguments, suggest } from '../../lint/edits/code';
+import { spliceArguments, suggestTemplate } from '../../lint/edits/code';
+import { openValue } from '../../lint/edits/settings';
 import type { Rule } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
 
 export default {
   id: 'nested-call-same-timeout',
@@ -17,12 +18,12 @@ export default {
   hasSuggestions: true,
   triggers: { calls: ['GenServer.call'], words: ['timeout'], pattern: /:timeout\b/ },
 
-  *check(file) {
+  *check(file, { project }) {
     const calls = callsTo(file, ['GenServer.call']);
     for (const call of calls) {
       const outer = functionClauseOf(file, call);
       if (outer?.def.callback !== 'GenServer.handle_call/3' || limitOf(file, call) < 5_000 || !catchesTimeout(file, call)) continue;
-      if (isInTask(file, call)) continue;
+      if (isInTask(file, call) || isConfigured(file, call)) continue;
       const callers = calls.filter(
         (c) => c !== call && c.args[1] && mayMatch(outer.clause.patterns[0], shapeOf(evaluate(file, c.args[1]))),
       );
@@ -32,13 +33,20 @@ export default {
         message:
           'Nested call with the same 5 s timeout as the outer call: the caller exits before this timeout is caught. Give the inner call a shorter timeout.',
         related: callers.slice(0, 1).map((caller) => ({ message: 'This outer call times out first.', range: caller.callee })),
-        suggestions: () => suggest('Time out before the caller does', spliceArguments(file, call, 2, 1, [tabStop('4_000')])),
+        suggestions: () => {
+          const { code, request } = openValue(file, project, 'inner_call_timeout', 'a timeout below 5,000 milliseconds');
+          return suggestTemplate({ title: 'Time out before the caller does', caveat: request }, spliceArguments(file, call, 2, 1, [code]));
+        },
       };
     }
   },
 } satisfies Rule;
 
 const limitOf = (file: FileFacts, { args }: Call): number => (args[2] ? (numberOf(file, args[2]) ?? Number.NaN) : 5_000);
+
+/** Whether the timeout is a setting whose value is not known. */
+const isConfigured = (file: FileFacts, call: Call): boolean =>
+  Number.isNaN(limitOf(file, call)) && call.args.slice(2).some((timeout) => comesOnlyFrom(file, timeout, 'setting'));
 
 /** Whether a `catch` around the call names the timeout. */
 const catchesTimeout = (file: FileFacts, call: Call): boolean =>

@@ -8,7 +8,7 @@ import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, calledName, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { remotenessOf } from '../../project/usage/remote-targets';
-import { catchExitSuggestions, unlinkTaskSuggestions } from './edits/exit';
+import { catchExitSuggestions } from './edits/exit';
 
 export default {
   id: 'remote-call-exit-uncaught',
@@ -39,7 +39,6 @@ export default {
         range: call.callee,
         severity: 'warning',
         message: `Linked task on another node: if that node goes down, this process crashes in \`${waiter.callback}\`. Use \`async_nolink\` and \`Task.yield\`.`,
-        suggestions: () => unlinkTaskSuggestions(file, call),
       };
     }
   },

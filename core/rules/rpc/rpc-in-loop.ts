@@ -11,7 +11,6 @@ import { argumentOf, doesAny, functionsWhere, libraryFunctionOf } from '../../li
 import type { Related, Rule } from '../../lint/rule';
 import { isInteractive } from '../../project/usage/remote';
 import { contains } from '../../text/positions';
-import { concurrentSuggestions } from './edits/concurrent-calls';
 
 const calls = [...functionsWhere(({ waits, node }) => waits && node !== undefined), 'GenServer.call'];
 
@@ -24,7 +23,6 @@ export default {
   summary: 'Nodes are called sequentially in a loop.',
   category: 'availability',
   severity: 'info',
-  hasSuggestions: true,
   triggers: { calls },
 
   *check(file, { project }) {
@@ -42,7 +40,6 @@ export default {
         message: `Sequential remote calls in a loop: a node that hangs delays the rest${raises ? ', and one that is down aborts the loop' : ''}. Use ${instead}.`,
         silencedBy,
         ...(isInteractive(file, call) && { severity: 'hint' }),
-        suggestions: () => concurrentSuggestions(file, call, loop),
       };
     }
   },

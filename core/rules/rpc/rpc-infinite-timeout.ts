@@ -3,14 +3,11 @@ import { boundOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { capturesOf, clausesCalledBy, localCallsOf, reachedFrom } from '../../analysis/values/data-flow';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, functionClauseOf, onceFor } from '../../elixir/facts';
-import { atomOrTagOf, type Call, isAtom } from '../../elixir/ir';
-import { replace } from '../../lint/edits/basic';
-import { suggest } from '../../lint/edits/code';
+import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { tabStop } from '../../lint/suggestion';
 import { endless, endlessCalls, isInteractive, isLocal, isWrapper } from '../../project/usage/remote';
 import { isRemoteTarget } from '../../project/usage/sinks';
-import { isOpenEnded, timeoutFix, timeoutSuggestions } from './edits/timeout';
+import { finiteTimeoutSuggestions, timeoutSuggestions } from './edits/timeout';
 
 export default {
   id: 'rpc-infinite-timeout',
@@ -18,7 +15,6 @@ export default {
   category: 'availability',
   severity: 'info',
   yieldsTo: ['rpc-in-loop'],
-  fixable: 'unsafe',
   hasSuggestions: true,
   triggers: { calls: [...endless, 'GenServer.call/3'] },
 
@@ -26,25 +22,23 @@ export default {
     const unbounded = endlessCalls(file).filter((call) => !isLocal(file, call) && !isWrapper(file, call, context));
     for (const call of unbounded) {
       const calls = unbounded.length > callLimit ? undefined : [call, ...runWith(file, call, unbounded)];
-      const fix = calls && timeoutFix(file, calls, context.project);
       const name = `${call.module}.${call.name}/${call.args.length}`;
       const advice = name.endsWith('.multi_call/2') ? 'Use `multi_call/4` with a timeout' : 'Pass a timeout';
       yield {
         range: call.callee,
         message: `Remote call without a timeout: if a node hangs, \`${name}\` blocks ${heldUp(file, call, context)} forever. ${advice}.`,
         ...waiting(file, call, context),
-        ...(fix ? { fix } : { suggestions: () => (calls ? timeoutSuggestions(file, calls, context.project) : []) }),
+        suggestions: () => (calls ? timeoutSuggestions(file, calls, context.project) : []),
       };
     }
     for (const call of callsTo(file, ['GenServer.call/3'])) {
       const timeout = call.args[2];
       if (!timeout || !isAtom(timeout, 'infinity') || !isRemoteTarget(file, call.args[0])) continue;
-      const tag = atomOrTagOf(call.args[1]);
       yield {
         range: timeout.range,
         message: `Remote call with an infinite timeout: a node that hangs blocks ${heldUp(file, call, context)} forever. Pass a finite timeout and handle the exit.`,
         ...waiting(file, call, context),
-        suggestions: () => (!tag || isOpenEnded(tag) ? [] : suggest('Exit after a timeout', replace(timeout.range, tabStop('30_000')))),
+        suggestions: () => finiteTimeoutSuggestions(file, call, context.project),
       };
     }
   },

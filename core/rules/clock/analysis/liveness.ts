@@ -20,6 +20,15 @@ function headOf(own: FunctionClause | undefined): readonly string[] {
 
 const anyHasWord = (names: readonly string[], word: RegExp): boolean => names.some((name) => hasWord(name, word));
 
+/** Whether the code, its function or its module is named after a failure detector. */
+export function namesHeartbeat(file: FileFacts, e: Expr): boolean {
+  const names = [...wordsOf(e), ...headOf(functionClauseOf(file, e)), moduleOf(file, e)?.name ?? ''];
+  return anyHasWord(
+    names.filter((name) => name !== 'node'),
+    livenessWords,
+  );
+}
+
 /** Whether the check decides that a peer, a connection or a process is dead. */
 export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   const { expr, time, trace } = check;

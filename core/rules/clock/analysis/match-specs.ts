@@ -2,10 +2,10 @@
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { partsAt } from '../../../analysis/values/flow/backward';
-import { everything, type Part, type Selectors } from '../../../analysis/values/flow/parts';
+import { everything, type Part, type Selectors, unnamed } from '../../../analysis/values/flow/parts';
 import { tableOf } from '../../../analysis/values/flow/places';
-import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
-import { type Atom, type Call, descendants, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { ancestorsOf, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
+import { type Atom, type Call, descendants, type Expr, hasPart, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 
 /** All that the file inserts into the table of an `:ets` call. */
 export const rowsOf = (file: FileFacts, { args: [table] }: Call, path: Selectors): readonly Part[] =>
@@ -31,6 +31,29 @@ export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
     );
   });
 }
+
+/** The parts of the rows that `:ets.select` or `:ets.match` uses other than by comparing a whole column, which the tracer follows. */
+export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] {
+  const spec = call.args[1] && definitionOf(file, call.args[1]);
+  const rows = (depth: string) => rowsOf(file, call, [depth]);
+  if (spec?.kind !== 'list') return rows(spec?.kind === 'tuple' && !hasPart(spec, 'map') ? unnamed : everything);
+  return spec.items.flatMap((clause) => {
+    const [head, guards, body] = tupleItems(clause, 3);
+    if (head?.kind !== 'tuple' || guards?.kind !== 'list' || !body || guards.items.some(({ kind }) => kind !== 'tuple'))
+      return rows(everything);
+    const columnsIn = (part: Expr, depth: string) =>
+      [...descendants(part)].flatMap((e) => {
+        if (e.kind !== 'atom' || !e.value.startsWith('$')) return [];
+        const column = columnOf(file, call, head.items, e, [depth]);
+        if (!column) return rows(e.value === '$_' ? depth : everything);
+        return isOrderingGuard(parentOf(file, e)) ? [] : column;
+      });
+    return [...columnsIn(guards, everything), ...columnsIn(body, unnamed)];
+  });
+}
+
+/** `{:<, :"$1", cutoff}` */
+export const isOrderingGuard = (e: Expr | undefined): boolean => /^(?:<|>|=<|>=)$/.test(tagOf(e) ?? '');
 
 /** The column that `:"$1"` stands for in a match specification. */
 export function matchSpecColumn(file: FileFacts, atom: Atom, path: Selectors): readonly Part[] | undefined {

@@ -1,18 +1,10 @@
-/** Where a module checks a time against the wall clock, what depends on that, and where else its readings go. */
+/** Where a module checks a time against the wall clock, and which checks share a reading. */
 
-import { patternIds } from '../../../analysis/summaries/field-writes';
-import { calledFunction, definitionOf } from '../../../analysis/values/data-flow';
-import { resultParts } from '../../../analysis/values/flow/containers';
-import { everything, type Part, unnamed } from '../../../analysis/values/flow/parts';
-import { placeRead, storedBy } from '../../../analysis/values/flow/places';
-import { addToGroup, collect, exprsIn, type FileFacts, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
-import { doesAny } from '../../../libraries/functions';
-import { contains } from '../../../text/positions';
+import { addToGroup, collect, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
+import type { Call, Expr } from '../../../elixir/ir';
 import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
-import { passedOutReadings, returnedReadings } from './escapes';
-import { rowsOf } from './match-specs';
-import { convertsShiftedDate, isDuration, isRecorded, isStandard, publicResultsOf, type Trace, traceAll, traceOf } from './time-flow';
+import { isOrderingGuard } from './match-specs';
+import { isDuration, isRecorded, type Trace, traceOf } from './time-flow';
 
 /** Two values that are compared or subtracted. */
 export interface Operation {
@@ -35,7 +27,7 @@ export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
   ...differencesIn(file).map((difference) => ({ ...difference, isDifference: true })),
   ...comparisonsIn(file).map((comparison) => ({ ...comparison, isDifference: false })),
   ...collect(file.exprs, (expr) => {
-    if (expr.kind !== 'tuple' || !/^(?:<|>|=<|>=)$/.test(tagOf(expr) ?? '')) return [];
+    if (expr.kind !== 'tuple' || !isOrderingGuard(expr)) return [];
     const [, left, right] = expr.items;
     return left && right ? [{ expr, left, right, isDifference: false }] : [];
   }),
@@ -105,50 +97,6 @@ export function recordedTimeOf(file: FileFacts, { expr, trace }: TimeCheck): str
   const [field = ''] = trace.fields.keys();
   const readings = [...trace.readings].map(({ id }) => id).sort();
   return field === '' && readings.length === 0 ? `${expr.id}` : `${moduleOf(file, expr)?.name} ${field} ${readings.join()}`;
-}
-
-/** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
-export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
-  const operations = new Set(operationsIn(file).map(({ expr }) => expr));
-  const patterns = patternIds(file);
-  const uses = exprsIn(file, module).flatMap((e) => (operations.has(e) || patterns.has(e.id) ? [] : exposedBy(file, e)));
-  const returned = publicResultsOf(module).flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
-  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
-});
-
-function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
-  const all = (exprs: readonly (Expr | string | undefined)[], depth = unnamed) =>
-    exprs.flatMap((part) => (typeof part === 'object' ? [[part, [depth]] as const] : []));
-  switch (e.kind) {
-    case 'string':
-      return all(e.parts);
-    case 'bitstring':
-      return all(e.items);
-    case 'apply':
-      return all(e.args);
-    case 'tuple':
-      return tagOf(e) === 'reply' ? all([e.items[1]]) : [];
-    case 'binary':
-      return /^(?:[*/]|[=!]==?)$/.test(e.operator) && !isAtom(e.right, 'nil') ? [e.left, e.right].map((side) => [side, []]) : [];
-    case 'call': {
-      const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
-      const def = calledFunction(file, e);
-      if (convertsShiftedDate(e)) return [];
-      if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time', 'sets field') || (e.local && e.name === 'assign'))
-        return [];
-      if (e.module === ':ets') return /^(?:match|select)/.test(e.name) && !hasGuard(file, e) ? rowsOf(file, e, [unnamed]) : updated(e);
-      return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
-    }
-    default:
-      return [];
-  }
-}
-
-const updated = (call: Call): readonly Part[] => (call.name.startsWith('update') ? call.args.map((arg) => [arg, [unnamed]]) : []);
-
-function hasGuard(file: FileFacts, { args: [, spec] }: Call): boolean {
-  const range = spec && definitionOf(file, spec).range;
-  return operationsIn(file).some(({ expr }) => range && expr.kind === 'tuple' && contains(range, expr.range));
 }
 
 const checksByExpr = onceFor((file: FileFacts) => new Map(timeChecksIn(file).map((check) => [check.expr, check])));

@@ -4,9 +4,8 @@ import { bindingOf, boundTo, usesOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement } from '../../../analysis/values/result-branches';
-import { type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
+import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { replace } from '../../../lint/edits/basic';
 import { freshName } from '../../../lint/edits/names';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -18,7 +17,6 @@ import { traceOf, wallReadingIn } from '../analysis/time-flow';
 import { travelOf } from '../analysis/travels';
 import { switchBothEnds } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
-import { retyped } from './typespecs';
 
 /** Replaces a measurement whose readings are all taken in its function, and used for nothing else. */
 export function useMonotonicTime(file: FileFacts, start: Difference): Fix | undefined {
@@ -74,14 +72,5 @@ function measureBeside(file: FileFacts, operation: Operation): Suggestion | unde
       rewrite.set(side, name);
     } else return undefined;
   }
-  return rewrite.isComplete ? { title: 'Measure with monotonic time, and keep the date', edits: rewrite.edits() } : undefined;
-}
-
-/** For a public function that only reads the clock as an integer. */
-export function helperSuggestions(file: FileFacts, reading: Expr, name: string): readonly Suggestion[] {
-  const unit = reading.kind === 'call' ? integerUnitOf(file, reading) : undefined;
-  const label = { title: 'Return monotonic time', caveat: `Check that no caller of \`${name}\` needs a date.` };
-  const def = functionClauseOf(file, reading)?.def;
-  const types = def && retyped(file, def.module, [], [], [def.name]);
-  return unit === undefined || !types ? [] : [{ ...label, edits: [...types, replace(reading.range, `System.monotonic_time(${unit})`)] }];
+  return rewrite.isComplete ? { title: 'Measure with monotonic time, and keep the date', class: 'fix', edits: rewrite.edits() } : undefined;
 }

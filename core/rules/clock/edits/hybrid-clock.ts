@@ -5,7 +5,7 @@ import { definitionOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Expr, keywordValue } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { suggest } from '../../../lint/edits/code';
+import { suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { canGetParameter } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
@@ -34,13 +34,13 @@ export function hybridClockSuggestions(
     return previous === undefined ? [] : [laterThan(file, write, previous)];
   });
   // Beside updates, a literal is the first version of a value.
-  if (updates.length > 0) return suggest(title, ...updates, ...tieBreak);
+  if (updates.length > 0) return suggestFix(title, ...updates, ...tieBreak);
   const [write] = writes;
   const own = write && functionClauseOf(file, write);
   const last = own?.clause.patterns.at(-1);
   if (!write || !own || !last || writes.length > 1 || !canGetParameter(file, own)) return [];
   const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
-  return suggest(
+  return suggestTemplate(
     { title, caveat: `Pass the time of the replaced copy to \`${own.def.name}\`.` },
     commentAbove(file, own.clause, `${name}: the timestamp of the copy being replaced, or the Unix epoch for a first write.`),
     insertAt(last.range.end, `, ${tabStop(name)}`),

@@ -146,15 +146,6 @@ export class MonotonicRewrite {
     return `${time} ${isBack ? '-' : '+'} ${scaled}`;
   }
 
-  /** Writes `a < b` as `a - b < 0`, which raises for `nil`. */
-  compareByDifference({ expr, left, right }: Operation): boolean {
-    const test = expr.kind === 'call' && expr.name === 'compare' ? parentOf(this.file, expr) : expr;
-    const operator =
-      expr.kind === 'binary' ? expr.operator : test === expr && expr.kind === 'call' ? predicates[expr.name] : operatorOf(test);
-    if (test && operator) this.set(test, () => `${this.joined(left, '-', right)} ${operator} 0`);
-    return operator !== undefined;
-  }
-
   private joined(left: Expr, operator: string, right: Expr): string {
     return `${this.operand(left, /^[-+*]$/)} ${operator} ${this.operand(right, operator === '-' ? /^\*$/ : /^[-+*]$/)}`;
   }

@@ -1,47 +1,32 @@
 /** Suggestions that move a recorded time to the monotonic clock. Changing only the reader would leave a deadline that never passes. */
 
-import { lastPart } from '../../../analysis/sources/project-sources';
-import type { Words } from '../../../analysis/sources/text-searches';
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
-import { bindingOf, isOnlyUse } from '../../../analysis/values/bindings';
-import { calledFunction, definitionOf, localCallsOf } from '../../../analysis/values/data-flow';
-import { each, everything } from '../../../analysis/values/flow/parts';
-import { tableOf } from '../../../analysis/values/flow/places';
+import { bindingOf, boundTo, isOnlyUse } from '../../../analysis/values/bindings';
+import { calledFunction, capturesOf, definitionOf, localCallsOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
-import {
-  callsIn,
-  callsTo,
-  collect,
-  exprsIn,
-  type FileFacts,
-  findFunction,
-  functionClauseOf,
-  isProcess,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-  parentOf,
-  textOf,
-} from '../../../elixir/facts';
-import { type Call, type Expr, hasPart, isAtom } from '../../../elixir/ir';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, type Expr, hasPart } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
-import { connectedTo, exposedReadings, type Operation, type TimeCheck } from '../analysis/time-checks';
-import { convertsShiftedDate, isRecorded, shiftedTime, type Trace, traceAll, traceOf, wallReadingIn } from '../analysis/time-flow';
+import { decidesLease } from '../analysis/lease-words';
+import { exposedReadings, hasOtherUse, placesHolding } from '../analysis/other-uses';
+import { connectedTo, type Operation, type TimeCheck } from '../analysis/time-checks';
+import { convertsShiftedDate, isRecorded, shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { heldReadings, travelOf } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
-import { retyped, typedBeside } from './typespecs';
+import { retyped } from './typespecs';
 
 /** Before every monotonic time, and known at compile time. */
 const longAgo = '-Integer.pow(2, 63)';
 
-/** Both ends where the module owns them, else a monotonic field beside the date. Not for a time that is shared. */
+/** A fix where the module owns the time; otherwise, for a lease, a template with a second field. None for a time that is shared. */
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
   if (travelOf(file, check.expr, check.trace, project)) return [];
-  const suggestion = switchBothEnds(file, check, project) ?? readMonotonicField(file, check);
+  const suggestion =
+    switchBothEnds(file, check, project) ?? (decidesLease(file, check) ? readMonotonicField(file, check, project) : undefined);
   return suggestion ? [suggestion] : [];
 }
 
@@ -51,20 +36,21 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   const group = connectedTo(file, [start]);
   if (!module || !group) return undefined;
   const { operations, traces } = group;
-  if (!traces.every(isRecorded) || traces.some((trace) => isUsedElsewhere(file, module, trace, project))) return undefined;
+  if (!traces.every(isRecorded) || hasOtherUse(file, module, traces, project)) return undefined;
   const readings = new Set(traces.flatMap((trace) => [...trace.readings]));
   const [first] = readings;
   const exposed = exposedReadings(module, file);
-  // Callers may hold an integer and pass it back, but a date must stay one.
   const shifts = new Set(traces.flatMap((trace) => [...trace.shifts]));
   const isUnix = [...shifts].some((e) => e.kind === 'call' && convertsShiftedDate(e));
+  // Callers may hold an integer and pass it back, but a date must stay one.
   const isHeldDate = (reading: Call) => !isUnix && integerUnitOf(file, reading) === undefined && heldReadings(module, file).has(reading);
   if (!first || [...readings].some((reading) => exposed.has(reading) || isHeldDate(reading))) return undefined;
   const rewrite = new MonotonicRewrite(file, operations, shifts);
   const helpers: string[] = [];
   for (const reading of readings) {
     const helper = calledFunction(file, reading);
-    const isOnlyForThis = helper?.kind === 'defp' && localCallsOf(file, helper).every((call) => readings.has(call));
+    const isOnlyForThis =
+      helper?.kind === 'defp' && capturesOf(file, helper).length === 0 && localCallsOf(file, helper).every((call) => readings.has(call));
     if (isOnlyForThis) helpers.push(helper.name);
     rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
   }
@@ -79,40 +65,15 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   const title = 'Record and check this time with the monotonic clock';
   const types = retyped(file, module, operations, traces, helpers);
   // The tests are not among the sources of a project.
-  const [table] = traces.flatMap((trace) => namedTablesHolding(file, module, trace));
+  const table = traces.flatMap((trace) => placesHolding(file, module, trace)).find(({ kind, name }) => kind === 'table' && name);
   const caveat = table && 'Tests that put times into the ETS table must use the monotonic clock too.';
   return rewrite.isComplete && types
-    ? { title, ...(caveat && { caveat }), edits: [...comments.values(), ...types, ...rewrite.edits()] }
+    ? { title, class: 'fix', ...(caveat && { caveat }), edits: [...comments.values(), ...types, ...rewrite.edits()] }
     : undefined;
 }
 
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'integer' && e.value === 0 && patternIds(file).has(e.id));
-
-/** Whether other files pass such a time in, or name a field or a table that holds it; or a template may show it. */
-function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
-  const fields = [...trace.fields.keys()];
-  const isInTemplate = (field: string) =>
-    !findFunction(module, 'render', 1) || new RegExp(String.raw`[@.]${field}\b`).test(templatesIn(file));
-  if (callsIn(file, module).some(({ name }) => name === 'assign') && fields.some(isInTemplate)) return true;
-
-  const name = lastPart(module.name);
-  const words = [...[...trace.publicFunctions].map((def) => def.name), ...(isProcess(module) ? [] : fields)];
-  const tables = namedTablesHolding(file, module, trace);
-  const searches = [
-    ...words.map((word): Words => [name, word]),
-    ...tables.map((table): Words => [':ets.', /^[A-Z]/.test(table) ? lastPart(table) : `:${table}`]),
-  ];
-  return searches.some((search) => project?.code.filesWith(search).some(({ path }) => path !== file.path));
-}
-
-function namedTablesHolding(file: FileFacts, module: ModuleDef, trace: Trace): readonly string[] {
-  const inserts = trace.isStored ? callsTo(file, [':ets.insert', ':ets.insert_new'], module) : [];
-  const holdsIt = ({ args }: Call) => [...traceAll(file, each(args, [everything])).readings].some((reading) => trace.readings.has(reading));
-  return inserts.filter(holdsIt).flatMap(({ args: [table] }) => (table && tableOf(file, table).name) || []);
-}
-
-const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e) => (e.kind === 'sigil' ? e.text : [])).join());
 
 /** The time that an operand moves by durations, through variables, and the shifts on the way. */
 function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
@@ -123,11 +84,8 @@ function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
   return baseOf(file, time, shifts);
 }
 
-/**
- * Reads `expiry_monotonic` in place of `expiry`, and sets it where the module sets that. Where only others set it, the code raises until they set the
- * new field too.
- */
-function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | undefined {
+/** Reads `expiry_monotonic` in place of `expiry`, and sets it where the module builds the lease. A lease without the new field raises. */
+function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, check.expr);
   const shifts: Expr[] = [];
   const time = baseOf(file, check.time, shifts);
@@ -142,50 +100,40 @@ function readMonotonicField(file: FileFacts, check: TimeCheck): Suggestion | und
   if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, each, check)))
     return undefined;
   const name = fieldNameOf(file, time);
-  const isOfOtherRecord = (call: Call): boolean => traceOf(file, check.time).readings.has(call) && !check.trace.readings.has(call);
   const writes = name === undefined ? [] : fieldWritesIn(file, module, name);
-  const besides = writes
-    .map((write) => ({ write, ...recordedAs(file, write) }))
-    .filter(({ base }) => base?.kind !== 'call' || !isOfOtherRecord(base));
-  const setsAll =
-    isRecorded(check.trace) && besides.length > 0 && besides.every(({ write, base }) => base && parentOf(file, write)?.kind === 'pair');
-  // A writer of the module that is left out would make the check raise.
-  if (!setsAll && (writes.length > 0 || check.trace.readings.size > 0)) return undefined;
+  if (module.struct?.has(name ?? '')) return undefined;
+  if (writes.length + check.trace.readings.size > 0) {
+    const isOnlyCheck = connectedTo(file, [check])?.operations.length === 1;
+    const isTyped = /^[ \t]*@(?:typep?|opaque|spec) .*%\{/m.test(textOf(file, module.range));
+    const buildsAll = writes.length > 0 && writes.every((write) => isReadingInMap(file, write));
+    if (!buildsAll || !isOnlyCheck || isTyped || hasOtherUse(file, module, [check.trace], project)) return undefined;
+  }
 
   const rewrite = new MonotonicRewrite(file, [check], shifts);
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
-  const isOnlyForThis = helper?.kind === 'defp' && localCallsOf(file, helper).length === 1;
+  const isOnlyForThis = helper?.kind === 'defp' && capturesOf(file, helper).length === 0 && localCallsOf(file, helper).length === 1;
   const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, definitionOf(file, now))) || now];
   // A unit in a variable means nothing in another function.
   if (hasPart(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading))) return undefined;
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
   const edits: TextEdit[] = [];
-  if (!renameRead(file, rewrite, time, setsAll ? field : tabStop(field), edits) || !rewrite.isComplete) return undefined;
-  if (name !== undefined && module.struct?.has(name)) {
-    const declared = declarationOf(file, module, name);
-    if (!declared) return undefined;
-    const entry = declared.kind === 'pair' ? `${field}: ${setsAll && declared.value.kind === 'integer' ? longAgo : 'nil'}` : `:${field}`;
-    edits.push(insertAt(declared.range.end, `, ${entry}`));
-    // A number is less than `nil`: only arithmetic raises while the field is not set.
-    if (!check.isDifference && !rewrite.compareByDifference(check)) return undefined;
+  if (!renameRead(file, rewrite, time, tabStop(field), edits) || !rewrite.isComplete) return undefined;
+  for (const write of writes) {
+    const value = boundTo(file, write) ?? write;
+    const deadline = rewrite.shifted(rewrite.clock(reading), shiftedTime(file, value) && value);
+    edits.push(insertAt(write.range.end, `, ${tabStop(field)}: ${deadline}`));
   }
-  if (setsAll) {
-    if (name !== undefined && !module.struct?.has(name)) edits.push(...typedBeside(file, module, name, field));
-    for (const { write, base, shift } of besides) {
-      const value = base?.kind === 'call' ? rewrite.shifted(rewrite.clock(reading), shift) : 'nil';
-      edits.push(insertAt(write.range.end, `, ${field}: ${value}`));
-    }
-    return rewrite.isComplete
-      ? { title: 'Record monotonic time next to the date, and check that', edits: [...rewrite.edits(), ...edits] }
-      : undefined;
+  if (writes.length > 0) {
+    const label = { title: 'Compare monotonic time', caveat: `Set \`${field}\` in leases that are built elsewhere, such as in tests.` };
+    return rewrite.isComplete ? { ...label, class: 'template', edits: [...rewrite.edits(), ...edits] } : undefined;
   }
   const value = `${rewrite.clock(reading)}${isEnd ? ' + ttl' : ''}`;
   const [title, caveat, comment] =
     name === undefined
       ? ['Accept a monotonic time', 'Update the callers.', `Callers on this node pass {:monotonic, ${value}}.`]
       : ['Compare monotonic time', `Set \`${field}\` where \`${name}\` is set.`, `Set ${field} on this node: ${value}`];
-  return { title, caveat, edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
+  return { title, caveat, class: 'template', edits: [commentAbove(file, check.expr, comment), ...rewrite.edits(), ...edits] };
 }
 
 const isOnlyCheckedBy = (file: FileFacts, reading: Call, { expr }: TimeCheck): boolean =>
@@ -198,13 +146,10 @@ export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdi
   return insertAt(file.text.lastIndexOf('\n', start - 1) + 1, `${indentation}# ${comment}\n`);
 }
 
-/** A write as a reading or `nil`, and the one shift of it. */
-function recordedAs(file: FileFacts, write: Expr): { readonly base?: Expr; readonly shift?: Expr } {
-  const value = write.kind === 'variable' ? definitionOf(file, write, 1) : write;
-  const time = shiftedTime(file, value);
-  const base = definitionOf(file, time ?? value);
-  if (!wallReadingIn(file, base) && !isAtom(base, 'nil')) return {};
-  return { base, ...(time && { shift: value }) };
+/** Whether the write is a value of a map literal, and a reading that is shifted at most once. */
+function isReadingInMap(file: FileFacts, write: Expr): boolean {
+  const value = boundTo(file, write) ?? write;
+  return parentOf(file, write)?.kind === 'pair' && wallReadingIn(file, definitionOf(file, shiftedTime(file, value) ?? value)) !== undefined;
 }
 
 /** The atom that names the field which `e` reads: in `lease[:expiry]`, `Map.get(lease, :expiry)` or the pattern that binds it. */
@@ -243,12 +188,4 @@ function renameRead(file: FileFacts, rewrite: MonotonicRewrite, time: Expr, fiel
   edits.push(insertAt(binding.at.range.start, '{:monotonic, '), insertAt(binding.at.range.end, '}'));
   const { clauses, callback, name: functionName } = source.clause.def;
   return clauses.length === 1 && callback === undefined && !file.text.includes(`@spec ${functionName}(`);
-}
-
-/** The entry of `defstruct` for a field. */
-function declarationOf(file: FileFacts, module: ModuleDef, name: string): Expr | undefined {
-  const start = file.text.indexOf('defstruct', module.range.start);
-  const entry = exprsIn(file, module).find((e) => isAtom(e, name) && e.range.start > start && !functionClauseOf(file, e));
-  const pair = entry && parentOf(file, entry);
-  return pair?.kind === 'pair' ? pair : entry;
 }

@@ -1,15 +1,18 @@
 /** Suggestions that change the unit or the clock of a reading, together with the readings that it is compared with. */
 
+import { lastPart } from '../../../analysis/sources/project-sources';
 import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf, ingredientsOf } from '../../../analysis/values/data-flow';
-import { clockOf } from '../../../analysis/values/known-functions';
+import { clockOf, namesThisNode } from '../../../analysis/values/known-functions';
 import { wordsOf } from '../../../analysis/values/name-words';
 import { callsTo, type FileFacts, type ModuleDef, moduleOf, onceFor, textOf } from '../../../elixir/facts';
-import { bothOrders, type Call, type Expr } from '../../../elixir/ir';
+import { bothOrders, type Call, callsBelow, type Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { suggest } from '../../../lint/edits/code';
+import { suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
+import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
+import { namesHeartbeat } from '../analysis/liveness';
 import { connectedTo, operationsIn, readingsOf } from '../analysis/time-checks';
 import { isDuration, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { parenthesised, unitCodeAt } from './monotonic-rewrite';
@@ -37,41 +40,49 @@ const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] 
     }),
 );
 
-/** The likelier unit first. Withheld where a reading is also used in native units. */
+/** The likelier unit first. Withheld where a reading is also used in native units, or meets a time that is recorded elsewhere. */
 export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, duration: number): readonly Suggestion[] {
   const sides = [...ingredientsOf(file, mixed)].filter((e): e is Call => e.kind === 'call' && wallReadingIn(file, e) === clock);
   const connected = connectedTo(file, [], [clock, ...sides]);
-  if (!connected) return [];
+  if (!connected || connected.traces.some((trace) => readingsOf(trace).length === 0)) return [];
   const readings = [...new Set(connected.readings.map((reading) => wallReadingIn(file, reading) ?? reading))];
   if (readings.some((reading) => reading.args.length > 0 || usedAsNative(file).has(reading))) return [];
   const words = wordsOf(...ingredientsOf(file, mixed));
   const isMilliseconds = words.has('timer') || words.has('ms');
   const isSeconds = words.has('seconds') || duration % 1000 !== 0;
   const units = isMilliseconds ? ['millisecond'] : isSeconds ? ['second', 'millisecond'] : ['millisecond', 'second'];
-  const caveat = connected.traces.some((trace) => readingsOf(trace).length === 0) ? 'Record the other time in that unit too.' : undefined;
   return units.map((unit) => ({
     title: `Read the clock in ${unit}s`,
-    caveat,
+    class: 'fix',
     edits: readings.map(({ callee, range }) => replace({ start: callee.end, end: range.end }, `(:${unit})`)),
   }));
 }
 
-/** The system time for a value that leaves the VM, and where the module compares what it receives. Withheld where that spoils a local measurement. */
-export function systemTimeSuggestions(file: FileFacts, value: Expr): readonly Suggestion[] {
+/**
+ * Switches a stored time, and the module's comparisons with what it loads, to system time. Withheld where that spoils a local measurement, misses a
+ * reader in another file, or may time a heartbeat: a failure detector must not compare the wall clocks of two nodes.
+ */
+export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const module = moduleOf(file, value);
   const sent = [...traceOf(file, value).monotonic];
   const group = module && sent.length > 0 ? connectedTo(file, [], [...sent, ...readersIn(module, file)]) : undefined;
   const isLocal = (e: Expr): boolean => traceOf(file, e).monotonic.size > 0 && !traceOf(file, e).isStored;
-  if (!group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
+  if (!module || !group || group.operations.some(({ left, right }) => isLocal(left) && isLocal(right))) return [];
+  const isStamp = traceOf(file, value).shifts.size === 0;
+  if (namesHeartbeat(file, write) || (isStamp && (group.operations.length > 0 || callsBelow(write).some(namesThisNode)))) return [];
+  const readers = [module.name, write.module ?? module.name].flatMap(
+    (name) => project?.code.filesWith([lastPart(name), 'monotonic_time']) ?? [],
+  );
+  if (readers.some(({ path }) => path !== file.path)) return [];
   const readings = group.readings.filter((reading) => clockOf(reading) === 'monotonic');
-  const label = { title: 'Use system time', caveat: 'All readers must also use it, and allow for clock skew.' };
-  return [{ ...label, edits: readings.map((reading) => toSystemTime(file, reading)) }];
+  const label = { title: 'Use system time', caveat: 'Times that are already stored stay monotonic. Readers must allow for clock skew.' };
+  return [{ ...label, class: 'fix', edits: readings.map((reading) => toSystemTime(file, reading)) }];
 }
 
 /** A reading that is also used for measuring stays monotonic, and is converted where the date is needed. */
 export function dateSuggestions(file: FileFacts, e: Expr, reading: Call): readonly Suggestion[] {
   if (isOnlyUse(file, e) && definitionOf(file, e, 1) === reading) {
-    return suggest('Use the system time', toSystemTime(file, reading));
+    return suggestFix('Use the system time', toSystemTime(file, reading));
   }
   const conversion = ingredientsOf(file, e).find((part) => part.kind === 'call' && part.name === 'convert_time_unit');
   const unit = conversion?.kind === 'call' ? conversion.args[2] : reading.args[0];
@@ -82,5 +93,5 @@ export function dateSuggestions(file: FileFacts, e: Expr, reading: Call): readon
   const code = isPiped
     ? `${textOf(file, e.range)} |> Kernel.+(${sum.slice(sum.lastIndexOf('System.time_offset'))})`
     : parenthesised(file, e, sum);
-  return suggest('Convert it to system time', replace(e.range, code));
+  return suggestFix('Convert it to system time', replace(e.range, code));
 }

@@ -4,8 +4,8 @@ import { parameterOf } from '../../../analysis/values/bindings';
 import { calledFunction, callingClausesOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
-import { insertAt, replace } from '../../../lint/edits/basic';
-import { indentationAt, type Range, type TextEdit } from '../../../text/positions';
+import { replace } from '../../../lint/edits/basic';
+import type { Range, TextEdit } from '../../../text/positions';
 import type { Operation } from '../analysis/time-checks';
 import type { Trace } from '../analysis/time-flow';
 import { integerUnitOf } from './monotonic-rewrite';
@@ -17,7 +17,7 @@ interface TimeType {
   readonly spec: string | undefined;
   readonly isResult: boolean;
   /** The last key before it: `seen` of `seen: %{node() => DateTime.t()}`. */
-  readonly key: { readonly name: string; readonly start: number; readonly isDirect: boolean } | undefined;
+  readonly key: { readonly name: string; readonly isDirect: boolean } | undefined;
 }
 
 /** With the lines that continue it. */
@@ -29,13 +29,13 @@ const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts): readonly TimeT
   [...textOf(file, module.range).matchAll(typespec)].flatMap(({ 0: text, 2: kind, 3: name, index: offset }) =>
     [...text.matchAll(timeType)].map(({ 0: type, 1: sign, index }) => {
       const [start, before] = [module.range.start + offset + index, text.slice(Math.max(0, index - 200), index)];
-      const [rest = '', key, between = ''] = /\b(\w+): ((?:(?!\w: )[\s\S])*)$/.exec(before) ?? [];
+      const [, key, between = ''] = /\b(\w+): ((?:(?!\w: )[\s\S])*)$/.exec(before) ?? [];
       return {
         range: { start, end: start + type.length },
         isDate: sign === undefined,
         spec: kind === 'spec' ? name : undefined,
         isResult: /\) ::|^@spec \w+[?!]? ::/.test(text.slice(0, index).trimStart()),
-        key: key === undefined ? undefined : { name: key, start: start - rest.length, isDirect: /^(?:[\w:]+ \| )*$/.test(between) },
+        key: key === undefined ? undefined : { name: key, isDirect: /^(?:[\w:]+ \| )*$/.test(between) },
       };
     }),
   ),
@@ -78,11 +78,3 @@ function functionsAround(file: FileFacts, exprs: readonly Expr[]): ReadonlySet<s
   });
   return new Set(defs.flatMap((def) => def?.name ?? []));
 }
-
-/** Adds the key `added` to each map type that has the time `name`. */
-export const typedBeside = (file: FileFacts, module: ModuleDef, name: string, added: string): readonly TextEdit[] =>
-  timeTypesIn(module, file).flatMap(({ key }) => {
-    if (key?.name !== name || !key.isDirect) return [];
-    const line = `\n${indentationAt(file.text, key.start)}`;
-    return insertAt(key.start, `${added}: integer() | nil,${file.text.endsWith(line, key.start) ? line : ' '}`);
-  });

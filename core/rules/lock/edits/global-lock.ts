@@ -1,10 +1,10 @@
 /** Releases a lock of `:global`, and handles its refusal. */
 
-import { definitionOf } from '../../../analysis/values/data-flow';
+import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isProcess, moduleOf, parentOf } from '../../../elixir/facts';
-import { type Call, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { atomOrTagOf, type Call, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -16,7 +16,7 @@ export function releaseSuggestions(file: FileFacts, call: Call): readonly Sugges
   const held = parent?.kind === 'case' ? parent.clauses.find(({ patterns }) => !isAtom(patterns[0], 'false'))?.body : undefined;
   const work = parent?.kind === 'if' ? parent.consequent : held;
   const code = work && withRelease(file, call, [work], codeOf(file, work.range));
-  return code ? suggest('Release the lock after the work', replaceCode(file, work.range, code)) : [];
+  return code ? suggestFix('Release the lock after the work', replaceCode(file, work.range, code)) : [];
 }
 
 function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonly Expr[], code: string): string | undefined {
@@ -51,16 +51,18 @@ export function refusalSuggestions(
   const parent = parentOf(file, call);
   // The complaint is a crash here, so the new clause does not raise. A callback has no result for a failure.
   const isCallback = functionClauseOf(file, call)?.def.callback !== undefined && endsFunction(file, statement);
-  if (!logged && parent?.kind === 'case')
-    return isCallback ? [] : suggest(title, addCaseClause(file, parent, `${refusal} -> ${tabStop('{:error, :locked}')}`));
+  if (!logged && parent?.kind === 'case') {
+    const takesError = !isCallback && resultsOf(parent).some((e) => /^(?:ok|error)$/.test(atomOrTagOf(e) ?? ''));
+    return takesError ? suggestTemplate(title, addCaseClause(file, parent, `${refusal} -> ${tabStop('{:error, :locked}')}`)) : [];
+  }
   const rest = restOfBlock(file, statement);
   const needsRelease = call.name === 'set_lock' && !isReleasedElsewhere(file, call, project);
   const work = (needsRelease && withRelease(file, call, statementsAfter(file, statement), rest.code)) || rest.code;
   if (!logged)
-    return suggest(title, replaceCode(file, rest.range, caseOn(file, call, [clauseOf(refusal, failure), clauseOf(success, work)])));
+    return suggestTemplate(title, replaceCode(file, rest.range, caseOn(file, call, [clauseOf(refusal, failure), clauseOf(success, work)])));
   // Only `unless lock, do: log`, in any spelling.
   const isOnlyBranch = statement.kind === 'if' && (!statement.consequent || !statement.alternative);
   if (!isOnlyBranch || losesComment(file, statement.range, [logged.range])) return [];
   const clauses = [clauseOf('true', work), clauseOf('false', `${codeOf(file, logged.range)}\n${failure}`)];
-  return suggest('Do the work only with the lock', replaceCode(file, rest.range, caseOn(file, call, clauses)));
+  return suggestTemplate('Do the work only with the lock', replaceCode(file, rest.range, caseOn(file, call, clauses)));
 }

@@ -3,27 +3,29 @@
 import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { descendants, type Expr, isUnderscored, isVariable } from '../../../elixir/ir';
-import { appendItem, insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
-import { canGetParameter } from '../../../lint/edits/definitions';
+import { appendItem, replace } from '../../../lint/edits/basic';
+import { clauseOf, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import { caseOn, restOfBlock } from '../../../lint/edits/statements';
+import { type OpenValue, openValue } from '../../../lint/edits/settings';
+import { caseOn, failureAt, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
+import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import type { RedisCommand } from '../analysis/redis';
+import { expires, type RedisCommand } from '../analysis/redis';
 
-const ttl = `"PX", ${tabStop('30_000')}`;
+const openTtl = (file: FileFacts, project: ProjectFacts | undefined): OpenValue =>
+  openValue(file, project, 'lock_ttl', 'a TTL in milliseconds that is longer than the work');
 
 /** Items at the end of a command, each on a line of its own where the list has its items so. */
-function appendItems(file: FileFacts, { list }: RedisCommand, items: string): TextEdit | undefined {
+function appendItems(file: FileFacts, { list }: RedisCommand, items: readonly string[]): TextEdit | undefined {
   const edit = appendItem(file, list, '');
-  return edit && { ...edit, newText: edit.newText + items.replaceAll(', ', edit.newText) };
+  return edit && { ...edit, newText: edit.newText + items.join(edit.newText) };
 }
 
-export function expirySuggestions(file: FileFacts, lock: RedisCommand): readonly Suggestion[] {
-  const title = { title: 'Add a TTL to the lock', caveat: 'Choose one longer than the work.' };
-  if (lock.verb === 'SET') return suggest(title, appendItems(file, lock, ttl));
+export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const ttl = openTtl(file, project);
+  const title = { title: 'Add a TTL to the lock', caveat: ttl.request };
+  if (lock.verb === 'SET') return suggestTemplate(title, appendItems(file, lock, ['"PX"', ttl.code]));
   // `SET … NX` returns "OK" and nil where `SETNX` returns 1 and 0, so every test of the reply has to be in sight.
   const [call, verb] = [parentOf(file, lock.list), lock.list.items[0]];
   if (call?.kind !== 'call' || !verb) return [];
@@ -38,35 +40,35 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand): readonly
     if (reply === null || isUnderscored(reply)) return [];
     return [reply?.kind === 'integer' ? replace(reply.range, reply.value === 1 ? '"OK"' : 'nil') : undefined];
   });
-  return suggest(title, replace(verb.range, '"SET"'), appendItems(file, lock, `"NX", ${ttl}`), ...replies);
+  return suggestTemplate(title, replace(verb.range, '"SET"'), appendItems(file, lock, ['"NX"', '"PX"', ttl.code]), ...replies);
 }
 
 /** For a `SET` after a `GET`, sent with `Redix.command/2`. */
-export function setOnceSuggestions(file: FileFacts, write: RedisCommand, doesExpire: boolean): readonly Suggestion[] {
+export function setOnceSuggestions(file: FileFacts, write: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const ttl = expires(file, write) ? undefined : openTtl(file, project);
   const call = parentOf(file, write.list);
-  const added = appendItems(file, write, doesExpire ? '"NX"' : `"NX", ${ttl}`);
+  const added = appendItems(file, write, ttl ? ['"NX"', '"PX"', ttl.code] : ['"NX"']);
   if (call?.kind !== 'call' || call.module !== 'Redix' || !/^command!?$/.test(call.name) || !added || statementOf(file, call) !== call)
     return [];
   const rest = restOfBlock(file, call);
   const reply = (value: string) => (call.name === 'command' ? `{:ok, ${value}}` : value);
   const clauses = [
     clauseOf(reply('"OK"'), rest.code || reply('"OK"')),
-    clauseOf(reply('nil'), tabStop('{:error, :locked}')),
-    ...(call.name === 'command' ? ['{:error, reason} -> {:error, reason}'] : []),
+    clauseOf(reply('nil'), failureAt(file, call, ':locked', 'Could not acquire the lock')),
+    ...(call.name === 'command' ? [clauseOf('{:error, reason}', failureAt(file, call, 'reason', 'Redis failed: #{inspect(reason)}'))] : []),
   ];
   const code = caseOn(file, call, clauses, [added]);
-  return suggest('Take the lock with NX', replaceCode(file, rest.range, code));
+  return suggestTemplate({ title: 'Take the lock with NX', caveat: ttl?.request }, replaceCode(file, rest.range, code));
 }
 
-/** None where every holder stores the same value: there is no token to compare. */
+/** None without a token to compare: every holder stores the same value, or the releasing function is not given it. */
 export function compareAndDeleteSuggestions(file: FileFacts, release: RedisCommand, lock: RedisCommand): readonly Suggestion[] {
   const [[token], own, call] = [lock.rest, functionClauseOf(file, release.list), parentOf(file, release.list)];
   if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0) return [];
   const isInScope =
     own === functionClauseOf(file, lock.list) ||
     own.clause.patterns.some((p) => [...descendants(p)].some((e) => isVariable(e, token.name)));
-  const lastParam = own.clause.patterns.at(-1);
-  if (!isInScope && !(lastParam && own.def.kind === 'def' && canGetParameter(file, own))) return [];
+  if (!isInScope) return [];
   const [statement, script] = [statementOf(file, call), freshName(file, call, 'delete_if_held')];
   const command = replace(release.list.range, `["EVAL", ${script}, 1, ${codeOf(file, release.key.range)}, ${token.name}]`);
   const code = elixir`
@@ -76,11 +78,5 @@ export function compareAndDeleteSuggestions(file: FileFacts, release: RedisComma
     """
 
     ${codeOf(file, statement.range, [command])}`;
-  const edit = replaceCode(file, statement.range, code);
-  if (isInScope || !lastParam) return suggest('Delete the lock only if it still holds the token', edit);
-  return suggest(
-    { title: 'Delete the lock only if it still holds the token', caveat: 'Callers must pass the token.' },
-    insertAt(lastParam.range.end, `, ${token.name}`),
-    edit,
-  );
+  return suggestFix('Delete the lock only if it still holds the token', replaceCode(file, statement.range, code));
 }

@@ -4,10 +4,10 @@ import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../../analysis/values/lock-arguments';
-import { callsTo, type FileFacts, textOf } from '../../../elixir/facts';
-import type { Expr, Tuple } from '../../../elixir/ir';
+import { callsTo, enclosing, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import type { Call, Expr, Tuple } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, suggest } from '../../../lint/edits/code';
+import { codeOf, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
@@ -45,11 +45,18 @@ export function requesterSuggestions(file: FileFacts, pair: Tuple, project: Proj
     return id && isSame(resourceOf(file, definitionOf(file, id))) ? { call, id } : [];
   });
   if (users.some(({ call }) => hasRealRequester(file, call)) || lockedElsewhere(file, project).some(isSame)) return [];
+  // Only the requester can release the lock, so each release must run in the process that took it.
+  const processOf = (call: Call) => {
+    const own = functionClauseOf(file, call);
+    return enclosing(file, call, 'fn') ?? (own?.def.callback ? own.def.module : own);
+  };
+  const holders = users.filter(({ call }) => call.name === 'set_lock').map(({ call }) => processOf(call));
+  if (users.some(({ call }) => call.name === 'del_lock' && !holders.includes(processOf(call)))) return [];
   const caveat = users.some(({ call }) => call.name !== 'trans')
     ? 'The same process must release the lock.'
     : 'Callers may now fail to get the lock.';
   const edits = users.map(({ id }) => replace(id.range, `{${codeOf(file, id.range)}, self()}`));
-  return suggest({ title: 'Use self() as the requester', caveat }, ...edits);
+  return suggestFix({ title: 'Use self() as the requester', caveat }, ...edits);
 }
 
 const locking = [':global.trans', ':global.set_lock', ':global.del_lock'];

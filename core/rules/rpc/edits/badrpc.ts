@@ -3,11 +3,11 @@
 import { runnersOf } from '../../../analysis/calls/call-graph';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import { statementOf, statementsAfter } from '../../../analysis/values/result-branches';
-import { type FileFacts, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { statementOf, statementsAfter, usesOfValue } from '../../../analysis/values/result-branches';
+import { type FileFacts, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Case, calledName, type Expr, hasPart, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggest } from '../../../lint/edits/code';
+import { clauseOf, codeOf, elixir, losesComment, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { passedThrough, wrappedIn } from '../../../lint/edits/pipes';
@@ -30,7 +30,7 @@ function handling(file: FileFacts, call: Call, failure: Failure | undefined, bui
   if (!failure) return [];
   const isPassedOn = failure.code === tabStop(`{:error, ${reason}}`) && !failure.caveat;
   const body = isPassedOn ? failure.code : `${logOf(reason)}\n${failure.code}`.trimEnd();
-  return suggest(
+  return suggestTemplate(
     { title: 'Handle {:badrpc, reason}', caveat: failure.caveat },
     ...(isPassedOn ? [] : requireLogger(file, moduleOf(file, call))),
     ...failure.edits,
@@ -93,10 +93,17 @@ export function comparedWithTrue(file: FileFacts, call: Call): readonly TextEdit
 
 /** For a result that is tested for truth. */
 export const truthSuggestions = (file: FileFacts, call: Call): readonly Suggestion[] =>
-  isPredicate(call) ? suggest('Compare with true', ...comparedWithTrue(file, call)) : fallbackSuggestions(file, call, 'nil');
+  isPredicate(call)
+    ? suggestFix('Compare with true', ...comparedWithTrue(file, call))
+    : fallbackSuggestions(file, call, needsBoolean(file, call) ? 'false' : 'nil');
+
+/** `and`, `or` and `not` raise for `nil`, and so may the callers of a predicate. */
+const needsBoolean = (file: FileFacts, call: Call): boolean =>
+  functionClauseOf(file, call)?.def.name.endsWith('?') ||
+  usesOfValue(file, call).some((use) => use.kind === 'operand' && 'operator' in use.by && ['and', 'or', 'not'].includes(use.by.operator));
 
 /** Passes the result through a function that logs a failure and returns `fallback` for it. */
-export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil' | '[]'): readonly Suggestion[] {
+export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil' | 'false' | '[]'): readonly Suggestion[] {
   const isThere = textOf(file, moduleOf(file, call)?.range ?? call.range).includes(
     `defp result_or(${failureHead(call, 'reason').split(' when')[0]}`,
   );
@@ -110,7 +117,7 @@ export function fallbackSuggestions(file: FileFacts, call: Call, fallback: 'nil'
 
     defp ${name}(result, _fallback), do: result`;
   const added = isThere ? [] : [...requireLogger(file, moduleOf(file, call)), addFunction(file, call, helper)];
-  return suggest(`Log a failed call and take it for ${fallback}`, wrappedIn(file, call, name, fallback), ...added);
+  return suggestTemplate(`Log a failed call and take it for ${fallback}`, wrappedIn(file, call, name, tabStop(fallback)), ...added);
 }
 
 const leaveOut = { title: 'Leave out the nodes that fail', caveat: 'While a node is down, the result covers only the others.' };
@@ -123,21 +130,21 @@ export function skippedFailureSuggestions(file: FileFacts, call: Call, { over, b
     const [index, length = 0] = layer.split(/[/:]/).map(Number);
     return `{${Array.from({ length }, (_, at) => (at === index ? inside : '_')).join(', ')}}`;
   }, '{:badrpc, _}');
-  return suggest(leaveOut, passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`));
+  return suggestTemplate(leaveOut, passedThrough(file, over.call, 0, 'Enum.reject', `&match?(${pattern}, &1)`));
 }
 
 /** For a `use` of the results of `:rpc.multicall`. One that needs a result would crash without the failed ones too. */
 export function failedResultsSuggestions(file: FileFacts, use: Expr): readonly Suggestion[] {
   const by = parentOf(file, use);
   if (by?.kind !== 'call' || !/^(?:sum|concat|join)$/.test(by.name) || isInCapture(file, by)) return [];
-  return suggest(leaveOut, passedThrough(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
+  return suggestTemplate(leaveOut, passedThrough(file, by, 0, 'Enum.reject', '&match?({:badrpc, _}, &1)'));
 }
 
 /** For a `{:badrpc, _}` pattern on the result of `:erpc.call`. */
 export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): readonly Suggestion[] {
   const isCaught = runnersOf(file, call).some((runner) => runner === 'catch' || runner === 'rescue');
   const canSwitch = textOf(file, call.callee) === ':erpc.call' && call.args.length >= 4 && !isCaught;
-  const switched = canSwitch ? suggest('Use :rpc.call, which returns {:badrpc, reason}', replace(call.callee, ':rpc.call')) : [];
+  const switched = canSwitch ? suggestFix('Use :rpc.call, which returns {:badrpc, reason}', replace(call.callee, ':rpc.call')) : [];
   const branching = parentOf(file, call);
   if (branching?.kind !== 'case' || branching.subject !== call) return switched;
   const { clauses, range } = branching;
@@ -153,7 +160,7 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
       case ${codeOf(file, call.range)} do
         ${remaining}
       end`;
-    return suggest('Remove the dead clause', replaceCode(file, range, code));
+    return suggestFix('Remove the dead clause', replaceCode(file, range, code));
   }
   if (!reason || dead.guard || (reason.kind !== 'variable' && !/^:(?:nodedown|timeout)$/.test(textOf(file, reason.range)))) return switched;
   const head = `:error, {:erpc, ${textOf(file, reason.range).replace(':nodedown', ':noconnection')}}`;
@@ -165,5 +172,5 @@ export function erpcSuggestions(file: FileFacts, call: Call, pattern: Expr): rea
     else
       ${remaining}
     end`;
-  return [...suggest('Catch the error that :erpc.call raises', replaceCode(file, range, code)), ...switched];
+  return [...suggestFix('Catch the error that :erpc.call raises', replaceCode(file, range, code)), ...switched];
 }

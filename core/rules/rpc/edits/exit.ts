@@ -1,21 +1,30 @@
 /** Catches the exit of a call to a process that may be gone. */
 
-import { runnersOf } from '../../../analysis/calls/call-graph';
 import { bindingOf, callBehind, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Clause, descendants, type Expr, isAtom, type Try, tagOf, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { clauseOf, codeOf, elixir, endOfLastLine, indented, insertAfter, replaceCode, suggest } from '../../../lint/edits/code';
+import {
+  clauseOf,
+  codeOf,
+  elixir,
+  endOfLastLine,
+  indented,
+  insertAfter,
+  replaceCode,
+  suggestFix,
+  suggestTemplate,
+} from '../../../lint/edits/code';
 import { addFunction, requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { restOfBlock } from '../../../lint/edits/statements';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
-import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { continuesAfter, failureIn, failureOf, skippedNodeOf } from './failure-flow';
+import { indentationAt, type TextEdit } from '../../../text/positions';
+import { failureIn, failureOf, returnsError, skippedNodeOf } from './failure-flow';
 
 const tryCatch = (body: string, clauses: string): string => elixir`
   try do
@@ -39,57 +48,11 @@ export function catchExitSuggestions(file: FileFacts, call: Call, project: Proje
   if (!failure) return [];
   const { range } = isAlone ? statement : restOfBlock(file, statement);
   const body = `${log}\n${failure.code}`.trimEnd();
-  return suggest(
+  return suggestTemplate(
     { title: 'Catch the exit and log it', caveat: failure.caveat },
     ...failure.edits,
     ...requireLogger(file, moduleOf(file, call)),
     replaceCode(file, range, tryCatch(codeOf(file, range), clauseOf(`:exit, ${reason}`, body))),
-  );
-}
-
-/** For `Task.Supervisor.async` on another node, whose function awaits the task. `Task.await` would exit without the link too. */
-export function unlinkTaskSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
-  const own = functionClauseOf(file, call);
-  if (!own || callsTo(file, ['Task.async', 'Task.Supervisor.async', 'Task.await_many'], own).length > 1) return [];
-  const calls = callsTo(file, ['Task.await'], own);
-  const captures = (file.captures.get('Task.await') ?? []).filter(({ range }) => contains(own.clause.range, range));
-  const [arity, otherArity] = new Set([...calls.map(({ args }) => args.length), ...captures.map((capture) => capture.arity)]);
-  if (arity === undefined || otherArity !== undefined) return [];
-  if ([...calls, ...captures].some((awaited) => continuesAfter(file, awaited))) return [];
-  const [start, name] = [freshName(file, call, 'async_remote'), freshName(file, call, 'await_remote')];
-  const params = ['supervisor', ...(call.args.length < 4 ? ['fun'] : ['module', 'function', 'args']), 'options']
-    .slice(0, call.args.length)
-    .join(', ');
-  // `async_nolink` itself exits if the node is already down.
-  const isCaught = runnersOf(file, call).includes('catch');
-  const starter = elixir`
-    defp ${start}(${params}) do
-      Task.Supervisor.async_nolink(${params})
-    catch
-      :exit, reason ->
-        Logger.warning("Task on another node did not start: #{inspect(reason)}")
-        {:not_started, reason}
-    end
-
-    defp ${name}({:not_started, reason}${arity === 2 ? ', _timeout' : ''}), do: ${tabStop('{:error, reason}')}`;
-  const helper = elixir`
-    defp ${name}(task${arity === 2 ? ', timeout' : ''}) do
-      case Task.yield(task, ${arity === 2 ? 'timeout' : '5_000'}) || Task.shutdown(task) || {:exit, :timeout} do
-        {:ok, result} ->
-          result
-
-        {:exit, reason} ->
-          Logger.warning("Task on another node failed: #{inspect(reason)}")
-          ${tabStop('{:error, reason}')}
-      end
-    end`;
-  return suggest(
-    'Use async_nolink and handle a failed task',
-    ...requireLogger(file, own.def.module),
-    isCaught ? insertAt(call.callee.end, '_nolink') : replace(call.callee, start),
-    ...calls.map(({ callee }) => replace(callee, name)),
-    ...captures.map(({ range }) => replace(range, `&${name}/${arity}`)),
-    addFunction(file, call, isCaught ? helper : `${starter}\n\n${helper}`),
   );
 }
 
@@ -115,7 +78,7 @@ export function missingExitSuggestions(
   });
   const last = clauses.at(-1);
   if (!last || added.includes(undefined)) return [];
-  return suggest(
+  return suggestTemplate(
     { title: 'Handle the other exit reasons', caveat: 'A process that did not answer may still be running.' },
     ...((!isCopied && failureFor('')?.edits) || []),
     insertAfter(file, last.range, added.join('\n')),
@@ -151,10 +114,11 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   const keyword = rescueAsCatch(file, body, pattern);
   if (other || !keyword || !users.every(carriesOver)) {
     const outer = indentationAt(file.text, last.range.start).slice(2);
-    const clause = indented(`\ncatch\n  :exit, reason -> ${tabStop('{:error, reason}')}`, outer);
-    return suggest('Catch the exit too', insertAt(endOfLastLine(file, last.range), clause));
+    const result = rescue.some(returnsError) ? '{:error, reason}' : 'exit(reason)';
+    const clause = indented(`\ncatch\n  :exit, reason -> ${tabStop(result)}`, outer);
+    return suggestTemplate('Catch the exit too', insertAt(endOfLastLine(file, last.range), clause));
   }
-  return suggest(
+  return suggestFix(
     'Catch the exit instead',
     keyword,
     insertAt(pattern.range.start, ':exit, '),
@@ -177,5 +141,9 @@ export function stopIfRunningSuggestions(file: FileFacts, call: Call): readonly 
     catch
       :exit, ${wrapped(':noproc')} -> :ok${isOwnNode ? '' : unreachable}
     end`;
-  return suggest('Continue if the process is gone', replace(call.callee, name), addFunction(file, call, helper));
+  return (isOwnNode ? suggestFix : suggestTemplate)(
+    'Continue if the process is gone',
+    replace(call.callee, name),
+    addFunction(file, call, helper),
+  );
 }

@@ -1,7 +1,7 @@
 /** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
 
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
-import { capturesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { capturesOf, exprsRunBy, localCallsOf, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
 import { isLogging } from '../../../analysis/values/logging';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
@@ -38,6 +38,7 @@ import {
   isAtom,
   isUnderscored,
   statementsOf,
+  tagOf,
   tupleItems,
 } from '../../../elixir/ir';
 import { codeOf, spanOf } from '../../../lint/edits/code';
@@ -143,6 +144,9 @@ export const failureIn = (file: FileFacts, branching: Expr, reason: string, proj
     ? failureOf(file, branching, reason, project)
     : undefined;
 
+/** Whether the clause returns `{:error, _}`, which shows that its callers accept one. */
+export const returnsError = ({ body }: Clause): boolean => resultsOf(body).some((e) => tagOf(e) === 'error');
+
 /** The constant that a clause returns, where it does nothing else but log. */
 export function constantResultOf(file: FileFacts, clause: Clause | undefined): string | undefined {
   const [result, other] = clause ? statementsOf(clause.body).filter((e) => !isLogging(e)) : [];
@@ -151,7 +155,7 @@ export function constantResultOf(file: FileFacts, clause: Clause | undefined): s
 }
 
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */
-export function continuesAfter(file: FileFacts, e: Expr, seen = new Set<FunctionDef>()): boolean {
+function continuesAfter(file: FileFacts, e: Expr, seen = new Set<FunctionDef>()): boolean {
   for (const [above, below] of stepsUpFrom(file, e)) {
     if (isStatement(file, below)) return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => !isLogging(part)));
     const isBound = above.kind === 'match' && !isUnderscored(above.pattern);

@@ -13,14 +13,13 @@ import {
   endOfLastLine,
   losesComment,
   spliceArguments,
-  suggest,
+  suggestFix,
   writtenModuleOf,
 } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
-import { tabStop } from '../../../lint/suggestion';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 
 /** A public function that does the same. It takes `args` before the parameters of the anonymous function. */
@@ -35,7 +34,8 @@ interface Named {
 /** For a function that is an argument of `call`, or the first one of the `apply` that it runs. */
 export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonly Suggestion[] {
   const named = namedFor(file, sent);
-  if (!named) return [];
+  // A new public function does not exist on the nodes that still run the previous release.
+  if (named?.title !== sendByName) return [];
   const list = parentOf(file, sent);
   const isApplied = list?.kind === 'list';
   const given = isApplied ? list.items[1] : undefined;
@@ -43,14 +43,14 @@ export function mfaSuggestions(file: FileFacts, call: Call, sent: Expr): readonl
   const args = [...named.args, ...(given?.kind === 'list' ? given.items.map((item) => codeOf(file, item.range)) : [])];
   const mfa = [named.module, `:${named.name}`, `[${args.join(', ')}]`];
   const [index, count] = isApplied ? [call.args.indexOf(list) - 2, 3] : [call.args.indexOf(sent), 1];
-  return suggest(named.title, spliceArguments(file, call, index, count, mfa, sent.range), ...named.edits);
+  return suggestFix(named.title, spliceArguments(file, call, index, count, mfa, sent.range), ...named.edits);
 }
 
-/** For a query, which takes `{module, function, arguments}` and adds the state as the last argument. */
+/** For a query, which takes `{module, function, arguments}` and adds the state as the last argument. `:ra` 3 accepts nothing else. */
 export function mfaTupleSuggestions(file: FileFacts, call: Call, query: Expr): readonly Suggestion[] {
   const named = namedFor(file, query);
   const tuple = named && `{${named.module}, :${named.name}, [${named.args.join(', ')}]}`;
-  return tuple ? suggest(named.title, spliceArguments(file, call, 1, 1, [tuple], query.range), ...named.edits) : [];
+  return tuple ? suggestFix(named.title, spliceArguments(file, call, 1, 1, [tuple], query.range), ...named.edits) : [];
 }
 
 function namedFor(file: FileFacts, sent: Expr): Named | undefined {
@@ -128,7 +128,7 @@ function extracted(file: FileFacts, fn: Fn): Named | undefined {
     ...new Map(renamed.map((edit) => [edit.range.start, edit])).values(),
   ]);
   const topic = own.def.callback ? (atomOrTagOf(own.clause.patterns[0])?.match(/^[a-z]\w*$/)?.[0] ?? 'run') : own.def.name;
-  const name = tabStop(freshName(file, fn, topic.replace(/[?!]?$/, '_on_node')));
+  const name = freshName(file, fn, topic.replace(/[?!]?$/, '_query'));
   const all = [...args, ...params];
   const added = elixir`
     @doc false

@@ -5,13 +5,14 @@ import { statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, findFunction, functionClauseOf, moduleOf, textOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, elixir, replaceCode, suggest } from '../../../lint/edits/code';
+import { codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { lookupOf } from '../../../project/usage/cluster-names';
 import { hasErpc } from './failure-flow';
+import { openTimeout } from './timeout';
 
 /** `reported` are the uses with a finding in the file. Those of the same function clause change together, since any of them raises. */
 export function onOwnNodeSuggestions(
@@ -29,14 +30,17 @@ export function onOwnNodeSuggestions(
   const isInfo = use.name.endsWith('info');
   const wanted = isInfo ? 'process_info' : /alive/.test(use.name) ? 'process_alive?' : use.name;
   const params = ['pid', isInfo ? 'item' : 'options'].slice(0, arity).join(', ');
-  const remote = `${hasErpc(project) ? ':erpc' : ':rpc'}.call(node(pid), ${use.module}, :${use.name}, [${params}], 5_000)`;
+  const callStart = `${hasErpc(project) ? ':erpc' : ':rpc'}.call(node(pid), ${use.module}, :${use.name}, [${params}],`;
+  const timeout = openTimeout(file, project);
+  const remote = `${callStart} ${timeout.code})`;
   const module = moduleOf(file, use);
   const existing = module && findFunction(module, wanted, arity);
-  const isThere = existing?.clauses.some(({ clause }) => textOf(file, clause.range).includes(remote)) ?? false;
+  const isThere =
+    existing?.clauses.some(({ clause }) => withoutSpaces(textOf(file, clause.range)).includes(withoutSpaces(callStart))) ?? false;
   const name = isThere ? wanted : freshName(file, use, wanted);
   const renamed = uses.map((each) => (each.kind === 'call' ? replace(each.callee, name) : replace(each.range, `&${name}/${arity}`)));
   const title = "Run the call on the process's node";
-  if (isThere) return suggest(title, ...renamed);
+  if (isThere) return suggestFix(title, ...renamed);
   // What the local function returns for a process that has exited.
   const dead = isInfo ? (use.module === 'Process' ? 'nil' : ':undefined') : 'false';
   const pid = use.kind === 'call' && use.args[0] ? definitionOf(file, use.args[0]) : undefined;
@@ -64,8 +68,10 @@ export function onOwnNodeSuggestions(
         end
       end`;
   const unregistered = absent && absent !== 'empty' ? `defp ${name}(${notFound}), do: ${dead}\n\n` : '';
-  return suggest(title, ...renamed, addFunction(file, use, unregistered + helper));
+  return suggestTemplate({ title, caveat: timeout.request }, ...renamed, addFunction(file, use, unregistered + helper));
 }
+
+const withoutSpaces = (code: string): string => code.replace(/\s/g, '');
 
 const arityOf = (use: Call | Capture): number => (use.kind === 'call' ? use.args.length : use.arity);
 
@@ -76,8 +82,8 @@ function terminateOnOwnNode(file: FileFacts, call: Call): readonly Suggestion[] 
   const isPlain = pid.kind === 'variable' || pid.kind === 'field';
   const name = isPlain ? codeOf(file, pid.range) : freshName(file, call, 'pid');
   const addressed = replace(supervisor.range, `{${codeOf(file, supervisor.range)}, node(${name})}`);
-  if (isPlain) return suggest(title, addressed);
+  if (isPlain) return suggestFix(title, addressed);
   if (statementOf(file, call) !== call || textOf(file, pid.range).includes('&')) return [];
   const code = `${name} = ${codeOf(file, pid.range)}\n${codeOf(file, call.range, [addressed, replace(pid.range, name)])}`;
-  return suggest(title, replaceCode(file, call.range, code));
+  return suggestFix(title, replaceCode(file, call.range, code));
 }

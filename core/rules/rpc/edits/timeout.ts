@@ -1,28 +1,25 @@
 /** Adds a timeout to a remote call, and handles the failure that it brings where the code would mistake or lose it. */
 
-import type { Search } from '../../../analysis/calls/call-graph';
 import { exprsRunBy } from '../../../analysis/values/data-flow';
-import { numberOf } from '../../../analysis/values/evaluation/evaluate';
 import { isLogging } from '../../../analysis/values/logging';
-import { hasWord } from '../../../analysis/values/name-words';
 import { clauseMatches, mayMatch, namesTag, type Shape } from '../../../analysis/values/pattern-matching';
-import { answersOf, isStatement, isTruthTest, patternsMatching, usesOfValue } from '../../../analysis/values/result-branches';
-import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
-import { type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, tagOf, tupleItems } from '../../../elixir/ir';
+import { answersOf, isStatement, isTruthTest, usesOfValue } from '../../../analysis/values/result-branches';
+import { ancestorsOf, enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Case, type Clause, type Expr, isAtom, isUnderscored, type Try, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { appendArgument, insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, clauseOf, codeOf, insertAfter, replaceCode, spliceArguments, suggest } from '../../../lint/edits/code';
+import { assigned, clauseOf, codeOf, insertAfter, replaceCode, spliceArguments, suggestTemplate } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
+import { type OpenValue, openValue } from '../../../lint/edits/settings';
 import { addCaseClause } from '../../../lint/edits/statements';
-import type { Fix, Suggestion } from '../../../lint/rule';
+import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
 import { contains, type Range, type TextEdit } from '../../../text/positions';
-import { callsServer, callsServerWithTimeout, remoteWorkHas, waits } from '../analysis/remote-work';
 import { comparedWithTrue, isPredicate } from './badrpc';
-import { constantResultOf, failureIn, hasErpc } from './failure-flow';
+import { constantResultOf, failureIn, hasErpc, returnsError } from './failure-flow';
 
 /** The arguments without the options of `:erpc`. */
 const workOf = ({ module, args }: Call): readonly Expr[] => (module === ':erpc' && [3, 5].includes(args.length) ? args.slice(0, -1) : args);
@@ -36,104 +33,82 @@ function remoteFunctionOf(call: Call): string {
 /** Whether the call asks if a process is alive: then a timeout must not count as "no". */
 const checksLiveness = (call: Call): boolean => /alive/.test(remoteFunctionOf(call));
 
-/** A timeout that is longer than the one that the remote function is given. */
-function timeoutAbove(file: FileFacts, inner: Expr): string {
-  const known = numberOf(file, inner);
-  return known === undefined ? `${codeOf(file, inner.range)} + 5_000` : (known + 5_000).toLocaleString('en-US').replaceAll(',', '_');
-}
-
-/** Work that grows with the data, or that a caller chooses: no number is right for it. */
-export const isOpenEnded = (name: string): boolean =>
-  hasWord(
-    name,
-    /^(?:apply|run|exec(?:ute)?|eval|(?:re)?sync|backup|restore|migrate|copy|transfer|import|export|compact|(?:re)?build|reindex|snapshot|drain|compile|deploy|install)$/,
-  );
-
-/** A timeout for the call; undefined where the code shows no bound for its work. */
-function limitFor(file: FileFacts, call: Call, project: ProjectFacts | undefined): string | undefined {
+/** Whether the caller chooses the remote function, so that no single timeout fits. */
+function runsAnyFunction(call: Call): boolean {
   const work = workOf(call);
   const [, name, last] = work.slice(-3);
-  const args = last?.kind === 'list' ? last.items : [];
-  const isSlow = /start|stop|load(?!ed)|wait/.test(remoteFunctionOf(call));
-  // A large number is as likely a size, unless the function waits.
-  const own = args.find((e) => isLimit(e) && (e.kind !== 'integer' || isSlow));
-  if (own) return timeoutAbove(file, own);
-  if (call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn') return undefined;
-  if (isOpenEnded(remoteFunctionOf(call))) return undefined;
-  const runs = (search: Search) => remoteWorkHas(search, file, call, project);
-  if (runs(callsServerWithTimeout)) return undefined;
-  return isSlow || runs(waits) ? '60_000' : runs(callsServer) ? '10_000' : '5_000';
+  return call.name !== 'multi_call' && work.length > 2 && name?.kind !== 'atom' && last?.kind !== 'fn';
 }
 
-/** Whether the called function is told how long it may take. */
-function isLimit(e: Expr): boolean {
-  if (e.kind === 'integer') return e.value >= 5_000;
-  if (e.kind === 'call') return e.module === ':timer';
-  return (e.kind === 'variable' || e.kind === 'attribute' || e.kind === 'field') && /timeout|_ms$/.test(e.name);
+/** Whether a catch-all clause would take the error of a missing setting for a failed call. */
+function swallowsErrors(file: FileFacts, call: Call): boolean {
+  const catchesAll = ({ rescue, catch: caught }: Try): boolean =>
+    rescue.some(({ patterns: [error] }) => error?.kind === 'variable') ||
+    caught.some(({ patterns: [kind, reason] }) => reason?.kind === 'variable' && mayMatch(kind, 'error'));
+  return [...ancestorsOf(file, call)].some((e) => e.kind === 'try' && contains(e.body.range, call.range) && catchesAll(e));
 }
 
-/** A limit for calls of named functions, where a clause takes the failure that it brings. */
-export function timeoutFix(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): Fix | undefined {
-  const title = 'Add a 5-second timeout';
-  const edits = calls.map((call) => {
-    const isNamed = /^(?:alias|atom)$/.test(call.args.at(-3)?.kind ?? '') && !checksLiveness(call);
-    return isNamed && patternsMatching(file, call).some(takesEveryFailure) && limitFor(file, call, project) === '5_000'
-      ? appendArgument(file, call, '5_000', title)?.edits[0]
-      : undefined;
-  });
-  return edits.every((edit) => edit !== undefined) ? { title, edits } : undefined;
-}
+export const openTimeout = (file: FileFacts, project: ProjectFacts | undefined): OpenValue =>
+  openValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
 
-/** `{:badrpc, reason}`. */
-function takesEveryFailure(pattern: Expr): boolean {
-  return tagOf(pattern) === 'badrpc' && tupleItems(pattern)[1]?.kind === 'variable';
+/** Replaces the `:infinity` of a `GenServer.call/3`. */
+export function finiteTimeoutSuggestions(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+  const [, message, infinity] = call.args;
+  if (!infinity || !atomOrTagOf(message) || swallowsErrors(file, call)) return [];
+  const { code, request } = openTimeout(file, project);
+  return suggestTemplate({ title: 'Exit after a timeout', caveat: request }, replace(infinity.range, code));
 }
 
 /** `calls` run for one caller, which hangs as long as one of them has no timeout. */
 export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], project: ProjectFacts | undefined): readonly Suggestion[] {
-  const each = calls.map((call) => boundedCall(file, call, project)[0]);
+  if (calls.some((call) => runsAnyFunction(call) || swallowsErrors(file, call))) return [];
+  const { code, request } = openTimeout(file, project);
+  const each = calls.map((call) => boundedCall(file, call, code, project)[0]);
   if (!each.every((one) => one !== undefined)) return [];
   // Several of them may need the same `require` or `catch` clause.
   const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
   const isApart = edits.every((edit) => edits.every((other) => other === edit || !isInside(edit.range, other.range)));
-  const caveat = each.find((one) => one.caveat)?.caveat;
-  if (each.length === 1) return each;
-  return isApart ? suggest({ title: 'Add a timeout to each remote call of this caller', caveat }, ...edits) : [];
+  const caveat = [request, ...new Set(each.flatMap((one) => one.caveat ?? []))].join(' ');
+  if (each.length === 1) return each.map((one) => ({ ...one, caveat }));
+  return isApart ? suggestTemplate({ title: 'Add a timeout to each call of this caller', caveat }, ...edits) : [];
 }
 
 const isInside = (inner: Range, outer: Range): boolean => outer.start < inner.end && inner.start < outer.end;
 
-function boundedCall(file: FileFacts, call: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
+function boundedCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
   const title = 'Add a timeout';
-  const timeout = limitFor(file, call, project);
-  const added = timeout && withTimeout(file, call, tabStop(timeout));
+  const added = withTimeout(file, call, timeout);
   if (!added) return [];
   const known = libraryFunctionOf(call);
   const logged = known?.failures === 'pair' ? logBadNodes(file, call, [added]) : [];
   if (logged.length > 0)
-    return suggest(
+    return suggestTemplate(
       {
-        title: 'Add a timeout and log the nodes that do not reply',
+        title: 'Add a timeout and log unresponsive nodes',
         caveat: 'A slow node now counts as down. Check what the code concludes without its reply.',
       },
       ...logged,
     );
   if (call.module === ':erpc' && call.name === 'call') {
     const caught = catchTimeout(file, call);
-    return caught ? suggest(handled, added, caught) : suggest({ title, caveat: 'The call raises after it.' }, added);
+    return caught
+      ? suggestTemplate(handled, added, caught)
+      : suggestTemplate({ title, caveat: 'The call raises when it times out.' }, added);
   }
   if (call.module === ':erpc' && call.name === 'multicall' && dropsFailures(file, call)) return [];
-  if (!known?.badrpc) return suggest(title, added);
+  if (!known?.badrpc) return suggestTemplate(title, added);
   if (isTruthTest(file, call) && !checksLiveness(call))
     return isPredicate(call)
-      ? suggest('Add a timeout and compare with true', added, ...comparedWithTrue(file, call))
-      : suggest(title, added);
+      ? suggestTemplate('Add a timeout and compare with true', added, ...comparedWithTrue(file, call))
+      : suggestTemplate(title, added);
   if (isTakenForData(file, call) && hasErpc(project) && textOf(file, call.callee) === ':rpc.call' && added.range.start > call.callee.end)
-    return suggest('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added);
+    return suggestTemplate('Add a timeout and raise if the call fails', replace(call.callee, ':erpc.call'), added);
   if (isPassedOnUnchecked(file, call)) return [];
   const branching = usesOfValue(file, call).flatMap((use) => (use.kind === 'matched' && use.at.kind === 'case' ? use.at : []))[0];
   const index = branching && indexForTimeout(branching, checksLiveness(call));
-  if (!branching || index === undefined) return checksLiveness(call) && !isReturned(file, call) ? [] : suggest(title, added);
+  const caveat = branching ? undefined : 'Handle `{:badrpc, :timeout}`, which the call can now return.';
+  if (!branching || index === undefined)
+    return checksLiveness(call) && !isReturned(file, call) ? [] : suggestTemplate({ title, caveat }, added);
 
   // A slow node is as good as one that is down, except that its processes live.
   const whenDown = constantResultOf(file, clauseFor(branching, ['badrpc', 'nodedown']));
@@ -141,7 +116,7 @@ function boundedCall(file: FileFacts, call: Call, project: ProjectFacts | undefi
   const same = checksLiveness(call) ? (whenDown === 'false' ? 'true' : undefined) : whenDown;
   const result = failure && !failure.caveat ? failure : same ? { code: tabStop(same), edits: [] } : failure;
   return result
-    ? suggest(handled, added, ...result.edits, addCaseClause(file, branching, clauseOf('{:badrpc, :timeout}', result.code), index))
+    ? suggestTemplate(handled, added, ...result.edits, addCaseClause(file, branching, clauseOf('{:badrpc, :timeout}', result.code), index))
     : [];
 }
 
@@ -181,7 +156,9 @@ function catchTimeout(file: FileFacts, call: Call): TextEdit | undefined {
   const isCaught = around.catch.some(
     ({ patterns: [kind, reason] }) => reason && mayMatch(kind, 'error') && mayMatch(reason, ['erpc', 'timeout']),
   );
-  return isCaught ? undefined : insertAfter(file, last.range, `:error, {:erpc, :timeout} -> ${tabStop('{:error, :timeout}')}`);
+  return isCaught || !around.catch.some(returnsError)
+    ? undefined
+    : insertAfter(file, last.range, `:error, {:erpc, :timeout} -> ${tabStop('{:error, :timeout}')}`);
 }
 
 const isReturned = (file: FileFacts, call: Call): boolean => usesOfValue(file, call).every(({ kind }) => kind === 'returned');

@@ -1,0 +1,163 @@
+/** The uses of a recorded time that a change of its clock would not cover. */
+
+import { lastPart } from '../../../analysis/sources/project-sources';
+import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
+import { usesOfPattern } from '../../../analysis/values/bindings';
+import { calledFunction } from '../../../analysis/values/data-flow';
+import { resultParts, returnedBy } from '../../../analysis/values/flow/containers';
+import { each, everything, type Part, unnamed } from '../../../analysis/values/flow/parts';
+import { type Place, placeRead, storedBy } from '../../../analysis/values/flow/places';
+import {
+  callsIn,
+  collect,
+  enclosing,
+  exprsIn,
+  type FileFacts,
+  findFunction,
+  functionClauseOf,
+  isProcess,
+  type ModuleDef,
+  moduleOf,
+  onceFor,
+  parentOf,
+} from '../../../elixir/facts';
+import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { doesAny } from '../../../libraries/functions';
+import type { ProjectFacts } from '../../../project/project';
+import { passedOutReadings, returnedReadings } from './escapes';
+import { rowsOf, untracedColumnsOf } from './match-specs';
+import { operationsIn, timeChecksIn } from './time-checks';
+import { convertsShiftedDate, isDuration, isRecorded, isStandard, publicResultsOf, type Trace, traceAll, traceOf } from './time-flow';
+import { heldReadings } from './travels';
+
+/** Whether code other than the traced operations may read or write the time. `exposedReadings` has the uses that the tracer can follow. */
+export function hasOtherUse(file: FileFacts, module: ModuleDef, traces: readonly Trace[], project: ProjectFacts | undefined): boolean {
+  if (traces.some(({ isStored }) => isStored) && checksUntracedTime(file, module)) return true;
+  return traces.some((trace) => hasUntracedWriter(file, module, trace) || isUsedElsewhere(file, module, trace, project));
+}
+
+/** Whether the module compares the wall clock with an unnamed value of unknown origin, which may be the stored time. */
+const checksUntracedTime = (file: FileFacts, module: ModuleDef): boolean =>
+  timeChecksIn(file).some(
+    ({ expr, time, trace }) =>
+      moduleOf(file, expr) === module && trace.isStored && !isRecorded(trace) && trace.fields.size === 0 && !isDuration(file, time),
+  );
+
+/** Whether a field is set by a function that the tracer does not know, or belongs to a map that callers build and the module only updates. */
+function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: Trace): boolean {
+  const isField = (key: Expr | undefined): boolean => key?.kind === 'atom' && trace.fields.has(key.value);
+  const isUntraced = (call: Call): boolean => !resultParts(file, call, []) && !setsField(call) && call.args.slice(1).some(isField);
+  if (callsIn(file, module).some(isUntraced)) return true;
+  const buildsRecord = (write: Expr): boolean => {
+    const record = enclosing(file, write, 'map');
+    return record !== undefined && !record.base && traceOf(file, write).readings.size > 0;
+  };
+  const isOwn = (name: string): boolean => module.struct?.has(name) || fieldWritesIn(file, module, name).some(buildsRecord);
+  return isHeld(file, module, trace) && ![...trace.fields.keys()].every(isOwn);
+}
+
+const isHeld = (file: FileFacts, module: ModuleDef, { readings }: Trace): boolean =>
+  [...readings].some((reading) => heldReadings(module, file).has(reading));
+
+const setsField = (call: Call): boolean => doesAny(call, 'sets field') || (call.local && call.name === 'assign');
+
+/** Whether other modules pass such a time in, or name a field or a store that holds it; or a template may show it. */
+function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
+  const fields = [...trace.fields.keys()];
+  const isInTemplate = (field: string) =>
+    !findFunction(module, 'render', 1) || new RegExp(String.raw`[@.]${field}\b`).test(templatesIn(file));
+  if (callsIn(file, module).some(({ name }) => name === 'assign') && fields.some(isInTemplate)) return true;
+
+  const name = lastPart(module.name);
+  const siblings = file.text.slice(0, module.range.start) + file.text.slice(module.range.end);
+  const isFound = (...words: [string, ...string[]]): boolean =>
+    (file.modules.length > 1 && words.every((word) => siblings.includes(word))) ||
+    (project?.code.filesWith(words).some(({ path }) => path !== file.path) ?? false);
+  if ([...trace.publicFunctions].some((def) => isFound(name, def.name))) return true;
+  if (fields.some((field) => (isProcess(module) ? isFound(name, field, ':sys.') : isFound(name, field)))) return true;
+  // A caller can pass the record on to code that never names this module.
+  if (isHeld(file, module, trace) && isFound(`${name}.`) && fields.some((field) => isFound(field))) return true;
+  return placesHolding(file, module, trace).some(({ kind, name: key }) => {
+    const reader = readers[kind];
+    const word = /^[A-Z]/.test(key) ? lastPart(key) : key.replace(/^:?/, ':');
+    if (kind === 'term') return [`(${word}`, `{${word},`, `.${word}`].some((written) => isFound(':persistent_term.', written));
+    return reader !== undefined && (isFound(reader, name) || (key !== '' && isFound(reader, word)));
+  });
+}
+
+/** The module through which any code on the node can read a store. */
+const readers: Partial<Record<Place['kind'], string>> = { table: ':ets.', term: ':persistent_term.', agent: 'Agent.get' };
+
+export function placesHolding(file: FileFacts, module: ModuleDef, trace: Trace): readonly Place[] {
+  const writes = trace.isStored ? callsIn(file, module).flatMap((call) => storedBy(file, call)) : [];
+  const holdsIt = (value: Expr) => [...traceAll(file, [[value, [everything]]]).readings].some((reading) => trace.readings.has(reading));
+  return writes.filter(({ place, value }) => place.kind in readers && holdsIt(value)).map(({ place }) => place);
+}
+
+const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e) => (e.kind === 'sigil' ? e.text : [])).join());
+
+/** The readings that are used for more than comparing and subtracting: shown, returned, or passed to code that may expect a date. */
+export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => {
+  const operations = new Set(operationsIn(file).map(({ expr }) => expr));
+  const patterns = patternIds(file);
+  const uses = exprsIn(file, module).flatMap((e) => {
+    if (patterns.has(e.id)) return matchedAsDate(file, e);
+    return operations.has(e) ? [] : exposedBy(file, e);
+  });
+  const returned = publicResultsOf(module).flatMap((e): readonly Part[] => [[e, tagOf(e) === 'ok' ? ['1/2'] : []]]);
+  return new Set([...traceAll(file, [...uses, ...returned]).readings, ...passedOutReadings(file), ...returnedReadings(file, module)]);
+});
+
+function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
+  const all = (exprs: readonly (Expr | string | undefined)[], depth = unnamed) =>
+    exprs.flatMap((part) => (typeof part === 'object' ? [[part, [depth]] as const] : []));
+  switch (e.kind) {
+    case 'string':
+      return all(e.parts);
+    case 'bitstring':
+      return all(e.items);
+    case 'apply':
+      return all(e.args);
+    case 'field':
+      return [[e.subject, []]];
+    case 'tuple':
+      return tagOf(e) === 'reply' ? all([e.items[1]]) : [];
+    case 'binary':
+      return /^(?:[*/]|[=!]==?)$/.test(e.operator) && !isAtom(e.right, 'nil') ? [e.left, e.right].map((side) => [side, []]) : [];
+    case 'call': {
+      if (e.module === 'Enum' && e.args.some(isDateSorter)) return all(e.args.flatMap((arg) => returnedBy(file, arg)));
+      if (storedBy(file, e).some(({ place }) => place.module !== '' && place.module !== moduleOf(file, e)?.name))
+        return all(e.args, everything);
+      const isFollowed = resultParts(file, e, []) ?? placeRead(file, e, []) ?? storedBy(file, e)[0];
+      const def = calledFunction(file, e);
+      if (convertsShiftedDate(e)) return [];
+      if (isFollowed || (def && def.kind !== 'defdelegate') || doesAny(e, 'shifts time') || setsField(e)) return [];
+      if (e.module === ':ets') return exposedByTableCall(file, e);
+      return all(e.args, isStandard(e) && e.name !== 'send' ? unnamed : everything);
+    }
+    default:
+      return [];
+  }
+}
+
+const isDateModule = (name: string | undefined): boolean => /^(?:Naive)?(?:DateTime|Date|Time)$/.test(name ?? '');
+
+/** `DateTime`, `{:desc, DateTime}` or `&DateTime.before?/2`. */
+function isDateSorter(e: Expr): boolean {
+  if (e.kind === 'tuple') return e.items.some(isDateSorter);
+  return e.kind === 'alias' ? isDateModule(e.name) : e.kind === 'capture' && isDateModule(e.module);
+}
+
+/** The value that a pattern such as `%DateTime{} = time` matches. Without a variable, that may be any value of its function. */
+function matchedAsDate(file: FileFacts, pattern: Expr): readonly Part[] {
+  if (pattern.kind !== 'map' || pattern.struct?.kind !== 'alias' || !isDateModule(pattern.struct.name)) return [];
+  const match = parentOf(file, pattern);
+  const uses = match?.kind === 'match' ? [match.pattern, match.value].flatMap((side) => usesOfPattern(file, side)) : [];
+  const own = functionClauseOf(file, pattern);
+  return uses.length > 0 || !own ? each(uses, []) : each([...own.clause.patterns, ...exprsIn(file, own)], [everything]);
+}
+
+function exposedByTableCall(file: FileFacts, call: Call): readonly Part[] {
+  if (call.name.startsWith('update')) return [...each(call.args, [unnamed]), ...rowsOf(file, call, [unnamed])];
+  return /^(?:match|select)/.test(call.name) ? untracedColumnsOf(file, call) : [];
+}

@@ -1,5 +1,0 @@
-defmodule Proofs.Application do
-  use Application
-
-  def start(_type, _args), do: Supervisor.start_link([Proofs.Pulse], strategy: :one_for_one)
-end

@@ -1,0 +1,3 @@
+import Config
+
+config :proofs, rpc_timeout: 5_000
