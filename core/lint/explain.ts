@@ -36,7 +36,10 @@ export function explainBriefly(rule: Rule): string {
 
 /** The example on the rule's page that shows reported code and its correction. */
 export function correctedExampleOf(rule: Rule): ShownExample | undefined {
-  return pageOf(rule).examples.find(({ withOneRemedy }) => withOneRemedy !== undefined);
+  const { examples } = pageOf(rule);
+  const paired = examples.find(({ withOneRemedy }) => withOneRemedy !== undefined);
+  // A correction in another file than the finding's needs an example of its own.
+  return paired ?? examples.find(({ good, markdown }) => good !== undefined && /^With `/m.test(markdown));
 }
 
 /** Why a rule matters, in the first sentence of its rationale. */

@@ -37,6 +37,8 @@ export interface Workbench {
   choose(title: string): Promise<void>;
   /** Takes a code action at the caret with the keyboard: asked for again where VS Code drops the request on a busy machine. */
   quickFix(title: string): Promise<void>;
+  /** A tab stop in the editor that has the focus. */
+  tabStop(): Locator;
   /** The panel of the refactor preview. */
   readonly preview: Locator;
   endPreview(button: 'Apply' | 'Discard'): Promise<void>;
@@ -135,6 +137,7 @@ export function workbenchOf(page: Page): Workbench {
     completions: () => page.locator('.suggest-widget.visible'),
     choose: async (title) => action(title).click(),
     quickFix,
+    tabStop: () => page.locator('.monaco-editor.focused .snippet-placeholder').first(),
     preview,
     endPreview: async (name) => {
       await preview.locator('.monaco-list-row').first().waitFor();

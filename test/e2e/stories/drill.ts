@@ -72,9 +72,10 @@ step('two leaders are a failed test, a squiggle with its steps, and a picture th
 step('Apply the fix makes the chosen edit for the cause, also in a file that is closed', async () => {
   await workbench.page.getByRole('tab', { name: /^leader\.ex/ }).click({ button: 'middle' });
   await shown().getByRole('button', { name: 'Apply the fix' }).first().click();
-  await workbench.page.locator('.quick-input-list').getByText('(review)').first().waitFor();
+  await workbench.page.locator('.quick-input-list').getByText('and step down').first().waitFor();
   await workbench.picture('drill-fix');
-  await workbench.pick('(review)');
+  await workbench.pick('and step down');
+  await workbench.endPreview('Apply');
   await workbench.page.locator('.tab.dirty', { hasText: 'leader.ex' }).waitFor();
   await workbench.picture('drill-fixed');
 });

@@ -59,6 +59,8 @@ async function byCommandLine(files: Texts, file: string, line: number): Promise<
   return texts;
 }
 
+const unsaved = (): Locator => workbench.page.locator('.activitybar .badge[aria-label*="unsaved file"]');
+
 /** Saves all until the disk has these texts: an edit arrives some time after its key or click. */
 async function untilSaved(project: string, expected: Texts): Promise<void> {
   const read = (): Texts => textsIn(path.join(folder, project), expected);
@@ -69,7 +71,7 @@ async function untilSaved(project: string, expected: Texts): Promise<void> {
   }
   for (const [file, text] of Object.entries(read())) assert.equal(text, expected[file]);
   // An undo during a save would leave the file on the disk as it is. The badge also counts the files that have no tab.
-  await workbench.page.locator('.activitybar .badge[aria-label*="unsaved file"]').waitFor({ state: 'hidden' });
+  await unsaved().waitFor({ state: 'hidden' });
 }
 
 /** Puts the caret into the first occurrence of `part`. Returns its line. */
@@ -89,6 +91,8 @@ async function take({ file, at, title }: Shape): Promise<number> {
   await workbench.editor.locator('.squiggly-error, .squiggly-warning, .squiggly-info').first().waitFor();
   const line = await goTo(shapesProject[file] ?? '', at);
   await workbench.quickFix(title);
+  await workbench.preview.or(unsaved()).filter({ visible: true }).waitFor();
+  if (await workbench.preview.isVisible()) await workbench.endPreview('Apply');
   return line;
 }
 
@@ -116,12 +120,12 @@ for (const [name, shape] of Object.entries(shapes)) {
   });
 }
 
-step('the caveat of an edit is shown after it, also of one that changes two files', async () => {
+step('the caveat of an edit is shown, with or without a preview', async () => {
   await workbench.run('Notifications: Show Notifications');
   const messages = workbench.page.locator('.notifications-center .notification-list-item');
-  for (const caveat of ['Create the Secret', 'Check all senders']) await messages.filter({ hasText: caveat }).waitFor();
+  for (const caveat of ['Its default scope', 'Check all senders']) await messages.filter({ hasText: caveat }).waitFor();
   // A message that is not expanded shows one line.
-  await messages.filter({ hasText: 'Create the Secret' }).and(workbench.page.locator('.expanded')).waitFor();
+  await messages.filter({ hasText: 'Its default scope' }).and(workbench.page.locator('.expanded')).waitFor();
   assert.equal(await messages.locator('.codicon-error').count(), 0);
   await workbench.run('Notifications: Clear All Notifications');
 });

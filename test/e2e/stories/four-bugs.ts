@@ -24,8 +24,8 @@ const step = story('four-bugs', {
 
 const squiggles = () => workbench.editor.locator('.squiggly-error, .squiggly-warning');
 
-/** Opens the light bulb on the squiggle of a file, and takes its first entry. `remaining` is the code that the edit adds, where a finding stays. */
-async function fixFromBulb(file: string, title: RegExp, remaining?: RegExp): Promise<void> {
+/** Opens the light bulb on the squiggle of a file, and takes its first entry. */
+async function takeFromBulb(file: string, title: RegExp): Promise<void> {
   await workbench.open(file);
   // The light bulb appears only when the caret moves.
   await workbench.page.keyboard.press('Control+Home');
@@ -38,8 +38,11 @@ async function fixFromBulb(file: string, title: RegExp, remaining?: RegExp): Pro
   assert.match(titles.at(-1) ?? '', /^Disable .* for this project/);
   await workbench.picture(`bulb in ${file}`);
   await workbench.choose((titles[0] ?? '').trim());
-  if (remaining) await workbench.editor.getByText(remaining).first().waitFor();
-  else await squiggles().first().waitFor({ state: 'detached' });
+}
+
+async function fixFromBulb(file: string, title: RegExp): Promise<void> {
+  await takeFromBulb(file, title);
+  await squiggles().first().waitFor({ state: 'detached' });
 }
 
 async function saved(file: string, within = added): Promise<string> {
@@ -49,7 +52,9 @@ async function saved(file: string, within = added): Promise<string> {
 }
 
 step('an election gets a quorum of the size that the application has configured', async () => {
-  await fixFromBulb('election.ex', /^Require a majority/, /may_lead/);
+  await takeFromBulb('election.ex', /^Require a majority/);
+  await workbench.endPreview('Apply');
+  await workbench.tabStop().waitFor();
   const text = await saved('election.ex');
   assert.ok(text.includes('\n    if leader_dead?() and may_lead?() do\n      become_leader()\n'), text);
   assert.match(text, /Application\.fetch_env!\(:inventory, :members\)/);
@@ -65,15 +70,17 @@ step('the light bulb of an election opens the wizard for its module, in the proj
 });
 
 step('where no size is configured, the cursor waits at it', async () => {
-  await fixFromBulb('standby.ex', /^Require a majority, and step down/);
+  await takeFromBulb('standby.ex', /^Require a majority, and step down.* \(fill in\)/);
+  await workbench.preview.getByText('standby.ex').click();
+  await workbench.page.locator('.multiDiffEditor .line-insert').first().waitFor();
+  await workbench.picture('preview of an election');
+  await workbench.endPreview('Apply');
+  await workbench.tabStop().waitFor();
   await workbench.picture('tab stop');
   await workbench.page.keyboard.type('5');
   const text = await saved('standby.ex', path.join(folder, 'yard'));
   assert.ok(text.includes('\n      leader != nil or state.leader == node() -> {:noreply, %{state | leader: leader}}\n'), text);
-  assert.ok(
-    text.includes('\n  defp quorum?(nodes) do\n    cluster_size = 5\n    length(nodes) >= div(cluster_size, 2) + 1\n  end\n'),
-    text,
-  );
+  assert.ok(text.includes('\n  defp cluster_size do\n    5\n  end\n'), text);
 });
 
 step('half becomes a majority', async () => {

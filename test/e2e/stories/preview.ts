@@ -39,7 +39,7 @@ step('from the hover, the tab stop outlives a look at the diff, and no file is s
   await workbench.picture('preview with diff');
   await workbench.endPreview('Apply');
   await unsaved().nth(1).waitFor();
-  await workbench.page.locator('.monaco-editor.focused .snippet-placeholder').first().waitFor({ timeout: 20000 });
+  await workbench.tabStop().waitFor();
   await workbench.page.keyboard.type('pips');
   await workbench.line('[pips | all]').waitFor();
   for (const file of ['lib/dice.ex', 'lib/game.ex']) assert.equal(readFileSync(path.join(folder, file), 'utf8'), shapesProject[file]);
