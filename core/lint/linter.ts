@@ -90,7 +90,7 @@ export function lint(file: FileFacts, options: LintOptions): LintResult {
 }
 
 function withWholeEdits(file: FileFacts, { fix, suggestions, ...finding }: Finding): Finding {
-  const whole = <Edit extends Suggestion>(edit: Edit): readonly Edit[] => {
+  const whole = <Edit extends Pick<Suggestion, 'edits'>>(edit: Edit): readonly Edit[] => {
     const edits = withoutOrphans(file, edit.edits);
     return edits ? [{ ...edit, edits }] : [];
   };

@@ -188,7 +188,7 @@ export type EditClass = 'fix' | 'template' | 'lab';
 
 /** An edit that a person chooses, and that `--fix` never applies. Write it with `edits/`; it is laid out before it is offered. */
 export interface Suggestion extends Label {
-  readonly class?: EditClass;
+  readonly class: EditClass;
   readonly edits: readonly SuggestedEdit[];
 }
 

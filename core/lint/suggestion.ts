@@ -9,7 +9,7 @@ import { contains, lineEnding, type Range, type TextEdit } from '../text/positio
 import type { Refusal } from './gate/change';
 import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
 import { mockCaveatOf } from './mocked-calls';
-import type { EditClass, SuggestedEdit, Suggestion } from './rule';
+import type { SuggestedEdit, Suggestion } from './rule';
 
 /** Unicode reserves these noncharacters for internal use. They stand in a rule's edits only, never in an offer. */
 const [stopStart, stopEnd, literalBreak] = ['\uFDD0', '\uFDD1', '\uFDD2'];
@@ -25,7 +25,6 @@ export const hasTabStop = (edits: readonly TextEdit[]): boolean => edits.some(({
 
 /** A suggestion that is ready to apply. */
 export interface Offer extends Suggestion {
-  readonly class: EditClass;
   readonly edits: readonly OfferedEdit[];
 }
 
@@ -59,7 +58,8 @@ export function offerOf({ edits, ...label }: Suggestion, context: OfferContext):
     offered.push(...lineEdits(before, after).map((edit) => (ofFile[0]?.path === undefined ? edit : { ...edit, path })));
   }
   if (offered.length === 0) return { title: label.title, reason: 'changes nothing' };
-  const editClass = label.class ?? (hasTabStop(edits) ? 'template' : 'fix');
+  // A shared helper may leave a value open, such as the name of an unknown application.
+  const editClass = label.class === 'fix' && hasTabStop(edits) ? 'template' : label.class;
   const refusal = refusalOf({ ...label, class: editClass }, files, context);
   return refusal ?? { ...labelOf(withMocks(label, files, context)), class: editClass, edits: offered };
 }

@@ -69,8 +69,8 @@ function pageText(rule: Rule): string {
   process.exit(1);
 }
 
-function proofOf({ id }: Rule): string | undefined {
+function proofOf({ id, fixable, hasSuggestions }: Rule): string | undefined {
   const commands = proven.get(id)?.map((command) => `\`netsplit ${command}\``);
-  if (!commands) return undefined;
+  if (!commands || !(fixable || hasSuggestions)) return undefined;
   return `${proofOpening} a test case fails ${commands.join(' or ')} before the first edit and passes after it. Other forms of the bug may need more.`;
 }

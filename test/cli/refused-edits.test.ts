@@ -23,7 +23,8 @@ const rule: Rule = {
       range,
       message: 'The old store is called.',
       fix: { title: 'Use the new store', edits: [replace(range, 'New.get(key)')] },
-      suggestions: () => ['load(id)', 'id'].map((code) => ({ title: `Write ${code}`, edits: [replace(range, code)] })),
+      suggestions: () =>
+        ['load(id)', 'id'].map((code) => ({ title: `Write ${code}`, class: 'fix' as const, edits: [replace(range, code)] })),
     })),
 };
 

@@ -119,7 +119,10 @@ test('an edit names the test that mocks a call which it replaces', () => {
   const at = text.indexOf('[])') + 2;
   const caveatBeside = (mock: string, newText = ', 5_000') => {
     const project = { [path]: text, ...mixFile(), 'test/stock_test.exs': mock };
-    const offer = offerOf({ title: 'Edit', edits: [{ range: { start: at, end: at }, newText }] }, offerContextOf({ path, project }, text));
+    const offer = offerOf(
+      { title: 'Edit', class: 'fix', edits: [{ range: { start: at, end: at }, newText }] },
+      offerContextOf({ path, project }, text),
+    );
     assert.ok('edits' in offer);
     return offer.caveat;
   };

@@ -201,12 +201,12 @@ const wrong: readonly { readonly what: string; readonly rule: Sample; readonly d
   },
   {
     what: 'two edits with one title',
-    rule: withFindings((f) => [{ ...f, suggestions: () => (f.fix ? [f.fix] : []) }]),
+    rule: withFindings((f) => [{ ...f, suggestions: () => (f.fix ? [{ ...f.fix, class: 'fix' }] : []) }]),
     defect: /two edits of one finding/,
   },
   {
     what: 'a caveat that is no sentence',
-    rule: withFindings((f) => [{ ...f, suggestions: () => [{ title: 'Wait', caveat: 'for long', edits: [] }] }]),
+    rule: withFindings((f) => [{ ...f, suggestions: () => [{ title: 'Wait', class: 'fix', caveat: 'for long', edits: [] }] }]),
     defect: /the caveat “for long”/,
   },
   {
@@ -256,7 +256,10 @@ test('updating rewrites the expected edits that differ, and nothing else', () =>
   const suggesting = withFindings(({ fix, ...finding }) => [
     {
       ...finding,
-      ...(fix && { fix, suggestions: () => [{ title: 'Wait less', edits: fix.edits.map((edit) => ({ ...edit, newText: ', 1' })) }] }),
+      ...(fix && {
+        fix,
+        suggestions: () => [{ title: 'Wait less', class: 'fix' as const, edits: fix.edits.map((edit) => ({ ...edit, newText: ', 1' })) }],
+      }),
     },
   ]);
   const code = (label: string, text: string) => `${label}:\n\n\`\`\`elixir\n${text}\n\`\`\`\n\n`;

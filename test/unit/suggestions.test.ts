@@ -23,7 +23,7 @@ type Build = (file: FileFacts, call: Call) => TextEdit | undefined;
 function offered(text: string, build: Build, width = 98) {
   const file = extract('lib/a.ex', text);
   const edit = build(file, callsTo(file, ['Store.get'])[0]!);
-  const offer = edit && offerOf({ title: 'Edit', edits: [edit] }, { ...offerContextOf({ path: file.path }, text), width });
+  const offer = edit && offerOf({ title: 'Edit', class: 'fix', edits: [edit] }, { ...offerContextOf({ path: file.path }, text), width });
   return offer && 'edits' in offer ? offer : undefined;
 }
 

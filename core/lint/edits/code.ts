@@ -112,11 +112,6 @@ export const suggestFix = suggestAs('fix');
 export const suggestTemplate = suggestAs('template');
 export const suggestToLab = suggestAs('lab');
 
-/** A list of the one suggestion; an empty list if one of its edits could not be built. */
-export function suggest(label: Label | string, ...edits: readonly (SuggestedEdit | undefined)[]): readonly Suggestion[] {
-  return edits.length > 0 && edits.every((edit) => edit !== undefined) ? [{ ...labelOf(label), edits }] : [];
-}
-
 /** A clause of `case` or `catch`, with a body of several lines below its head. */
 export const clauseOf = (head: string, body: string): string =>
   body.includes('\n') ? `${head} ->\n  ${indented(body, '  ')}` : `${head} -> ${body}`;

@@ -4,11 +4,9 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { ConfigEntry, ProjectFacts } from '../../project/project';
-import type { Label } from '../../text/labels';
 import { indentationAt, type Place, type Range, type TextEdit } from '../../text/positions';
-import type { SuggestedEdit, Suggestion } from '../rule';
+import type { SuggestedEdit } from '../rule';
 import { appendItem, insertAt, replace } from './basic';
-import { suggest } from './code';
 
 const lineStartAt = (text: string, offset: number): number => (offset === 0 ? 0 : text.lastIndexOf('\n', offset - 1) + 1);
 const startsLine = (text: string, offset: number): boolean => text.slice(lineStartAt(text, offset), offset).trim() === '';
@@ -98,15 +96,6 @@ export function addConfigAfter(project: ProjectFacts, { path, range }: Place, ca
     const { length } = rest.slice(0, /\n[^\s\])}]/.exec(rest)?.index).trimEnd();
     return head?.[0] === 'config' ? insertAt(range.end + length, `\n\n${call}`) : undefined;
   });
-}
-
-/** The suggestion, or none if one of its edits could not be made. `ownPath` is the file of the finding. */
-export function suggestionOf(
-  label: Label | string,
-  edits: readonly (SuggestedEdit | undefined)[],
-  ownPath?: string,
-): readonly Suggestion[] {
-  return suggest(label, ...edits.map((edit) => (edit?.path === ownPath && edit ? { range: edit.range, newText: edit.newText } : edit)));
 }
 
 /** Adds an option to a keyword list, where that is written: also behind a variable or an attribute. */

@@ -84,7 +84,7 @@ export interface NewSetting {
   readonly key: string;
   /** Code for the value, given the code that reads the variable. */
   parse(text: string): string;
-  /** Code for the value in development and tests. */
+  /** Code for the value on a node without distribution, in development and tests. */
   readonly local: string;
 }
 
@@ -99,14 +99,14 @@ export function withSetting(
   if (project?.config.some((entry) => `:${entry.app}` === app && entry.keys[0] === key && isInProduction(entry))) return suggestions;
   const end = app.startsWith(':') ? project?.textOf(path)?.trimEnd().length : undefined;
   const code = elixir`
-    if config_env() == :prod do
+    if config_env() == :prod or Node.alive?() do
       ${key} = System.fetch_env!("${variable}")
       config ${app}, ${key}: ${parse(key)}
     else
       config ${app}, ${key}: ${local}
     end`;
   const added = end === undefined ? [] : [{ ...insertAt(end, `\n\n${code}`), path }];
-  const request = end === undefined ? `Set \`:${key}\` in the configuration.` : `Set \`${variable}\` in production.`;
+  const request = end === undefined ? `Set \`:${key}\` in the configuration.` : `Set \`${variable}\` on every node.`;
   return suggestions.map((one) =>
     one.edits.some(({ newText }) => newText.includes(`:${key}`))
       ? { ...one, caveat: `${request} ${one.caveat ?? ''}`.trim(), edits: [...one.edits, ...added] }

@@ -10,6 +10,7 @@ import { addFunction } from '../../../lint/edits/definitions';
 import { freshName } from '../../../lint/edits/names';
 import { addCaseClause, caseOn, removeStatement, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
+import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
 import { restartOf } from '../analysis/restarted-children';
 import { startsWithGivenName } from '../analysis/supervised-starts';
@@ -31,7 +32,7 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
 
       receive do
         # The pause lets the name be released.
-        {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(1_000)
+        {:DOWN, ^ref, :process, _pid, _reason} -> Process.sleep(${tabStop('1_000')})
       end
     end`;
   const edits = whenTaken(file, start, result, (pid) => `Task.start_link(fn -> ${name}(${pid}) end)`);
