@@ -42,7 +42,7 @@ export function hybridClockSuggestions(
   const name = freshName(file, write, `previous_${part.step === 'key' ? part.key : 'time'}`);
   return suggestTemplate(
     { title, caveat: `Pass the time of the replaced copy to \`${own.def.name}\`.` },
-    commentAbove(file, own.clause, `${name}: the timestamp of the copy being replaced, or the Unix epoch for a first write.`),
+    commentAbove(file, own.clause, `${tabStop(name)}: the timestamp of the copy being replaced, or the Unix epoch for a first write.`),
     insertAt(last.range.end, `, ${tabStop(name)}`),
     laterThan(file, write, { code: tabStop(name), mayBeNil: false }),
     ...tieBreak,
