@@ -138,7 +138,7 @@ test('json: the documented shape, no more and no less', async (t) => {
   assert.equal(related.length, 1);
   assert.equal(typeof related[0].message, 'string');
   assert.deepEqual({ ...related[0], message: '' }, { message: '', path: 'lib/a.ex', range: at(3, 13, 'Time.utc_now()'.length) });
-  assert.deepEqual(Object.keys(fix), ['title', 'safety', 'edits']);
+  assert.deepEqual(Object.keys(fix), ['title', 'class', 'safety', 'edits']);
   assert.equal(fix.safety, 'safe');
   for (const edit of fix.edits) assert.deepEqual(Object.keys(edit), ['path', 'range', 'newText']);
   assert.equal(applied(elapsed, fix.edits), elapsedFixed);

@@ -60,7 +60,7 @@ export async function check(cwd: string, paths: readonly string[] = ['.'], since
     const { rule, severity, message } = finding;
     const [line, ...others] = placesOf(finding).map(({ range }) => positionAt(before.documents.get(path)?.starts ?? [0], range.start).line);
     const described = (kind: string) => (offer: Offer) => [
-      `  ${kind}: ${oneLine(offer.title)} [class: ${offer.class}]`,
+      `  ${kind}: ${oneLine(offer.title)}${kind === 'Fix' ? '' : ` [class: ${offer.class}]`}`,
       ...(offer.caveat ? [`    ${oneLine(offer.caveat)}`] : []),
       ...suggestionDiff(offer, path, before.documents).map((changed) => `    ${changed}`),
     ];
