@@ -31,11 +31,11 @@ interface Page {
 let simulator: Page | undefined;
 
 /** Opens a design page that begins with these answers. `root` is the folder of its Mix project, where that is known. */
-export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string): void {
+export function openDesignPage(context: ExtensionContext, answers: Situation, root?: Uri, notice?: string, saved?: string): void {
   const page = newPage(context, 'design', root);
   // Of several pages that open together, only the last one loads.
   if (answers.kind !== undefined) nameTab(page.panel, titleOf(answers));
-  page.tell({ type: 'answers', answers, notice, ...(root && { root: root.toString() }) });
+  page.tell({ type: 'answers', answers, notice, saved, ...(root && { root: root.toString() }) });
 }
 
 /** Opens the simulator, with a scenario where one is given. */

@@ -17,7 +17,13 @@ export type ProjectView = Omit<ProjectFacts, 'files'> & { readonly files: readon
 export type ToPage =
   | { readonly type: 'project'; readonly project: ProjectView }
   /** Answers take the place of those that are shown. The page keeps `root`, the URI of its project, for the next window. */
-  | { readonly type: 'answers'; readonly answers: unknown; readonly root?: string; readonly notice?: string | undefined }
+  | {
+      readonly type: 'answers';
+      readonly answers: unknown;
+      readonly root?: string;
+      readonly notice?: string | undefined;
+      readonly saved?: string | undefined;
+    }
   /** A scenario in the form of a file for the simulator. */
   | { readonly type: 'simulation'; readonly scenario: unknown }
   | { readonly type: ResultType; readonly shown: unknown }

@@ -61,8 +61,9 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
 
   const supervisors = app === undefined ? new Map<string, string>() : await supervisorsOf(app, callbackModuleOf(mix), read);
   for (const [path, text] of supervisors) files.set(path, text);
-  const setup = [...files].flatMap(([path, text]) => (path.startsWith(`${migrationsFolder}/`) ? [] : [text]));
-  if (app !== undefined) for (const [path, text] of await obanFiles(app, setup, { read, list })) files.set(path, text);
+  const setup = new Map([...files].filter(([path]) => !path.startsWith(`${migrationsFolder}/`)));
+  const namedByAddress = discoveryByAddress(setup, dependencies);
+  if (app !== undefined) for (const [path, text] of await obanFiles(app, [...setup.values()], { read, list })) files.set(path, text);
   const pubsub =
     [...supervisors.values()].flatMap((text) => pubsubIn(text) ?? [])[0] ??
     settings.flatMap(({ text }) => /\bpubsub_server:\s*([A-Z][\w.]*)/.exec(masked(text))?.[1] ?? [])[0];
@@ -74,7 +75,7 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
     ...(pubsub !== undefined && { pubsub }),
     ...(appsPath !== undefined && { appsPath }),
     phoenix: dependencies.includes('phoenix'),
-    ...(isNamedByAddress(setup, dependencies) && { namedByAddress: true }),
+    ...(namedByAddress !== undefined && { namedByAddress }),
     dependencies,
     locked: Object.fromEntries([...lock].map(([name, version]) => [name, version ?? ''])),
     configFolder,
@@ -87,12 +88,14 @@ export async function projectFacts(reading: Reading): Promise<ProjectFacts> {
 }
 
 /** Reads the discovery from the configuration and the supervisors. A project that runs Raft already has settled its members' names. */
-function isNamedByAddress(setup: readonly string[], dependencies: readonly string[]): boolean {
-  if (dependencies.includes('ra') || dependencies.includes('khepri')) return false;
-  const code = setup.map((text) => withoutAliases(masked(text))).join('\n');
-  if (/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/.test(code)) return false;
-  const strategies = code.match(/\bCluster\.Strategy\.[\w.]+/g);
-  return strategies ? strategies.some((strategy) => byAddress.test(strategy)) : /\bDNSCluster\b/.test(code);
+function discoveryByAddress(setup: ReadonlyMap<string, string>, dependencies: readonly string[]): string | undefined {
+  if (dependencies.includes('ra') || dependencies.includes('khepri')) return undefined;
+  const sources = [...setup].map(([path, text]) => ({ path, code: withoutAliases(masked(text)) }));
+  const find = (pattern: RegExp) => sources.flatMap(({ path, code }) => (code.match(pattern) ?? []).map((name) => ({ path, name })));
+  if (find(/\bKubernetes\.DNSSRV\b|\bmode:\s*:hostname\b/g).length > 0) return undefined;
+  const strategies = find(/\bCluster\.Strategy\.[\w.]+/g);
+  const [found] = strategies.length > 0 ? strategies.filter(({ name }) => byAddress.test(name)) : find(/\bDNSCluster\b/g);
+  return found && `\`${found.name.replace('Cluster.Strategy.', '')}\` in \`${found.path}\``;
 }
 
 /** The application module and the supervisors below it, as far as their files are named after them. */

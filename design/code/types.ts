@@ -60,8 +60,8 @@ export interface ProjectFacts {
   /** The name of its `Phoenix.PubSub`. */
   readonly pubsub?: string;
   readonly phoenix?: boolean;
-  /** Its discovery looks for nodes called `app@<ip>`, so a node with a new address has a new name. */
-  readonly namedByAddress?: boolean;
+  /** The discovery that looks for nodes called `app@<ip>`, with its file. A node with a new address then has a new name. */
+  readonly namedByAddress?: string;
   /** The root of an umbrella has no code of its own: this is the folder of its applications. */
   readonly appsPath?: string;
   /** Names of the packages that mix.exs lists. */

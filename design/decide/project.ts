@@ -1,6 +1,6 @@
 /** What the files of a project answer, so that nobody is asked. */
 import { packageOf } from '../../core/libraries/functions';
-import type { Service } from './questions';
+import type { QuestionId, Service } from './questions';
 import type { Situation } from './types';
 
 const services: readonly Service[] = ['postgres', 'store', 'redis', 'etcd', 'kafka'];
@@ -8,14 +8,16 @@ const services: readonly Service[] = ['postgres', 'store', 'redis', 'etcd', 'kaf
 /** SQLite is a file on one node, and no database that nodes share. */
 const servers = { PostgreSQL: ['postgres'], MySQL: ['mysql'], 'SQL Server': ['mysql'], SQLite: [] } as const;
 
-/** The situation that mix.exs and the manifests tell: the names of the packages, the application, and how many nodes there are. */
-export function situationOf(project: {
+interface Project {
   readonly dependencies: Iterable<string>;
   readonly app?: string;
   readonly nodes?: number;
   readonly database?: Database;
-  readonly namedByAddress?: boolean;
-}): Situation {
+  readonly namedByAddress?: string;
+}
+
+/** The situation that mix.exs and the manifests tell: the names of the packages, the application, and how many nodes there are. */
+export function situationOf(project: Project): Situation {
   const packages = [...project.dependencies].flatMap((name) => packageOf(name) ?? []);
   const listed = services.filter((one) => packages.some(({ service }) => service === one));
   const runs = project.database === undefined ? listed : [...servers[project.database], ...listed.filter((one) => one !== 'postgres')];
@@ -27,6 +29,21 @@ export function situationOf(project: {
     ...(packages.some(({ discovery }) => discovery) && { network: 'private' }),
     ...(project.namedByAddress && { disks: false }),
   };
+}
+
+/** The evidence in the project for each answer that was inferred from it. */
+export type Sources = Readonly<Partial<Record<QuestionId, string>>>;
+
+/** Saved answers do not record their origin, so an answer counts as inferred while it equals the project's. */
+export function sourcesOf(situation: Situation, project: Project): Sources {
+  const inferred = situationOf(project);
+  const discovery = [...project.dependencies].find((name) => packageOf(name)?.discovery);
+  const sources: Sources = {
+    runs: 'the dependencies',
+    network: `\`${discovery}\` in \`mix.exs\``,
+    disks: `${project.namedByAddress}, which names nodes by IP address; disks were not checked`,
+  };
+  return Object.fromEntries(Object.entries(sources).filter(([id]) => id in inferred && String(inferred[id]) === String(situation[id])));
 }
 
 export type Database = 'PostgreSQL' | 'MySQL' | 'SQLite' | 'SQL Server';

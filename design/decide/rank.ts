@@ -172,7 +172,7 @@ function ruleOut(option: Option, answers: Answers): string | undefined {
   if (option.decides === 'majority' && answers.twice === 'merges')
     return `${option.quorumSetting ? `With \`${option.quorumSetting}\` it` : 'It'} stops writes on the minority side of a partition, and here both sides must continue.`;
   if (option.decides === 'majority' && answers.disks === false)
-    return 'Its members need stable names and disks, and your deploys replace both.';
+    return 'Its members need stable names and disks, and here a deploy can change at least one of the two.';
   if (option.decides === 'each-node' && answers.alone && answers.twice === 'damage' && answers.nodes !== 1)
     return 'Every node would do the work, and here duplicates do damage.';
   if (option.decides === 'each-node' && !answers.alone) return 'Every node would do the work, and here the nodes must coordinate.';

@@ -6,6 +6,7 @@ import { rivalIn, selectedIn, useOf } from '../decide/decide';
 import type { OptionId } from '../decide/ids';
 import { kinds } from '../decide/kinds/index';
 import type { Option } from '../decide/option';
+import { sourcesOf } from '../decide/project';
 import { amountOf, grouped, type NumberId } from '../decide/questions';
 import { optionFor, rank } from '../decide/rank';
 import type { Decision, Recommendation } from '../decide/types';
@@ -55,8 +56,8 @@ export function evaluate(decision: Decision, code: Code, project: ProjectFacts):
   const machine = code.files.some(({ path }) => path.endsWith('/machine.ex'));
   return {
     option: selected.option,
-    currentState: currentStateOf(project),
-    requirements: requirementsOf(use, situation),
+    currentState: currentStateOf(project, code.module),
+    requirements: requirementsOf(use, situation, sourcesOf(situation, project)),
     options,
     rationale: rationaleOf(use, decision, selected),
     algorithms: algorithmsFor(use, options),

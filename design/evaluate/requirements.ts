@@ -5,6 +5,7 @@ import type { ProjectFacts } from '../code/types';
 import type { Use } from '../decide/assessment';
 import { kinds } from '../decide/kinds/index';
 import type { Need } from '../decide/option';
+import type { Sources } from '../decide/project';
 import { amountOf, answersOf, clauseOf, type NumberId, type QuestionId } from '../decide/questions';
 import type { Situation } from '../decide/types';
 import type { Labelled } from '../shared/labelled';
@@ -15,8 +16,8 @@ export const assumedNodes = 3;
 /** The answers that the requirements list as the scale, beside the number of nodes. */
 export const loads: readonly NumberId[] = ['writesPerSecond', 'count', 'gigabytes'];
 
-/** What mix.exs says about clustering and shared state. */
-export function currentStateOf({ app, dependencies, database }: ProjectFacts): string {
+/** What mix.exs says about clustering and shared state. `module` is the one that the decision generates. */
+export function currentStateOf({ app, dependencies, database, defined }: ProjectFacts, module: string): string {
   if (app === undefined) return 'Not read: no single Mix application was found.';
   const relevant = dependencies.filter((name) => {
     const { cluster, discovery, service } = packageOf(name) ?? {};
@@ -24,7 +25,8 @@ export function currentStateOf({ app, dependencies, database }: ProjectFacts): s
   });
   const libraries =
     relevant.length === 0 ? 'no clustering or replication library that Netsplit knows' : relevant.map((name) => `\`${name}\``).join(', ');
-  return `When this was evaluated, \`:${app}\` ${database === undefined ? 'had no SQL driver' : `used ${database}`}, and its \`mix.exs\` listed ${libraries}.`;
+  const when = defined?.modules[module] ? 'When this was evaluated' : 'Before this decision';
+  return `${when}, \`:${app}\` ${database === undefined ? 'had no SQL driver' : `used ${database}`}, and its \`mix.exs\` listed ${libraries}.`;
 }
 
 /** The consistency that a use needs, and why. The answers override what is usual for the kind. */
@@ -41,7 +43,7 @@ export function needOf({ kind, answers }: Use): readonly [Need, string] {
 }
 
 /** Consistency, availability, partition tolerance and scale, then the remaining answers. */
-export function requirementsOf(use: Use, situation: Situation): readonly Labelled[] {
+export function requirementsOf(use: Use, situation: Situation, sources: Sources): readonly Labelled[] {
   const { answers } = use;
   const [need, rule] = needOf(use);
   const given = answersOf(situation);
@@ -53,7 +55,7 @@ export function requirementsOf(use: Use, situation: Situation): readonly Labelle
   });
   const clauses = (isGiven: boolean): string =>
     (Object.keys(answers) as QuestionId[])
-      .filter((id) => typeof answers[id] !== 'number' && (given[id] !== undefined) === isGiven)
+      .filter((id) => typeof answers[id] !== 'number' && !sources[id] && (given[id] !== undefined) === isGiven)
       .map((id) => clauseOf(id, answers[id]))
       .join('; ');
   return [
@@ -66,6 +68,10 @@ export function requirementsOf(use: Use, situation: Situation): readonly Labelle
       text: `${[given.nodes === undefined ? marked('nodes', size) : `Up to ${size}, growth included`, ...amounts].join('; ')}.`,
     },
     { label: 'Given', text: clauses(true) },
+    {
+      label: 'Inferred from the project',
+      text: (Object.keys(sources) as QuestionId[]).map((id) => `${clauseOf(id, answers[id])} (from ${sources[id]})`).join('; '),
+    },
     { label: 'Assumed', text: clauses(false) },
   ].flatMap(({ label, text }) => (text === '' ? [] : [{ label, text: capital(text).replace(/(?<!\.)$/, '.') }]));
 }

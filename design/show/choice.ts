@@ -44,7 +44,7 @@ export function choiceIn(record: string, situation: Situation): Choice {
     sentence,
     assumed,
     date: first(/^\*\*Date\*\*: (\d{4}-\d\d-\d\d)$/),
-    state: first(/^(When this was evaluated, .+)/),
+    state: first(/^((?:Before this decision|When this was evaluated), .+)/),
     replaces: first(/^\*\*Replaces\*\*: (.+)/),
     text,
   };

@@ -1,6 +1,7 @@
 /** The parts of a saved decision as Markdown, each fact once. The page and JSON have the whole evaluation. */
 import { ignoreFilter } from '../../core/text/ignore-filter';
 import { bullets, codeSpan, fenced, languageOf, links, numbered, proseMarkdown } from '../../core/text/markdown';
+import { capChoiceText } from '../decide/cap-choice';
 import { fits, mostAsked, rivalIn } from '../decide/decide';
 import { briefOf } from '../evaluate/brief';
 import { againstNeed } from '../evaluate/consistency';
@@ -43,11 +44,12 @@ export function outcome({ decision: { chosen, recommended, nothingFits }, select
 const inScale: Lines = ['nodes', ...loads];
 
 /** Of the assumptions, only those that could change the decision. */
-export function requirements({ decision: { assumed, situation }, evaluation }: Report): Lines {
+export function requirements({ decision: { assumed, situation, capChoice }, evaluation }: Report): Lines {
   const { kept = [] } = situation;
   return [
     ...facts([
       ...without(['Use case', 'Assumed'], evaluation.requirements),
+      ...(capChoice ? [{ label: 'CAP choice', text: capChoiceText(capChoice) }] : []),
       ...assumed
         .slice(0, mostAsked)
         .map(({ question, text, otherwise }) =>

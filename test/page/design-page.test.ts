@@ -486,6 +486,7 @@ test('the CAP choice is in sight from the start, and changing it replaces a pick
   await design.page.getByRole('button', { name: /Assumed: Refuse, for consistency/ }).click();
   await design.page.getByRole('button', { name: /Go on, for availability/ }).click();
   assert.match(await headline(design).innerText(), /DeltaCrdt/);
+  assert.match(await design.page.locator('.assumptions').innerText(), /may be lost/);
   await show(design, { kind: 'ids' });
   assert.equal(await design.page.locator('#answer-partition').count(), 0);
 });

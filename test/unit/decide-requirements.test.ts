@@ -7,6 +7,7 @@ import { kinds } from '../../design/decide/kinds/index';
 import { situationOf } from '../../design/decide/project';
 import type { Considered, Situation } from '../../design/decide/types';
 import { answerMarkdown } from '../../design/show/answer';
+import { documentMarkdown } from '../../design/show/document';
 import { reportOf } from '../../design/show/report';
 import { scenarioOfDecision } from '../../design/simulate/scenario-for';
 
@@ -90,6 +91,21 @@ test('discovery by IP address rules out Raft, until the user says that names are
   }
   for (const strategy of ['Epmd', 'Kubernetes.DNSSRV', 'Kubernetes, config: [mode: :hostname]'])
     assert.equal(decide(stock, await projectWith(strategy)).recommended?.option, 'ra');
+});
+
+test('a document separates inferred answers from given ones, and has the CAP choice', async () => {
+  const config = 'config :libcluster, topologies: [shop: [strategy: Cluster.Strategy.DNSPoll]]';
+  const project = await projectFacts({
+    now: 0,
+    list: async () => [],
+    read: async (path) => (path === 'config/prod.exs' ? config : undefined),
+  });
+  const document = (given: Situation) => documentMarkdown(reportOf(decide({ kind: 'inventory', ...given }, situationOf(project)), project));
+  assert.match(document({}), /\*\*Inferred from the project\*\*: .*`DNSPoll` in `config\/prod\.exs`/);
+  assert.doesNotMatch(document({}), /\*\*Given\*\*/);
+  assert.match(document({}), /\*\*CAP choice\*\*: Refuse when cut off \(assumed\)/);
+  assert.match(document({ disks: true }), /\*\*Given\*\*: Nodes keep their names/);
+  assert.doesNotMatch(document({ disks: true }), /Inferred/);
 });
 
 test('the simulation has as many nodes as the design assumes', () => {

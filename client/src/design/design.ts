@@ -38,8 +38,10 @@ async function open(context: ExtensionContext, { situation, saved }: Start, name
   const { choice, folder } = saved;
   const root = named ?? ((await exists(Uri.joinPath(folder.uri, 'mix.exs'))) ? folder.uri : undefined);
   const { decision, notice, verbatim } = reopen(situation, choice, await projectOf(root));
-  if (verbatim === undefined) return openDesignPage(context, decision.situation, root, notice);
-  const document = await workspace.openTextDocument(await knowledgeBaseOf(folder));
+  const file = await knowledgeBaseOf(folder);
+  const where = `Saved in ${workspace.asRelativePath(file)}${choice?.date ? ` on ${choice.date}` : ''}.`;
+  if (verbatim === undefined) return openDesignPage(context, decision.situation, root, notice, where);
+  const document = await workspace.openTextDocument(file);
   const line = document.lineAt(document.positionAt(document.getText().indexOf(choice?.sentence ?? '')));
   await window.showTextDocument(document, { selection: line.range });
   void window.showWarningMessage(notice ?? '', 'Decide Again').then((again) => again && openDesignPage(context, situation, root));
@@ -61,7 +63,9 @@ async function askWhat(context: ExtensionContext): Promise<Start | undefined> {
       `${situation.design ?? ''} ${titleOf(situation)}`.toLowerCase().includes(query.trim().toLowerCase()),
     );
     if (matching.length === 0) return kinds;
-    return [...(offered.includes(generalQuestions) ? [] : kinds), separator<Start>('Saved decisions', { situation: {} }), ...matching];
+    const useCases =
+      offered.includes(generalQuestions) && query.trim() !== '' ? [] : [separator<Start>('New decision', { situation: {} }), ...kinds];
+    return [separator<Start>('Saved decisions', { situation: {} }), ...matching, ...useCases];
   });
 }
 

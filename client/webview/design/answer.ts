@@ -27,6 +27,7 @@ export function answerView(page: DecidedPage): TemplateResult {
         <p>${capBadge(selected.guarantee)} ${prose(selected.guarantee.scope)}</p>
       </div>
       ${actions(page)}
+      ${page.view.saved ? html`<p class="note">${page.view.saved}</p>` : nothing}
     </header>
     ${page.view.notice ? html`<p class="callout caution" role="status">${prose(page.view.notice)}</p>` : nothing}
     ${tabsView({ name: 'parts', label: 'Evaluation', open: page.view.tab, select: (tab) => page.setView({ tab }) }, tabs)}
@@ -71,7 +72,7 @@ function firstScreen(page: DecidedPage): TemplateResult {
   </ul>`;
   return html`
     <div class="figures">
-      <div>${tradeOffFigure(page)} ${scores}</div>
+      <div>${tradeOffFigure(page)} ${scores} ${assumptions(page)}</div>
       <div>
         ${partitionFigure(page)}
         <p class="costs">${prose(selected.guarantee.partitionCost)}</p>
@@ -83,6 +84,11 @@ function firstScreen(page: DecidedPage): TemplateResult {
     ${listSection(keptTitle, decision.situation.kept ?? [], keptView)}
     ${codeView(page)}
   `;
+}
+
+function assumptions({ decision: { assumed } }: DecidedPage): TemplateResult | typeof nothing {
+  if (assumed.length === 0) return nothing;
+  return html`<p class="costs assumptions"><strong>This advice assumes:</strong> ${prose(assumed.map(({ text }) => text).join(' '))}</p>`;
 }
 
 function keptView(kept: readonly string[]): TemplateResult {

@@ -1,4 +1,5 @@
 /** What the views of the design page get: its state, what follows from it, and its actions. */
+import type { Sources } from '../../../design/decide/project';
 import type { Answers } from '../../../design/decide/questions';
 import type { AnswerValue, Decision, Question, Recommendation, Situation } from '../../../design/decide/types';
 import type { Report } from '../../../design/show/report';
@@ -8,6 +9,8 @@ import type { ToExtension } from '../messages';
 export interface ViewState {
   /** How today's advice differs from the saved decision that was reopened. It goes once an answer or the option changes. */
   readonly notice?: string | undefined;
+  /** Where and when the reopened decision was saved. It is cleared together with `notice`. */
+  readonly saved?: string | undefined;
   /** The id of the open tab. */
   readonly tab?: string | undefined;
   /** The path of the generated file that is shown. */
@@ -24,6 +27,7 @@ export interface Page {
   readonly decision: Decision;
   /** The answers, with what is assumed where none was given. */
   readonly answers: Answers;
+  readonly sources: Sources;
   readonly view: ViewState;
   /** The question that is shown with its choices. */
   readonly question: Question | undefined;

@@ -2,7 +2,7 @@
 import { html, render, type TemplateResult } from 'lit';
 import { readAnswers } from '../../../design/decide/answers';
 import { askedNext, decide, isUndecided, useOf } from '../../../design/decide/decide';
-import { situationOf } from '../../../design/decide/project';
+import { situationOf, sourcesOf } from '../../../design/decide/project';
 import { readSituation } from '../../../design/decide/situation';
 import type { Situation } from '../../../design/decide/types';
 import { reportOf, titleOf } from '../../../design/show/report';
@@ -24,7 +24,7 @@ export function runDesign(root: HTMLElement): void {
     if (message.type === 'answers') {
       isLoading = false;
       projectRoot = message.root;
-      update(readSituation(message.answers).situation, { notice: message.notice });
+      update(readSituation(message.answers).situation, { notice: message.notice, saved: message.saved });
     }
   });
   const state = line.kept();
@@ -35,7 +35,12 @@ export function runDesign(root: HTMLElement): void {
   const { situations } = readAnswers(kept.answers ?? {});
   let situation: Situation = situations[Number(kept.current)] ?? situations[0] ?? {};
   const otherClasses = situations.filter((one) => one !== situation);
-  let view: ViewState = { tab: textOrNothing(kept.tab), file: textOrNothing(kept.file), notice: textOrNothing(kept.notice) };
+  let view: ViewState = {
+    tab: textOrNothing(kept.tab),
+    file: textOrNothing(kept.file),
+    notice: textOrNothing(kept.notice),
+    saved: textOrNothing(kept.saved),
+  };
   let project: ProjectView = { dependencies: [], files: [] };
   // A page that returns from the background is usable before the project is read again, and must decide the same until then.
   let fromProject: Situation = readSituation(kept.fromProject ?? {}).situation;
@@ -43,9 +48,17 @@ export function runDesign(root: HTMLElement): void {
   let tabName: string | undefined;
 
   function update(next: Situation, change: ViewState): void {
-    view = { ...view, ...(next !== situation && { notice: undefined }), ...change };
+    view = { ...view, ...(next !== situation && { notice: undefined, saved: undefined }), ...change };
     situation = next;
-    line.keep({ answers: situation, fromProject, root: projectRoot, tab: view.tab, file: view.file, notice: view.notice });
+    line.keep({
+      answers: situation,
+      fromProject,
+      root: projectRoot,
+      tab: view.tab,
+      file: view.file,
+      notice: view.notice,
+      saved: view.saved,
+    });
     show();
     nameTab();
   }
@@ -64,6 +77,7 @@ export function runDesign(root: HTMLElement): void {
     const page: Page = {
       decision,
       answers: useOf(decision.situation)?.answers ?? {},
+      sources: sourcesOf(decision.situation, project),
       view,
       question: view.opened ?? askedNext(decision, situation),
       setView: (change) => update(situation, change),

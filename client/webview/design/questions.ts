@@ -5,6 +5,7 @@ import type { QuestionId } from '../../../design/decide/questions';
 import { allQuestions, answerText, answerTo, unknown } from '../../../design/decide/situation';
 import type { AnswerValue, Question } from '../../../design/decide/types';
 import { textField } from '../fields';
+import { prose } from '../prose';
 import { kindField } from './kind-field';
 import type { Page } from './model';
 
@@ -34,11 +35,13 @@ export function questionsView(page: Page): TemplateResult {
 
 function answerButton(page: Page, question: Question): TemplateResult {
   const given = page.decision.situation[question.id];
+  const source = page.sources[question.id as QuestionId];
   const isGiven = given !== undefined && given !== unknown;
   const assumption = assumptionFor(page, question);
   return html`<button type="button" id="answer-${question.id}" class="answered" @click=${() => page.open(question)}>
     <span>${question.text}</span>
     ${isGiven ? html`<strong>${answerText(question, given)}</strong>` : html`<em>${assumption ? `Assumed: ${assumption}` : 'Not known'}</em>`}
+    ${source ? html`<em class="note">Inferred from ${prose(source)}</em>` : nothing}
   </button>`;
 }
 

@@ -57,6 +57,8 @@ Configuration is offered only in \`config/*.exs\`, migrations in \`migrations/\`
 
 ### Start a \`:ra\` cluster
 
+\`:ra\` needs node names that survive a deploy, so connect its nodes with \`libcluster-epmd\` or \`libcluster-kubernetes-dns-srv\`, and not with a snippet that names them by IP address, such as \`libcluster-dns-poll\` or \`libcluster-topology\`.
+
 1. In \`lib/my_app/raft.ex\`, insert \`ra-cluster\`. Add \`MyApp.Raft\` to the supervision tree.
 2. In \`config/runtime.exs\`, insert \`ra-config\` and name the three nodes of production. There, set \`RA_DATA_DIR\` to an
    absolute path on a persistent disk. The module does not start without a data directory.
