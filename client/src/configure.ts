@@ -1,5 +1,5 @@
 /**
- * Changes `.netsplit.json` for the light bulb. An edit from the server would not do: VS Code leaves it unsaved, and the server knows only
+ * Changes `.netsplit.json` for the light bulb and the baseline. An edit from the server would not do: VS Code leaves it unsaved, and the server knows only
  * the saved text.
  */
 import { Range, type Uri, WorkspaceEdit, window, workspace } from 'vscode';
@@ -32,5 +32,6 @@ async function editAndSave(file: Uri, change: ConfigurationChange): Promise<void
   const edit = new WorkspaceEdit();
   for (const { range, newText } of edits)
     edit.replace(file, new Range(document.positionAt(range.start), document.positionAt(range.end)), newText);
-  if (!(await workspace.applyEdit(edit)) || !(await document.save())) throw new Error('it is read-only or has changed on disk.');
+  if (!(await workspace.applyEdit(edit)) || (!(await document.save()) && document.isDirty))
+    throw new Error('it is read-only or has changed on disk.');
 }

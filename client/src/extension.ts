@@ -14,6 +14,7 @@ import {
   reproduceCommand,
   simulateCommand,
 } from '../../core/workspace/protocol';
+import { writeBaseline } from './baseline';
 import { discardCancelledPulls } from './cancelled-pulls';
 import { codeActionsOf, registerPreview, showCaveatWhole } from './code-actions';
 import { createConfiguration } from './configuration';
@@ -22,6 +23,7 @@ import { createConfirmed } from './confirmed';
 import { createCrashes, offerLog } from './crashes';
 import { copyDebugInfo } from './debug-info';
 import { design } from './design/design';
+import { registerProposedChanges } from './design/edits';
 import { investigate } from './design/investigate';
 import { learn } from './design/learn';
 import { simulate } from './design/simulate';
@@ -129,6 +131,8 @@ export async function activate(
     registerPreview(started),
     commands.registerCommand(fixCommand, (fix: FixArguments) => applyFix(started, fix)),
     commands.registerCommand(configureCommand, (given: ConfigureArguments) => configure(started, given)),
+    registerProposedChanges(),
+    commands.registerCommand('netsplit.writeBaseline', () => writeBaseline(started, labCli)),
     commands.registerCommand('netsplit.createConfig', () => createConfiguration()),
     commands.registerCommand('netsplit.lintWorkspace', () => lintWorkspace(started)),
     commands.registerCommand('netsplit.restartServer', async () => {

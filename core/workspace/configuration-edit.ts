@@ -7,7 +7,7 @@ type Path = readonly [string, ...string[]];
 
 /** `text` is empty for a new file. Undefined if it is too broken to edit. */
 export function configurationEdits(text: string, change: ConfigurationChange): readonly TextEdit[] | undefined {
-  const [path, value]: [Path, unknown] = 'disable' in change ? [['rules', change.disable], 'off'] : [['cluster'], change.cluster];
+  const [path, value] = settingOf(change);
   if (text === '') return [insertion(0, `${JSON.stringify(nested(path, value), null, 2)}\n`)];
   const errors: ParseError[] = [];
   const root = parseTree(text, errors, { allowTrailingComma: true });
@@ -17,6 +17,18 @@ export function configurationEdits(text: string, change: ConfigurationChange): r
   const overrides = findNodeAtLocation(root, ['overrides'])?.children ?? [];
   const overriding = overrides.flatMap((override) => findNodeAtLocation(override, [...path]) ?? []);
   return [edit, ...overriding.map((node) => replacement(node, value))].sort((a, b) => a.range.start - b.range.start);
+}
+
+function settingOf(change: ConfigurationChange): readonly [Path, unknown] {
+  if ('disable' in change) return [['rules', change.disable], 'off'];
+  return 'baseline' in change ? [['baseline'], change.baseline] : [['cluster'], change.cluster];
+}
+
+/** The path of the baseline that a configuration names. */
+export function baselineIn(text: string): string | undefined {
+  const root = parseTree(text);
+  const node = root && findNodeAtLocation(root, ['baseline']);
+  return node?.type === 'string' ? node.value : undefined;
 }
 
 function setValue(text: string, node: Node, [key, ...rest]: readonly string[], value: unknown): TextEdit | undefined {

@@ -42,7 +42,7 @@ export interface FixArguments {
 export const configureCommand = 'netsplit.configure';
 
 /** `disable` is the id of a rule. */
-export type ConfigurationChange = { readonly disable: string } | { readonly cluster: true };
+export type ConfigurationChange = { readonly disable: string } | { readonly cluster: true } | { readonly baseline: string };
 
 export interface ConfigureArguments {
   /** The file may not exist yet. */

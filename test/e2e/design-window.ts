@@ -1,11 +1,16 @@
 /** The design page in the window, and the files that it writes. */
 import { existsSync, readFileSync, watch } from 'node:fs';
 import path from 'node:path';
-import type { FrameLocator } from 'playwright-core';
+import type { FrameLocator, Locator } from 'playwright-core';
 import { folder, workbench } from './window';
 
 export function design(): FrameLocator {
   return workbench.page.frameLocator('iframe.webview').frameLocator('iframe#active-frame');
+}
+
+/** A button in the title bar of the proposed changes. */
+export function previewButton(name: 'Apply' | 'Discard'): Locator {
+  return workbench.page.locator('.editor-actions').getByRole('button', { name, exact: true });
 }
 
 /** Waits until a file of the folder holds a text, and returns all of it. */

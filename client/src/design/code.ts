@@ -60,7 +60,6 @@ export async function createFiles(decision: Decision, memory: Memento, root?: Ur
   offerEdits({
     folder,
     edits,
-    text: `Apply ${amount}?`,
     name: 'generated changes',
     again: 'Create the files',
     async onApplied() {

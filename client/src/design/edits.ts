@@ -1,5 +1,17 @@
 /** Edits to files of the project, which the user can see as diffs and apply with one click: all of them or none. */
-import { commands, Disposable, EndOfLine, Range, type TextDocument, Uri, WorkspaceEdit, window, workspace } from 'vscode';
+import {
+  commands,
+  Disposable,
+  EndOfLine,
+  Range,
+  type Tab,
+  type TextDocument,
+  ThemeColor,
+  Uri,
+  WorkspaceEdit,
+  window,
+  workspace,
+} from 'vscode';
 import { difference } from '../../../core/text/positions';
 import { exists } from '../folders';
 import type { Outcome } from '../knowledge-base';
@@ -16,8 +28,6 @@ interface Edit {
 export interface Offer {
   readonly folder: Uri;
   readonly edits: readonly Edit[];
-  /** The message that offers them. */
-  readonly text: string;
   /** After “Apply” in the status bar. */
   readonly name: string;
   /** The button that makes the edits anew, for files that have changed. */
@@ -30,57 +40,85 @@ const scheme = 'netsplit-proposed';
 const applyCommand = 'netsplit.applyProposedChanges';
 const reviewTitle = 'Proposed Changes';
 
-/** The latest offer; an earlier one ends with it. */
-let open: Disposable | undefined;
+/** The offer in the preview. A new one replaces it. */
+let pending: { readonly offer: Offer; readonly resources: Disposable[] } | undefined;
 let offers = 0;
 
-/** Opens the diffs, and offers them in a message, and in the status bar, since a message hides before the diffs are read. */
-export function offerEdits(offer: Offer): void {
-  open?.dispose();
-  const { folder, edits } = offer;
-  const query = String(++offers);
-  const proposed = (path: string) => Uri.joinPath(folder, path).with({ scheme, query });
-  const button = window.createStatusBarItem();
-  const close = () => {
-    if (open === own) open = undefined;
-    own.dispose();
-  };
-  const apply = async () => {
-    if (open === own) {
-      close();
-      const tabs = window.tabGroups.all.flatMap((group) => group.tabs);
-      await window.tabGroups.close(tabs.filter(({ label, isDirty }) => label.startsWith(reviewTitle) && !isDirty));
-    }
-    await tell(await applied(offer).catch((error: Error) => ({ done: false, text: error.message })));
-  };
-  const own = Disposable.from(
-    button,
+/** Registers the buttons in the preview's title bar. A notification would hide before the diffs are read, and cannot be withdrawn. */
+export function registerProposedChanges(): Disposable {
+  return Disposable.from(
     commands.registerCommand(applyCommand, apply),
+    commands.registerCommand('netsplit.discardProposedChanges', discard),
+  );
+}
+
+/** Opens the diffs. The offer lasts until it is applied or its preview is closed. */
+export function offerEdits(offer: Offer): void {
+  void preview(offer).catch((error: Error) => tell({ done: false, text: error.message }));
+}
+
+async function preview(offer: Offer): Promise<void> {
+  const id = ++offers;
+  await discard();
+  // The diff of a file that has changed would undo that change.
+  const changed = await changedSince(offer);
+  if (id !== offers) return;
+  if (changed.length > 0) return tell(refusal(changed, offer.again));
+  const { folder, edits } = offer;
+  const proposed = (path: string) => Uri.joinPath(folder, path).with({ scheme, query: String(id) });
+  const resources = [
     workspace.registerTextDocumentContentProvider(scheme, {
       provideTextDocumentContent: (uri) => edits.find(({ path }) => proposed(path).path === uri.path)?.text,
     }),
+    window.tabGroups.onDidChangeTabs(({ closed }) => (closed.some(isPreview) && previews().length === 0 ? discard() : updateTitleBar())),
+  ];
+  pending = { offer, resources };
+  const diffs = edits.map(({ path, before }) => {
+    const file = Uri.joinPath(folder, path);
+    return [file, before === undefined ? undefined : file, proposed(path)];
+  });
+  await commands.executeCommand('vscode.changes', reviewTitle, diffs);
+  // Otherwise the next file that the user opens would replace the tab.
+  await commands.executeCommand('workbench.action.keepEditor');
+  if (pending?.offer === offer) resources.push(statusButton(offer));
+  updateTitleBar();
+}
+
+const isPreview = ({ label }: Tab): boolean => label.startsWith(reviewTitle);
+
+const previews = (): readonly Tab[] => window.tabGroups.all.flatMap(({ tabs }) => tabs.filter(isPreview));
+
+function updateTitleBar(): void {
+  void commands.executeCommand(
+    'setContext',
+    'netsplit.showsProposedChanges',
+    pending !== undefined && previews().some(({ isActive }) => isActive),
   );
-  open = own;
-  button.text = `$(check) Apply ${offer.name}`;
+}
+
+/** The status bar offers the edits while the user reads another file. */
+function statusButton({ name, edits }: Offer): Disposable {
+  const button = window.createStatusBarItem();
+  button.text = `$(check) Apply ${name}`;
   button.tooltip = `Netsplit: change and save ${edits.map(({ path }) => path).join(', ')}`;
+  button.backgroundColor = new ThemeColor('statusBarItem.warningBackground');
   button.command = applyCommand;
   button.show();
+  return button;
+}
 
-  const review = async (): Promise<void> => {
-    // The diff of a file that has changed would undo that change.
-    const changed = await changedSince(offer);
-    if (changed.length > 0) {
-      close();
-      return tell(refusal(changed, offer.again));
-    }
-    const diffs = edits.map(({ path, before }) => {
-      const file = Uri.joinPath(folder, path);
-      return [file, before === undefined ? undefined : file, proposed(path)];
-    });
-    await commands.executeCommand('vscode.changes', reviewTitle, diffs);
-    if (await window.showInformationMessage(offer.text, 'Apply')) await apply();
-  };
-  void review();
+async function discard(): Promise<void> {
+  for (const resource of pending?.resources ?? []) resource.dispose();
+  pending = undefined;
+  updateTitleBar();
+  await window.tabGroups.close(previews().filter(({ isDirty }) => !isDirty));
+}
+
+async function apply(): Promise<void> {
+  if (!pending) return;
+  const { offer } = pending;
+  await discard();
+  await tell(await applied(offer).catch((error: Error) => ({ done: false, text: error.message })));
 }
 
 /** A document has one kind of line ending, whatever its file has. */

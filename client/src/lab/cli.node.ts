@@ -1,4 +1,4 @@
-/** Starts the bundled `netsplit race` or `netsplit drill` with the editor's own Node. */
+/** Starts the bundled `netsplit race`, `drill` or `check` with the editor's own Node. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type CancellationToken, type ExtensionContext, Uri } from 'vscode';
@@ -20,7 +20,7 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
 
   /** Resolves when the process has ended, with what to say if it has printed no result. */
   async function start(
-    { tool, cwd, args, env }: Invocation,
+    { tool, cwd, args, env }: Omit<Invocation, 'tool'> & { readonly tool: Invocation['tool'] | 'check' },
     format: string,
     onLine: (line: string) => void,
     token: CancellationToken,
@@ -58,6 +58,17 @@ export function createLabCli({ extensionUri, subscriptions }: ExtensionContext):
       };
       const message = await start(invocation, 'events', onLine, token);
       if (!hasEnded) onEvent(inEditorWords({ type: 'error', message }, invocation));
+    },
+    async writeBaseline(cwd, file, token) {
+      // The extension has no bundle for parser threads.
+      const notes = await start(
+        { tool: 'check', cwd, args: ['--no-cache', '--jobs=1', `--write-baseline=${file}`], env: {} },
+        'json',
+        () => {},
+        token,
+      );
+      const [written] = /[\d,]+ findings? written to .*/.exec(notes) ?? [];
+      return { done: written !== undefined, text: (written ?? notes).replaceAll('`', '') };
     },
     async survey(invocation, token) {
       const lines: string[] = [];

@@ -79,6 +79,8 @@ export interface LabCli {
   ): Promise<void>;
   /** What a drill that explores would call. It compiles the project, and calls nothing. */
   survey(invocation: Invocation, token: CancellationToken): Promise<Survey | { readonly error: string }>;
+  /** Records the findings of `check` in `cwd`. `text` says how many were written, or why none were. */
+  writeBaseline(cwd: string, file: string, token: CancellationToken): Promise<{ readonly done: boolean; readonly text: string }>;
   /** The branches and tags of the repository around a folder, the newest first. */
   refsIn(folder: string): Promise<readonly { readonly name: string; readonly subject: string }[]>;
 }

@@ -59,7 +59,6 @@ export function registerFixes(parts: Parts): Disposable {
     offerEdits({
       folder: Uri.parse(root, true),
       edits: fix.files.map(({ path, before, after }) => ({ path, before: before ?? undefined, text: after })),
-      text: [`Proven fix: ${fix.title}.`, ...(fix.caveats ?? [])].join(' '),
       name: 'the fix',
       again: findFix.title,
       async onApplied() {

@@ -36,7 +36,7 @@ function baselineErrors({ baseline, text, errors }: ConfigurationFile): readonly
   const root = parseTree(text);
   const node = root && findNodeAtLocation(root, ['baseline']);
   if (!node) return [];
-  const remedy = `To write it, run \`netsplit check --write-baseline ${node.value}\` in this folder.`;
+  const remedy = `To write it, run “Netsplit: Write a Baseline” in VS Code, or \`netsplit check --write-baseline ${node.value}\` in this folder.`;
   const message = `The baseline ${baseline.problem}: ${baseline.reason}. All findings are shown. ${remedy}`;
   return [{ message, range: { start: node.offset, end: node.offset + node.length } }];
 }

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { readSituation } from '../../../design/decide/situation';
 import { storedAnswers } from '../../support/stored-answers';
-import { design, fileWith } from '../design-window';
+import { design, fileWith, previewButton } from '../design-window';
 import { reloadWithTab } from '../reload';
 import { folder, story, workbench } from '../window';
 
@@ -81,7 +81,9 @@ step('the files are previewed before anything is changed', async () => {
   await workbench.page.locator('.tab.active', { hasText: 'Proposed Changes' }).waitFor();
   assert.equal(readFileSync(path.join(folder, 'mix.exs'), 'utf8'), mixFile);
   await workbench.picture('design-created');
-  await workbench.run('View: Close Editor');
+  await previewButton('Discard').click();
+  await tab('Proposed Changes').waitFor({ state: 'hidden' });
+  await workbench.page.getByRole('button', { name: 'Apply generated changes' }).waitFor({ state: 'hidden' });
 });
 
 step('the decision is saved into the knowledge base, or as a record under the next number', async () => {
@@ -127,7 +129,8 @@ step('another option is saved as picked', async () => {
 step('a saved decision is opened again, with the option that was picked', async () => {
   await workbench.run('View: Close All Editors');
   await workbench.run('Netsplit: CAP Design Wizard');
-  await workbench.pick('Seat reservations');
+  await workbench.page.locator('.quick-input-list .monaco-list-row.focused', { hasText: 'Seat reservations' }).click();
+  await design().getByText('Saved in project-learnings.md on 2').waitFor();
   await design().getByRole('heading', { level: 1, name: 'Postgres' }).waitFor();
   await design().getByText('Not the recommended option.').waitFor();
   await design().getByText('was saved as “Postgres”. Today’s advice differs').waitFor();
@@ -147,4 +150,19 @@ step('two leaders: the investigation has the causes, and what the rules find as 
   assert.match(text, /### Evidence\n[\s\S]*- `lib\/inventory\/leader\.ex`, line \d+: .*\(`election-without-quorum`\)/);
   for (const part of [/in IEx on one of the nodes/, /partition-test/, /Before:[\s\S]*After:/]) assert.match(text, part);
   await workbench.picture('investigation-written');
+});
+
+step('Write a Baseline hides the findings, and asks before it replaces the file', async () => {
+  await workbench.open('quorum.ex');
+  await workbench.underlined('error').waitFor();
+  await workbench.run('Netsplit: Write a Baseline');
+  const written = workbench.messages().filter({ hasText: 'findings written to netsplit-baseline.json' });
+  await written.waitFor();
+  await fileWith('.netsplit.json', '"baseline": "netsplit-baseline.json"');
+  await workbench.underlined('error').waitFor({ state: 'hidden' });
+  await workbench.run('Notifications: Clear All Notifications');
+  await workbench.run('Netsplit: Write a Baseline');
+  await workbench.page.getByRole('dialog').getByRole('button', { name: 'Replace' }).click();
+  await written.waitFor();
+  await workbench.picture('baseline-written');
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { fileWith } from '../design-window';
+import { fileWith, previewButton } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 const edited = ['mix.exs', 'lib/inventory/application.ex'];
@@ -34,7 +34,7 @@ step('when one file has changed since the offer, nothing is applied', async () =
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   const before = texts();
   await createFiles();
-  await message('new files and changes to').waitFor();
+  await workbench.page.getByRole('button', { name: 'Apply generated changes' }).waitFor();
   await workbench.open('mix.exs');
   await workbench.line('defmodule Inventory.MixProject').click();
   await workbench.page.keyboard.press('End');
@@ -56,7 +56,7 @@ step('the edits are shown as diffs, and one click applies and saves them all', a
   await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
   await workbench.picture('generated-code-review');
   assert.deepEqual(texts(), before);
-  await message('new files and changes to').getByRole('button', { name: 'Apply', exact: true }).click();
+  await previewButton('Apply').click();
   await message('Saved ').waitFor();
   await workbench.picture('generated-code-applied');
   const [mix = '', application = ''] = texts();
@@ -73,5 +73,8 @@ step('the next steps are a page, and the saved decision has the state before the
   await workbench.page.locator('.tab', { hasText: 'Design' }).click();
   await design().getByRole('button', { name: 'Save the decision' }).click();
   await workbench.pick('project-learnings.md');
-  assert.match(await fileWith('project-learnings.md', 'netsplit:end'), /listed no clustering or replication library/);
+  assert.match(
+    await fileWith('project-learnings.md', 'netsplit:end'),
+    /Before this decision, .*listed no clustering or replication library/,
+  );
 });

@@ -8,7 +8,7 @@ import test from 'node:test';
 import { readSituation } from '../../../design/decide/situation';
 import { raFolder, withRa } from '../../support/ra';
 import { storedAnswers } from '../../support/stored-answers';
-import { design, fileWith } from '../design-window';
+import { design, fileWith, previewButton } from '../design-window';
 import { folder, story, workbench } from '../window';
 
 /** Idle schedulers do not spin, on the nodes of the partition tests either. */
@@ -59,7 +59,7 @@ async function save(slug: string): Promise<string> {
 
 async function createAndApply(file: string): Promise<void> {
   await design().getByRole('button', { name: 'Create the files' }).click();
-  await workbench.messages().filter({ hasText: 'new file' }).getByRole('button', { name: 'Apply', exact: true }).click();
+  await previewButton('Apply').click();
   await workbench.messages().filter({ hasText: 'Show Next Steps' }).waitFor();
   await fileWith(file, 'defmodule');
   await workbench.run('Notifications: Clear All Notifications');

@@ -1,0 +1,57 @@
+/** *Write a Baseline*: records the findings of the saved files, and names that file in `.netsplit.json`. */
+import { ProgressLocation, Uri, window, workspace } from 'vscode';
+import type { BaseLanguageClient } from 'vscode-languageclient';
+import { baselineIn } from '../../core/workspace/configuration-edit';
+import { configure } from './configure';
+import { tell } from './design/outcome';
+import { textOf } from './design/project';
+import { chooseFolder, exists, pathWithin } from './folders';
+import type { LabCli } from './lab/cli';
+
+const configurationName = '.netsplit.json';
+
+export async function writeBaseline(client: BaseLanguageClient, cli: LabCli | undefined): Promise<void> {
+  const folder = await baselineFolder();
+  if (!folder) return;
+  if (!cli || folder.scheme !== 'file')
+    return tell({ done: false, text: 'Writing a baseline needs a folder on disk. Open a clone of the project.' });
+  const configuration = Uri.joinPath(folder, configurationName);
+  const baseline = baselineIn((await textOf(configuration)) ?? '') || 'netsplit-baseline.json';
+  const file = Uri.joinPath(folder, baseline);
+  const relative = pathWithin(folder, file);
+  // A check of this folder alone would drop the entries of the others that share the file.
+  if (relative === undefined)
+    return tell({ done: false, text: `${baseline} is outside this folder. Open the .netsplit.json beside it, and try again.` });
+  if ((await exists(file)) && !(await mayReplace(file))) return;
+  const outcome = await window.withProgress(
+    { location: ProgressLocation.Notification, title: 'Writing the baseline', cancellable: true },
+    async (_, token) => {
+      const result = await cli.writeBaseline(folder.fsPath, relative, token);
+      return token.isCancellationRequested && !result.done ? undefined : result;
+    },
+  );
+  if (!outcome?.done) return tell(outcome);
+  await configure(client, { uri: client.code2ProtocolConverter.asUri(configuration), change: { baseline } });
+  await tell({ done: true, text: `${outcome.text} Commit it with .netsplit.json.`, file });
+}
+
+async function mayReplace(file: Uri): Promise<boolean> {
+  const detail = 'All current findings will be hidden, including the new ones.';
+  return (await window.showWarningMessage(`Replace ${workspace.asRelativePath(file)}?`, { modal: true, detail }, 'Replace')) !== undefined;
+}
+
+/** The folder of the configuration in the active editor, or else of the one that applies to the workspace folder. */
+async function baselineFolder(): Promise<Uri | undefined> {
+  const active = window.activeTextEditor?.document.uri;
+  if (active?.path.endsWith(`/${configurationName}`)) return Uri.joinPath(active, '..');
+  const folder = await chooseFolder('Folder for the baseline', 'Open a folder first. The baseline is written there.');
+  return folder && ((await nearestConfigured(folder.uri)) ?? folder.uri);
+}
+
+/** A new configuration would shadow one above it. As in the server, those count only within a repository. */
+async function nearestConfigured(folder: Uri, found?: Uri): Promise<Uri | undefined> {
+  const nearest = found ?? ((await exists(Uri.joinPath(folder, configurationName))) ? folder : undefined);
+  if (await exists(Uri.joinPath(folder, '.git'))) return nearest;
+  const parent = Uri.joinPath(folder, '..');
+  return parent.path === folder.path ? undefined : nearestConfigured(parent, nearest);
+}
