@@ -31,6 +31,8 @@ step('when one file has changed since the offer, nothing is applied', async () =
   await workbench.status.waitFor();
   await workbench.run('Netsplit: CAP Design Wizard');
   await workbench.pick('Stock, seats, quotas');
+  await design().getByRole('button', { name: 'Inferred from DNSPoll' }).click();
+  await design().getByRole('group', { name: 'Do nodes keep their names' }).getByRole('button', { name: 'Yes' }).click();
   await design().getByRole('heading', { level: 1, name: 'Raft' }).waitFor();
   const before = texts();
   await createFiles();

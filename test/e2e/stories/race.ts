@@ -234,6 +234,7 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   await message('Finding a fix').getByRole('button', { name: 'Cancel' }).waitFor();
   await shown().getByRole('heading', { name: 'Proven fix' }).waitFor(slow);
   await workbench.page.locator('.multiDiffEntry .line-insert').first().waitFor({ state: 'attached' });
+  await workbench.page.getByRole('button', { name: 'Apply the fix' }).waitFor();
   await workbench.picture('race-fix');
   await workbench.open('shelves.ex');
   await workbench.page.keyboard.insertText('x');
