@@ -23,8 +23,9 @@ async function openWizard(word: string, kind: string, name: string): Promise<voi
   await input.fill('>CAP');
   await rows.filter({ hasText: 'CAP Design Wizard' }).click();
   await rows.filter({ hasText: 'Stock, seats, quotas' }).waitFor();
+  const lastUnfiltered = rows.nth((await rows.count()) - 1);
   await input.fill(word);
-  await rows.first().locator('.highlight', { hasText: word }).waitFor();
+  await lastUnfiltered.waitFor({ state: 'hidden' });
   await rows.first().filter({ hasText: kind }).waitFor();
   await page.keyboard.press('Enter');
   await design().locator('.verdict').waitFor();
