@@ -1,140 +1,80 @@
-/** Runs a rule on the operations of a file, and puts each finding into the function that makes the mistake. */
+/** Runs a rule on the expanded form of a file, and maps its findings and their edits back to the written text. */
 
 import { callersOfFunction, placeOf } from '../analysis/calls/call-graph';
-import { type Expansion, operationsIn } from '../analysis/solver/operations';
-import { codeAround } from '../analysis/summaries/project-code';
+import { type Expansion, type Operations, operationsIn } from '../analysis/solver/operations';
+import type { Sources } from '../analysis/sources/source-file';
+import { type Code, codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
 import { type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, functionsIn, onceFor } from '../elixir/facts';
-import type { Call } from '../elixir/ir';
 import { apart, OutOfSteps } from '../elixir/step-budget';
+import { once } from '../incremental/reads';
 import { splitName } from '../libraries/functions';
+import { asDeclared } from '../project/evidence';
 import { contains, overlaps, type Place, type Range } from '../text/positions';
-import { namesTrigger } from './prefilter';
-import type { Context, Finding, Related, Rule, Severity, SuggestedEdit } from './rule';
+import type { Context, Finding, Related, Rule, Severity, SuggestedEdit, Suggestion } from './rule';
+import { helperOf, inlinedFileOf } from './wrappers/inlined-edits';
 
 /** A wrapper with more callers than this is judged alone. */
 const maxCallers = 8;
 
 const lightestFirst: readonly Severity[] = ['hint', 'info', 'warning', 'error'];
 
-/** The findings of each rule in a file. Its operations are worked out once, for all rules. */
-export function checkerOf(
-  written: FileFacts,
-  { project }: Context,
-  expandFor?: ReadonlySet<string>,
-): (rule: Rule, context: Context) => Iterable<Finding> {
+export interface CheckOptions {
+  /** For a quick answer: a rule that finds nothing in the text looks behind wrappers only if its id is here. */
+  readonly expandFor?: ReadonlySet<string> | undefined;
+  readonly context: Context;
+  /** Parses other texts of a file that has no project, for its edits behind wrappers. */
+  readonly sources?: Pick<Sources, 'of'>;
+  /** Whether the user says that the project runs as a cluster; absent: its files decide. */
+  readonly cluster?: boolean | undefined;
+}
+
+type Checker = (rule: Rule, context: Context) => Iterable<Finding>;
+
+/** One rule on one file. */
+interface Run {
+  readonly rule: Rule;
+  readonly context: Context;
+  readonly written: FileFacts;
+  readonly code: Code;
+  operationsOf(file: FileFacts): Operations;
+  /** The rule's findings in the expanded form of this file, or of one on the other side of a wrapper. */
+  findingsIn(file: FileFacts): readonly Finding[];
+  /** The rule's findings in the unexpanded text. */
+  asWritten(): readonly Finding[];
+}
+
+/** The findings of each rule in a file. The file is expanded once, for all rules. */
+export function checkerOf(written: FileFacts, options: CheckOptions, isInlined = false): Checker {
+  const { project } = options.context;
   const code = codeAround(written, project);
   const operationsOf = onceFor((file: FileFacts) => operationsIn(file, project?.code));
-  const fileAt = (path: string | undefined) => (path === written.path ? written : path === undefined ? undefined : code.factsAt(path));
-  const summaryOf = (name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);
+  const inlinedEdits = once(() => (isInlined ? undefined : apart(() => inlinedEditsIn(written, options))));
 
-  const sourcesOf = (file: FileFacts, range: Range): readonly Range[] => [
-    range,
-    ...operationsOf(file).substitutions.flatMap(({ at, from }) => (overlaps(at, range) ? from : [])),
-  ];
-
-  const pathOf = ({ path, operation }: Expansion): readonly Related[] =>
-    path.flatMap(({ name, parameters: { length: arity } }, at) => {
-      const called = (path[at + 1]?.name ?? operation).replace(/^(?:Kernel)?\./, '');
-      const fn = summaryOf(name, arity);
-      const message = `\`${splitName(name).name}/${arity}\` calls \`${called}\`.`;
-      return fn ? { message, range: fn.places.name, ...(fn.path !== written.path && { path: fn.path }) } : [];
-    });
+  function withInlinedEdits(rule: Rule, finding: Finding): Finding {
+    if (finding.fix || !(rule.fixable || rule.hasSuggestions) || !isNearWrapper(operationsOf(written), finding)) return finding;
+    const suggestions = (): readonly Suggestion[] => {
+      const own = finding.suggestions?.() ?? [];
+      if (own.some((each) => each.class !== 'lab')) return own;
+      const more = unlessTooComplex(() => inlinedEdits()?.(rule, finding)) ?? [];
+      return [...more.filter(({ title }) => own.every((each) => each.title !== title)), ...own];
+    };
+    return { ...finding, suggestions };
+  }
 
   return function* (rule, context) {
     if (rule.last || rule.readsSummaries) return yield* rule.check(written, context);
-    const findingsIn = onceFor((file: FileFacts) => [...rule.check(operationsOf(file).file(), context)]);
-    /** Where the findings of a file stand, and where the code that runs there is written. */
-    const standingIn = (file: FileFacts) => findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : sourcesOf(file, range)));
-    const isFoundIn = (file: FileFacts, range: Range) => standingIn(file).some((each) => contains(range, each));
-
-    /** Whether the rule has a finding in the wrapper itself, whoever calls it. */
-    function isWrongAlone(wrapper: Wrapper): boolean {
-      const fn = summaryOf(wrapper.name, wrapper.parameters.length);
-      const home = fileAt(fn?.path);
-      const def = home && functionsIn(home).find((each) => fullNameOf(each) === wrapper.name && each.arity === fn?.arity);
-      return (
-        home !== undefined &&
-        def?.clauses.some(({ clause }) => findingsIn(home).some((each) => !each.silencedBy && contains(clause.range, each.range))) === true
-      );
-    }
-
-    /** A wrapper that only forwards makes no mistake of its own: this returns its first call, if the finding holds at none of them. */
-    function clearingCall(home: FileFacts, def: FunctionDef | undefined, hops = 2): Place | undefined {
-      const fn = def && onlyForwards(wrapperOf(def, home)) ? summaryOf(fullNameOf(def), def.arity) : undefined;
-      const calls = fn ? callersOfFunction(code, fn).map(placeOf) : [];
-      const isCleared = ({ path, range: callee }: Place): boolean => {
-        const file = fileAt(path);
-        const expansion = file && operationsOf(file).expansions.find(({ call }) => call.callee.start === callee.start);
-        const caller = file && expansion && functionClauseOf(file, expansion.call);
-        if (!file || !caller) return false;
-        return !isFoundIn(file, caller.clause.range) || (hops > 0 && clearingCall(file, caller.def, hops - 1) !== undefined);
-      };
-      return calls.length <= maxCallers && calls.every(isCleared) ? calls[0] : undefined;
-    }
-
-    function cleared(finding: Finding): Finding {
-      // A finding about a whole thing stands at one of its places, so the callers would not repeat it.
-      if (finding.silencedBy || finding.about !== undefined) return finding;
-      const def = functionsIn(written).find(({ clauses }) => clauses.some(({ clause }) => contains(clause.range, finding.range)));
-      const call = clearingCall(written, def);
-      return call
-        ? { ...finding, silencedBy: { ...call, message: 'Each caller of this function avoids the problem, as this one does.' } }
-        : finding;
-    }
-
-    /** Where the text alone shows a finding, that one is reported, since its edits fit the text. The operations may make it graver. */
-    function* placed(inText: readonly Finding[]): Iterable<Finding> {
-      const hasFinding = inText.some(({ silencedBy }) => !silencedBy);
-      if (!hasFinding && expandFor?.has(rule.id) === false) return yield* inText;
-      const { changedText, expansions, substitutions, opaque } = operationsOf(written);
-      const isConcerned = changedText !== '' && (hasFinding || namesTrigger(rule, changedText));
-      if (!isConcerned) return yield* inText;
-      const found = findingsIn(written);
-      const isAt = (call: Call, range: Range) => overlaps(call.callee, range) || contains(call.range, range);
-      const callsAt = (range: Range) => expansions.filter(({ call }) => isAt(call, range));
-      // The operations clear a finding only if it relies neither on the name of a wrapper nor on what a wrapper does besides forwarding.
-      const holding = [
-        ...standingIn(written),
-        ...expansions.map(({ call, path }) =>
-          path.every(onlyForwards) ? call.callee : (functionClauseOf(written, call)?.clause ?? call).range,
-        ),
-      ];
-      const plain = inText.filter(
-        (finding) => !finding.silencedBy && placesOf(finding).some((range) => holding.some((each) => overlaps(each, range))),
-      );
-      const weightOf = ({ severity = rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
-      for (const finding of plain) {
-        const graver = found.find(
-          (each) =>
-            !each.silencedBy &&
-            overlaps(each.range, finding.range) &&
-            weightOf(each) > weightOf(finding) &&
-            expansions.some(({ call }) => contains(each.range, call.callee)),
-        );
-        yield graver ? { ...finding, message: graver.message, severity: graver.severity ?? rule.severity, strict: false } : finding;
-      }
-      for (const finding of found) {
-        const { range } = finding;
-        const isKnown = sourcesOf(written, range).some((each) => plain.some((other) => overlaps(other.range, each)));
-        // The copy of the file has no calls of its wrappers left, so what these pass shows only where they were.
-        const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
-        const lacksCallers = calls.length > 0 && !calls.some(({ at }) => found.some((other) => overlaps(other.range, at)));
-        if (
-          isKnown ||
-          lacksCallers ||
-          callsAt(range).some(({ path }) => path.some((each) => context.rpcWrappers.includes(each.name) || isWrongAlone(each)))
-        )
-          continue;
-        yield inWrittenText(finding, [...new Set(placesOf(finding).flatMap(callsAt))].flatMap(pathOf), opaque);
-      }
-    }
-
-    const inText: Finding[] = [];
-    let findings: readonly Finding[] = inText;
+    const check = onceFor((file: FileFacts) => [...rule.check(file, context)]);
+    const findingsIn = (file: FileFacts) => check(operationsOf(file).file());
+    const run: Run = { rule, context, written, code, operationsOf, findingsIn, asWritten: () => check(written) };
+    const found: Finding[] = [];
+    let findings: readonly Finding[] = found;
     try {
-      for (const finding of rule.check(written, context)) inText.push(finding);
-      findings = orElse(inText, () => [...placed(inText)].map(cleared));
+      const isQuick = options.expandFor?.has(rule.id) === false;
+      if (isQuick && run.asWritten().every(({ silencedBy }) => silencedBy)) return yield* run.asWritten();
+      const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : placedInText(run)));
+      for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);
+      findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, clearedByCallers(run, finding)))) ?? found;
     } finally {
       // What a rule said before its budget was spent counts.
       yield* findings;
@@ -142,14 +82,143 @@ export function checkerOf(
   };
 }
 
-/** The text alone decides where the operations are too complex. */
-function orElse(inText: readonly Finding[], work: () => readonly Finding[]): readonly Finding[] {
+function unlessTooComplex<Answer>(work: () => Answer): Answer | undefined {
   try {
     return apart(work);
   } catch (error) {
-    if (error instanceof OutOfSteps) return inText;
+    if (error instanceof OutOfSteps) return undefined;
     throw error;
   }
+}
+
+/** Returns the edits that a finding would have if the wrappers were written out. They are suggestions: `--fix` applies none. */
+function inlinedEditsIn(written: FileFacts, options: CheckOptions): ((rule: Rule, finding: Finding) => readonly Suggestion[]) | undefined {
+  const real = options.context.project;
+  const sources = real?.sources ?? options.sources;
+  const inlined = sources && inlinedFileOf(written, real?.code, sources);
+  if (!inlined) return undefined;
+  const project = real && asDeclared(real.supposing(new Map([[written.path, inlined.text]])), options.cluster);
+  const context = { ...options.context, ...(project && { project }) };
+  const file = (project?.sources ?? sources).of(written.path, inlined.text).facts();
+  const check = checkerOf(file, { ...options, context, expandFor: undefined }, true);
+  const findingsOf = onceFor((rule: Rule) => [...check(rule, context)]);
+  return (rule, { range }) => {
+    const place = inlined.placeOf(range);
+    const { fix, suggestions } = (place && findingAt(findingsOf(rule), place)) ?? {};
+    const fixes: readonly Suggestion[] = fix ? [{ title: fix.title, class: 'fix', edits: fix.edits }] : [];
+    return [...fixes, ...(suggestions?.() ?? [])].flatMap(inlined.mapBack);
+  };
+}
+
+/** The reported finding that overlaps a range. Of several, the one whose ends are nearest. */
+function findingAt(findings: readonly Finding[], at: Range): Finding | undefined {
+  const distanceOf = ({ range }: Finding): number => Math.abs(range.start - at.start) + Math.abs(range.end - at.end);
+  return findings.filter(({ range, silencedBy }) => !silencedBy && overlaps(range, at)).sort((a, b) => distanceOf(a) - distanceOf(b))[0];
+}
+
+/** A range, and the wrappers and constants of the same file whose code runs there. */
+const sourcesOf = ({ substitutions }: Operations, range: Range): readonly Range[] => [
+  range,
+  ...substitutions.flatMap(({ at, from }) => (overlaps(at, range) ? from : [])),
+];
+
+function isNearWrapper({ opaque, substitutions }: Operations, finding: Finding): boolean {
+  const near = [...opaque, ...substitutions.flatMap(({ at, from }) => [at, ...from])];
+  return placesOf(finding).some((range) => near.some((each) => overlaps(each, range)));
+}
+
+/**
+ * The expanded form decides what is reported. A finding that the written text shows too keeps the place and the edits that it has there,
+ * so a mistake in a wrapper or a constant is reported once, where comments and baselines know it.
+ */
+function placedInText(run: Run): readonly Finding[] {
+  const found = run.findingsIn(run.written);
+  const operations = run.operationsOf(run.written);
+  const reported = found.filter(({ silencedBy }) => !silencedBy);
+  const readsNames = operations.expansions.length > 0 && (run.rule.readsWrapperNames || run.rule.triggers.parts !== undefined);
+  const written = reported.length > 0 || readsNames ? run.asWritten() : [];
+  const isSame = (expanded: Finding, { range }: Finding): boolean =>
+    sourcesOf(operations, expanded.range).some((at) => overlaps(at, range));
+  // Of the findings `about` one thing the first is reported, so losing one would move the report.
+  const isKept = (finding: Finding): boolean =>
+    reported.some((each) => isSame(each, finding)) || ((readsNames || finding.about !== undefined) && restsOnCall(run, finding));
+  const kept = written.filter((finding) => !finding.silencedBy && isKept(finding));
+  const hidden = found.filter((finding) => !kept.some((each) => isSame(finding, each)));
+  return [...kept.map((finding) => withGravest(run, finding, reported)), ...hidden.flatMap((finding) => atCall(run, finding))];
+}
+
+/** Whether a finding may depend on the name of a wrapper, or on what a wrapper does besides forwarding. */
+function restsOnCall({ written, operationsOf }: Run, finding: Finding): boolean {
+  return operationsOf(written).expansions.some(({ call, path }) => {
+    const reach = path.every(onlyForwards) ? call.callee : (functionClauseOf(written, call)?.clause ?? call).range;
+    return placesOf(finding).some((range) => overlaps(reach, range));
+  });
+}
+
+/** The code of a wrapper can make a finding graver. */
+function withGravest({ rule, written, operationsOf }: Run, finding: Finding, expanded: readonly Finding[]): Finding {
+  const weightOf = ({ severity = rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
+  const hasCall = ({ range }: Finding): boolean => operationsOf(written).expansions.some(({ call }) => contains(range, call.callee));
+  const graver = expanded.find((each) => overlaps(each.range, finding.range) && weightOf(each) > weightOf(finding) && hasCall(each));
+  return graver ? { ...finding, message: graver.message, severity: graver.severity ?? rule.severity, strict: false } : finding;
+}
+
+/** A finding that only the expanded form shows stands at the call, unless the wrapper has it alone. */
+function atCall(run: Run, finding: Finding): readonly Finding[] {
+  const { written, context } = run;
+  const { range } = finding;
+  const { expansions, substitutions, opaque } = run.operationsOf(written);
+  // The expanded form has no calls of its wrappers left, so what these pass shows only where they were.
+  const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
+  if (calls.length > 0 && !calls.some(({ at }) => run.findingsIn(written).some((other) => overlaps(other.range, at)))) return [];
+  const callsAt = (at: Range) => expansions.filter(({ call }) => overlaps(call.callee, at) || contains(call.range, at));
+  if (callsAt(range).some(({ path }) => path.some((each) => context.rpcWrappers.includes(each.name) || isWrongAlone(run, each)))) return [];
+  const path = [...new Set(placesOf(finding).flatMap(callsAt))].flatMap((expansion) => pathOf(run, expansion));
+  return [inWrittenText(finding, path, opaque)];
+}
+
+const summaryOf = (code: Code, name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);
+
+const pathOf = ({ code, written }: Run, { path, operation }: Expansion): readonly Related[] =>
+  path.flatMap(({ name, parameters: { length: arity } }, at) => {
+    const called = (path[at + 1]?.name ?? operation).replace(/^(?:Kernel)?\./, '');
+    const fn = summaryOf(code, name, arity);
+    const message = `\`${splitName(name).name}/${arity}\` calls \`${called}\`.`;
+    return fn ? { message, range: fn.places.name, ...(fn.path !== written.path && { path: fn.path }) } : [];
+  });
+
+const holds = ({ clauses }: FunctionDef, { range }: Finding): boolean => clauses.some(({ clause }) => contains(clause.range, range));
+
+/** Whether the rule has a finding in the wrapper itself, whoever calls it. */
+function isWrongAlone({ written, code, findingsIn }: Run, wrapper: Wrapper): boolean {
+  const helper = helperOf(wrapper, written, code);
+  return helper !== undefined && findingsIn(helper.home).some((each) => !each.silencedBy && holds(helper.def, each));
+}
+
+function clearedByCallers(run: Run, finding: Finding): Finding {
+  // A finding about a whole thing stands at one of its places, so the callers would not repeat it.
+  if (finding.silencedBy || finding.about !== undefined) return finding;
+  const def = functionsIn(run.written).find((each) => holds(each, finding));
+  const call = def && clearingCall(run, run.written, def);
+  const message = 'Each caller of this function avoids the problem, as this one does.';
+  return call ? { ...finding, silencedBy: { ...call, message } } : finding;
+}
+
+/** A wrapper that only forwards makes no mistake of its own: this returns its first call, if the finding holds at none of them. */
+function clearingCall(run: Run, home: FileFacts, def: FunctionDef, hops = 2): Place | undefined {
+  const { written, code, operationsOf, findingsIn } = run;
+  const fn = onlyForwards(wrapperOf(def, home)) ? summaryOf(code, fullNameOf(def), def.arity) : undefined;
+  const calls = fn ? callersOfFunction(code, fn).map(placeOf) : [];
+  const isCleared = ({ path, range: callee }: Place): boolean => {
+    const file = path === written.path ? written : code.factsAt(path);
+    const expansion = file && operationsOf(file).expansions.find(({ call }) => call.callee.start === callee.start);
+    const caller = file && expansion && functionClauseOf(file, expansion.call);
+    if (!file || !caller) return false;
+    const reported = findingsIn(file).flatMap(({ range, silencedBy }) => (silencedBy ? [] : sourcesOf(operationsOf(file), range)));
+    if (!reported.some((range) => contains(caller.clause.range, range))) return true;
+    return hops > 0 && clearingCall(run, file, caller.def, hops - 1) !== undefined;
+  };
+  return calls.length <= maxCallers && calls.every(isCleared) ? calls[0] : undefined;
 }
 
 const placesOf = ({ range, related = [] }: Finding): readonly Range[] => [
@@ -157,7 +226,7 @@ const placesOf = ({ range, related = [] }: Finding): readonly Range[] => [
   ...related.flatMap((place) => (place.path ? [] : place.range)),
 ];
 
-/** A finding that only the operations show. It keeps the edits that touch no code which is written elsewhere. */
+/** Gives a finding plain offsets, and keeps the edits that touch no code which is written elsewhere. */
 function inWrittenText(finding: Finding, path: readonly Related[], opaque: readonly Range[]): Finding {
   const { related = [], fix, suggestions, silencedBy, ...rest } = finding;
   const offsets = <Placed extends { readonly range: Range }>({ range: { start, end }, ...all }: Placed) => ({

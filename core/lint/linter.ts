@@ -7,7 +7,7 @@ import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
-import { checkerOf } from './behind-wrappers';
+import { type CheckOptions, checkerOf } from './behind-wrappers';
 import type { Level } from './configuration';
 import { makesLineTooLong } from './edits/basic';
 import { withoutOrphans } from './edits/orphans';
@@ -42,22 +42,17 @@ export interface Failure {
   readonly error: unknown;
 }
 
-export interface LintOptions {
+export interface LintOptions extends CheckOptions {
   /** All rules there are: a comment that names another one is wrong. */
   readonly rules: readonly Rule[];
   /** Those of them that can speak about this file, as the prefilter says; the others have nothing to say and are not run. Absent: all. */
   readonly candidates?: readonly Rule[];
-  /** For a quick answer: a rule that finds nothing in the text looks behind wrappers only if its id is here. */
-  readonly expandFor?: ReadonlySet<string> | undefined;
-  readonly context: Context;
   /** The severity of a rule for this file: the user's, else the rule's own. */
   levelOf(rule: Rule): Level;
   /** Whether that severity is the user's: then it also holds for findings that weigh differently by themselves. */
   isConfigured?(rule: Rule): boolean;
   /** Whether findings that only the strict profile has are wanted. */
   readonly strict?: boolean;
-  /** Whether the user says that the project runs as a cluster; absent: its files decide. */
-  readonly cluster?: boolean | undefined;
 }
 
 /** Whether a rule runs: it is on, or the user has turned on a retired rule that was merged into it. */
@@ -76,7 +71,7 @@ export const ruleBudget = 2_500_000;
 export function lint(file: FileFacts, options: LintOptions): LintResult {
   const candidates = new Set(options.candidates ?? options.rules);
   const raising = callsTo(file, ['?.assert_raise', 'ExUnit.Assertions.assert_raise']);
-  const check = checkerOf(file, options.context, options.expandFor);
+  const check = checkerOf(file, options);
   return judged(file, options, candidates, (rule, context) => {
     if (!candidates.has(rule)) return { findings: [], decided: !file.broken };
     const watched = watchProject(context);

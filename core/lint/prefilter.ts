@@ -73,18 +73,6 @@ export function speakingIn(project: ProjectFacts | undefined, source: SourceFile
   return rules.filter(({ triggers }) => triggers.when?.(file, project) ?? true);
 }
 
-/** Whether some code has a word that triggers the rule. Its module may be named elsewhere in the file. */
-export function namesTrigger(rule: Rule, code: string): boolean {
-  const { calls, words, pattern = [] } = rule.triggers;
-  // Parts alone match too much: `elect` stands in `select`.
-  return triggerWords(rule).test(code) && (calls !== undefined || words !== undefined || [pattern].flat().every((each) => each.test(code)));
-}
-
-const triggerWords = onceFor(({ triggers: { calls = [], words = [], parts = [] } }: Rule): RegExp => {
-  const whole = [...calls.flatMap((mfa) => wordsOfCall(mfa).slice(-1)), ...words].map((word) => word.replace(/\W/g, ''));
-  return new RegExp([...new Set(whole.map((word) => `\\b${word}\\b`)), ...parts, '(?!)'].join('|'), parts.length > 0 ? 'i' : '');
-});
-
 function needOf(rule: Rule, anyOf: (parts: readonly string[]) => RegExp): Need {
   const { calls = [], words = [], parts, pattern = [] } = rule.triggers;
   return {

@@ -52,6 +52,8 @@ export interface Rule {
   readonly triggers: Triggers;
   /** It follows calls through the summaries of the project, so a copy of the file with its wrappers expanded would show it nothing new. */
   readonly readsSummaries?: true;
+  /** The name of a called function can trigger the rule, so it also reads the text before wrappers are inlined. `triggers.parts` implies this. */
+  readonly readsWrapperNames?: true;
   /** Runs after all other rules, and is told by `context.suppressions` what became of the comments. */
   readonly last?: true;
   check(file: FileFacts, context: Context): Iterable<Finding>;

@@ -6,22 +6,14 @@ import type { Draft, Layout } from '../elixir/layout/layout';
 import { lowestVersion } from '../project/mix';
 import { type Label, labelOf } from '../text/labels';
 import { contains, lineEnding, type Range, type TextEdit } from '../text/positions';
+import { hasTabStop, markers, stopEnd, stopStart } from './edits/markers';
 import type { Refusal } from './gate/change';
 import { type EditedFile, type GateContext, refusalOf } from './gate/gate';
 import { mockCaveatOf } from './mocked-calls';
 import type { SuggestedEdit, Suggestion } from './rule';
 
-/** Unicode reserves these noncharacters for internal use. They stand in a rule's edits only, never in an offer. */
-const [stopStart, stopEnd, literalBreak] = ['\uFDD0', '\uFDD1', '\uFDD2'];
-const markers = /[\uFDD0-\uFDD2]/;
-
 /** Marks code in a suggestion that the user has to confirm or replace. Stops with the same text are edited together. They do not nest. */
 export const tabStop = (code: string): string => stopStart + code + stopEnd;
-
-/** Protects the line breaks of a string literal: what follows them is never indented. */
-export const withLiteralBreaks = (literal: string): string => literal.replace(/\r?\n/g, literalBreak);
-
-export const hasTabStop = (edits: readonly TextEdit[]): boolean => edits.some(({ newText }) => newText.includes(stopStart));
 
 /** A suggestion that is ready to apply. */
 export interface Offer extends Suggestion {

@@ -99,8 +99,9 @@ export function createLinter(rules: readonly Rule[], { projects }: Workspace): L
       const project = found && readAs(found, cluster);
       const facts = () => factsOf(settings, text);
       const context = { rpcWrappers, ...(project && { project }), ...(previous && { previous }) };
-      const options: LintOptions = { rules, context, levelOf, isConfigured, strict, cluster, expandFor };
-      const gate = { options, sources: { of: (path: string, code: string) => projects.sourceOf(settings.root, path, code) } };
+      const sources = { of: (path: string, code: string) => projects.sourceOf(settings.root, path, code) };
+      const options: LintOptions = { rules, context, sources, levelOf, isConfigured, strict, cluster, expandFor };
+      const gate = { options, sources };
       const linted = { settings, text, facts, gate, ...(project && { project }) };
       if (speaking.length === 0) return { ...linted, result: nothing };
       const result =

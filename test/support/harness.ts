@@ -3,11 +3,11 @@
 import { noSources, type Sources } from '../../core/analysis/sources/project-sources';
 import type { Extract } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
+import { hasTabStop } from '../../core/lint/edits/markers';
 import { type LintFinding, type LintResult, lint, lintManifest, lintProject } from '../../core/lint/linter';
 import type { Case, Example, Page } from '../../core/lint/pages/page';
 import { createManifestPrefilter, createPrefilter, type Prefilter, speakingIn } from '../../core/lint/prefilter';
 import type { Rule, Suggestion } from '../../core/lint/rule';
-import { hasTabStop } from '../../core/lint/suggestion';
 import { buildProject } from '../../core/project/build';
 import { isManifest, isProjectFile, manifestFacts } from '../../core/project/manifests';
 import type { ProjectFacts } from '../../core/project/project';
@@ -168,6 +168,7 @@ function linter(example: Example, { rules, prefilter, manifestPrefilter }: RuleS
     const project = example.project && projectOf(new Map(texts).set(path, text), sources);
     const result = lint(file, {
       rules,
+      sources,
       candidates: candidates ?? speakingIn(project, source, prefilter(text)),
       context: { rpcWrappers: [], ...(project && { project }) },
       levelOf,

@@ -1,8 +1,11 @@
 /** Projects of files that a test has parsed already. */
 import { noSources } from '../../core/analysis/sources/project-sources';
+import { createExtractor } from '../../core/elixir/extract';
 import type { FileFacts } from '../../core/elixir/facts';
 import { buildProject } from '../../core/project/build';
 import type { ProjectFacts } from '../../core/project/project';
+
+const extract = await createExtractor();
 
 interface Files {
   readonly root?: string;
@@ -13,6 +16,10 @@ interface Files {
 
 export function parsedProject({ root = '', texts = new Map(), facts }: Files): ProjectFacts {
   const byPath = new Map(facts.map((file) => [file.path, file]));
-  const sources = noSources((path) => byPath.get(path) as FileFacts).with(new Map(facts.map(({ path, text }) => [path, text])));
+  const factsOf = (path: string, text: string): FileFacts => {
+    const known = byPath.get(path);
+    return known?.text === text ? known : extract(path, text);
+  };
+  const sources = noSources(factsOf).with(new Map(facts.map(({ path, text }) => [path, text])));
   return buildProject({ root, texts, sources });
 }

@@ -1,5 +1,5 @@
 /**
- * A finding survives a refactoring, and correct code stays silent: the cases of all rules, rewritten. Each case gets one spelling of each kind,
+ * A finding and its edits survive a refactoring, and correct code stays silent: the cases of all rules, rewritten. Each case gets one spelling of each kind,
  * in turn. `REWRITES=all` tries all spellings, and prints the cases that changed.
  */
 import assert from 'node:assert/strict';
@@ -8,7 +8,7 @@ import { noSources } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
 import { lint } from '../../core/lint/linter';
 import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
-import type { Rule } from '../../core/lint/rule';
+import type { Finding, Rule, Suggestion } from '../../core/lint/rule';
 import { buildProject } from '../../core/project/build';
 import { isProjectFile } from '../../core/project/manifests';
 import { rules } from '../../core/rules';
@@ -16,6 +16,7 @@ import { applyEdits } from '../../core/text/positions';
 import { withoutCarets } from '../support/carets';
 import { type Rewrite, rewrites, targetsOf } from '../support/rewrites';
 import { casesOf, isElixir, nameOf } from '../support/rule-cases';
+import { offerContextOf, outcomeOfSuggestion } from '../support/suggestions';
 
 const extract = await createExtractor();
 const isThorough = process.env.REWRITES === 'all';
@@ -30,6 +31,15 @@ const wanted: Record<keyof typeof rewrites, number> = {
   'an unrelated query, log line or variable': 0.99,
 };
 
+/** Of the cases with a fix, and of those with a template: the least share that must still have one. */
+const wantedEdits: Partial<Record<string, number>> = {
+  'the call in a private function': 0.85,
+  'the call in a function of another module': 0.55,
+};
+
+const editsOf = (findings: readonly Finding[]): readonly Suggestion[] =>
+  findings.flatMap(({ fix, suggestions }) => [...(fix ? [{ ...fix, class: 'fix' as const }] : []), ...(suggestions?.() ?? [])]);
+
 /** As `netsplit check --strict` runs the rule: in a project, and behind the prefilter. */
 function checkerOf(rule: Rule) {
   const prefilter = createPrefilter([rule]);
@@ -43,9 +53,9 @@ function checkerOf(rule: Rule) {
       const context = { rpcWrappers: [], project: facts };
       const { findings, failures } = lint(file, { rules: [rule], candidates, context, levelOf: ({ severity }) => severity, strict: true });
       assert.deepEqual([file.broken, failures], [false, []], text);
-      return { file, findings };
+      return { path, file, findings };
     });
-    return { file: results[0]?.file, findings: results.flatMap(({ findings }) => findings) };
+    return { results, file: results[0]?.file, findings: results.flatMap(({ findings }) => findings) };
   };
 }
 
@@ -55,7 +65,7 @@ const cases = rules.flatMap((rule) => {
     [example.bad, example.good].flatMap((text, side) => {
       const { file, findings = [] } = text === undefined ? {} : check(example.project, { [example.path]: withoutCarets(text) });
       const targets = file && findings.length > 0 === (side === 0) ? targetsOf(rule, file, findings) : [];
-      return targets.length > 0 ? { example, check, targets, count: findings.length } : [];
+      return targets.length > 0 ? { rule, example, check, targets, count: findings.length, edits: editsOf(findings) } : [];
     }),
   );
 });
@@ -63,13 +73,25 @@ const cases = rules.flatMap((rule) => {
 for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
   test(`findings survive ${kind}`, (t) => {
     const isRare = cases.filter(({ targets }) => targets.some((target) => spellings[0]?.(target))).length < 100;
-    const results = cases.flatMap(({ example, check, targets, count }, at) =>
+    const floor = wantedEdits[kind];
+    const classes = floor === undefined ? [] : ['fix', 'template'];
+    const results = cases.flatMap(({ rule, example, check, targets, count, edits }, at) =>
       spellings.flatMap((rewrite, spelling) => {
         const target = isThorough || isRare || spelling === at % spellings.length ? targets.find(rewrite) : undefined;
         const made = target && rewrite(target);
         if (!target || !made) return [];
-        const { length } = check(example.project, { [example.path]: applyEdits(target.file.text, made.edits), ...made.added }).findings;
+        const texts = { [example.path]: applyEdits(target.file.text, made.edits), ...made.added };
+        const after = check(example.project, texts);
+        const { length } = after.findings;
+        const isOffered = (editClass: string): boolean =>
+          after.results.some(({ path, file, findings }) => {
+            const context = { ...offerContextOf({ path, project: { ...example.project, ...texts } }, file.text), curing: [rule] };
+            return editsOf(findings).some((edit) => edit.class === editClass && 'files' in outcomeOfSuggestion(edit, context));
+          });
+        const classesBefore = classes.filter((editClass) => edits.some((edit) => edit.class === editClass));
         return {
+          classesBefore,
+          classesAfter: classesBefore.filter(isOffered),
           name: `${nameOf(example)} (${spelling})`,
           isWrong: count > 0,
           hasChanged: count > 0 ? length < count : length > 0,
@@ -90,5 +112,13 @@ for (const [kind, spellings] of Object.entries<readonly Rewrite[]>(rewrites)) {
     assert.ok(lost.length <= (1 - wanted[kind as keyof typeof wanted]) * wrong.length, `Lost:\n${lost.join('\n')}`);
     assert.ok(alarms.length <= 0.01 * right.length, `New false alarms:\n${alarms.join('\n')}`);
     assert.ok(doubled.length <= 0.01 * wrong.length, `Reported more often:\n${doubled.join('\n')}`);
+    for (const editClass of classes) {
+      const had = wrong.filter(({ classesBefore }) => classesBefore.includes(editClass));
+      const without = had.flatMap(({ name, classesAfter }) => (classesAfter.includes(editClass) ? [] : name));
+      const kept = had.length - without.length;
+      t.diagnostic(`${kept} of ${had.length} cases keep a ${editClass} that passes the gate`);
+      if (isThorough) for (const name of without) t.diagnostic(`no ${editClass}: ${name}`);
+      assert.ok(had.length >= 10 && kept >= (floor ?? 0) * had.length, `Without their ${editClass}:\n${without.join('\n')}`);
+    }
   });
 }

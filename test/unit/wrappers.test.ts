@@ -36,14 +36,14 @@ function check(id: string, modules: Record<string, string>) {
   return { findings, places: findings.map(({ at }) => at), guards };
 }
 
-test('a finding stands in the function that makes the mistake, with the wrappers as related places and no edit', () => {
+test('a finding stands in the function that makes the mistake, with the wrappers as related places', () => {
   const { findings } = check('node-connect-result', {
     Peers: 'def dial(node), do: Node.connect(node)',
     Front: 'defdelegate dial(node), to: Peers',
     Boot: 'def join(node), do: if(Front.dial(node), do: :joined, else: :alone)\ndef sure?(node), do: Front.dial(node) == true',
   });
   const related = ['lib/Front.ex: dial `dial/1` calls `Peers.dial`.', 'lib/Peers.ex: dial `dial/1` calls `Node.connect`.'];
-  assert.deepEqual(findings, [{ at: 'lib/Boot.ex: Front.dial(node)', related, edits: 0, severity: 'info' }]);
+  assert.deepEqual(findings, [{ at: 'lib/Boot.ex: Front.dial(node)', related, edits: 1, severity: 'info' }]);
 });
 
 test("a wrapper's own mistake is reported once, in the wrapper, and keeps its edit", () => {

@@ -73,7 +73,7 @@ export function wrappedCodeIn(source: SourceFile, code: Code): string {
   return [...new Set(code.wrappersCalledIn(source).flatMap((wrapper) => through(wrapper)?.path ?? []))].map(textOfWrapper).join('');
 }
 
-export const textOfWrapper = onceFor(({ body, parameters }: Wrapper): string => {
+const textOfWrapper = onceFor(({ body, parameters }: Wrapper): string => {
   const parts = [body, ...parameters.flatMap(({ fallback }) => fallback ?? [])].flatMap((e) => [...descendants(e)]);
   const names = parts.flatMap((e) =>
     e.kind === 'alias' ? e.name : e.kind === 'call' ? `${calledName(e)}()` : e.kind === 'atom' ? `:${e.value}` : [],

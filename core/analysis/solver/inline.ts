@@ -57,8 +57,8 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
   return statements.length === 0 ? body : emit({ kind: 'block', body: [...statements, body], range: at.range, id: 0 });
 }
 
-/** Whether an argument means the same in the place of its parameter: it runs nothing, or it runs once and at once. */
-function canMove(argument: Expr, name: string, body: Expr): boolean {
+/** An argument can replace its parameter if it has no calls, or is used once and outside any closure or clause. */
+export function canMove(argument: Expr, name: string, body: Expr): boolean {
   const isUse = (e: Expr): boolean => e.kind === 'variable' && e.name === name;
   const parts = [...descendants(body)];
   const patterns = parts.flatMap((e) => (e.kind === 'match' || e.kind === 'arrow' ? e.pattern : e.kind === 'clause' ? e.patterns : []));

@@ -14,7 +14,6 @@ import {
   functionClauseOf,
   functionsIn,
   onceFor,
-  textOf,
 } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, statementsOf } from '../../elixir/ir';
 import { rewritten, withParts } from '../../elixir/rewrite';
@@ -28,15 +27,13 @@ import type { Code } from '../summaries/project-code';
 import { asRewriteOf } from '../summaries/summary-reads';
 import { defaultsOf, detached, onlyForwards, type Wrapper, wrapperOf } from '../summaries/wrappers';
 import { everyCallSeen, localCallsOf } from '../values/data-flow';
-import { type Chain, chainsIn, textOfWrapper } from './chains';
+import { type Chain, chainsIn } from './chains';
 import { constantBehind, type IsPassedElsewhere, unpassedDefault } from './constants';
 import { inline } from './inline';
 
 export interface Operations {
-  /** The copy of the IR, made when it is first asked for. */
+  /** The copy of the IR, made when it is first asked for. It is the written file itself if nothing was replaced. */
   file(): FileFacts;
-  /** The text of the functions in which something was replaced, and of what replaced it. Empty: the copy is the written file. */
-  readonly changedText: string;
   readonly expansions: readonly Expansion[];
   /** Each replaced call or argument, and the code of this file that stands in for it. */
   readonly substitutions: readonly { readonly at: Range; readonly from: readonly Range[] }[];
@@ -58,7 +55,7 @@ export function operationsIn(file: FileFacts, code: Code | undefined): Operation
   }
 }
 
-const unchanged = (file: FileFacts): Operations => ({ file: () => file, changedText: '', expansions: [], substitutions: [], opaque: [] });
+const unchanged = (file: FileFacts): Operations => ({ file: () => file, expansions: [], substitutions: [], opaque: [] });
 
 function expand(file: FileFacts, code: Code | undefined): Operations {
   const chainOf = chainsIn(file, code);
@@ -135,10 +132,6 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   };
   const changed = [...spent, ...expanded.keys(), ...constants.keys(), ...defaults.keys()];
   const clauses = [...new Set(changed.flatMap((e) => functionClauseOf(file, e) ?? []))];
-  const changedText = [
-    ...[...clauses.map(({ clause }) => clause), ...constants.values()].map(({ range }) => textOf(file, range)),
-    ...[...new Set([...expanded.values()].flatMap(({ path }) => path))].map(textOfWrapper),
-  ].join('\n');
   const own = ({ name, parameters }: Wrapper): readonly Range[] => {
     const module = findModule(file, splitName(name).module);
     return (module && findFunction(module, splitName(name).name, parameters.length))?.clauses.map(({ clause }) => clause.range) ?? [];
@@ -154,5 +147,5 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
       clauses.map(({ def }) => def),
     ),
   );
-  return { file: copy, changedText, expansions: [...expanded.values()], substitutions, opaque };
+  return { file: copy, expansions: [...expanded.values()], substitutions, opaque };
 }

@@ -62,7 +62,7 @@ const isCondition = (e: Expr): boolean =>
   (e.kind === 'binary' || e.kind === 'unary') && /^(?:[=!<>]==?|[<>!]|and|or|not|in|not in)$/.test(e.operator);
 
 /** `user` of `%User{} = user`, where the rest of the pattern binds nothing. */
-function namedIn(pattern: Expr): Expr {
+export function namedIn(pattern: Expr): Expr {
   const variables = [...descendants(pattern)].filter(({ kind }) => kind === 'variable');
   const [only] = variables;
   return only && variables.length === 1 && pattern.kind === 'match' && (only === pattern.value || only === pattern.pattern)

@@ -3,8 +3,8 @@ import type { Call, Expr } from '../../elixir/ir';
 import { type Label, labelOf } from '../../text/labels';
 import { applyEdits, contains, dedent, indentationAt, overlaps, type Range, type TextEdit } from '../../text/positions';
 import type { EditClass, SuggestedEdit, Suggestion } from '../rule';
-import { withLiteralBreaks } from '../suggestion';
 import { insertAt, replace } from './basic';
+import { withLiteralBreaks } from './markers';
 
 export const indented = (text: string, indentation: string): string => text.replace(/\n(?=[^\r\n])/g, `\n${indentation}`);
 

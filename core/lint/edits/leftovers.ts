@@ -41,7 +41,7 @@ export function withoutLeftovers(file: FileFacts, replaced: readonly Expr[], kep
 }
 
 /** A function with the `@spec`, comments and blank lines above it. */
-function withPreamble({ text }: FileFacts, range: Range): Range {
+export function withPreamble({ text }: FileFacts, range: Range): Range {
   let start = text.slice(0, range.start).trimEnd().length;
   for (let line = text.lastIndexOf('\n', start - 1); line >= 0 && /^\s*(?:#|@spec )/.test(text.slice(line, start)); ) {
     start = text.slice(0, line).trimEnd().length;

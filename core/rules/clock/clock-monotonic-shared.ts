@@ -15,6 +15,7 @@ export default {
   category: 'time',
   severity: 'error',
   hasSuggestions: true,
+  readsWrapperNames: true,
   triggers: { calls: clockReads.monotonic },
 
   *check(file, { project }) {

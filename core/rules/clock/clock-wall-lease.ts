@@ -28,6 +28,7 @@ export default {
   designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
+  readsWrapperNames: true,
   triggers: {
     calls: clockReads.wall,
     pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|er|ship)?(?![a-z])/,

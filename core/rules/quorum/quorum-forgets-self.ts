@@ -25,6 +25,7 @@ export default {
   onlyInCluster: true,
   fixable: 'unsafe',
   hasSuggestions: true,
+  readsWrapperNames: true,
   triggers: { calls: functionsThat('lists nodes') },
 
   *check(file, { project }) {

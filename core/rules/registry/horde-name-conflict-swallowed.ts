@@ -13,6 +13,7 @@ export default {
   category: 'partition-tolerance',
   designKind: 'entity',
   severity: 'warning',
+  readsWrapperNames: true,
   triggers: { words: ['trap_exit'], pattern: /\bHorde\b|\bvia(?:_\w+)?\(/ },
 
   *check(file, { project }) {

@@ -22,6 +22,7 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
+  readsWrapperNames: true,
   triggers: { calls: [...lookups, onThisNode] },
 
   *check(file, { project }) {

@@ -16,6 +16,7 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
+  readsWrapperNames: true,
   triggers: { calls: stops },
 
   *check(file) {

@@ -1,0 +1,162 @@
+/** The text that can stand in for one call of a wrapper. */
+
+import { canMove } from '../../analysis/solver/inline';
+import { defaultsOf, namedIn } from '../../analysis/summaries/wrappers';
+import { usesOfPattern } from '../../analysis/values/bindings';
+import { writtenTo } from '../../analysis/values/evaluation/attributes';
+import { isLogging } from '../../analysis/values/logging';
+import { type FileFacts, type FunctionDef, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../elixir/facts';
+import { type Call, calledName, descendants, type Expr, hasPart, isVariable, statementsOf } from '../../elixir/ir';
+import { contains, indentationAt, type Range } from '../../text/positions';
+
+/** Text of the wrapper, or the index of an argument of the call. */
+export type Piece = string | number;
+
+export interface Helper {
+  readonly home: FileFacts;
+  readonly def: FunctionDef;
+}
+
+export interface CallSite extends Helper {
+  readonly call: Call;
+  /** The expression of the wrapper that computes its result. */
+  readonly result: Expr;
+  readonly pieces: readonly Piece[];
+  /** The pieces, with the arguments filled in. */
+  readonly code: string;
+  /** By argument: the name of its parameter. */
+  readonly parameters: readonly string[];
+  /** The wrapper has a guard or a pattern, which other arguments might fail. */
+  readonly isGuarded: boolean;
+  /** `code` does all that the call does, and belongs in the caller's module. */
+  readonly isReplaceable: boolean;
+}
+
+/** Undefined where substituting the arguments in the text could change the meaning. */
+export function callSiteOf(file: FileFacts, call: Call, { home, def }: Helper): CallSite | undefined {
+  const clause = def.clauses[0]?.clause;
+  const result = clause && resultOf(home, clause.body);
+  if (!clause || !result || call.applied || !fitsAt(file, call, result, home)) return undefined;
+  const names = clause.patterns.map(namedIn).flatMap((e) => (e.kind === 'variable' ? e.name : []));
+  const omitted = [...defaultsOf(home, def)].slice(call.args.length - def.minArity);
+  const parameters = names.filter((_, at) => !omitted.some(([index]) => index === at));
+  const values = new Map<string | undefined, Expr>([
+    ...call.args.map((value, at) => [parameters[at], value] as const),
+    ...omitted.map(([at, value]) => [names[at], value] as const),
+  ]);
+  if (names.length < def.arity || ![...values].every(([name = '', value]) => canMove(value, name, result))) return undefined;
+
+  const isLocal = moduleOf(file, call) === def.module;
+  const scope = hasPart(result, 'match') ? [functionClauseOf(file, call)?.clause ?? call] : call.args;
+  const holes: Hole[] = [];
+  for (const e of descendants(result)) {
+    const value = e.kind === 'variable' ? values.get(e.name) : undefined;
+    if (value) {
+      if (isOperand(home, e) && !isPipedInto(result, e) && !isOperandSafe(value, parentOf(home, e))) return undefined;
+      const piece = call.args.includes(value) ? call.args.indexOf(value) : textOf(home, value.range);
+      const needsBrackets = value.kind === 'list' && value.bare && !(result.kind === 'call' && result.args.at(-1) === e);
+      holes.push({ range: e.range, pieces: needsBrackets ? ['[', piece, ']'] : [piece] });
+    } else if (e.kind === 'variable' && !/^[_&]/.test(e.name)) {
+      if (scope.some((root) => [...descendants(root)].some((other) => isVariable(other, e.name)))) return undefined;
+    } else if (e.kind === 'attribute' && def.module.attributes.get(e.name)?.length !== 1) return undefined;
+    else if (!isLocal) holes.push(...qualified(home, e));
+  }
+
+  const [from, to] = [indentationAt(home.text, result.range.start), indentationAt(file.text, call.range.start)];
+  const bare = piecesOfResult(file, call, { home, def }, result, holes);
+  const pieces = (def.kind !== 'defdelegate' && needsParentheses(file, call, result) ? ['(', ...bare, ')'] : bare).map((piece) =>
+    typeof piece === 'string' && !piece.trimStart().startsWith('|>') ? piece.replaceAll(`\n${from}`, `\n${to}`) : piece,
+  );
+  const code = pieces.map((piece) => (typeof piece === 'string' ? piece : textOf(file, (call.args[piece] as Expr).range))).join('');
+  const isGuarded = clause.guard !== undefined || clause.patterns.some(({ kind }) => kind !== 'variable');
+  const doesMore = statementsOf(clause.body).some(isLogging) || /^\s*@decorate/m.test(home.text);
+  const isReplaceable = isLocal && !isGuarded && !doesMore;
+  return { home, def, call, result, pieces, code, parameters, isGuarded, isReplaceable };
+}
+
+/** The only statement besides log lines, or `value` in `result = value; log; result`. The log must accept any result. */
+function resultOf(home: FileFacts, body: Expr): Expr | undefined {
+  const [first, last, more] = statementsOf(body).filter((e, at, all) => at === all.length - 1 || !isLogging(e));
+  if (!last) return first;
+  if (more || first?.kind !== 'match' || first.pattern.kind !== 'variable' || !isVariable(last, first.pattern.name)) return undefined;
+  const isInspected = (use: Expr, parent = parentOf(home, use)): boolean => parent?.kind === 'call' && parent.name === 'inspect';
+  return usesOfPattern(home, first.pattern).every((use) => use === last || isInspected(use)) ? first.value : undefined;
+}
+
+/** A function's `rescue` is no expression, captures do not nest, and a string that spans lines cannot be indented. */
+function fitsAt(file: FileFacts, call: Call, result: Expr, home: FileFacts): boolean {
+  if (result.kind === 'try' || (isInCapture(file, call) && hasPart(result, 'fn', 'capture', 'clause'))) return false;
+  return ![...descendants(result)].some((e) => 'parts' in e && textOf(home, e.range).includes('\n'));
+}
+
+const isPipedInto = (call: Expr | undefined, e: Expr): boolean => call?.kind === 'call' && call.piped && call.args[0] === e;
+
+function isOperand(file: FileFacts, e: Expr): boolean {
+  const parent = parentOf(file, e);
+  if (parent?.kind === 'call') return isPipedInto(parent, e) || parent.receiver === e;
+  if (parent?.kind === 'apply') return parent.fun === e;
+  return parent?.kind === 'binary' || parent?.kind === 'unary' || parent?.kind === 'field' || parent?.kind === 'access';
+}
+
+const tightKinds: readonly Expr['kind'][] = [
+  'variable',
+  'attribute',
+  'atom',
+  'alias',
+  'integer',
+  'string',
+  'tuple',
+  'list',
+  'map',
+  'field',
+];
+
+/** Whether the text of `e` stays one operand beside any operator. */
+const bindsTightly = (e: Expr): boolean => (e.kind === 'call' ? !e.piped && e.parens !== undefined : tightKinds.includes(e.kind));
+
+/** Only a variable can be pinned. */
+const isOperandSafe = (value: Expr, parent: Expr | undefined): boolean =>
+  parent?.kind === 'unary' ? value.kind === 'variable' : bindsTightly(value);
+
+function needsParentheses(file: FileFacts, call: Call, result: Expr): boolean {
+  if (bindsTightly(result) || (result.kind === 'call' && result.args[0]?.kind === 'variable')) return false;
+  if (result.kind === 'binary' || (result.kind === 'call' && result.parens)) return isOperand(file, call);
+  const kind = parentOf(file, call)?.kind;
+  return functionClauseOf(file, call)?.oneLine === true || (kind !== 'block' && kind !== 'match' && kind !== 'clause');
+}
+
+interface Hole {
+  readonly range: Range;
+  readonly pieces: readonly Piece[];
+}
+
+/** Spells out a name that has its meaning only in the wrapper's module. */
+function qualified(home: FileFacts, e: Expr): readonly Hole[] {
+  if (e.kind === 'alias') return [{ range: e.range, pieces: [e.name] }];
+  if (e.kind === 'call' && e.module && e.module !== 'Kernel' && !e.applied) return [{ range: e.callee, pieces: [calledName(e)] }];
+  const value = e.kind === 'attribute' ? writtenTo(home, e) : undefined;
+  if (!value) return [];
+  const holes = [...descendants(value)].flatMap((part) => qualified(home, part));
+  return [{ range: e.range, pieces: piecesOf(home, value.range, holes) }];
+}
+
+function piecesOf({ text }: FileFacts, range: Range, holes: readonly Hole[]): readonly Piece[] {
+  const pieces: Piece[] = [];
+  let at = range.start;
+  for (const hole of holes.filter((each) => contains(range, each.range)).sort((a, b) => a.range.start - b.range.start)) {
+    pieces.push(text.slice(at, hole.range.start), ...hole.pieces);
+    at = hole.range.end;
+  }
+  return [...pieces, text.slice(at, range.end)].filter((piece) => piece !== '');
+}
+
+/** A call that takes a parameter first is piped if the caller pipes it, however the wrapper writes it. */
+function piecesOfResult(file: FileFacts, call: Call, { home, def }: Helper, result: Expr, holes: readonly Hole[]): readonly Piece[] {
+  const isDelegate = def.kind === 'defdelegate';
+  if (result.kind !== 'call' || result.blocks || !(isDelegate || (!result.applied && result.args[0]?.kind === 'variable')))
+    return piecesOf(home, result.range, holes);
+  const args = result.args.map(({ range }) => piecesOf(home, range, holes));
+  const callee = isDelegate ? [calledName(result)] : piecesOf(home, result.callee, holes);
+  const pipe = call.piped && args[0]?.[0] === 0 ? [0, file.text.slice(call.args[0]?.range.end, call.callee.start)] : [];
+  return [...pipe, ...callee, '(', ...args.slice(pipe.length > 0 ? 1 : 0).flatMap((arg, at) => (at > 0 ? [', ', ...arg] : arg)), ')'];
+}
