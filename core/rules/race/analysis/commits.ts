@@ -153,7 +153,7 @@ export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): re
 }
 
 /** Sends the response: `render(conn, :show)`, `json(conn, …)`. */
-const isAnswer = ({ name, args: [conn] }: Call): boolean =>
+export const isAnswer = ({ name, args: [conn] }: Call): boolean =>
   /^(?:send_resp|send_file|send_download|render|json|text|html|redirect)$/.test(name) && conn !== undefined && isConnection(conn);
 
 /** `conn`, also where something was done to it: `conn |> put_status(201)`. */

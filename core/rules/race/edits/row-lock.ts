@@ -17,7 +17,7 @@ import { exportsOf, exprsOf, type Section, sectionOf, withResult } from '../../.
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
-import { isRepo, readsOneRow, transactionOf } from '../analysis/commits';
+import { isAnswer, isRepo, readsOneRow, transactionOf } from '../analysis/commits';
 import { isChangedInMemory } from '../analysis/row-history';
 import { queryMacro, schemaOfRow } from './ecto-query';
 
@@ -89,6 +89,8 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const directives = locking?.needsMacro === false ? [] : macro.edits;
   const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
   if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
+  // A response that takes the update as an argument cannot be moved after the commit.
+  if (exprsOf(section).some((e) => e.kind === 'call' && isAnswer(e) && contains(e.range, update.range))) return [];
   // The reason of a rollback in a nested transaction would be lost.
   if (exprsOf(section).some((e) => e.kind === 'call' && isRepo(e) && /^transact/.test(e.name))) return [];
   // An insert that fails in another branch would abort the transaction, and lose its error.
