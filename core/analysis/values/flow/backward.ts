@@ -373,8 +373,11 @@ class Tracer<Found> {
       return this.ofPlace(at, { kind: 'message', module, name: `${def.name} ${index === 0 ? tagIn(at.e) : '?'}` }, path);
     }
     if (calls.length > this.writers) return this.end('unknown', at);
-    const captures = capturesOf(file, def).filter(({ arity }) => arity === def.arity);
-    const captured = captures.flatMap((capture) => this.ofArgument(at, capture, index));
+    const captures = capturesOf(file, def).filter(({ arity }) => def.minArity <= arity && arity <= def.arity);
+    const captured = captures.flatMap((capture) => {
+      const position = positionOf(def, index, capture.arity);
+      return position < 0 ? each([defaultOf(def, index)], path) : this.ofArgument(at, capture, position);
+    });
     if (def.kind === 'defp') return calls.length + captures.length > 0 ? [...passedBy(calls), ...captured] : this.end('parameter', at);
     const passed = [...each([defaultOf(def, index)], path), ...captured];
     const ports: Port[] = [];
