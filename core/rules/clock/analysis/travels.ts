@@ -111,13 +111,15 @@ export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Relat
   const module = moduleOf(file, expr);
   if (!module || trace.publicFunctions.size + trace.fields.size === 0 || functionClauseOf(file, expr)?.def.callback) return undefined;
   if (trace.readings.size > 0 && ![...trace.readings].some((reading) => heldReadings(module, file).has(reading))) return undefined;
-  const records = [...trace.fields.keys()]
-    .flatMap((name) => fieldWritesIn(file, module, name))
-    .flatMap((write) => enclosing(file, write, 'map') ?? []);
-  const named = records.flatMap(({ pairs }) => pairs).find(({ value }) => mayComeFrom(file, value, 'this-node', 'nodes'));
+  const named = firstFound(trace.fields.keys(), (name) => nodeWrittenWith(fieldWritesIn(file, module, name), file));
   const holder = named ?? comparedNodeIn(module, file);
   return holder && { message: 'The holder is a node, so other nodes see the lease.', range: holder.range };
 }
+
+/** The first field that holds a node, in the maps where these writes stand. */
+const nodeWrittenWith = onceFor((writes: readonly Expr[], file: FileFacts): Expr | undefined =>
+  firstFound(writes, (write) => enclosing(file, write, 'map')?.pairs.find(({ value }) => mayComeFrom(file, value, 'this-node', 'nodes'))),
+);
 
 const comparedNodeIn = onceFor((module: ModuleDef, file: FileFacts) =>
   callsIn(file, module).find((call) => namesThisNode(call) && isCompared(file, call)),

@@ -4,7 +4,16 @@ import { sitesLeadingTo } from '../../../analysis/solver/ways';
 import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { originsOf } from '../../../analysis/values/origins';
-import { callsTo, enclosing, type FileFacts, type FunctionClause, functionClauseOf, type ModuleDef, textOf } from '../../../elixir/facts';
+import {
+  callsTo,
+  enclosing,
+  type FileFacts,
+  type FunctionClause,
+  functionClauseOf,
+  type ModuleDef,
+  onceFor,
+  textOf,
+} from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
 import { placedIn } from '../../../lint/edits/code';
@@ -29,14 +38,8 @@ const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && de
 function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Suggestion | undefined {
   const isClock = calls.every(clockOf);
   // The time is the same throughout a command, so it cannot measure one.
-  const measures = calls.some((call) => clockOf(call) === 'monotonic' && !isOnlyOne(file, call, calls));
-  // Code that stays would compare its own monotonic time with the leader's time, or test the index for a reference.
-  const keepsOldKind = (other: Call): boolean =>
-    calls.some((call) =>
-      clockOf(call) === 'monotonic' ? clockOf(other) === 'monotonic' : call.name === 'make_ref' && other.name === 'is_reference',
-    );
-  const isPartial = file.exprs.some((e) => e.kind === 'call' && !calls.includes(e) && keepsOldKind(e));
-  const passed = !measures && !isPartial && passMeta(file, machine, calls);
+  const measures = calls.some((call) => isMonotonic(call) && !isOnlyOne(file, call, calls));
+  const passed = !measures && !isPartial(file, calls) && passMeta(file, machine, calls);
   if (!passed) return undefined;
   const edits = [...passed.edits];
   for (const call of calls) {
@@ -53,6 +56,19 @@ function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): 
     edits,
   };
 }
+
+/** Whether code that stays would compare its own monotonic time with the leader's time, or test the index for a reference. */
+function isPartial(file: FileFacts, calls: readonly Call[]): boolean {
+  const replaced = new Set<Expr>(calls);
+  if (calls.some(isMonotonic) && monotonicReadsIn(file).some((read) => !replaced.has(read))) return true;
+  return calls.some(({ name }) => name === 'make_ref') && testsForReference(file);
+}
+
+const isMonotonic = (e: Expr): boolean => e.kind === 'call' && clockOf(e) === 'monotonic';
+
+const monotonicReadsIn = onceFor((file: FileFacts): readonly Expr[] => file.exprs.filter(isMonotonic));
+
+const testsForReference = onceFor((file: FileFacts): boolean => file.exprs.some((e) => e.kind === 'call' && e.name === 'is_reference'));
 
 function isOncePerCommand(file: FileFacts, call: Call, calls: readonly Call[]): boolean {
   const clause = functionClauseOf(file, call);

@@ -4,11 +4,11 @@ import { halfBased } from '../../../analysis/nodes/quorum';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { plain } from '../../../analysis/summaries/summary';
 import { calledFunction } from '../../../analysis/values/data-flow';
-import { boundIn, type Onward, traceForward } from '../../../analysis/values/flow/forward';
+import { boundIn, type Onward, traceForward, type Uses } from '../../../analysis/values/flow/forward';
 import { each, type Part } from '../../../analysis/values/flow/parts';
 import { isLogged } from '../../../analysis/values/logging';
-import { type FileFacts, fullNameOf, functionClauseOf, groupBy, parentOf } from '../../../elixir/facts';
-import { calledName, children, type Expr, isAtom } from '../../../elixir/ir';
+import { type FileFacts, fullNameOf, functionClauseOf, groupBy, onceFor, parentOf } from '../../../elixir/facts';
+import { calledName, children, type Expr } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
 /** `reached`: a count has to be at least the number. `exceeded`: it has to be more. `other`: an index, or anything that is not followed. */
@@ -20,7 +20,7 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
   const key = pair?.kind === 'pair' && pair.key.kind === 'atom' ? pair.key.value : undefined;
   const fields = (key && project?.code.gather([`.${key}`], usesOfFieldsIn)) || [];
   const elsewhere = fields.flatMap(({ path, name, uses }) => (path !== file.path && name === key ? uses : []));
-  return [...usesIn(file, [number], except), ...elsewhere].flatMap((use) => {
+  return [...usesAlong(traceOf(number, file), except), ...elsewhere].flatMap((use) => {
     if (typeof use === 'string') return use;
     const callers = project?.code.gatherCalling(use.returnedBy, usesOfResultsIn) ?? [];
     return callers.flatMap(({ path, name, uses }) => (path !== file.path && name === use.returnedBy ? uses : []));
@@ -29,10 +29,14 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
 
 type LocalUse = NumberUse | { readonly returnedBy: string };
 
-function usesIn(file: FileFacts, numbers: readonly Expr[], except?: Expr): readonly LocalUse[] {
-  const { sinks, isCut } = traceForward(file, numberFlow, each(numbers, []));
-  return isCut ? ['other'] : sinks.flatMap(({ found, at }) => (at.by === except ? [] : found));
-}
+/** All comparisons with one named quorum share this trace. */
+const traceOf = onceFor((number: Expr, file: FileFacts): Uses<LocalUse> => traceForward(file, numberFlow, [[number, []]]));
+
+const usesAlong = ({ sinks, isCut }: Uses<LocalUse>, except?: Expr): readonly LocalUse[] =>
+  isCut ? ['other'] : sinks.flatMap(({ found, at }) => (at.by === except ? [] : found));
+
+const usesIn = (file: FileFacts, numbers: readonly Expr[]): readonly LocalUse[] =>
+  usesAlong(traceForward(file, numberFlow, each(numbers, [])));
 
 const usesOfResultsIn = (file: FileFacts) =>
   [...file.calls].flatMap(([name, calls]) => {
@@ -57,15 +61,11 @@ const numberFlow: Onward<LocalUse> = {
     !(/^(?:Map|Keyword)\.(?:put|get)$/.test(calledName(by)) && by.args[2] === e),
   to(file, { kind, by, e, path }) {
     if (by.kind === 'string' || isLogged(file, e) || path.some((selector) => selector.endsWith(':error'))) return [];
-    if (by.kind === 'attribute-write')
-      return each(
-        file.exprs.filter((read) => read.kind === 'attribute' && read.name === by.name),
-        path,
-      );
+    if (by.kind === 'attribute-write') return each(readsIn(file).get(`@${by.name}`) ?? [], path);
     // A state or a message leaves the function, and comes back in another one.
     const key = path.at(-1);
     const isOption = kind === 'operand' && e.kind === 'list';
-    if (key?.startsWith('.') && !isOption) return readsOfKey(file, key.slice(1));
+    if (key?.startsWith('.') && !isOption) return readsOfKey(file, key);
     if (kind === 'returned') {
       const def = functionClauseOf(file, by)?.def;
       return def?.callback ? 'other' : def ? { returnedBy: fullNameOf(def) } : [];
@@ -76,14 +76,18 @@ const numberFlow: Onward<LocalUse> = {
 };
 
 const readsOfKey = (file: FileFacts, key: string): readonly Part[] =>
-  file.exprs.flatMap((e): readonly Part[] => {
-    if (e.kind === 'pair') return isAtom(e.key, key) && patternIds(file).has(e.id) ? boundIn(file, e.value) : [];
-    const isRead =
-      e.kind === 'field'
-        ? e.name === key
-        : (e.kind === 'access' || /\.(?:get|fetch!?)$/.test(calledName(e))) && isAtom(children(e)[1], key);
-    return isRead ? [[e, []]] : [];
-  });
+  (readsIn(file).get(key) ?? []).flatMap((e): readonly Part[] => (e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]]));
+
+const readsIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => nameReadBy(file, e)));
+
+/** The name is `@name` for an attribute, and `.name` for a key that is looked up or matched. */
+function nameReadBy(file: FileFacts, e: Expr): string | undefined {
+  if (e.kind === 'attribute') return `@${e.name}`;
+  if (e.kind === 'field') return `.${e.name}`;
+  const isLookup = e.kind === 'access' || /\.(?:get|fetch!?)$/.test(calledName(e));
+  const key = e.kind === 'pair' && patternIds(file).has(e.id) ? e.key : isLookup ? children(e)[1] : undefined;
+  return key?.kind === 'atom' ? `.${key.value}` : undefined;
+}
 
 function operandUse(file: FileFacts, by: Expr, number: Expr): NumberUse {
   const operator = by.kind === 'binary' ? by.operator : by.kind === 'call' && by.module === 'Kernel' ? by.name : '';
