@@ -56,6 +56,24 @@ for (const [caller, isFixed] of Object.entries(callers)) {
   });
 }
 
+test('a row lock does not enclose a request that local helpers make', () => {
+  const update = 'pass |> Pass.changeset(%{balance: pass.balance - 1}) |> Repo.update!()';
+  const helpers = 'defp a(x), do: b(x)\n  defp b(x), do: c(x)\n  defp c(x), do: d(x)\n  defp d(x), do: e(x)';
+  const fixes = (body: string, last: string) =>
+    fixesOf(
+      `defmodule Passes do\n  def ride(%Pass{} = pass) do\n    if pass.fare do\n${body}\n    end\n  end\n  ${helpers}\n  defp e(x), do: ${last}\nend`,
+      { 'lib/pass.ex': schema },
+    );
+  const enclosed = /transaction\(fn[\s\S]*\ba\(pass\)[\s\S]*end\)/;
+  for (const [body, request] of [
+    [`${update}\na(pass)`, 'Texts.post(x)'],
+    [`a(pass)\n${update}`, 'Req.post!(x)'],
+  ] as const) {
+    assert.match(fixes(body, 'x'), enclosed);
+    assert.doesNotMatch(fixes(body, request), enclosed);
+  }
+});
+
 const changing = (key: string, value: string) => `[{_, n}] = :ets.lookup(:gauges, ${key})\n    :ets.insert(:gauges, {${key}, ${value}})`;
 
 const writers: readonly (readonly [what: string, code: string, isFixed: boolean])[] = [

@@ -2,11 +2,11 @@
 
 import { findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
 import { isPureCall } from '../../../analysis/stores/backing';
-import { codeAround } from '../../../analysis/summaries/project-code';
+import { type Code, codeAround } from '../../../analysis/summaries/project-code';
 import { type Binding, bindingOf, usesOf } from '../../../analysis/values/bindings';
-import { ingredientsOf, precedes } from '../../../analysis/values/data-flow';
+import { calledFunction, ingredientsOf, precedes } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, hasPart, keywordValue } from '../../../elixir/ir';
 import type { LibraryFunction } from '../../../libraries/library';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -43,6 +43,9 @@ const outside = searchFor(/./, (code, step) => {
   const library = libraryOf(code, step);
   return library ? actsOutside(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
 });
+
+/** Deeper than a rule's search: a request that is missed here would run while the row is locked. */
+const effectDepth = 8;
 
 const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
 
@@ -97,16 +100,25 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
   if (exprsOf(section).some((e) => isAlternative(e) && findIn(inserts, code, file, e))) return [];
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
-  // What follows the update in another module may do anything.
-  const mayActLater = (call: Call): boolean =>
-    !call.local && !isRepo(call) && precedes(file, update, call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
+  const mayActLater = (call: Call): boolean => precedes(file, update, call) && leavesModule(code, file, call);
   const isEffect = (e: Expr): boolean =>
     e.kind === 'call' &&
     !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range)) &&
-    (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) || findIn(outside, code, file, e) !== undefined || mayActLater(e));
+    (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) ||
+      findIn(outside, code, file, e, effectDepth) !== undefined ||
+      mayActLater(e));
   const deferral = deferEffects(file, section.statements, operations, update, isEffect);
   if (!deferral || (deferral.tails.length > 0 && section.exports.length > 0)) return [];
   return suggestFix(title, ...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral)));
+}
+
+/** Whether a call, or a local function that it runs, calls impure code of another module than Ecto's. Such code may do anything. */
+function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
+  if (!call.local) return !isRepo(call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
+  const def = calledFunction(file, call);
+  if (!def || seen.has(def)) return false;
+  seen.add(def);
+  return def.clauses.some(({ clause }) => [...descendants(clause)].some((e) => e.kind === 'call' && leavesModule(code, file, e, seen)));
 }
 
 /** PostgreSQL locks no rows of such a query. */
