@@ -10,7 +10,7 @@ export function qualityPage(): string {
   const [repositories, findings] = [current('repositories.tsv'), current('verdicts.tsv')];
   const lines = sum(repositories.map((one) => Number(one.lines)));
   const [incidents, audited, decisions] = [table('incidents.tsv'), table('audit.tsv'), table('decisions.tsv')];
-  const edits = table('edits.tsv').filter(({ sample }) => sample === '3');
+  const edits = table('edits.tsv').filter(({ sample }) => sample === '4');
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
   const heldBack = incidents.filter(({ half }) => half === 'held back');
@@ -27,10 +27,7 @@ export function qualityPage(): string {
     audited: recall(audited),
     lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length || 'none',
     edits: edits.length,
-    editVerdicts: [
-      tally(edits, 'verdict', 'merge'),
-      ...['harmless', 'worse', 'breaks-build'].map((harm) => tally(edits, 'harm', harm)),
-    ].join(' | '),
+    editVerdicts: [tally(edits, 'verdict', 'merge'), ...['harmless', 'worse'].map((harm) => tally(edits, 'harm', harm))].join(' | '),
     editRepositories: new Set(edits.map(({ repository }) => repository)).size,
     infoEdits: tally(edits, 'severity', 'info'),
     decidedRight: share(decided, 'right', 'yes'),

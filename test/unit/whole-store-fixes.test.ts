@@ -45,6 +45,8 @@ const callers: Readonly<Record<string, boolean>> = {
   'forward(put_in(pass.fare, 1))': false,
   'Enum.each([%{pass | fare: 1}], &Passes.ride/1)': false,
   'if pass.balance > 0, do: Passes.ride(pass)': false,
+  'if Fares.covers?(pass.balance, 3), do: Passes.ride(pass)': false,
+  'if Fares.open?(), do: Passes.ride(pass)': true,
 };
 
 for (const [caller, isFixed] of Object.entries(callers)) {
@@ -90,3 +92,16 @@ for (const [what, code, isFixed] of writers) {
     assert.match(fixesOf(text), isFixed ? /update_counter/ : /^$/);
   });
 }
+
+test('a majority for a Mnesia table is a fix only if the code shows three replicas', () => {
+  const editFor = (nodes: string) => {
+    const text = `defmodule Db do\n  def create, do: :mnesia.create_table(:stock, disc_copies: ${nodes})\nend`;
+    const { path, options } = offerContextOf({ project: {} }, text);
+    return lint(extract(path, text), options)
+      .findings.find(({ rule }) => rule.id === 'mnesia-no-partition-strategy')
+      ?.suggestions?.()[0];
+  };
+  assert.equal(editFor('[:a@x, :b@x, :c@x]')?.class, 'fix');
+  assert.equal(editFor('Application.fetch_env!(:shop, :nodes)')?.class, 'template');
+  assert.match(editFor('Application.fetch_env!(:shop, :nodes)')?.caveat ?? '', /at least three replicas/);
+});

@@ -1,5 +1,5 @@
 import { bindingOf, boundTo, usesOfPattern } from '../../analysis/values/bindings';
-import { resultsOfFunction, sameValue } from '../../analysis/values/data-flow';
+import { dependenciesOf, resultsOfFunction, sameValue } from '../../analysis/values/data-flow';
 import { clockReads } from '../../analysis/values/known-functions';
 import { isLogged } from '../../analysis/values/logging';
 import { comesOnlyFrom, originsOf } from '../../analysis/values/origins';
@@ -29,7 +29,7 @@ export default {
   *check(file, context) {
     const jumps = (context.project?.otp?.major ?? 0) >= 26;
     for (const difference of differencesIn(file)) {
-      if (!isWallElapsed(file, difference) || isMidpoint(file, difference)) continue;
+      if (!isWallElapsed(file, difference) || isMidpoint(file, difference) || isZoneOffset(file, difference)) continue;
       const fix = useMonotonicTime(file, difference);
       const purpose = purposeOf(file, difference.expr);
       const check = purpose === 'decides' ? timeCheckAt(file, difference.expr) : undefined;
@@ -64,6 +64,13 @@ function isMidpoint(file: FileFacts, { expr, right: first }: Difference): boolea
   const part = parentOf(file, expr);
   const sum = part && parentOf(file, part);
   return sum?.kind === 'binary' && sum.operator === '+' && [sum.left, sum.right].some((side) => sameValue(file, side, first));
+}
+
+/** Local time minus UTC is the offset of the time zone, not an elapsed time. */
+function isZoneOffset(file: FileFacts, { left, right }: Difference): boolean {
+  const isLocal = (side: Expr): boolean =>
+    [side, ...dependenciesOf(file, side)].some((e) => e.kind === 'call' && doesAny(e, 'reads wall clock') && e.name.startsWith('local'));
+  return isLocal(left) !== isLocal(right);
 }
 
 /** Whether both ends are read here: a date that is stored may be one of them by default only. */

@@ -16,6 +16,8 @@ import { replaceableNodeList } from '../../../project/usage/node-lists';
 import type { Range, TextEdit } from '../../../text/positions';
 import { type MnesiaTable, optionOf } from '../analysis/mnesia';
 
+const needsThreeReplicas = 'Give the table at least three replicas, or one failure stops all writes.';
+
 const setting = nodesSetting('mnesia_nodes');
 
 function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, nodes: Expr): TextEdit | undefined {
@@ -49,17 +51,24 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   if (third.length > 0)
     return suggestTemplate({ title: 'Add a third replica and require a majority', caveat: thirdNode.request }, ...third, ...majority);
   const hasDirtyWrites = project.code.mayCall(':mnesia.dirty_write');
-  const caveat = hasDirtyWrites
+  const hasThreeReplicas = tables.every((table) => table.copies.flatMap(({ value }) => listedNodes(file, value)).length >= 3);
+  const remaining = hasDirtyWrites
     ? 'Move the dirty writes into transactions: they skip the check.'
     : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
+  const caveat = hasThreeReplicas ? remaining : `${needsThreeReplicas} ${remaining}`;
   const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
   // A node that boots alone is a majority of the nodes that it sees.
   if (configured.length === 0)
     return copies.some((nodes) => replaceableNodeList(file, nodes))
       ? []
-      : [{ title: 'Pass majority: true', caveat, class: hasDirtyWrites ? 'template' : 'fix', edits: majority }];
+      : [{ title: 'Pass majority: true', caveat, class: hasThreeReplicas && !hasDirtyWrites ? 'fix' : 'template', edits: majority }];
   const label = { title: 'Require a majority of the configured nodes', caveat: `Set the same list on every node. ${caveat}` };
   return withSetting(file, project, setting, suggestTemplate(label, ...configured, ...majority));
+}
+
+function listedNodes(file: FileFacts, nodes: Expr): readonly Expr[] {
+  const list = definitionOf(file, nodes);
+  return list.kind === 'list' ? list.items : [];
 }
 
 /** For the replica that the `add_table_copy/3` at `callee` adds: that function takes no options. */
@@ -72,7 +81,7 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
   return suggestTemplate(
     {
       title: 'Require a majority for writes to the table',
-      caveat: 'Give the table at least three replicas, or one failure stops all writes.',
+      caveat: needsThreeReplicas,
     },
     insertBefore(file, call, code),
   );

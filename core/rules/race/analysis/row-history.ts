@@ -2,11 +2,12 @@
 
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, pathOf } from '../../../analysis/values/bindings';
+import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { capturesOf, inputsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionsIn, parentOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr, pairsOf } from '../../../elixir/ir';
 import { isRepo } from './commits';
-import { checksOf } from './row-checks';
+import { checksOf, readsField } from './row-checks';
 
 export type Located = readonly [e: Expr, file: FileFacts];
 
@@ -15,11 +16,15 @@ export function isChangedInMemory(code: Code, rows: readonly Located[], kept: re
   return historyOf(code, rows).some(([e]) => fieldsSetBy(e).some((field) => field === undefined || !kept.includes(field)));
 }
 
-/** Whether a caller compares the field before it passes the row on. A lock in the callee leaves that check stale. */
+/** Whether a caller tests the field before it passes the row on. A lock in the callee leaves that check stale. */
 export function isCheckedByCaller(code: Code, row: Located, field: string): boolean {
   return historyOf(code, [row]).some(([e, file]) => {
     const call = parentOf(file, e);
-    return call?.kind === 'call' && checksOf(code, file, call, field).length > 0;
+    if (call?.kind !== 'call') return false;
+    return (
+      checksOf(code, file, call, field).length > 0 ||
+      (e !== row[0] && conditionsOf(file, call).some(([test]) => readsField(file, test, field)))
+    );
   });
 }
 
