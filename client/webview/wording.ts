@@ -62,6 +62,7 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/`netsplit decide --kind (\w+)`/g, 'ask the wizard about the $1'],
   [/`netsplit drill --from-tests`/g, '“Run the tests on two nodes”'],
   [/`netsplit drill --from-tests --fix`/g, '“Find a fix”'],
+  [/`netsplit\srace\s--fix`/g, '“Find a fix” after a race'],
   [/`netsplit drill --from-tests --scenario rolling`/g, 'A run of the tests on two nodes with restarts'],
   [/`netsplit race --save`/g, '“Save as a race file”'],
   [/`netsplit drill --history PATH`/g, 'A drill on the command line'],

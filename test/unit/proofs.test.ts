@@ -18,7 +18,8 @@ test('a rule with an edit that explains a failure of the lab, or drafts a race o
   assert.deepEqual(Object.keys(unproven).sort(), open.sort(), 'Add a proof to test/proofs, or a reason to test/proofs/unproven.ts.');
 });
 
-test('a page says that its fix is proven exactly if the rule has a proof', () => {
+test('a page says that its fix is proven exactly if the rule has a proof and offers an edit', () => {
   const claiming = rules.filter((rule) => explain(rule).includes(proofOpening)).map(({ id }) => id);
-  assert.deepEqual(claiming.sort(), [...proven.keys()].sort());
+  const expected = rules.filter((rule) => proven.has(rule.id) && editsOf(rule).length > 0).map(({ id }) => id);
+  assert.deepEqual(claiming, expected);
 });

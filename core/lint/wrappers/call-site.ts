@@ -69,7 +69,7 @@ export function callSiteOf(file: FileFacts, call: Call, { home, def }: Helper): 
   );
   const code = pieces.map((piece) => (typeof piece === 'string' ? piece : textOf(file, (call.args[piece] as Expr).range))).join('');
   const isGuarded = clause.guard !== undefined || clause.patterns.some(({ kind }) => kind !== 'variable');
-  const doesMore = statementsOf(clause.body).some(isLogging) || /^\s*@decorate/m.test(home.text);
+  const doesMore = statementsOf(clause.body).some(isLogging) || /^[ \t]*@decorate/m.test(home.text);
   const isReplaceable = isLocal && !isGuarded && !doesMore;
   return { home, def, call, result, pieces, code, parameters, isGuarded, isReplaceable };
 }
