@@ -140,6 +140,8 @@ export interface Call extends Base {
   readonly applied?: boolean | undefined;
   /** Of a call that an expanded wrapper makes: the module of that wrapper. */
   readonly writtenIn?: string | undefined;
+  /** For the operation of an inlined wrapper, the call that it replaced. That call is not part of the IR. */
+  readonly replaces?: Call | undefined;
   /** Blocks of a macro that is not one of the branches below: `do`, `else`, … */
   readonly blocks?: readonly Block[] | undefined;
 }

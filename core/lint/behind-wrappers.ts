@@ -5,7 +5,7 @@ import { type Expansion, type Operations, operationsIn } from '../analysis/solve
 import type { Sources } from '../analysis/sources/source-file';
 import { type Code, codeAround } from '../analysis/summaries/project-code';
 import { onlyForwards, type Wrapper, wrapperOf } from '../analysis/summaries/wrappers';
-import { type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, functionsIn, onceFor } from '../elixir/facts';
+import { type FileFacts, type FunctionDef, findModule, fullNameOf, functionClauseOf, functionsIn, groupBy, onceFor } from '../elixir/facts';
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import { once } from '../incremental/reads';
 import { splitName } from '../libraries/functions';
@@ -40,7 +40,7 @@ interface Run {
   operationsOf(file: FileFacts): Operations;
   /** The rule's findings in the expanded form of this file, or of one on the other side of a wrapper. */
   findingsIn(file: FileFacts): readonly Finding[];
-  /** The rule's findings in the unexpanded text. */
+  /** The rule's findings in the unexpanded text, for their edits and for a quick answer. */
   asWritten(): readonly Finding[];
 }
 
@@ -72,7 +72,7 @@ export function checkerOf(written: FileFacts, options: CheckOptions, isInlined =
     try {
       const isQuick = options.expandFor?.has(rule.id) === false;
       if (isQuick && run.asWritten().every(({ silencedBy }) => silencedBy)) return yield* run.asWritten();
-      const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : placedInText(run)));
+      const placed = unlessTooComplex(() => (operationsOf(written).file() === written ? undefined : mappedFindings(run)));
       for (const finding of placed ?? (isQuick ? run.asWritten() : rule.check(written, context))) found.push(finding);
       findings = unlessTooComplex(() => found.map((finding) => withInlinedEdits(rule, clearedByCallers(run, finding)))) ?? found;
     } finally {
@@ -127,44 +127,28 @@ function isNearWrapper({ opaque, substitutions }: Operations, finding: Finding):
   return placesOf(finding).some((range) => near.some((each) => overlaps(each, range)));
 }
 
-/**
- * The expanded form decides what is reported. A finding that the written text shows too keeps the place and the edits that it has there,
- * so a mistake in a wrapper or a constant is reported once, where comments and baselines know it.
- */
-function placedInText(run: Run): readonly Finding[] {
-  const found = run.findingsIn(run.written);
-  const operations = run.operationsOf(run.written);
-  const reported = found.filter(({ silencedBy }) => !silencedBy);
-  const readsNames = operations.expansions.length > 0 && (run.rule.readsWrapperNames || run.rule.triggers.parts !== undefined);
-  const written = reported.length > 0 || readsNames ? run.asWritten() : [];
-  const isSame = (expanded: Finding, { range }: Finding): boolean =>
-    sourcesOf(operations, expanded.range).some((at) => overlaps(at, range));
-  // Of the findings `about` one thing the first is reported, so losing one would move the report.
-  const isKept = (finding: Finding): boolean =>
-    reported.some((each) => isSame(each, finding)) || ((readsNames || finding.about !== undefined) && restsOnCall(run, finding));
-  const kept = written.filter((finding) => !finding.silencedBy && isKept(finding));
-  const hidden = found.filter((finding) => !kept.some((each) => isSame(finding, each)));
-  return [...kept.map((finding) => withGravest(run, finding, reported)), ...hidden.flatMap((finding) => atCall(run, finding))];
+/** The rule's findings in the expanded form, at their places in the text. Where several share a place, the gravest is first. */
+function mappedFindings(run: Run): readonly Finding[] {
+  const weightOf = ({ severity = run.rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
+  const mapped = run.findingsIn(run.written).flatMap((finding) => mappedToText(run, finding));
+  // Of the findings `about` one thing the first is reported, so those that move into a wrapper take its place in the order.
+  if (run.rule.reportsAtOrigin && mapped.some(({ alsoAt }) => alsoAt)) mapped.sort((a, b) => a.range.start - b.range.start);
+  const byPlace = groupBy(mapped, ({ range }) => `${range.start}-${range.end}`);
+  return [...byPlace.values()].flatMap((same) => [...same].sort((a, b) => weightOf(b) - weightOf(a)));
 }
 
-/** Whether a finding may depend on the name of a wrapper, or on what a wrapper does besides forwarding. */
-function restsOnCall({ written, operationsOf }: Run, finding: Finding): boolean {
-  return operationsOf(written).expansions.some(({ call, path }) => {
-    const reach = path.every(onlyForwards) ? call.callee : (functionClauseOf(written, call)?.clause ?? call).range;
-    return placesOf(finding).some((range) => overlaps(reach, range));
-  });
+/** Edit builders read and write text, so the rule builds a finding's edits on the written file. Only a `fix` is built at once. */
+function withWrittenEdits({ rule, asWritten }: Run, finding: Finding): Finding {
+  if (finding.silencedBy) return finding;
+  const places = [finding.range, finding.alsoAt ?? finding.range];
+  const builder = once(() => unlessTooComplex(() => places.flatMap((at) => findingAt(asWritten(), at) ?? [])[0]) ?? finding);
+  const { fix: _, ...rest } = finding;
+  const fix = rule.fixable && builder().fix;
+  return { ...rest, ...(fix && { fix }), suggestions: () => builder().suggestions?.() ?? [] };
 }
 
-/** The code of a wrapper can make a finding graver. */
-function withGravest({ rule, written, operationsOf }: Run, finding: Finding, expanded: readonly Finding[]): Finding {
-  const weightOf = ({ severity = rule.severity, strict }: Finding): number => (strict ? 0 : lightestFirst.indexOf(severity) + 1);
-  const hasCall = ({ range }: Finding): boolean => operationsOf(written).expansions.some(({ call }) => contains(range, call.callee));
-  const graver = expanded.find((each) => overlaps(each.range, finding.range) && weightOf(each) > weightOf(finding) && hasCall(each));
-  return graver ? { ...finding, message: graver.message, severity: graver.severity ?? rule.severity, strict: false } : finding;
-}
-
-/** A finding that only the expanded form shows stands at the call, unless the wrapper has it alone. */
-function atCall(run: Run, finding: Finding): readonly Finding[] {
+/** A mistake that a wrapper makes whoever calls it is reported once, in the wrapper. */
+function mappedToText(run: Run, finding: Finding): readonly Finding[] {
   const { written, context } = run;
   const { range } = finding;
   const { expansions, substitutions, opaque } = run.operationsOf(written);
@@ -172,9 +156,15 @@ function atCall(run: Run, finding: Finding): readonly Finding[] {
   const calls = substitutions.filter(({ from }) => from.some((each) => contains(each, range)));
   if (calls.length > 0 && !calls.some(({ at }) => run.findingsIn(written).some((other) => overlaps(other.range, at)))) return [];
   const callsAt = (at: Range) => expansions.filter(({ call }) => overlaps(call.callee, at) || contains(call.range, at));
-  if (callsAt(range).some(({ path }) => path.some((each) => context.rpcWrappers.includes(each.name) || isWrongAlone(run, each)))) return [];
-  const path = [...new Set(placesOf(finding).flatMap(callsAt))].flatMap((expansion) => pathOf(run, expansion));
-  return [inWrittenText(finding, path, opaque)];
+  const origin = run.rule.reportsAtOrigin && range.origin;
+  const holdsOrigin = (wrapper: Wrapper) => origin && findModule(written, splitName(wrapper.name).module);
+  const isReportedInside = (wrapper: Wrapper) =>
+    context.rpcWrappers.includes(wrapper.name) || (!holdsOrigin(wrapper) && isWrongAlone(run, wrapper));
+  if (callsAt(range).some(({ path }) => path.some(isReportedInside))) return [];
+  const path = origin ? [] : [...new Set(placesOf(finding).flatMap(callsAt))].flatMap((expansion) => pathOf(run, expansion));
+  const atCall = inWrittenText(finding, path, opaque);
+  const alsoAt = origin ? atCall.range : (range.origin ?? range.usedAt);
+  return [withWrittenEdits(run, { ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
 }
 
 const summaryOf = (code: Code, name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);

@@ -277,7 +277,7 @@ function distinct(findings: readonly Finding[]): readonly Finding[] {
 
 /** Where a directive names the rule and covers the finding. */
 function namesFor(directive: Directive, rule: Rule, finding: Finding): readonly { readonly name: NamedRule; readonly reason?: string }[] {
-  if (!directive.covers(finding.range.start)) return [];
+  if (![finding.range, finding.alsoAt].some((range) => range && directive.covers(range.start))) return [];
   const names = directive.rules.filter((name) => name.id === rule.id || name.id === finding.formerRule);
   return names.map((name) => (directive.reason === undefined ? { name } : { name, reason: directive.reason }));
 }

@@ -52,8 +52,8 @@ export interface Rule {
   readonly triggers: Triggers;
   /** It follows calls through the summaries of the project, so a copy of the file with its wrappers expanded would show it nothing new. */
   readonly readsSummaries?: true;
-  /** The name of a called function can trigger the rule, so it also reads the text before wrappers are inlined. `triggers.parts` implies this. */
-  readonly readsWrapperNames?: true;
+  /** A finding in inlined code is shown inside the wrapper or constant, if that is in the same file. The default is at the call. */
+  readonly reportsAtOrigin?: true;
   /** Runs after all other rules, and is told by `context.suppressions` what became of the comments. */
   readonly last?: true;
   check(file: FileFacts, context: Context): Iterable<Finding>;
@@ -156,6 +156,8 @@ export interface Finding {
   readonly cause?: string;
   /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */
   readonly formerRule?: string;
+  /** Inlined code has two places: the call and the wrapper. This is the one not shown. Comments and baselines may refer to either. */
+  readonly alsoAt?: Range;
   /** Where this used to be reported. A baseline that has all of these places knows it. */
   readonly formerPlaces?: readonly { readonly path: string; readonly range: Range }[];
 }

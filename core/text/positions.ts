@@ -6,6 +6,10 @@ export interface Range {
   readonly end: number;
   /** Of code that runs here but is written elsewhere, such as in a wrapper: what is written there. */
   readonly text?: string | undefined;
+  /** For such code, its source range if that is in the same file. In a `Wrapper` it is relative to the start of the body. */
+  readonly origin?: Range | undefined;
+  /** For an argument of an inlined wrapper of the same file, where the wrapper uses the parameter. */
+  readonly usedAt?: Range | undefined;
 }
 
 /** Replaces a range of the original text; an empty range inserts. */
@@ -130,3 +134,5 @@ export function changeBetween(before: string, after: string): { readonly start: 
   }
   return { start, oldEnd, newEnd };
 }
+
+export const shiftedBy = ({ start, end }: Range, distance: number): Range => ({ start: start + distance, end: end + distance });

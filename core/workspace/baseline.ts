@@ -99,7 +99,14 @@ export function matchBaseline(
     if (entry) matches.set(finding, entry);
   }
   const groups = groupBy(findings, ({ rule, range }) => `${rule.id} ${codeAt(text, range)}`);
-  return new Map([...groups.values()].flatMap((equals) => [...reassignByLine(equals, matches, text)]));
+  const assigned = new Map([...groups.values()].flatMap((equals) => [...reassignByLine(equals, matches, text)]));
+  const inlined = findings.filter((finding) => finding.alsoAt && !assigned.has(finding));
+  for (const sharing of groupBy(inlined, ({ rule, alsoAt }) => `${rule.id} ${alsoAt?.start}`).values()) {
+    const [first] = sharing;
+    const entry = first?.alsoAt && baseline.entries.get(fingerprintOf(first.rule.id, path, text, first.alsoAt));
+    if (entry) for (const finding of sharing) assigned.set(finding, entry);
+  }
+  return assigned;
 }
 
 /**

@@ -103,3 +103,20 @@ test('a baseline of release 986f57f matches the finding in a wrapper', () => {
   assert.ok('entries' in baseline);
   assert.deepEqual([findings.length, matchBaseline(baseline, `/app/${path}`, text, findings).size], [1, 1]);
 });
+
+test('a finding at the call is silenced by a comment or a released baseline entry in the wrapper', () => {
+  const id = 'node-name-as-string';
+  const [connect, ping] = ['def connect(ip), do: ping("shop@#{ip}")', 'defp ping(name), do: Node.ping(name)'];
+  const text = shop(connect, ping);
+  const { findings } = check(id, text);
+  assert.deepEqual(
+    findings.map(({ range }) => text.slice(range.start, range.end)),
+    ['"shop@#{ip}"'],
+  );
+  const entry = { rule: id, path, fingerprint: '9663e168f76d47ecb237b707c108ca59' };
+  const baseline = parseBaseline('/app/baseline.json', JSON.stringify({ version: 1, findings: [entry] }));
+  assert.ok('entries' in baseline);
+  assert.equal(matchBaseline(baseline, `/app/${path}`, text, findings).size, 1);
+  const commented = check(id, shop(connect, `# netsplit:disable-for-next-line ${id} -- known\n${ping}`));
+  assert.deepEqual([commented.findings.length, commented.suppressed.length], [0, 1]);
+});

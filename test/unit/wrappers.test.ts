@@ -101,3 +101,10 @@ test('a wrapper does not make a finding lighter', () => {
   const [wrapped] = check('election-by-node-order', { Net: 'def me, do: node()', Sweeper: leader('Net.me()') }).findings;
   assert.deepEqual([direct?.severity, wrapped?.severity], ['warning', 'warning']);
 });
+
+test('a finding that depends on a wrapper’s name is reported in the wrapper', () => {
+  const { places } = check('election-by-node-order', {
+    Jobs: 'def run(job), do: send({Jobs, leader()}, job)\ndefp leader, do: Enum.min([node() | Node.list()])',
+  });
+  assert.deepEqual(places, ['lib/Jobs.ex: Enum.min([node() | Node.list()])']);
+});

@@ -65,7 +65,7 @@ export function chainsIn(file: FileFacts | undefined, code: Code | undefined): C
 }
 
 /** `self()` and `node()` accompany other operations as arguments. */
-const namesSelf = ({ operation }: Chain): boolean => /\.(?:self|node)$/.test(operation);
+export const namesSelf = ({ operation }: Chain): boolean => /\.(?:self|node)$/.test(operation);
 
 /** The text of the wrappers in other files that a file may call, with the full names of what they call: for the prefilter. */
 export function wrappedCodeIn(source: SourceFile, code: Code): string {

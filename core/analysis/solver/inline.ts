@@ -4,8 +4,9 @@ import { type Call, children, descendants, type Expr, onlyClauseOf } from '../..
 import { type Emit, withParts } from '../../elixir/rewrite';
 import { step } from '../../elixir/step-budget';
 import { splitName } from '../../libraries/functions';
+import { type Range, shiftedBy } from '../../text/positions';
 import type { Wrapper } from '../summaries/wrappers';
-import type { ChainOf } from './chains';
+import { type ChainOf, namesSelf } from './chains';
 
 interface Scope {
   /** The written call. */
@@ -14,6 +15,8 @@ interface Scope {
   /** The variables of the calling function: those of a wrapper must not hide them. */
   readonly taken: Set<string>;
   readonly chainOf: ChainOf;
+  /** The offset of a wrapper's body, if the wrapper is in this file. */
+  bodyStartOf(wrapper: Wrapper): number | undefined;
 }
 
 /** The code of a wrapper for one call. Its ranges are those of the written call. */
@@ -23,13 +26,21 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
   const given = new Map<string, Expr>();
   const placed = new Set<Expr>();
   const duplicate = (e: Expr): Expr => emit(withParts(e, duplicate));
+  // Patterns and default values are placed first, and have no origin.
+  let bodyStart: number | undefined;
+  const mapped = (shown: Range, { text, origin }: Range): Range => ({
+    ...shown,
+    text,
+    ...(origin && bodyStart !== undefined && { origin: shiftedBy(origin, bodyStart) }),
+  });
   function place(e: Expr): Expr {
     step();
     const argument = e.kind === 'variable' ? given.get(e.name) : undefined;
     if (argument && placed.has(argument)) return duplicate(argument);
-    if (argument && placed.add(argument)) return argument;
+    if (argument && placed.add(argument))
+      return Object.assign(argument, { range: { ...argument.range, usedAt: mapped(at.range, e.range).origin } });
     const copy = withParts(e, place);
-    const range = { ...(children(e).length > 0 || e.kind === 'call' ? at.range : at.callee), text: e.range.text };
+    const range = mapped(children(e).length > 0 || e.kind === 'call' ? at.range : at.callee, e.range);
     Object.assign(copy, { range });
     if (copy.kind === 'variable' && !copy.name.startsWith('_')) {
       let name = names.get(copy.name) ?? copy.name;
@@ -38,12 +49,14 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
       taken.add(name);
       Object.assign(copy, { name });
     }
-    if (copy.kind === 'binary') Object.assign(copy, { operatorRange: { ...at.callee, text: copy.operator } });
+    if (copy.kind === 'binary') Object.assign(copy, { operatorRange: mapped(at.callee, copy.operatorRange) });
     const applied = copy.kind === 'apply' && copy.args.length === 0 ? onlyClauseOf(copy.fun) : undefined;
     if (copy.kind !== 'call') return applied?.body ?? emit(copy);
-    Object.assign(copy, { callee: { ...at.callee, text: copy.callee.text }, piped: false, writtenIn: splitName(wrapper.name).module });
-    const inner = chainOf(copy)?.path[0];
-    return inner ? inline(inner, copy.args, scope) : emit(copy);
+    Object.assign(copy, { callee: mapped(at.callee, copy.callee), piped: false, writtenIn: splitName(wrapper.name).module });
+    const chain = chainOf(copy);
+    if (chain && !namesSelf(chain)) Object.assign(copy, { replaces: at.replaces ?? at });
+    const inner = chain?.path[0];
+    return inner ? inline(inner, copy.args, { ...scope, at: copy }) : emit(copy);
   }
   // Elixir gives the optional arguments to the leftmost parameters that have a default.
   let [next, optional] = [0, args.length - wrapper.minArity];
@@ -53,6 +66,7 @@ export function inline(wrapper: Wrapper, args: readonly Expr[], scope: Scope): E
     if (pattern.kind === 'variable' && canMove(value, pattern.name, wrapper.body) && given.set(pattern.name, value)) return [];
     return emit<Expr>({ kind: 'match', value, pattern: place(pattern), range: at.range, id: 0 });
   });
+  bodyStart = scope.bodyStartOf(wrapper);
   const body = place(wrapper.body);
   return statements.length === 0 ? body : emit({ kind: 'block', body: [...statements, body], range: at.range, id: 0 });
 }

@@ -21,7 +21,7 @@ import { apart, OutOfSteps } from '../../elixir/step-budget';
 import { once } from '../../incremental/reads';
 import { splitName } from '../../libraries/functions';
 import { isOperation } from '../../libraries/operations';
-import type { Range } from '../../text/positions';
+import { type Range, shiftedBy } from '../../text/positions';
 import { callersOfFunction, stepAt } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { asRewriteOf } from '../summaries/summary-reads';
@@ -109,17 +109,27 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   const namesIn = onceFor(
     ({ clause }: FunctionClause) => new Set([...descendants(clause)].flatMap((e) => (e.kind === 'variable' ? e.name : []))),
   );
+  const clauseOf = ({ name, parameters }: Wrapper) => {
+    const module = findModule(file, splitName(name).module);
+    return (module && findFunction(module, splitName(name).name, parameters.length))?.clauses[0]?.clause;
+  };
+  const bodyStartOf = (wrapper: Wrapper) => clauseOf(wrapper)?.body.range.start;
   const replace: Parameters<typeof rewritten>[1] = (written, copy, emit, copyOf) => {
     if (spent.has(written)) return emit({ kind: 'unknown', children: children(copy), range: copy.range, id: 0 });
     const wrapper = expanded.get(written)?.path[0];
     const owner = wrapper && functionClauseOf(file, written);
     const constant = constants.get(written);
     if (constant) {
-      const place = (e: Expr): Expr => emit(Object.assign(withParts(e, place), { range: { ...written.range, text: e.range.text } }));
-      return Object.assign(place(detached(file, constant)), { range: written.range });
+      const mapped = ({ text, origin }: Range): Range => ({
+        ...written.range,
+        text,
+        origin: origin && shiftedBy(origin, constant.range.start),
+      });
+      const place = (e: Expr): Expr => emit(Object.assign(withParts(e, place), { range: mapped(e.range) }));
+      return Object.assign(place(detached(file, constant)), { range: { ...written.range, origin: constant.range } });
     }
     if (wrapper && owner && copy.kind === 'call')
-      return inline(wrapper, copy.args, { at: copy, emit, taken: new Set(namesIn(owner)), chainOf });
+      return inline(wrapper, copy.args, { at: copy, emit, taken: new Set(namesIn(owner)), chainOf, bodyStartOf });
     const held = defaults.get(written);
     if (!held || copy.kind !== 'clause') return undefined;
     const statements = held.flatMap(([index, written]) => {
@@ -132,10 +142,7 @@ function expand(file: FileFacts, code: Code | undefined): Operations {
   };
   const changed = [...spent, ...expanded.keys(), ...constants.keys(), ...defaults.keys()];
   const clauses = [...new Set(changed.flatMap((e) => functionClauseOf(file, e) ?? []))];
-  const own = ({ name, parameters }: Wrapper): readonly Range[] => {
-    const module = findModule(file, splitName(name).module);
-    return (module && findFunction(module, splitName(name).name, parameters.length))?.clauses.map(({ clause }) => clause.range) ?? [];
-  };
+  const own = (wrapper: Wrapper) => clauseOf(wrapper)?.range ?? [];
   const substitutions = [
     ...[...expanded.values()].map(({ call, path }) => ({ at: call.range, from: path.flatMap(own) })),
     ...[...constants].map(([use, value]) => ({ at: use.range, from: [value.range] })),

@@ -105,14 +105,14 @@ function isSameThing(reading: Operation, writing: Operation, isSum: boolean): bo
 
 /** Whether other processes see the write. */
 function isShared(code: Code, file: FileFacts, { reading, writing, place, write }: NamedUpdate): boolean {
-  const { via, module, call } = writing;
+  const { via, module, named: call = writing.call } = writing;
   if (via !== 'function') return true;
   const isSum = isSumOf(file, write.value, reading.call);
   // Settings are merged at start, by one process.
   if (/^(?:Application|:application)$/.test(module)) return isSum;
   const steps = code.functionsNamed(`${call.module}.${call.name}`).flatMap((callee) => callee.steps);
   if (!isSum && steps.some(({ calls }) => /^(?:Application\.put|:application\.set)_env$/.test(calls))) return false;
-  const read = reading.call;
+  const read = reading.named ?? reading.call;
   if (!readsStore(code, { calls: `${reading.isWrapped ? read.module : module}.${read.name}`, arity: read.args.length })) return false;
   const [first] = place;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
@@ -124,8 +124,8 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (backing.has('private') || !backing.has('unknown') || (isHandedIn && !isSum)) return false;
   // What Erlang's libraries keep without a row that describes it belongs to a process or is a setting.
   if (module.startsWith(':') || (!first && !isSum && !storeNames.test(module) && nounOfWrite(writing.name) !== '')) return false;
-  if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, call)) return true;
-  if (isConsumed(file, call)) return false;
+  if (!first || /^(?:atom|alias|attribute|string|tuple)$/.test(first.kind) || isCalledForEffect(file, write.call)) return true;
+  if (isConsumed(file, write.call)) return false;
   return storeNames.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
 }
 

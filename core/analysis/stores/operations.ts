@@ -21,6 +21,8 @@ export interface Operation {
   readonly args: readonly Expr[];
   /** `call` is of a function of this file that does nothing but the operation. */
   readonly isWrapped?: true;
+  /** The call of the wrapper that gives the operation its name, where `call` is that wrapper's inlined code. */
+  readonly named?: Call;
 }
 
 const readVerbs = 'get|fetch|read|load|lookup|find|retrieve|current|value|peek|query';
@@ -56,8 +58,9 @@ export function operationsOf(file: FileFacts, call: Call): readonly Operation[] 
   const body = other ? undefined : clause?.body;
   const inner = body?.kind === 'binary' && body.operator === '||' ? body.left : body;
   const wrapped = inner?.kind === 'call' ? operationOf(file, inner) : undefined;
-  const own = operationOf(file, call) ?? [];
-  if (!wrapped) return [own].flat();
+  const replaced = call.replaces && operationOf(file, call.replaces);
+  const own = [replaced ? { ...replaced, call, named: replaced.call } : [], operationOf(file, call) ?? []].flat();
+  if (!wrapped) return own;
   const { given } = siteOf(file, wrapped.call, call);
   return [
     own,

@@ -5,7 +5,7 @@ import { type Call, children, descendants, type Expr, hasPart, statementsOf } fr
 import { withParts } from '../../elixir/rewrite';
 import { unrecorded } from '../../incremental/reads';
 import { isOperation } from '../../libraries/operations';
-import { contains, type Range } from '../../text/positions';
+import { contains, type Range, shiftedBy } from '../../text/positions';
 import { defineQuestion } from '../sources/file-queries';
 import type { SourceFile } from '../sources/source-file';
 import { bindingAt, bindingOf, usesOfPattern } from '../values/bindings';
@@ -73,7 +73,12 @@ export function namedIn(pattern: Expr): Expr {
 /** A copy without attributes and log lines. A variable that only hands its value to the next statement is replaced by that value. */
 export function detached(file: FileFacts, root: Expr): Expr {
   const handed = new Map<unknown, Expr>();
-  const quoted = (range: Range): Range => ({ start: 0, end: 0, text: textOf(file, range) });
+  const quoted = (range: Range): Range => ({
+    start: 0,
+    end: 0,
+    text: textOf(file, range),
+    ...(contains(root.range, range) && { origin: shiftedBy(range, -root.range.start) }),
+  });
   function copy(e: Expr, depth: number): Expr {
     const value = e.kind === 'attribute' && depth < 3 ? writtenTo(file, e) : undefined;
     if (value && value.range.end - value.range.start < 10 * maxSize) return copy(value, depth + 1);

@@ -15,7 +15,6 @@ export default {
   category: 'time',
   severity: 'error',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: { calls: clockReads.monotonic },
 
   *check(file, { project }) {

@@ -24,7 +24,6 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   onlyInCluster: true,
-  readsWrapperNames: true,
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
     pattern: /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?: [<>]=?\s|\.(?:compare|after\?|before\?))/,

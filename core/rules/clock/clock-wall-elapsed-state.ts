@@ -11,6 +11,7 @@ export default {
   category: 'time',
   severity: 'info',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { calls: clockReads.wall, pattern: differenceText },
 
   *check(file, { project }) {

@@ -24,6 +24,7 @@ export default {
   severity: 'info',
   hasSuggestions: true,
   fixable: 'safe',
+  reportsAtOrigin: true,
   triggers: { calls: clockReads.wall, pattern: differenceText.map(({ source }) => new RegExp(`${source}|${handsOutTime.source}`)) },
 
   *check(file, context) {

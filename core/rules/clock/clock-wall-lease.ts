@@ -28,7 +28,6 @@ export default {
   designKind: 'lock',
   severity: 'warning',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: {
     calls: clockReads.wall,
     pattern: /(?:(?<![a-z])(?:lease|leader|lock|mutex)|Lease|Leader|Lock|Mutex)(?:s|er|ship)?(?![a-z])/,

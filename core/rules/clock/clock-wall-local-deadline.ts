@@ -12,6 +12,7 @@ export default {
   category: 'time',
   severity: 'info',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: {
     calls: clockReads.wall,
     pattern:

@@ -12,6 +12,7 @@ export default {
   category: 'availability',
   severity: 'error',
   fixable: 'safe',
+  reportsAtOrigin: true,
   triggers: { words: ['data_dir', 'wal_data_dir', 'start_in'] },
 
   *check(file) {

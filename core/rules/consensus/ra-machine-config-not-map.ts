@@ -10,6 +10,7 @@ export default {
   category: 'correctness',
   severity: 'error',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { calls: [':ra.start_cluster', ':ra.start_or_restart_cluster', ':ra.start_server'] },
 
   *check(file, { project }) {

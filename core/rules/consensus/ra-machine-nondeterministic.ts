@@ -16,6 +16,7 @@ export default {
   severity: 'error',
   fixable: 'safe',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {

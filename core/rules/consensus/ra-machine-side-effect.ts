@@ -10,6 +10,7 @@ export default {
   category: 'consistency',
   severity: 'error',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { words: ['apply'], pattern: /\bdef apply\b/ },
 
   *check(file, context) {

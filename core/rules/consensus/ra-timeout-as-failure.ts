@@ -15,6 +15,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { calls: [':ra.process_command'] },
 
   *check(file) {

@@ -18,7 +18,6 @@ export default {
   severity: 'error',
   fixable: 'unsafe',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: { calls: [':global.trans', ':global.set_lock'] },
 
   *check(file, { project }) {

@@ -26,6 +26,7 @@ export default {
   category: 'availability',
   severity: 'warning',
   strict: true,
+  reportsAtOrigin: true,
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
   *check(file) {

@@ -14,6 +14,7 @@ export default {
   severity: 'info',
   fixable: 'unsafe',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { words: ['handle_diff', 'handle_metas'] },
 
   *check(file) {

@@ -8,6 +8,7 @@ import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
+import { copiesOf } from '../../elixir/rewrite';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
@@ -26,6 +27,7 @@ export default {
   designKind: 'leader',
   severity: 'warning',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: {
     calls: [...nodeLists, 'Node.ping'],
     // The nodes may come from another module.
@@ -64,7 +66,8 @@ export default {
         suggestions: () => (picksWhoWelcomes(file, e) ? [] : firstNodeSuggestions(file, e, pick, project)),
       };
     }
-    for (const { value } of [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)]) {
+    const named = [...namedValuesIn(file, namesLeader), ...leadersWithoutKey(file)];
+    for (const value of named.flatMap((each) => copiesOf(file, each.value))) {
       const pick = pickBehind(file, value, scope.code);
       if (!pick || reported.has(pick.at.id) || reported.has(pick.collection.id)) continue;
       reported.add(pick.at.id);

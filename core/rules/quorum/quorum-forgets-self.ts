@@ -25,7 +25,6 @@ export default {
   onlyInCluster: true,
   fixable: 'unsafe',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: { calls: functionsThat('lists nodes') },
 
   *check(file, { project }) {

@@ -18,7 +18,6 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([updateText], { hops: 2 }) },
 
   *check(file, { project }) {

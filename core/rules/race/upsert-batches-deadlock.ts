@@ -25,6 +25,7 @@ export default {
   summary: 'Concurrent batches upsert rows in different orders, so they can deadlock.',
   category: 'availability',
   severity: 'warning',
+  reportsAtOrigin: true,
   triggers: { words: ['insert_all'], pattern: /on_conflict/ },
 
   *check(file, { project }) {

@@ -13,7 +13,6 @@ export default {
   category: 'partition-tolerance',
   designKind: 'entity',
   severity: 'warning',
-  readsWrapperNames: true,
   triggers: { words: ['trap_exit'], pattern: /\bHorde\b|\bvia(?:_\w+)?\(/ },
 
   *check(file, { project }) {

@@ -22,7 +22,6 @@ export default {
   category: 'consistency',
   severity: 'info',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: { calls: [...lookups, onThisNode] },
 
   *check(file, { project }) {

@@ -17,6 +17,7 @@ export default {
   category: 'partition-tolerance',
   severity: 'info',
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { words: ['syn', 'resolve_registry_conflict'] },
 
   *check(file, context) {

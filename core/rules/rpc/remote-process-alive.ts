@@ -34,6 +34,7 @@ export default {
   onlyInCluster: true,
   hasSuggestions: true,
 
+  reportsAtOrigin: true,
   triggers: { calls: [...raising, terminating] },
 
   *check(file, { project }) {

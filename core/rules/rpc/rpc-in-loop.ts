@@ -23,7 +23,6 @@ export default {
   summary: 'Nodes are called sequentially in a loop.',
   category: 'availability',
   severity: 'info',
-  readsWrapperNames: true,
   triggers: { calls },
 
   *check(file, { project }) {

@@ -16,6 +16,7 @@ export default {
   severity: 'info',
   yieldsTo: ['rpc-in-loop'],
   hasSuggestions: true,
+  reportsAtOrigin: true,
   triggers: { calls: [...endless, 'GenServer.call/3'] },
 
   *check(file, context) {

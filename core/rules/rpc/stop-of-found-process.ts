@@ -16,7 +16,6 @@ export default {
   category: 'availability',
   severity: 'info',
   hasSuggestions: true,
-  readsWrapperNames: true,
   triggers: { calls: stops },
 
   *check(file) {

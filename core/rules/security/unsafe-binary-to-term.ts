@@ -11,6 +11,7 @@ export default {
   summary: 'Unsafe deserialization: untrusted data is decoded with `binary_to_term`, which can create atoms and functions.',
   category: 'security',
   severity: 'error',
+  reportsAtOrigin: true,
   triggers: { calls: [':erlang.binary_to_term'] },
 
   *check(file, context) {

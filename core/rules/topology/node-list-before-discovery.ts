@@ -23,6 +23,7 @@ export default {
   summary: 'The connected nodes are read at boot before node discovery has started, so the list is always empty.',
   category: 'consistency',
   severity: 'warning',
+  reportsAtOrigin: true,
   triggers: { words: ['Supervisor', 'config'], pattern: /\bSupervisor\.(?:start_link|init)\b|\bNode\.list\b|:erlang\.nodes\b/ },
 
   *check(file, { project }) {

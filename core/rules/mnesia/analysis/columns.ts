@@ -2,7 +2,7 @@
 
 import { pathOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn } from '../../../analysis/values/data-flow';
-import type { FileFacts } from '../../../elixir/facts';
+import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 
 /**
@@ -12,6 +12,8 @@ import type { Call, Expr } from '../../../elixir/ir';
 export function columnsSet(file: FileFacts, row: Expr, read: Call): readonly number[] | undefined {
   const set = new Set<number>();
   let at = definitionOf(file, row);
+  // A helper gets the old row as a parameter, so `dependsOn` cannot tell which columns it computes from that.
+  if (functionClauseOf(file, at) !== functionClauseOf(file, read)) return undefined;
   while (at.kind === 'call' && at.name === 'put_elem' && at.args.length === 3) {
     const [before, index, value] = at.args;
     if (!before || !value || index?.kind !== 'integer' || dependsOn(file, value, read)) return undefined;

@@ -97,7 +97,8 @@ function isClaimingCall(file: FileFacts, call: Call): boolean {
   }
   if (name === 'insert' && value?.kind === 'tuple' && value.items[1]) return takesRole(file, tagOf(value) ?? '', value.items[1]);
   if (takingOver.test(name) && isAboutRoles(file, call)) return true;
-  if (call.local && leading.test(name) && functionClauseOf(file, call)?.def.name !== name) return true;
+  const written = call.replaces ?? call;
+  if (written.local && leading.test(written.name) && functionClauseOf(file, call)?.def.name !== written.name) return true;
   const namesRole = args.some((arg) => isRole(file, arg));
   if (/^(?:set|put|change|switch|transition)_(?:role|to|mode|status)$/.test(name)) return namesRole;
   if (!namesRole && !hasWord(name, role)) return false;

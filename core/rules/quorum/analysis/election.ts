@@ -21,9 +21,11 @@ export function visibleCandidatesIn(file: FileFacts): readonly Expr[] {
     const name = module.name.slice(module.name.lastIndexOf('.') + 1);
     if (!hasWord(name, /^(?:elector|election)$/)) return [];
     const around = exprsIn(file, module);
-    const nodes = around.find(
+    const lists = around.filter(
       (e) => e.kind === 'list' && allOrigins(originsOf(file, e), (o) => o.kind === 'nodes' && o.self && !o.counted),
     );
+    // An inlined list is next to its uses, which may guard it.
+    const nodes = lists.find(({ range }) => range.origin) ?? lists[0];
     // Where one of them is picked by its order, that is the election.
     return nodes && !around.some((e) => pickAt(file, e)) ? [nodes] : [];
   });

@@ -66,8 +66,8 @@ export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: 
     const isRefused =
       hasKey(file, at, /idempoten/i) ||
       (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !hasKey(file, at, /^amount$/));
-    const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, site);
-    if (paid) return [{ what: `\`${at.name}\` runs twice`, isMild: true, at, stake: paid }];
+    const paid = isRefused || changed.length > 0 ? undefined : stakeOfStep(code, site, at.replaces);
+    if (paid) return [{ what: `\`${(at.replaces ?? at).name}\` runs twice`, isMild: true, at, stake: paid }];
     return does ? [...changed, { what: whatIs(stepAt(does)), isMild: true, at, isRefused }] : changed;
   });
 }
@@ -81,15 +81,16 @@ const idempotence = /on_conflict|exists\?|idempoten/;
 const delivering = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 
 /** A function of the project that is named for paying or delivering, and adds a row, adds to one or asks another system each time. */
-function stakeOfStep(code: Code, site: CallSite): Stake | undefined {
-  const { module, name } = splitName(stepAt(site).calls);
+function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Stake | undefined {
+  const called = wrapper ? `${wrapper.module}.${wrapper.name}` : stepAt(site).calls;
+  const { module, name } = splitName(called);
   // `Credits.add` pays; `Credits.update_withdrawal` only changes a row of that context.
   const named = module === site.function.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
   const kind = hasWord(named, paying) ? 'money' : hasWord(named, delivering) ? 'stock' : undefined;
   // `send_refund_email` tells of it.
   if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
   const effect = accumulating(code, site);
-  const mayFindItDone = code.mayReach(stepAt(site).calls, idempotence, 1);
+  const mayFindItDone = code.mayReach(called, idempotence, 1);
   return effect && !mayFindItDone && !/Refund\.create/.test(stepAt(effect).calls) ? { kind } : undefined;
 }
 
@@ -152,5 +153,8 @@ export function stakeOfInsert(
   if (hasWord(lastPart(schema), payments) && !hasWord(lastPart(schema), /^(?:method|setting|account|config)s?$/))
     return { kind: 'payment' };
   const others = callSitesIn(file, branch).filter((site) => placeOf(site).range.start !== insert.callee.start);
-  return others.map((site) => stakeOfStep(code, site)).find(Boolean);
+  const wrappers = new Map(
+    [...descendants(branch)].flatMap((e) => (e.kind === 'call' && e.replaces ? [[e.callee.start, e.replaces] as const] : [])),
+  );
+  return others.map((site) => stakeOfStep(code, site, wrappers.get(placeOf(site).range.start))).find(Boolean);
 }
