@@ -1,9 +1,20 @@
 /** What the callers of edited code do around it. */
+
 import { callersOfFunction, keyOf, stepAt, summaryAround } from '../analysis/calls/call-graph';
-import type { FileFacts } from '../elixir/facts';
+import { capturesOf } from '../analysis/values/data-flow';
+import { callsTo, type FileFacts, type FunctionDef, fullNameOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
+import type { Located } from '../rules/race/analysis/row-history';
 import { isOwnTransaction } from './effects';
-import { lastPartOf, type Scene } from './scene';
+import { definitionCalled, filesCalling, lastPartOf, type Scene } from './scene';
+
+/** The calls and captures of a function in the project's production code. */
+export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readonly Located[] =>
+  [...new Set([home, ...filesCalling(scene, [fullNameOf(def)])])].flatMap((file) =>
+    [...callsTo(file, [fullNameOf(def)]), ...capturesOf(file, def)]
+      .filter((e) => definitionCalled(scene, e)?.def === def)
+      .map((e): Located => [e, file]),
+  );
 
 const opens = (name: string): boolean => /(?:^repo|Repo)\.transact|^Ecto\.Multi\./.test(name) || isOwnTransaction(lastPartOf(name));
 

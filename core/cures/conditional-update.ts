@@ -1,13 +1,14 @@
 /** Makes an update apply only while the column that was decided on has the value that was read. It needs no transaction. */
-import { patternsAt } from '../analysis/values/result-branches';
-import { parentOf } from '../elixir/facts';
-import { tagOf } from '../elixir/ir';
+import { definitionOf } from '../analysis/values/data-flow';
 import { codeOf, elixir, spliceArguments } from '../lint/edits/code';
 import { passedThrough } from '../lint/edits/pipes';
+import { isSetInMemory } from '../rules/race/analysis/row-history';
 import type { Evidence, SeenStep } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { allStaleReads, staleReadsOf, stepsAfter } from './conflicts';
+import { callsOf } from './callers';
+import { allStaleReads, isRead, staleReadsOf, stepsAfter } from './conflicts';
 import { costs, type Draft, editsIn, helper } from './draft';
+import { takesChangesetError } from './new-answer';
 import { nameOf } from './row-lock';
 import { mentionsOf, type Trace, traceOf } from './rows';
 import { isEcto2, type Scene } from './scene';
@@ -17,6 +18,8 @@ interface Conditional {
   readonly write: Write;
   readonly table: string;
   readonly column: string;
+  /** Callers fare as under a lock, which would need a new transaction. */
+  readonly equalsLock: boolean;
 }
 
 export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
@@ -31,10 +34,12 @@ export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]):
     {
       kind: 'conditional-update',
       title: `Update only if ${listed(all.map(({ table, column }) => `\`${table}.${column}\``))} is unchanged, in ${functions}`,
-      caveats: [`The call that loses gets \`{:error, changeset}\` with "is stale" from ${functions}. Check that its callers handle that.`],
+      caveats: [
+        `A call with an outdated row gets \`{:error, changeset}\` with "is stale" from ${functions}. No caller in this project lacks a clause for it.`,
+      ],
       tables: all.map(({ table }) => table),
       edits: edits.flatMap((each) => each ?? []),
-      cost: costs.conditional,
+      cost: found.flat().every(({ equalsLock }) => equalsLock) ? costs.lockFree : costs.conditional,
     },
   ];
 }
@@ -57,8 +62,7 @@ function conditionalsFor(scene: Scene, evidence: Evidence): readonly Conditional
 function conditionalOf(trace: Trace, table: string, update: SeenStep): Conditional | undefined {
   const write = writeOf(trace, update);
   const path = trace.pathTo(update);
-  const isAsserted = path.some(({ file, call }) => parentOf(file, call)?.kind === 'match' && tagOf(patternsAt(file, call)[0]) === 'ok');
-  if (!write || write.call.name.endsWith('!') || isAsserted) return undefined;
+  if (!write || write.call.name.endsWith('!') || !takesChangesetError(trace.scene, [write.call, write.link.file])) return undefined;
   const asked = allStaleReads(trace.evidence)
     .flatMap(({ read }) => (read.tables[0] === table ? read : []))
     .flatMap(({ argument, conditions = [] }) => [...(argument?.fields ?? []), ...conditions.map(({ column }) => column)]);
@@ -66,7 +70,15 @@ function conditionalOf(trace: Trace, table: string, update: SeenStep): Condition
   const used = Object.entries(trace.evidence.tables[table]?.changed ?? {}).filter(([column]) => isUsed(column));
   // Of two changes of an amount, it would refuse one although both can succeed.
   const [column] = ['other', 'time'].flatMap((wanted) => used.filter(([, each]) => each === wanted))[0] ?? [];
-  return column === undefined ? undefined : { write, table, column };
+  const { file, clause } = write.link;
+  // The filter takes its value from the struct, so it would never match one that code has set there.
+  for (let e = write.call.args[write.index]; e && column; e = e.kind === 'call' ? e.args[0] : undefined) {
+    e = definitionOf(file, e);
+    if (isSetInMemory(trace.scene.project.code, [[e, file]], (field) => field === column)) return undefined;
+  }
+  const isOnlyWork = path.length === 1 && !update.isInTransaction && trace.call.steps.every((step) => step === update || isRead(step));
+  const equalsLock = isOnlyWork && used.length === 1 && trace.call.isRefusedSecond && callsOf(trace.scene, file, clause.def).length > 0;
+  return column === undefined ? undefined : { write, table, column, equalsLock };
 }
 
 function editsOf({ write, column }: Conditional) {

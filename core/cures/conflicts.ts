@@ -103,7 +103,14 @@ export function duplicatesOf(evidence: Evidence): readonly Duplicate[] {
     const twins = evidence.tables[table]?.twins;
     const insert = stepsAfter(read, call).find((step) => step.does === 'insert' && writesTo(step, table));
     const columns = conditions.flatMap((each) => (each.test !== 'other' && each.table === table ? each.column : []));
-    if (!insert || !twins || columns.length < conditions.length || !conditions.some(({ test }) => test === 'parameter')) return [];
+    if (
+      !insert ||
+      !twins ||
+      read.expectsSeveral ||
+      columns.length < conditions.length ||
+      !conditions.some(({ test }) => test === 'parameter')
+    )
+      return [];
     const isShared = columns.every((column) => twins.columns.includes(column));
     const isFirst = !twins.earlier.some((agreeing) => columns.every((column) => agreeing.includes(column)));
     return isShared && isFirst ? [{ call, read, insert, table }] : [];

@@ -8,7 +8,7 @@ import type { Candidate } from './candidate';
 import { conditionalUpdates } from './conditional-update';
 import { costs, type Draft, type FileEdit } from './draft';
 import { oneTransaction } from './one-transaction';
-import { rowLocks } from './row-lock';
+import { reloaded, rowLocks } from './row-lock';
 import type { Scene } from './scene';
 import { filesOf } from './suggested';
 import { uniqueIndexes } from './unique-index';
@@ -42,12 +42,15 @@ function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
   const [locks, conditionals] = [rowLocks(scene, races), conditionalUpdates(scene, races)];
   const both = conditionals.flatMap((first) =>
     locks
-      .filter(({ tables = [], caveats }) => caveats.length === 0 && tables.every((table) => !first.tables?.includes(table)))
+      .filter(
+        ({ tables = [], caveats }) => caveats.every((each) => each === reloaded) && tables.every((table) => !first.tables?.includes(table)),
+      )
       .filter(({ tables = [] }) => tables.every((table) => races.some((race) => Object.keys(race.tables[table]?.changed ?? {}).length > 0)))
       .slice(0, 1)
       .map((lock) => ({
         ...first,
         title: `${first.title}, and ${continued(lock.title)}`,
+        caveats: [...first.caveats, ...lock.caveats],
         edits: [...first.edits, ...lock.edits],
         cost: first.cost + costs.lock,
       })),

@@ -1,16 +1,16 @@
 /** A caller that the run did not race, and in which the fix belongs. */
-import { callersOfFunction, findIn, summaryAround } from '../analysis/calls/call-graph';
+import { findIn } from '../analysis/calls/call-graph';
 import { bindingOf, usesOf } from '../analysis/values/bindings';
 import { type FileFacts, functionClauseOf, parentOf, stepsUpFrom } from '../elixir/facts';
 import type { Call } from '../elixir/ir';
 import { writes } from '../rules/race/analysis/commits';
 import { contains } from '../text/positions';
 import type { Evidence, SeenCall } from '../text/race-evidence';
-import { mayRunInTransaction } from './callers';
+import { callsOf, mayRunInTransaction } from './callers';
 import { allStaleReads } from './conflicts';
 import { transactionAround } from './effects';
 import { entryOf, type Link, pathOf } from './paths';
-import { definitionCalled, fileAt, type Scene } from './scene';
+import type { Scene } from './scene';
 
 /**
  * It checks a row, commits a write, and then hands the row to the function that races. A lock in that function would leave the check stale, and
@@ -34,18 +34,10 @@ export function decidingCallerOf(scene: Scene, failures: readonly Evidence[]): L
 
 function callersOf(scene: Scene, seen: SeenCall): readonly (Link & { readonly call: Call })[] {
   const entry = entryOf(scene, seen);
-  const body = entry?.def.clauses[0]?.clause.body;
-  const own = entry && body && summaryAround(entry.file, body);
-  const paths = new Set(own ? callersOfFunction(scene.project.code, own).map((site) => site.function.path) : []);
-  return [...paths]
-    .flatMap((path) => fileAt(scene, path) ?? [])
-    .flatMap((file) =>
-      file.exprs.flatMap((call) => {
-        if (call.kind !== 'call' || call.name !== entry?.def.name || definitionCalled(scene, call)?.def !== entry.def) return [];
-        const clause = functionClauseOf(file, call);
-        return clause ? { file, clause, call } : [];
-      }),
-    );
+  return (entry ? callsOf(scene, entry.file, entry.def) : []).flatMap(([call, file]) => {
+    const clause = functionClauseOf(file, call);
+    return clause && call.kind === 'call' ? { file, clause, call } : [];
+  });
 }
 
 /** Only steps of a `with` count: there an error of the call is known to skip the rest. */

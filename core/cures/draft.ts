@@ -24,7 +24,11 @@ export interface Draft extends Omit<Candidate, 'files' | 'afterDeadlock'> {
 export const costs = {
   /** The unique index is the one cure that also binds code which the race did not run. */
   index: 0,
+  /** A conditional update whose loser is refused in a serial order too. */
+  lockFree: 0.5,
   lock: 1,
+  /** An index refuses long values that a lock lets through. */
+  longValues: 2,
   /** The loser gets an error that its callers have not seen before. */
   conditional: 2,
   /** For each guess before it. */

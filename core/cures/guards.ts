@@ -1,6 +1,5 @@
 /** Where a call has to lock a row, and how it gets at that row. */
 
-import { described } from '../analysis/summaries/descriptions';
 import { type Binding, bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
 import { ingredientsOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
@@ -8,7 +7,6 @@ import { ancestorsOf, exprsIn, type FileFacts, parentOf, textOf } from '../elixi
 import { type Call, descendants, type Expr, isEnumeration } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
 import { argumentsOf, isChangedInMemory, type Located } from '../rules/race/analysis/row-history';
-import { schemasDefinedIn } from '../rules/race/analysis/schemas';
 import { refusesLock } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
 import type { SeenStep } from '../text/race-evidence';
@@ -42,7 +40,7 @@ import {
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled, isSqlite, schemaOfTable } from './scene';
+import { definitionCalled, isOnReplica, isSqlite, schemaNamed, schemaOfTable } from './scene';
 
 export type Lock =
   /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
@@ -211,7 +209,9 @@ function guardAt(site: Site, at: number, isInTransaction: boolean, given?: Found
   const here = (steps: readonly SeenStep[]) => steps.filter((step) => partingOf(trace.pathTo(step), path) >= at);
   const work = callsLeadingTo(trace, link, here([...covered, ...ends]));
   const reads = here(ownReads);
-  const locking = byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
+  // A replica takes no lock, and may lag behind one on the primary. Only a reload replaces its read.
+  const lags = (step: SeenStep) => trace.pathTo(step).some(({ file, call }) => isOnReplica(trace.scene, file, call));
+  const locking = reads.some(lags) ? undefined : byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
   const found =
     given ??
     (table === noTable
@@ -222,6 +222,7 @@ function guardAt(site: Site, at: number, isInTransaction: boolean, given?: Found
         byKey(site, at, [...reads, ...here(covered)]) ??
         locking));
   if (!found || dropsChange(site, link, found.lock)) return undefined;
+  if (covered.some(lags) || (reads.some(lags) && found.lock.by !== 'reload' && found.lock.by !== 'heads')) return undefined;
   const all = [...found.operations, ...work];
   const step = found.lock.by === 'reload' ? undefined : firstInMulti(link.file, all);
   const operations = step ? [step] : all;
@@ -252,7 +253,7 @@ function dropsChange({ trace: { scene }, table }: Site, { file, clause }: Link, 
       ? lock.indexes.flatMap((index) => argumentsOf(code, file, clause.def, index))
       : lock.rows.flatMap((row) => usesOf(file, row).slice(0, 1)).map((use): Located => [use, file]);
   const schema = schemaOfTable(scene, table.replace(/^.*\./, ''), file);
-  return isChangedInMemory(code, rows, described(file, code, schema, schemasDefinedIn)?.unloaded);
+  return isChangedInMemory(code, rows, schemaNamed(scene, schema)?.unloaded);
 }
 
 type Found = Pick<Guard, 'lock' | 'operations'>;

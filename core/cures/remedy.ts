@@ -1,6 +1,8 @@
 /** The remedy of a race in words. */
+
 import type { Evidence } from '../text/race-evidence';
-import { enumerated } from '../text/words';
+import { continued, enumerated } from '../text/words';
+import type { CureKind } from './candidate';
 import { allStaleReads, duplicatesOf, isWrite, keyConditionsOf, lockTargetsOf, noTable, sharesKeyFirst } from './conflicts';
 import { decidingCallerOf } from './deciding-caller';
 import { nameOf } from './row-lock';
@@ -8,20 +10,25 @@ import type { Scene } from './scene';
 
 const quoted = (names: readonly string[]): string => enumerated([...new Set(names)].map((name) => `\`${name}\``));
 
-/** One sentence. A failure without evidence gets the general one. */
-export function remedyOf(evidence: Evidence | undefined): string {
+/** It names no edit of a kind in `ruledOut`. A failure without evidence gets the general remedy. */
+export function remedyOf(evidence: Evidence | undefined, ruledOut: readonly CureKind[] = []): string {
+  if (ruledOut.includes(evidence?.isCrash ? 'transaction' : 'row-lock'))
+    return 'The usual edit was not proven here. Start from the reason given for it.';
   if (evidence?.isCrash) return remedyOfCrash(evidence);
   const [stale] = evidence ? allStaleReads(evidence) : [];
   if (!evidence || !stale) return 'Make the read and the write one atomic operation, or run both under one lock that all nodes share.';
   const duplicate = duplicatesOf(evidence).find(({ read }) => read === stale.read);
-  if (duplicate) {
+  if (duplicate && !ruledOut.includes('unique-index')) {
     const columns = keyConditionsOf(duplicate.read).map(({ column }) => column);
     const partial = duplicate.read.conditions?.some(({ test }) => test === 'constant') ? 'partial ' : '';
-    return `Add a ${partial}unique index on ${quoted(columns)} of \`${duplicate.table}\`, and handle its conflict.`;
+    // The statements do not show whether Elixir code counts the rows that they return.
+    const otherwise = `If several such rows are allowed, ${continued(remedyOf(evidence, ['unique-index']))}`;
+    return `Add a ${partial}unique index on ${quoted(columns)} of \`${duplicate.table}\`, and handle its conflict. ${otherwise}`;
   }
   const [target] = lockTargetsOf(evidence);
   const [table] = stale.read.tables;
   const where = new Set(evidence.calls.map(({ name }) => name)).size > 1 ? ', in both functions' : '';
+  if (evidence.isSqlite) return `Read \`${table}\` and write in one transaction with \`mode: :immediate\`${where}.`;
   if (target === undefined || target === noTable) {
     const { references = {}, twins } = evidence.tables[table ?? ''] ?? {};
     const parent = Object.entries(references).find(([column]) => twins?.columns.includes(column))?.[1];

@@ -7,7 +7,7 @@ import { insertAt } from '../lint/edits/basic';
 import { codeOf, elixir, indented } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { queryMacro } from '../rules/race/edits/ecto-query';
-import { lockedRead } from '../rules/race/edits/row-lock';
+import { lockedRead, withColumnsOf } from '../rules/race/edits/row-lock';
 import { contains, indentationAt, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
@@ -115,7 +115,12 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
         ? `${verb} ${rows} with ${mode} ${where}`
         : `Check and write under an advisory lock ${where}`,
     tables: guards.map(({ table }) => table),
-    caveats: [...moved.map(movedEffect), ...(isKeyless ? [keyless] : []), ...[...unordered].map(inLoopOrder)],
+    caveats: [
+      ...moved.map(movedEffect),
+      ...(isKeyless ? [keyless] : []),
+      ...[...unordered].map(inLoopOrder),
+      ...(verb === 'Reload' ? [reloaded] : []),
+    ],
     edits: [...built, ...ordered].flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
   };
@@ -137,6 +142,8 @@ function lockedBefore(scene: Scene, guard: Guard, { link, statement, keys }: Rou
 
 const inLoopOrder = (table: string): string =>
   `A loop locks \`${table}\` rows one by one in one transaction. Sort it by their key, or two calls can deadlock.`;
+
+export const reloaded = 'The stored columns replace those of the struct, and a deleted row raises `Ecto.NoResultsError`.';
 
 const keyless = 'The check compares ranges across the whole table, so all these calls wait for one lock.';
 
@@ -222,7 +229,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     # ${isSqlite(scene) ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
     defp ${name}(%schema{} = row) do
       current = ${repo}.get!(${locking('schema')}, row.${key}${hasPrefix ? ', prefix: row.__meta__.prefix' : ''})
-      Map.merge(row, Map.take(current, schema.__schema__(:query_fields)))
+      ${withColumnsOf('row', 'current', 'schema')}
     end`;
   const all = (source: string, table: string, clauses: (row: string) => string) => {
     const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));
@@ -262,10 +269,9 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     if (lock.by === 'callee') return { prelude: [], edits: [] };
     if (lock.by === 'read') {
       if (isSqlite(scene)) return { prelude: [], edits: [] };
-      const found = queryMacro(lock.file, lock.read, 'lock');
-      const { edit, needsMacro } = lockedRead(lock.file, lock.read, found.name, mode);
+      const { edit, directives } = lockedRead(lock.file, lock.read, mode);
       const isHere = lock.file === file && statements.some(({ range }) => contains(range, lock.read.range));
-      needed.push(...editsIn(lock.file, [...(needsMacro ? found.edits : []), ...(isHere ? [] : [edit])]));
+      needed.push(...editsIn(lock.file, [...directives, ...(isHere ? [] : [edit])]));
       return { prelude: [], edits: isHere ? [edit] : [] };
     }
     if (lock.by === 'reload') {

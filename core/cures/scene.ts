@@ -1,6 +1,6 @@
 /** The project in which a race was seen: its files, its schemas, and how code in it names them. */
-import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor } from '../elixir/facts';
-import type { Call, Capture, Expr } from '../elixir/ir';
+import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor, parentOf } from '../elixir/facts';
+import { type Call, type Capture, type Expr, isAtom, keywordValue } from '../elixir/ir';
 import { isBefore, type ProjectFacts } from '../project/project';
 import { isRepo } from '../rules/race/analysis/commits';
 import { schemasDefinedIn } from '../rules/race/analysis/schemas';
@@ -23,6 +23,10 @@ export function fileAt(scene: Scene, path: string): FileFacts | undefined {
   if (!files.has(path)) files.set(path, scene.project.sources.at(path)?.facts());
   return files.get(path);
 }
+
+export const filesCalling = (scene: Scene, names: readonly string[]): readonly FileFacts[] => [
+  ...new Set(names.flatMap((name) => scene.project.code.callsTo(name).flatMap(({ path }) => fileAt(scene, path) ?? []))),
+];
 
 export interface Definition {
   readonly file: FileFacts;
@@ -62,15 +66,27 @@ export function writtenName(file: FileFacts, near: Expr, module: string): string
   return alias ? alias[0] + module.slice(alias[1].length) : module;
 }
 
-/** The Repo that one of the calls names; else the only one that the file, or the project, has. */
-export function repoOf({ project }: Scene, file: FileFacts, calls: readonly Expr[]): string | undefined {
-  const named = (all: readonly Expr[]) => [...new Set(all.flatMap((e) => (e.kind === 'call' && isRepo(e) ? (e.module ?? []) : [])))];
-  const sole = (names: readonly string[]) => (names.length === 1 ? names[0] : undefined);
-  return named(calls)[0] ?? sole(named(file.exprs)) ?? sole(project.code.gather(['Ecto.Repo'], reposIn));
+/** The writable Repo that one of the calls names; else the only one that the file, or the project, has. */
+export function repoOf(scene: Scene, file: FileFacts, calls: readonly Expr[]): string | undefined {
+  const named = (all: readonly Expr[]) => all.flatMap((e) => (e.kind === 'call' && isRepo(e) && !isReadOnly(scene, e) && e.module) || []);
+  const sole = (names: readonly string[]) => (new Set(names).size === 1 ? names[0] : undefined);
+  return named(calls)[0] ?? sole(named(file.exprs)) ?? sole(reposOf(scene).flatMap(({ name, isReadOnly }) => (isReadOnly ? [] : name)));
 }
 
-const reposIn = ({ modules }: FileFacts): readonly string[] =>
-  modules.flatMap(({ name, uses }) => (uses.some(({ module }) => module === 'Ecto.Repo') ? name : []));
+const reposOf = onceFor(({ project }: Scene) => project.code.gather(['Ecto.Repo'], reposIn));
+
+const reposIn = ({ modules }: FileFacts) =>
+  modules.flatMap(({ name, uses }) =>
+    uses.flatMap((use) => (use.module === 'Ecto.Repo' ? { name, isReadOnly: isAtom(keywordValue(use.options, 'read_only'), 'true') } : [])),
+  );
+
+const isReadOnly = (scene: Scene, { module }: Call | Capture): boolean =>
+  reposOf(scene).some((repo) => repo.isReadOnly && repo.name === module);
+
+/** Whether a query goes to a `read_only` Repo, or to one that the Repo picks, as in `Repo.replica().all(…)`. */
+export const isOnReplica = (scene: Scene, file: FileFacts, call: Call | Capture): boolean =>
+  isReadOnly(scene, call) ||
+  [call, parentOf(file, call)].some((e) => e?.kind === 'call' && e.receiver?.kind === 'call' && isRepo(e.receiver));
 
 /** It has neither `on_conflict: {:replace, fields}` nor `:stale_error_field`. */
 export const isEcto2 = ({ project }: Scene): boolean => isBefore(project, 'ecto', '3') === true;

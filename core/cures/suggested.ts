@@ -1,4 +1,4 @@
-/** What `check` suggests for a line that a race went through: an atomic increment, `:ets.update_counter`, one request to a server. */
+/** The fixes and suggestions of `check` for a line that a race went through: an atomic increment, `:ets.update_counter`, one request to a server. */
 import { groupBy } from '../elixir/facts';
 import { shapes } from '../lint/race-shapes';
 import type { Rule } from '../lint/rule';
@@ -21,7 +21,10 @@ export function suggestedAt(
       isWanted(rule) && lines.some((line) => lineAt(starts, range.start) < line && line <= lineAt(starts, range.end) + 1),
   );
   return findings
-    .flatMap((finding) => offersWithLab(context, finding, linted, () => {}))
+    .flatMap(({ fix, ...finding }) => {
+      const suggestions = () => [...(fix ? [{ ...fix, class: 'fix' as const }] : []), ...(finding.suggestions?.() ?? [])];
+      return offersWithLab(context, { ...finding, suggestions }, linted, () => {});
+    })
     .filter(({ edits }) => !edits.some(({ tabStops, path = context.path }) => tabStops || !path.endsWith('.ex')))
     .map((offer) => ({
       kind: 'suggestion',

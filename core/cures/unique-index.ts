@@ -1,21 +1,38 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
-import { definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
-import { exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
-import { descendants, type Expr, statementsOf, stringValue } from '../elixir/ir';
+
+import { bodiesOf, definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
+import { type Use, usesOfValue } from '../analysis/values/result-branches';
+import { callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
+import { descendants, type Expr, isEmptyList, isUnderscored, keywordValue, statementsOf, stringValue } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { passedThrough, wrappedIn } from '../lint/edits/pipes';
+import { isRepo } from '../rules/race/analysis/commits';
+import { schemaOf } from '../rules/race/analysis/schemas';
 import { elixirString } from '../text/elixir';
 import { contains } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
+import { callsOf } from './callers';
 import { type Duplicate, duplicatesOf, keyConditionsOf } from './conflicts';
 import { costs, type Draft, editsIn, type FileEdit } from './draft';
+import { takesChangesetError } from './new-answer';
 import { type Link, partingOf } from './paths';
 import { nameOf } from './row-lock';
-import { isLiteral, keyOf, type Trace, traceOf } from './rows';
-import { definitionCalled, fileAt, isEcto2, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
+import { isLiteral, isPreload, keyOf, type Trace, traceOf } from './rows';
+import {
+  definitionCalled,
+  fileAt,
+  filesCalling,
+  isEcto2,
+  isSqlite,
+  repoOf,
+  type Scene,
+  schemaNamed,
+  schemaOfTable,
+  writtenName,
+} from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Index {
@@ -24,6 +41,8 @@ interface Index {
   /** Of a partial index, in SQL. */
   readonly where: string | undefined;
   readonly name: string;
+  /** The name in a violation. SQLite reports only the columns, from which its adapter makes Ecto's default name. */
+  readonly constraint: string;
 }
 
 /** PostgreSQL cuts longer names, and Ecto would then not recognise the constraint. */
@@ -49,17 +68,25 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
   const edits = inserts.map(({ write, call, way }) => {
     if (!write || (isEcto2(scene) && !call.isRefusedSecond)) return undefined;
     const refused = refusing(scene, write, first.index);
+    const { file, clause } = write.link;
+    const unchecked = isShared(way)
+      ? callsOf(scene, file, clause.def).filter(([e]) => isShared(way.slice(0, -1)) || e !== way.at(-2)?.call)
+      : [];
+    const failing = call.isRefusedSecond ? [[write.call, file] as const] : unchecked;
+    if (!failing.every((each) => refused && takesChangesetError(scene, each))) return undefined;
     const own = call.isRefusedSecond ? refused && [] : returningExisting(write, way, first.index);
     const isNeeded = call.isRefusedSecond || isShared(way) || refused?.some(({ path }) => path !== write.link.file.path);
     const constraint = isNeeded ? (refused ?? []) : [];
     return own && [...own, ...constraint, ...inOtherChangesets(scene, write, first.index, constraint)];
   });
-  if (edits.includes(undefined)) return [];
+  const writes = inserts.flatMap(({ write }) => write ?? []);
+  if (edits.includes(undefined) || breaksOtherWriter(scene, writes, first.index)) return [];
+  const long = columns.filter((column) => first.evidence.tables[table]?.unbounded?.includes(column));
   const handled = inserts.flatMap(({ write, call, way: [looking] }) => {
     if (!write || !looking) return [];
     return call.isRefusedSecond
       ? `For a duplicate, ${nameOf(write.link)} now returns \`{:error, changeset}\`.`
-      : `For a duplicate, ${nameOf(looking)} returns the existing row. Other writes of one now fail: through the schema's changesets with \`{:error, changeset}\`.`;
+      : `For a duplicate, ${nameOf(looking)} returns the existing row.`;
   });
   return [
     {
@@ -68,41 +95,81 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
       caveats: [
         `Existing duplicates in \`${table}\` will stop the migration: remove them first. It blocks writes to the table while it runs.`,
         ...handled,
+        "Other writes of a duplicate now fail: with `{:error, changeset}` through the schema's changesets, and otherwise by raising.",
+        ...long.map((column) => `An index entry holds about 2,700 bytes, so a longer \`${column}\` now raises. Validate its length.`),
       ],
       edits: edits.flatMap((each) => each ?? []),
       created,
-      cost: costs.index + (first.read.isBlamed ? 0 : 2 * costs.laterGuess),
+      cost: (long.length > 0 ? costs.longValues : costs.index) + (first.read.isBlamed ? 0 : 2 * costs.laterGuess),
     },
   ];
 }
 
+/** Whether a write that did not race can violate the index, and would then raise or return an error that a caller does not take. */
+function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index): boolean {
+  const repo = raced[0] && repoOf(scene, raced[0].link.file, [raced[0].call]);
+  // Whether an update enters a partial index depends on values, so only the caveat covers those.
+  const names = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])].flatMap((name) => [
+    `${repo}.${name}`,
+    `${repo}.${name}!`,
+  ]);
+  return filesCalling(scene, names).some((file) =>
+    callsTo(file, names).some((call) => {
+      if (raced.some((write) => write.call === call) || keywordValue(call.args[1], 'on_conflict')) return false;
+      if (schemaNamed(scene, schemaOf(file, call.args[0]))?.table !== index.table) return false;
+      const isConstrained = ingredientsOf(file, call).some((e) => {
+        const maker = e.kind === 'call' && schemaNamed(scene, e.module) && definitionCalled(scene, e);
+        return maker && bodiesOf(maker.def).some((body) => [...descendants(body)].some((step) => mayEnter(maker.file, step, index)));
+      });
+      return isConstrained ? call.name.endsWith('!') || !takesChangesetError(scene, [call, file]) : call.name.startsWith('insert');
+    }),
+  );
+}
+
 /** A column that the code compares with a literal makes the index partial. */
-function indexFor(trace: Trace, { read, table }: Duplicate): Index | undefined {
+function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | undefined {
   const path = trace.pathTo(read);
-  if (listsValues(path.at(-1))) return undefined;
+  const isList = /^(?:all|all_by|stream|preload)$/.test(path.at(-1)?.call.name ?? '') || isPreload(trace, read);
+  const check = path.slice(Math.max(0, partingOf(path, trace.pathTo(insert))));
+  const asking = check.findLast(({ file, call }) => usesOfRows(file, call).some(({ kind }) => kind !== 'returned'));
+  if (asking ? !usesOfRows(asking.file, asking.call).every((use) => asksOnlyForPresence(use, isList)) : isList) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
     const value = path.map((_, at) => keyOf(trace, path, condition, at)?.root).find((root) => root && isLiteral(root));
-    return { ...condition, sql: value && `${condition.column} ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
+    return { ...condition, sql: value && `"${condition.column}" ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
   });
   const keys = compared.filter(({ sql }) => sql === undefined);
   if (keys.length === 0 || keys.some(({ test }) => test === 'list') || !/^\w+$/.test(table)) return undefined;
   const columns = [...new Set(keys.map(({ column }) => column))];
   const filters = [...(read.conditions ?? []), ...compared].flatMap((each) => ('sql' in each ? (each.sql ?? []) : []));
   const suffix = '_unique_index';
-  return {
-    table,
-    columns,
-    where: filters.join(' AND ') || undefined,
-    name: `${table}_${columns.join('_')}`.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix,
-  };
+  const stem = `${table}_${columns.join('_')}`;
+  const name = stem.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix;
+  return { table, columns, where: filters.join(' AND ') || undefined, name, constraint: isSqlite(trace.scene) ? `${stem}_index` : name };
 }
 
-/** `Repo.all` with a `select` gets values that the code goes on to compare, so the query has only a part of the key. */
-function listsValues(link: Link | undefined): boolean {
-  const query = link?.call.kind === 'call' && link.call.name === 'all' ? link.call.args[0] : undefined;
-  const isSelect = (e: Expr) => (e.kind === 'call' && e.name === 'select') || (e.kind === 'atom' && e.value === 'select');
-  return link !== undefined && query !== undefined && ingredientsOf(link.file, query).some((part) => [...descendants(part)].some(isSelect));
+/** The uses of a query's result, past its preloads. */
+const usesOfRows = (file: FileFacts, e: Expr): readonly Use[] =>
+  usesOfValue(file, e).flatMap((use) =>
+    use.kind === 'operand' && use.by.kind === 'call' && isRepo(use.by) && use.by.name === 'preload' ? usesOfRows(file, use.by) : use,
+  );
+
+/** Code that counts the rows, or looks into them, may allow a second one with the same key. */
+function asksOnlyForPresence(use: Use, isList: boolean): boolean {
+  if (use.kind === 'matched') {
+    const isPlain = (e: Expr) => (e.kind === 'list' ? e.items.length <= 1 : !isList || isUnderscored(e));
+    const testsField = (e: Expr) => [...descendants(e)].some((part) => part.kind === 'pair' && part.value.kind !== 'variable');
+    return use.patterns.every((e) => isPlain(e) && !testsField(e)) && !use.clauses?.some(({ guard }) => guard);
+  }
+  if (use.kind !== 'operand') return true;
+  const { by } = use;
+  if (!isList) return by.kind !== 'field' || by.name === 'id';
+  return by.kind === 'binary'
+    ? isEmptyList(by.right)
+    : by.kind === 'call' && by.args.length === 1 && /^(?:empty\?|any\?|first)$/.test(by.name);
 }
+
+/** A sigil keeps the quotes around columns readable. */
+const sqlString = (sql: string): string => (/[|\\#\r\n]/.test(sql) ? elixirString(sql) : `~s|${sql}|`);
 
 function sqlOf(e: Expr): string {
   if (e.kind === 'list') return `(${e.items.map(sqlOf).join(', ')})`;
@@ -114,7 +181,7 @@ const atoms = (columns: readonly string[]): string => `[${columns.map((column) =
 
 /** An update of the key to its own value returns the row that is there, which `on_conflict: :nothing` does not. */
 function returningExisting(write: Write, way: readonly Link[], { columns, where }: Index): readonly FileEdit[] | undefined {
-  const target = where ? `{:unsafe_fragment, ${elixirString(`(${columns.join(', ')}) WHERE ${where}`)}}` : atoms(columns);
+  const target = where ? `{:unsafe_fragment, ${sqlString(`("${columns.join('", "')}") WHERE ${where}`)}}` : atoms(columns);
   const options = [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
   if (isShared(way)) return handedDown(write, way, options);
   const edits = withOptions(write.link.file, write, options);
@@ -140,7 +207,8 @@ function handedDown(write: Write, way: readonly Link[], options: readonly string
   return taken && given && [...editsIn(file, [insertAt(last.range.end, `, ${name} \\\\ []`), ...taken]), ...editsIn(caller.file, given)];
 }
 
-const constraintOf = ({ columns, name }: Index): string => `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${name}`;
+const constraintOf = ({ columns, constraint }: Index): string =>
+  `${columns.length > 1 ? atoms(columns) : `:${columns[0]}`}, name: :${constraint}`;
 
 /** Whether a step of a changeset sets a column of the index, or one of its filter to a value that may pass it. */
 function mayEnter(file: FileFacts, e: Expr, { columns, where = '' }: Index): boolean {
@@ -153,7 +221,7 @@ function mayEnter(file: FileFacts, e: Expr, { columns, where = '' }: Index): boo
         .split(/\W+/)
         .includes(field.value),
     );
-    const isExcluded = filter && value && isLiteral(value) && /^\w+ (?:= |IN \()'/.test(filter) && !filter.includes(sqlOf(value));
+    const isExcluded = filter && value && isLiteral(value) && /^"\w+" (?:= |IN \()'/.test(filter) && !filter.includes(sqlOf(value));
     return columns.includes(field.value) || (filter !== undefined && !isExcluded);
   };
   const partsOf = (given: Expr | undefined) => (given ? ingredientsOf(file, given).flatMap((part) => [...descendants(part)]) : []);
@@ -209,7 +277,7 @@ function migrationOf({ project, paths, now }: Scene, { table, columns, where, na
   const version = migrations.reduce((least, each) => (each.version >= least ? each.version + 1n : least), stamp);
   const namespace = /^defmodule ((?:\w+\.)*)\w+ do/m.exec(home.text)?.[1] ?? '';
   const module = `add_${name}`.replace(/(?:^|_+)(\w)/g, (_, letter: string) => letter.toUpperCase());
-  const options = [`name: :${name}`, ...(where ? [`where: ${elixirString(where)}`] : [])];
+  const options = [`name: :${name}`, ...(where ? [`where: ${sqlString(where)}`] : [])];
   const [opening, oneLine] = [`create unique_index(:${table}, ${atoms(columns)},`, options.join(', ')];
   const create =
     `    ${opening} ${oneLine})`.length <= 98 ? `${opening} ${oneLine})` : `${opening}\n         ${options.join(',\n         ')}\n       )`;

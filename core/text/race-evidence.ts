@@ -7,6 +7,7 @@ export interface Evidence {
   readonly tables: Readonly<Record<string, SeenTable>>;
   /** The call was killed and run again. Its steps are those of a whole run. */
   readonly isCrash: boolean;
+  readonly isSqlite?: boolean;
 }
 
 export interface SeenCall {
@@ -37,6 +38,8 @@ export interface SeenStep {
   readonly argument?: { readonly index: number; readonly fields: readonly string[] };
   /** The parts of a read's `WHERE` that `AND` joins. */
   readonly conditions?: readonly Condition[];
+  /** The query counts, sums or ranks the rows that match, so it is no check for uniqueness. */
+  readonly expectsSeveral?: true;
   /** The read that the failure is reported at. After a crash: the writes that belong together. */
   readonly isBlamed?: true;
 }
@@ -53,8 +56,10 @@ export interface SeenTable {
   readonly key?: string;
   /** By column: the table that its foreign key refers to. */
   readonly references: Readonly<Record<string, string>>;
+  /** The columns whose values can be too long for an index. */
+  readonly unbounded?: readonly string[];
   /** The columns that the calls changed in rows that were there. */
   readonly changed: Readonly<Record<string, 'number' | 'time' | 'other'>>;
-  /** Both calls inserted a row. These are the columns in which the two agree, and in which each earlier row agrees with them. */
+  /** Both calls inserted a row. These are the columns in which the two agree, and those shared without a race: with an earlier row, or in a serial order. */
   readonly twins?: { readonly columns: readonly string[]; readonly earlier: readonly (readonly string[])[] };
 }

@@ -28,9 +28,10 @@ export class ScratchDatabases implements Database {
 
   get tables(): readonly Table[] {
     const tables = this.parts.flatMap((part) =>
-      part.tables.map(({ name, primaryKey, foreignKeys }) => ({
+      part.tables.map(({ name, primaryKey, foreignKeys, unbounded }) => ({
         name: this.#qualified(part, name),
         primaryKey,
+        ...(unbounded && { unbounded }),
         foreignKeys: foreignKeys.map(({ columns, table }) => ({ columns, table: this.#qualified(part, table) })),
       })),
     );

@@ -11,6 +11,8 @@ export interface Table {
   readonly name: string;
   readonly primaryKey: readonly string[];
   readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[];
+  /** PostgreSQL: the columns whose values can exceed the 2,704 bytes of a B-tree entry. */
+  readonly unbounded?: readonly string[];
 }
 
 /** The columns of each table, in order; `null` stands for a generated one. */

@@ -80,7 +80,7 @@ export interface Step {
   readonly uses?: readonly Use[];
   /** If the step loads an argument: its index. */
   readonly argument?: number;
-  /** Of an SQL read: its text from `FROM` on. It may have values, so no report shows it. */
+  /** Of an SQL read: its text from `FROM` on, or all of it if it selects a function's result. It may have values, so no report shows it. */
   readonly source?: string;
 }
 

@@ -7,7 +7,14 @@ const afterWhere = /^(?:ORDER|GROUP|HAVING|LIMIT|OFFSET|FOR|UNION|WINDOW)$/i;
 /** A token, or what stands in parentheses. */
 type Part = string | readonly Part[];
 
-/** `source` is the query from its first `FROM` on. */
+/** Whether a query aggregates the rows that match, or picks one of them by rank. */
+export function expectsSeveral(source: string): boolean {
+  const words = source.match(token) ?? [];
+  const has = (word: RegExp) => words.some((each) => word.test(each));
+  return has(/^(?:count|sum|avg|min|max|\w+_agg|GROUP|OFFSET)$/i) || (has(/^ORDER$/i) && has(/^LIMIT$/i));
+}
+
+/** `source` is the query, at least from its first `FROM` on. */
 export function conditionsOf(source: string): readonly Condition[] {
   const parts = nested(source.match(token) ?? []);
   const where = parts.findIndex((part) => isWord(part, /^WHERE$/i));
@@ -63,6 +70,6 @@ function conditionOf(parts: readonly Part[], tables: ReadonlyMap<string, string>
   if (!isNegated && /^= (?:\$\d+|\? ?\d*)$/.test(test)) return { test: 'parameter', table, column };
   if (!isNegated && /^(?:= ANY \(\$\d+\)|IN \([?, \d]*\?[?, \d]*\))$/.test(test)) return { test: 'list', table, column };
   if (!constant.test(test)) return { test: 'other', table, column };
-  const sql = `${column} ${test}`.trim().replace(/ = TRUE$/i, '');
+  const sql = `"${column}" ${test}`.trim().replace(/ = TRUE$/i, '');
   return { test: 'constant', table, column, sql: isNegated ? `NOT (${sql})` : sql };
 }

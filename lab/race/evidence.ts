@@ -4,18 +4,19 @@ import type { Row, Table } from '../database/database';
 import type { Answer, History, Run, Side, Step } from '../history/race';
 import { durableSteps } from '../oracles/race/durable';
 import { sides } from '../oracles/race/outcome';
-import { conditionsOf } from './conditions';
+import { conditionsOf, expectsSeveral } from './conditions';
 import { staleReadOf } from './culprit';
 
 interface Subject {
   readonly names: Readonly<Record<Side, string>>;
+  readonly isSqlite?: boolean;
   tables(): readonly Table[];
 }
 
 export function evidenceOfRace(run: Run, { runs }: Pick<History, 'runs'>, subject: Subject, lostIn?: string): Evidence {
   const stale = staleReadOf(run.steps, lostIn)?.read;
   const calls = sides.map((side) => callOf(side, run, runs, subject, (step) => step === stale));
-  return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false };
+  return { calls, tables: tablesOf(calls, [run, ...runs], subject), isCrash: false, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
 /** The last write that outlived the killed call belongs together with those that a whole run makes after it. */
@@ -61,6 +62,7 @@ function seenStep(step: Step, isBlamed: boolean): readonly SeenStep[] {
       isInTransaction: transaction !== undefined,
       ...(argument !== undefined && { argument: { index: argument, fields: uses.flatMap(({ field }) => field ?? []) } }),
       ...(source && { conditions: conditionsOf(source) }),
+      ...(source && expectsSeveral(source) && { expectsSeveral: true }),
       ...(isBlamed && { isBlamed }),
     },
   ];
@@ -77,7 +79,7 @@ function tablesOf(calls: readonly SeenCall[], runs: readonly Run[], subject: Sub
   return Object.fromEntries([...new Set([...named, ...parents])].map((table) => [inStatements(table.name), seenTable(table, runs)]));
 }
 
-function seenTable({ name, primaryKey, foreignKeys }: Table, runs: readonly Run[]): SeenTable {
+function seenTable({ name, primaryKey, foreignKeys, unbounded }: Table, runs: readonly Run[]): SeenTable {
   const keyOf = (row: Row) => JSON.stringify(primaryKey.length > 0 ? primaryKey.map((column) => row[column]) : row);
   const changed: Record<string, SeenTable['changed'][string]> = {};
   const inserted = runs.map(({ before, rows }) => {
@@ -89,6 +91,7 @@ function seenTable({ name, primaryKey, foreignKeys }: Table, runs: readonly Run[
     return rows[name]?.filter((row) => !earlier.has(keyOf(row))) ?? [];
   });
   const twins = twinsOf(inserted[0] ?? [], runs[0]?.before[name] ?? []);
+  const serial = inserted.flatMap((rows, at) => (runs[at]?.order && twinsOf(rows, [])) || []).map(({ columns }) => columns);
   const [key, ...more] = primaryKey;
   return {
     ...(key !== undefined && more.length === 0 && { key }),
@@ -96,7 +99,8 @@ function seenTable({ name, primaryKey, foreignKeys }: Table, runs: readonly Run[
       foreignKeys.flatMap(({ columns, table }) => (columns.length === 1 ? [[columns[0], inStatements(table)]] : [])),
     ),
     changed,
-    ...(twins && { twins }),
+    ...(unbounded && { unbounded }),
+    ...(twins && { twins: { ...twins, earlier: [...twins.earlier, ...serial] } }),
   };
 }
 

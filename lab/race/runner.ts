@@ -55,6 +55,7 @@ export interface Stage {
   readonly hasDatabase: boolean;
   /** `Shop.buy/2`, or the source of a call that is no plain function call. */
   readonly names: Readonly<Record<Side, string>>;
+  readonly isSqlite?: boolean;
   /** As of the last run. */
   tables(): readonly Table[];
   /** Whether a run before the last one wrote to memory. */
@@ -291,6 +292,7 @@ export class Runner {
       history,
       hasDatabase: this.lab.database !== undefined,
       names: { a: nameOf(scenario.a, names?.a), b: nameOf(scenario.b, names?.b) },
+      isSqlite: this.lab.database?.isEmbedded ?? false,
       tables: () => this.lab.database?.tables ?? [],
       wroteMemory: () => wroteMemory,
       run,

@@ -38,7 +38,9 @@ const projectWith = (ecto: string, adapter: string) => ({
 });
 
 /** `at` has a text of each line on the stack, innermost first. `where` is SQL, in which the table is `t`. */
-export interface Written extends Pick<SeenStep, 'does'>, Partial<Pick<SeenStep, 'argument' | 'isBlamed' | 'isInTransaction'>> {
+export interface Written
+  extends Pick<SeenStep, 'does'>,
+    Partial<Pick<SeenStep, 'argument' | 'isBlamed' | 'isInTransaction' | 'expectsSeveral'>> {
   readonly table?: string;
   readonly at?: readonly string[];
   readonly where?: string;
@@ -61,6 +63,8 @@ export interface Race {
   readonly adapter?: string;
   readonly directive?: string;
   readonly lineEnd?: string;
+  /** More files of the project, by path. */
+  readonly files?: Readonly<Record<string, string>>;
 }
 
 export function staged({
@@ -73,6 +77,7 @@ export function staged({
   adapter = 'postgrex',
   directive = 'import Ecto.Query',
   lineEnd = '\n',
+  files,
 }: Race) {
   const body = dedent(code).replace(/^(?=.)/gm, '  ');
   const aliases = ['Order', 'Repo', 'User'].filter((name) => body.includes(name)).join(', ');
@@ -98,11 +103,11 @@ export function staged({
     orders: { key: 'id', references: { user_id: 'users' }, changed: {}, ...orders },
     users: { key: 'id', references: {}, changed: {}, ...users },
   };
-  const others = projectWith(ecto, adapter);
+  const others = { ...projectWith(ecto, adapter), ...files };
   const context = offerContextOf({ path, project: others }, lines.join(lineEnd));
   const project = context.options.context.project ?? assert.fail('no project');
   const scene = { project, paths: Object.keys(others), lineNow: (_: string, line: number) => line, now: new Date(0) };
-  return { scene, failures: [{ calls: seen, tables, isCrash }], context };
+  return { scene, failures: [{ calls: seen, tables, isCrash, isSqlite: adapter === 'ecto_sqlite3' }], context };
 }
 
 export function candidatesIn(race: Race): readonly Candidate[] {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { remedyInCaller } from '../../core/cures/remedy';
+import { reloaded } from '../../core/cures/row-lock';
 import { candidatesIn, functionsOf, type Race, staged, type Written } from '../support/cures';
 
 const best = (race: Race) => candidatesIn(race)[0] ?? assert.fail('no candidate');
@@ -121,14 +122,14 @@ test('the rows that a loop locks in one transaction are locked before it, in the
 
     Enum.each(`;
     assert.ok(functionsOf(candidate).includes(wanted), functionsOf(candidate));
-    assert.deepEqual(candidate.caveats, []);
+    assert.deepEqual(candidate.caveats, [reloaded]);
   }
 });
 
 test('a loop whose keys cannot be had before it gets a caveat, and one that commits each round nothing', () => {
   assert.match(chargedInLoop('Enum.take_random(orders, 2)', 'order.user').caveats.join(), /Sort it by their key/);
   const single = chargedInLoop('orders', 'order.user', ':timer.tc');
-  assert.deepEqual(single.caveats, []);
+  assert.deepEqual(single.caveats, [reloaded]);
   assert.doesNotMatch(functionsOf(single), /order_by/);
 });
 

@@ -321,7 +321,7 @@ const cases: Readonly<Record<string, Race & { readonly kinds: readonly CureKind[
         Repo.get_by(Order, user_id: user_id, status: "cart") ||
           Repo.insert!(%Order{user_id: user_id, status: "cart"},
             on_conflict: {:replace, [:user_id]},
-            conflict_target: {:unsafe_fragment, "(user_id) WHERE status = 'cart'"},
+            conflict_target: {:unsafe_fragment, ~s|("user_id") WHERE "status" = 'cart'|},
             returning: true
           )
       end`,
@@ -672,7 +672,10 @@ test('a duplicate that is refused gets a constraint in its changeset, a migratio
   assert.match(schema?.after ?? '', /\n {4}\|> unique_constraint\(:user_id, name: :orders_user_id_unique_index\)\n/);
   assert.equal(migration?.path, 'priv/repo/migrations/20990101000001_add_orders_user_id_unique_index.exs');
   assert.equal(migration?.before, undefined);
-  assert.match(migration?.after ?? '', /^defmodule Shop\.Repo\.Migrations\.AddOrders[\s\S]*\[:user_id\][\s\S]*where: "status = 'open'"/);
+  assert.match(
+    migration?.after ?? '',
+    /^defmodule Shop\.Repo\.Migrations\.AddOrders[\s\S]*\[:user_id\][\s\S]*where: ~s\|"status" = 'open'\|/,
+  );
   assert.match(index?.caveats[0] ?? '', /^Existing duplicates in `orders` will stop the migration/);
 });
 
@@ -754,9 +757,9 @@ test('the conditions of a query are those that AND joins', () => {
   assert.deepEqual(conditionsOf(source), [
     { test: 'list', table: 'seats', column: 'user_id' },
     { test: 'parameter', table: 'rooms', column: 'name' },
-    { test: 'constant', table: 'seats', column: 'left_at', sql: 'left_at IS NULL' },
-    { test: 'constant', table: 'seats', column: 'paid', sql: 'NOT (paid)' },
-    { test: 'constant', table: 'seats', column: 'state', sql: "state IN ('a AND b', 'c')" },
+    { test: 'constant', table: 'seats', column: 'left_at', sql: '"left_at" IS NULL' },
+    { test: 'constant', table: 'seats', column: 'paid', sql: 'NOT ("paid")' },
+    { test: 'constant', table: 'seats', column: 'state', sql: `"state" IN ('a AND b', 'c')` },
     { test: 'other' },
     { test: 'other', table: 'seats', column: 'at' },
   ]);

@@ -1,4 +1,5 @@
 /** Joins what the lab saw with the code of the project: the edits that `--fix` tries for a finding. */
+
 import { diffLines } from 'diff';
 import type { Cures } from '../../../core/cures/candidate';
 import { candidatesOf } from '../../../core/cures/cures';
@@ -6,11 +7,12 @@ import { remedyInCaller, remedyOf } from '../../../core/cures/remedy';
 import { suggestedAt } from '../../../core/cures/suggested';
 import type { Refusal } from '../../../core/lint/gate/change';
 import { isElixir } from '../../../core/project/manifests';
+import type { ProjectFacts } from '../../../core/project/project';
 import { rules } from '../../../core/rules/index';
 import { createLinter } from '../../../core/workspace/linting';
-import { placeIn } from '../../../core/workspace/places';
+import { pathWithin, placeIn } from '../../../core/workspace/places';
 import { offeringAt } from '../../../core/workspace/suggestions';
-import { slashed } from '../../../host/disk';
+import { disk, slashed } from '../../../host/disk';
 import type { RaceFailure } from '../../../lab/race/result';
 import { openWorkspace } from '../lint/open-workspace';
 
@@ -31,7 +33,13 @@ export async function candidatesFor(
   const none = { candidates: [], remedy: remedyOf(evidence[0]) };
   const [first] = failures;
   if (!first) return none;
-  const opened = await openEdited(root, edited, areSeenEdited);
+  const frames = evidence.flatMap(({ calls }) => calls).flatMap(({ steps }) => steps.flatMap(({ stack }) => stack));
+  const opened = await openEdited(
+    root,
+    edited,
+    areSeenEdited,
+    [first.place, ...frames].map(({ path }) => path),
+  );
   if (!opened) return none;
   const { scene } = opened;
   const { linted, context } = await opened.lint(first.place.path);
@@ -49,21 +57,30 @@ export async function candidatesFor(
   }
 }
 
-/** The project with the `edited` texts, and the findings of `check` in one of its files. */
-export async function openEdited(root: string, edited: ReadonlyMap<string, string>, areSeenEdited = false) {
+/** The project with the `edited` texts, and the findings of `check` in one of its files. `compiled` are paths as the run saw them. */
+export async function openEdited(
+  root: string,
+  edited: ReadonlyMap<string, string>,
+  areSeenEdited = false,
+  compiled: readonly string[] = [],
+) {
   const folder = slashed(root);
   const { workspace } = await openWorkspace(root, []);
   const saved = await workspace.projects.factsOf(folder);
   if (!saved) return undefined;
-  const project = edited.size > 0 ? saved.supposing(edited) : saved;
-  const textOf = (path: string) => edited.get(path) ?? saved.textOf(path);
+  const linked = movedToLinks(folder, saved, [...compiled, ...edited.keys()]);
+  const texts = new Map([...linked, ...edited]);
+  const project = texts.size > 0 ? saved.supposing(texts) : saved;
+  const textOf = (path: string) => texts.get(path) ?? saved.textOf(path);
   const lint = async (file: string) => {
     const settings = await workspace.settingsOf(placeIn(folder, file));
     const linted = createLinter(rules, workspace).lint(settings, textOf(settings.path) ?? '', project);
     const context = { ...(await offeringAt(settings, workspace)), ...linted.gate, path: settings.path, textOf, isElixir };
     return { linted, context };
   };
-  const moves = new Map([...(areSeenEdited ? [] : edited)].map(([path, text]) => [path, linesAfter(saved.textOf(path) ?? '', text)]));
+  const moves = new Map(
+    [...(areSeenEdited ? [] : edited)].map(([path, text]) => [path, linesAfter(linked.get(path) ?? saved.textOf(path) ?? '', text)]),
+  );
   const scene = {
     project,
     paths: [...new Set([...workspace.projects.pathsOf(folder), ...edited.keys()])],
@@ -71,6 +88,20 @@ export async function openEdited(root: string, edited: ReadonlyMap<string, strin
     now: new Date(),
   };
   return { scene, lint };
+}
+
+/** The workspace knows a linked file by its target, and the compiler by the link. Returns the texts that move each to its link. */
+function movedToLinks(folder: string, saved: ProjectFacts, paths: readonly string[]): ReadonlyMap<string, string> {
+  const texts = new Map<string, string>();
+  for (const path of new Set(paths)) {
+    const real = disk.stat(placeIn(folder, path))?.real;
+    const target = real && pathWithin(disk.stat(folder)?.real ?? folder, real);
+    const source = real && target && target !== path ? disk.read(real) : undefined;
+    if (!target || source?.kind !== 'text') continue;
+    if (saved.textOf(target) !== undefined && !paths.includes(target)) texts.set(target, '');
+    texts.set(path, source.text);
+  }
+  return texts;
 }
 
 /** For each old line, its number in the new text. A line that was changed or moved is the next new one with its first call. */

@@ -1,12 +1,29 @@
 /** The remedy that stands under a failure. */
+
+import type { Candidate } from '../../../core/cures/candidate';
 import { remedyOf } from '../../../core/cures/remedy';
+import type { Fix } from '../../../lab/race/proof/edit';
 import type { RaceFailure } from '../../../lab/race/result';
 
-/** One sentence. The message of a crash ends in its own, and other information than a tie needs none. */
-export function remedyFor({ rule, kind, severity, isRetry, evidence }: RaceFailure): string | undefined {
+const revised = new WeakMap<RaceFailure, string>();
+
+/** Takes rejected edits out of the remedy that all reports give for the failures of a finding, and an index too unless it is still untried. */
+export function reviseRemedy(failures: readonly RaceFailure[], built: readonly Candidate[], fix: Fix): string {
+  const ruledOut = built.filter(({ title }) => fix.tried.some((each) => each.title === title)).map(({ kind }) => kind);
+  if (built.length > 0 && !built.some(({ kind }) => kind === 'unique-index')) ruledOut.push('unique-index');
+  const remedyAfter = (failure: RaceFailure | undefined) =>
+    fix.status === 'proven' && fix.tried.length > 0 ? `${fix.edit.title}.` : remedyOf(failure?.evidence, ruledOut);
+  for (const failure of failures) if (remedyAfter(failure) !== remedyOf(failure.evidence)) revised.set(failure, remedyAfter(failure));
+  return remedyAfter(failures[0]);
+}
+
+/** The message of a crash ends in its own remedy, and other information than a tie needs none. */
+export function remedyFor(failure: RaceFailure): string | undefined {
+  const { rule, kind, severity, isRetry, evidence } = failure;
   if (rule === 'race-ordering-tie') return 'Also sort by a unique column.';
   if (isRetry || severity === 'info') return undefined;
   if (rule === 'race-nodes-differ') return "Move the state out of one node's memory, or update it on every node.";
+  if (revised.has(failure)) return revised.get(failure);
   if (kind === 'hangs') return 'Take the locks in one order, and let no two processes call each other.';
   if (kind === 'raises') return 'Handle the conflict in the call that loses, or take one lock before the check.';
   return remedyOf(evidence);

@@ -11,6 +11,8 @@ export interface CatalogTable {
   readonly columns: readonly string[] | null;
   readonly primaryKey: readonly string[] | null;
   readonly foreignKeys: readonly { readonly columns: readonly string[]; readonly table: string }[] | null;
+  /** The columns without a length limit, or with one above 672 characters of four bytes. */
+  readonly unbounded: readonly string[] | null;
   /** The sequence of a primary key that is one serial or identity column. */
   readonly serial: string | null;
   /** Whether a column may hold the type `json`. */
@@ -62,6 +64,8 @@ const tables = `
     'columns', (SELECT json_agg(quote_ident(attname) ORDER BY attnum) FROM pg_attribute
       WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = ''),
     'hasJson', EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND (atttypid IN ('json'::regtype, 'json[]'::regtype) OR atttypid >= 16384)),
+    'unbounded', (SELECT json_agg(attname ORDER BY attnum) FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped
+      AND attstorage IN ('x', 'e') AND atttypmod NOT BETWEEN 0 AND 676),
     'primaryKey', (SELECT ${keyColumns} FROM pg_constraint WHERE conrelid = c.oid AND contype = 'p'),
     'serial', (SELECT min(s.sql) FROM pg_constraint, pg_depend, relations s WHERE conrelid = c.oid AND contype = 'p'
       AND ${owned} AND refobjid = c.oid AND conkey = ARRAY[refobjsubid::int2] AND s.oid = objid AND s.role = 'sequence'),

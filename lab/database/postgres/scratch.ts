@@ -33,10 +33,11 @@ export interface Connected extends Omit<Scratch, 'snapshotQuery'> {
 
 const idSequences = ({ sequences }: Catalog) => sequences.filter(({ isId }) => isId).map(({ sql }) => sql);
 
-const tableOf = ({ name, primaryKey, foreignKeys }: CatalogTable): Table => ({
+const tableOf = ({ name, primaryKey, foreignKeys, unbounded }: CatalogTable): Table => ({
   name,
   primaryKey: primaryKey ?? [],
   foreignKeys: foreignKeys ?? [],
+  ...(unbounded && { unbounded }),
 });
 
 export class ScratchDatabase implements Part {

@@ -24,7 +24,12 @@ export async function editsFor(
   const places = [place, read, store.declared].flatMap((each) => each ?? []);
   const edits: Edit[] = [];
   try {
-    const opened = await openEdited(root, texts);
+    const opened = await openEdited(
+      root,
+      texts,
+      false,
+      places.map(({ path }) => path),
+    );
     if (!opened) return [];
     for (const file of new Set(places.map(({ path }) => path))) {
       const { linted, context } = await opened.lint(file);

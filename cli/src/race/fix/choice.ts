@@ -1,5 +1,7 @@
 /** Which findings get edits. */
+import type { Candidate } from '../../../../core/cures/candidate';
 import { remedyOf } from '../../../../core/cures/remedy';
+import type { Fix } from '../../../../lab/race/proof/edit';
 import type { RaceTarget } from '../../../../lab/race/proof/judge';
 import type { RaceFailure } from '../../../../lab/race/result';
 import type { LabFailure, LabFinding } from '../../lab/findings';
@@ -7,6 +9,7 @@ import { type Report, regionOf, severities } from '../../output/report';
 import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
 import { type RaceFinding, raceFindingsOf } from '../findings';
+import { reviseRemedy } from '../remedy';
 import type { Fixing } from './flags';
 
 type Raced = Pick<RaceFailure, 'place' | 'calls' | 'steps'>;
@@ -20,7 +23,9 @@ export interface Target {
   /** In words. It is known once edits have been asked for. */
   remedy?: string;
   /** The one that the report shows anyway. */
-  readonly usualRemedy: string;
+  usualRemedy: string;
+  /** Takes the edits that the proof rejected out of both remedies. */
+  ruleOut?(fix: Fix): void;
 }
 
 export interface Chosen extends RaceTarget, Target {
@@ -39,6 +44,7 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
     )
     .map(({ path: file, finding }): Chosen => {
       const line = lineOf(report, file, finding);
+      const built: Candidate[] = [];
       const chosen: Chosen = {
         path: file,
         line,
@@ -46,10 +52,16 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
         name: `${file}:${line}`,
         usualRemedy: remedyOf(finding.failure.evidence),
         occurrences: finding.occurrences.filter(({ failure }) => failure.severity !== 'info'),
+        ruleOut(fix) {
+          const remedy = reviseRemedy([finding.failure, ...finding.occurrences.map(({ failure }) => failure)], built, fix);
+          if (remedy !== chosen.usualRemedy) chosen.remedy = remedy;
+          chosen.usualRemedy = remedy;
+        },
         async editsFor(failures, texts, areSeenEdited) {
           try {
             const { candidates, remedy } = await candidatesFor(failures, root, texts, undefined, areSeenEdited);
             if (!areSeenEdited) chosen.remedy = remedy;
+            built.push(...candidates);
             return candidates;
           } catch (error) {
             // The findings and the other proofs stand without it.

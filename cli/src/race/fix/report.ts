@@ -38,6 +38,7 @@ export async function reportFixes(
   const shown = shownFrom(host.cwd, root);
   const attempts = chosen.flatMap((each, index): Attempt[] => (fixes[index] ? [{ chosen: each, fix: fixes[index] }] : []));
   const files = filesOf(fixes);
+  for (const attempt of attempts) attempt.chosen.ruleOut?.(attempt.fix);
   const isInterrupted = race.stopped === 'interrupted';
   const obstacle = fixing.writes && !isInterrupted ? writeEdits(files, root) : undefined;
   const isApplied = fixing.writes && !isInterrupted && !obstacle && files.length > 0;

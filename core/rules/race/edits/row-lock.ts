@@ -62,6 +62,8 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const isTakenApart = head?.kind === 'match' && hasPart(head, 'pair');
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
+  // The read may go to a replica, which takes no lock.
+  if (read?.module && update.module && isRepo(update) && read.module !== update.module) return [];
   const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
   const [code, name] = [codeAround(file, project), textOf(file, row.range)];
   const schema = schemaOfRow(code, file, row);
@@ -81,15 +83,13 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const lock = (use.lock ?? 'FOR UPDATE').replace('UPDATE', sharesKey ? 'NO KEY UPDATE' : 'UPDATE');
   const prefix = prefixOf(file, repo);
   const macro = queryMacro(file, update, 'lock');
-  const locking = read && lockedRead(file, read, macro.name, lock);
-  const [locked, current] = [
-    `${prefix}get!(${macro.name}(${schema.name}, "${lock}"), ${name}.${schema.key})`,
-    freshName(file, update, 'locked'),
-  ];
-  const merged = `${current} = ${locked}\n${name} = Map.merge(${name}, Map.take(${current}, ${schema.name}.__schema__(:query_fields)))\n`;
+  const locking = read && lockedRead(file, read, lock);
+  const locked = `${prefix}get!(${macro.name}(${schema.name}, "${lock}"), ${name}.${schema.key})`;
+  const current = freshName(file, update, 'locked');
+  const merged = `${current} = ${locked}\n${name} = ${withColumnsOf(name, current, schema.name)}\n`;
   const reload = read ? '' : schema.unloaded?.length !== 0 ? merged : `${name} = ${locked}\n`;
   const edits = locking ? [locking.edit] : [];
-  const directives = locking?.needsMacro === false ? [] : macro.edits;
+  const directives = locking?.directives ?? macro.edits;
   const title = `${read ? 'Lock' : 'Reload'} the row with ${lock} in a transaction`;
   if (around) return suggestFix(title, ...directives, replaceCode(file, section.range, reload + codeOf(file, section.range, edits)));
   // A response that takes the update as an argument cannot be moved after the commit.
@@ -125,22 +125,22 @@ function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<Fu
 export const refusesLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
-export function lockedRead(
-  file: FileFacts,
-  read: Call,
-  macro: string,
-  lock: string,
-): { readonly edit: TextEdit; readonly needsMacro: boolean } {
+/** Code for `row` with the columns of `current`. It keeps what a query does not load: preloads, virtual fields and `load_in_query: false`. */
+export const withColumnsOf = (row: string, current: string, schema: string): string =>
+  `Map.merge(${row}, Map.take(${current}, ${schema}.__schema__(:query_fields)))`;
+
+export function lockedRead(file: FileFacts, read: Call, lock: string): { edit: TextEdit; directives: readonly TextEdit[] } {
+  const { name: macro, edits: directives } = queryMacro(file, read, 'lock');
   const query = read.args[0] as Expr;
   const clauses = query.kind === 'call' && query.name === 'from' ? query.args[1] : undefined;
   const nextLine = (at: number) =>
     /^\s*(?:\|> )?$/.test(file.text.slice(file.text.lastIndexOf('\n', at) + 1, at)) ? `\n${indentationAt(file.text, at)}` : ' ';
   const last = clauses?.kind === 'list' ? clauses.items.at(-1) : undefined;
-  if (last) return { edit: insertAt(last.range.end, `,${nextLine(last.range.start)}lock: "${lock}"`), needsMacro: false };
+  if (last) return { edit: insertAt(last.range.end, `,${nextLine(last.range.start)}lock: "${lock}"`), directives: [] };
   const edit = read.piped
     ? insertAt(read.callee.start, `${macro}("${lock}")${nextLine(read.callee.start)}|> `)
     : replaceCode(file, query.range, `${macro}(${codeOf(file, query.range)}, "${lock}")`);
-  return { edit, needsMacro: true };
+  return { edit, directives };
 }
 
 /** The section in a transaction, with the result that it had. */

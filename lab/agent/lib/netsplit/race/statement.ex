@@ -47,10 +47,11 @@ defmodule Netsplit.Race.Statement do
   @spec with_source(description, String.t()) :: description when description: map
   def with_source(%{effect: effect} = step, sql) do
     with true <- effect in [:read, :lock],
-         [_, rest] when byte_size(rest) <= @longest_source <-
+         [selected, rest] when byte_size(rest) <= @longest_source <-
            String.split(sql, " FROM ", parts: 2),
-         true <- String.valid?(rest) do
-      Map.put(step, :source, "FROM " <> rest)
+         true <- String.valid?(sql) do
+      # The select list matters only if it may have an aggregate.
+      Map.put(step, :source, if(selected =~ "(", do: sql, else: "FROM " <> rest))
     else
       _ -> step
     end

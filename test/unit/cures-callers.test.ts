@@ -1,0 +1,154 @@
+/** Edits of `race --fix` that would break a caller which never races, and the advice that is given instead. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { remedyOf } from '../../core/cures/remedy';
+import { expectsSeveral } from '../../lab/race/conditions';
+import { candidatesIn, functionsOf, type Race, staged, type Written } from '../support/cures';
+
+const kindsIn = (race: Race) => [...new Set(candidatesIn(race).map(({ kind }) => kind))];
+const textIn = (race: Race) =>
+  candidatesIn(race)[0]
+    ?.files.map(({ after }) => after)
+    .join('\n') ?? '';
+const web = (code: string) => ({ 'lib/web.ex': `defmodule Web do\n${code}\nend` });
+const update: Written = { does: 'update', at: ['Repo.update'] };
+
+const paying = (caller: string): Race => ({
+  code: `
+    def pay(%Order{} = order) do
+      if order.status == "open", do: Repo.update(Order.paid(order)), else: {:error, :closed}
+    end`,
+  calls: [{ name: 'Shop.pay/1', isRefusedSecond: true, steps: [{ does: 'read', argument: { index: 0, fields: ['status'] } }, update] }],
+  orders: { changed: { status: 'other' } },
+  files: {
+    ...web(caller),
+    'lib/shop/order.ex': `defmodule Shop.Order do
+      use Ecto.Schema
+      schema "orders" do
+        field :status, :string
+        field :note, :string, virtual: true
+        belongs_to :user, Shop.User
+      end
+      def paid(row), do: Ecto.Changeset.change(row, status: "paid")
+    end`,
+  },
+});
+
+for (const caller of [
+  'def a(o), do: Shop.pay(%{o | FIELD: 1})',
+  'def a(o), do: o |> Map.put(:FIELD, 1) |> Shop.Repo.preload(:user) |> Shop.pay()',
+  'def a(o), do: Shop.pay(put_in(o.FIELD.note, 1))',
+  'def a(o) do\no = struct(o, FIELD: 1)\nShop.pay(put_in(o.note, 1))\nend',
+  'def a(o), do: b(%{order: %{o | FIELD: 1}})\ndef b(%{order: o}), do: Shop.pay(o)',
+  'def a(u), do: b(%{u | order: %{u.order | FIELD: 1}})\ndef b(u), do: Shop.pay(u.order)',
+  'def a(o), do: b(order: %{o | FIELD: 1})\ndef b(opts), do: Shop.pay(opts[:order])',
+  'def a(all), do: all |> Enum.map(&b/1) |> Enum.each(&Shop.pay/1)\ndefp b(o), do: %{o | FIELD: 1}',
+  'def a(o), do: then(%{o | FIELD: 1}, fn o -> Shop.pay(o) end)',
+  'import Ecto.Query\ndef a, do: Shop.pay(Shop.Repo.one(from o in Shop.Order, select_merge: %{FIELD: 1}))',
+  'use GenServer\ndef init(o), do: {:ok, %{o | FIELD: 1}}\ndef handle_info(_, o) do\nShop.pay(o)\n{:noreply, o}\nend',
+  'use Phoenix.LiveView\ndef handle_info(o, s), do: {:noreply, assign(s, :order, %{o | FIELD: 1})}\ndef handle_event(_, _, s), do: Shop.pay(s.assigns.order)',
+])
+  test(`a changed column rules out a reload and a filter, but a virtual field or a preload does not: ${JSON.stringify(caller)}`, () => {
+    assert.deepEqual(kindsIn(paying(caller.replace('FIELD', 'status'))), []);
+    for (const kept of ['note', 'user']) assert.ok(kindsIn(paying(caller.replace('FIELD', kept))).includes('row-lock'), kept);
+  });
+
+const matching = (clause: string, call = 'Shop.pay(o)') => `def a(o) do\ncase ${call} do\n{:ok, _} -> :ok\n${clause}\nend\nend`;
+const action = (pattern: string) => `use Phoenix.Controller
+  action_fallback Fallback
+  def a(conn, o), do: with({:ok, _} <- Shop.pay(o), do: conn)
+end
+defmodule Fallback do
+  def call(conn, ${pattern}), do: conn`;
+
+test('a conditional update comes before a new transaction if every caller takes its error, and is withheld otherwise', () => {
+  for (const caller of [matching('{:error, e} -> inspect(e)'), matching('_ -> :no'), action('{:error, %Ecto.Changeset{}}')])
+    assert.deepEqual(kindsIn(paying(caller)), ['conditional-update', 'row-lock'], caller);
+  for (const caller of [
+    matching('{:error, :closed} -> :no'),
+    matching('{:error, e} when is_atom(e) -> :no'),
+    matching('{:error, e} -> "failed: #{e}"'),
+    `${matching('{:error, e} -> b(e)')}\ndefp b(:closed), do: :no`,
+    `${matching('{:error, :closed} -> :no', 'b(o)')}\ndef b(o), do: with({:ok, _} <- Shop.pay(o), do: {:ok, 1})`,
+    'def a(o), do: {:ok, _} = Shop.pay(o)',
+    action('{:error, :closed}'),
+  ])
+    assert.deepEqual(kindsIn(paying(caller)), ['row-lock'], caller);
+});
+
+const opening = (check = 'Repo.exists?(query)', read: Partial<Written> = {}): Race => ({
+  code: `
+    def open(id) do
+      query = where(Order, user_id: ^id)
+
+      if ${check} do
+        {:error, :closed}
+      else
+        Repo.insert(Order.changeset(%Order{user_id: id}, %{}))
+      end
+    end`,
+  calls: [
+    {
+      name: 'Shop.open/1',
+      isRefusedSecond: true,
+      steps: [
+        { does: 'read', at: [check], where: 't."user_id" = $1', isBlamed: true, ...read },
+        { does: 'insert', at: ['Repo.insert'] },
+      ],
+    },
+  ],
+  orders: { twins: { columns: ['user_id', 'default'], earlier: [] } },
+});
+
+test('an index is withheld if a caller or another writer does not take its error', () => {
+  const moving = 'o |> Shop.Order.moved(%{}) |> Shop.Repo.update()';
+  assert.deepEqual(kindsIn({ ...opening(), files: web(matching('_ -> :no', moving)) }), ['unique-index', 'row-lock']);
+  for (const caller of [
+    matching('{:error, :closed} -> :no', 'Shop.open(o)'),
+    matching('', moving),
+    'def a(id), do: Shop.Repo.insert(%Shop.Order{user_id: id})',
+  ])
+    assert.deepEqual(kindsIn({ ...opening(), files: web(caller) }), ['row-lock'], caller);
+});
+
+test('a count or a sum is no uniqueness check, in SQL or in Elixir', () => {
+  const queries = ['SELECT coalesce(sum(t."n"), 0) FROM t', 'FROM t ORDER BY t."n" DESC LIMIT 1', `FROM t WHERE t."count" = 'sum' LIMIT 1`];
+  assert.deepEqual(queries.map(expectsSeveral), [true, true, false]);
+  const summing = opening('Repo.aggregate(query, :sum, :total) > 9', { expectsSeveral: true });
+  assert.match(remedyOf(staged(summing).failures[0]), /^Lock the `users` row/);
+  for (const race of [summing, opening('length(Repo.all(query)) > id'), opening('Enum.any?(Repo.all(query), & &1.open)')])
+    assert.deepEqual(kindsIn(race), ['row-lock'], race.code);
+  assert.equal(kindsIn(opening('Repo.all(query) != []'))[0], 'unique-index');
+});
+
+test('an index on an unbounded column follows the lock, and states its limit', () => {
+  const [lock, index] = candidatesIn({ ...opening(), orders: { ...opening().orders, unbounded: ['user_id'] } });
+  assert.equal(lock?.kind, 'row-lock');
+  assert.match(index?.caveats.join() ?? '', /2,700 bytes/);
+});
+
+test('a partial index quotes its columns, and on SQLite its constraint has the name that the adapter reports', () => {
+  const text = textIn({ ...opening(undefined, { where: 't."user_id" = $1 AND t."default"' }), adapter: 'ecto_sqlite3' });
+  assert.match(text, /unique_constraint\(:user_id, name: :orders_user_id_index\).*where: ~s\|"default"\|/s);
+});
+
+test('the remedy names neither a rejected edit nor a lock that SQLite lacks', () => {
+  const [evidence] = staged({ ...opening(), adapter: 'ecto_sqlite3' }).failures;
+  assert.match(remedyOf(evidence), /^Add a unique index/);
+  assert.equal(remedyOf(evidence, ['unique-index']), 'Read `orders` and write in one transaction with `mode: :immediate`.');
+  assert.doesNotMatch(remedyOf(evidence, ['unique-index', 'row-lock']), /index|transaction/);
+});
+
+test('a row from a read-only Repo is reloaded from the primary, and a count there gets no lock', () => {
+  const files = { 'lib/read_repo.ex': 'defmodule Shop.ReadRepo do\n  use Ecto.Repo, otp_app: :shop, read_only: true\nend' };
+  const code = `
+    def add(id) do
+      order = Shop.ReadRepo.get!(Order, id)
+      Repo.update(Order.changeset(order, %{total: order.total + 1}))
+    end`;
+  const steps: Written[] = [{ does: 'read', at: ['ReadRepo'], where: 't."id" = $1' }, update];
+  const [lock] = candidatesIn({ code, files, calls: [{ name: 'Shop.add/1', steps }], orders: { changed: { total: 'number' } } });
+  assert.match(functionsOf(lock ?? assert.fail()), /ReadRepo\.get!\(Order, id\)\s+Repo\.transact\(fn ->\s+order = lock_row!/);
+  for (const repo of ['Shop.ReadRepo', 'Repo.replica()'])
+    assert.deepEqual(kindsIn({ ...opening(`${repo}.aggregate(query, :count) > 9`, { expectsSeveral: true }), files }), [], repo);
+});
