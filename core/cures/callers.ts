@@ -1,20 +1,18 @@
 /** What the callers of edited code do around it. */
 
 import { callersOfFunction, keyOf, stepAt, summaryAround } from '../analysis/calls/call-graph';
-import { capturesOf } from '../analysis/values/data-flow';
-import { callsTo, type FileFacts, type FunctionDef, fullNameOf } from '../elixir/facts';
+import type { FileFacts, FunctionDef } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
-import type { Located } from '../rules/race/analysis/row-history';
+import { type Located, referencesTo } from '../rules/race/analysis/row-history';
 import { isOwnTransaction } from './effects';
-import { definitionCalled, filesCalling, lastPartOf, type Scene } from './scene';
+import { fileAt, lastPartOf, type Scene } from './scene';
 
-/** The calls and captures of a function in the project's production code. */
+/** The calls and captures of a function, as expressions of the scene's files. */
 export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readonly Located[] =>
-  [...new Set([home, ...filesCalling(scene, [fullNameOf(def)])])].flatMap((file) =>
-    [...callsTo(file, [fullNameOf(def)]), ...capturesOf(file, def)]
-      .filter((e) => definitionCalled(scene, e)?.def === def)
-      .map((e): Located => [e, file]),
-  );
+  referencesTo(scene.project.code, home, def).map(([e, found]) => {
+    const file = fileAt(scene, found.path) ?? found;
+    return [file.byId[e.id] ?? e, file];
+  });
 
 const opens = (name: string): boolean => /(?:^repo|Repo)\.transact|^Ecto\.Multi\./.test(name) || isOwnTransaction(lastPartOf(name));
 

@@ -131,7 +131,7 @@ function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | und
   const path = trace.pathTo(read);
   const isList = /^(?:all|all_by|stream|preload)$/.test(path.at(-1)?.call.name ?? '') || isPreload(trace, read);
   const check = path.slice(Math.max(0, partingOf(path, trace.pathTo(insert))));
-  const asking = check.findLast(({ file, call }) => usesOfRows(file, call).some(({ kind }) => kind !== 'returned'));
+  const asking = check.reverse().find(({ file, call }) => usesOfRows(file, call).some(({ kind }) => kind !== 'returned'));
   if (asking ? !usesOfRows(asking.file, asking.call).every((use) => asksOnlyForPresence(use, isList)) : isList) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
     const value = path.map((_, at) => keyOf(trace, path, condition, at)?.root).find((root) => root && isLiteral(root));

@@ -43,6 +43,9 @@ for (const caller of [
   'def a(u), do: b(%{u | order: %{u.order | FIELD: 1}})\ndef b(u), do: Shop.pay(u.order)',
   'def a(o), do: b(order: %{o | FIELD: 1})\ndef b(opts), do: Shop.pay(opts[:order])',
   'def a(all), do: all |> Enum.map(&b/1) |> Enum.each(&Shop.pay/1)\ndefp b(o), do: %{o | FIELD: 1}',
+  'import Shop\ndef a(o), do: pay(%{o | FIELD: 1})',
+  'defdelegate pay(o), to: Shop\ndef a(o), do: pay(%{o | FIELD: 1})',
+  'def a(o), do: b(%{o | FIELD: 1})\ndef b(_scope \\\\ nil, o), do: Shop.pay(o)',
   'def a(o), do: then(%{o | FIELD: 1}, fn o -> Shop.pay(o) end)',
   'import Ecto.Query\ndef a, do: Shop.pay(Shop.Repo.one(from o in Shop.Order, select_merge: %{FIELD: 1}))',
   'use GenServer\ndef init(o), do: {:ok, %{o | FIELD: 1}}\ndef handle_info(_, o) do\nShop.pay(o)\n{:noreply, o}\nend',
@@ -71,6 +74,8 @@ test('a conditional update comes before a new transaction if every caller takes 
     `${matching('{:error, e} -> b(e)')}\ndefp b(:closed), do: :no`,
     `${matching('{:error, :closed} -> :no', 'b(o)')}\ndef b(o), do: with({:ok, _} <- Shop.pay(o), do: {:ok, 1})`,
     'def a(o), do: {:ok, _} = Shop.pay(o)',
+    'import Shop\ndef a(o), do: {:ok, _} = pay(o)',
+    'def a(o), do: {:ok, _} = then(o, &Shop.pay/1)',
     action('{:error, :closed}'),
   ])
     assert.deepEqual(kindsIn(paying(caller)), ['row-lock'], caller);

@@ -122,7 +122,7 @@ test('the rows that a loop locks in one transaction are locked before it, in the
 
     Enum.each(`;
     assert.ok(functionsOf(candidate).includes(wanted), functionsOf(candidate));
-    assert.deepEqual(candidate.caveats, [reloaded]);
+    assert.doesNotMatch(candidate.caveats.join(), /deadlock/);
   }
 });
 

@@ -1,10 +1,12 @@
 /** What happens to an Ecto struct between its query and the function that updates it. It reads other files, so only edits ask. */
 
+import { callersOfFunction } from '../../../analysis/calls/call-graph';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, pathOf } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
 import { capturesOf, ingredientsOf, inputsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { parametersAt } from '../../../analysis/values/flow/backward';
 import { accessPathOf, below, each } from '../../../analysis/values/flow/parts';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionsIn, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
@@ -34,16 +36,27 @@ export function isCheckedByCaller(code: Code, row: Located, field: string): bool
 
 /** The arguments that the project passes for a parameter. For a capture, as in `Enum.map(rows, &pay/1)`, it is the collection. */
 export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index: number): readonly Located[] {
-  const name = fullNameOf(def);
-  return filesAt(code, home, code.callsTo(name)).flatMap((file) => {
-    const direct = callsTo(file, [name]).flatMap((call) => (takes(def, call) && call.args[index]) || []);
-    const takers = capturesOf(file, def).map((capture) => parentOf(file, capture));
-    const collections = takers.flatMap((e) => (index === 0 && e?.kind === 'call' && e.args[0]) || []);
-    return [...direct, ...collections].map((e): Located => [e, file]);
+  const pattern = def.clauses[0]?.clause.patterns[index];
+  return referencesTo(code, home, def).flatMap(([e, file]) => {
+    const call = e.kind === 'call' ? e : index === 0 ? parentOf(file, e) : undefined;
+    const isPassed = (at: number) => (e.kind === 'call' ? parametersAt(def, at, e.args.length)[0] === pattern : at === 0);
+    return call?.kind === 'call' ? call.args.filter((_, at) => isPassed(at)).map((arg): Located => [arg, file]) : [];
   });
 }
 
-const takes = (def: FunctionDef, { args }: Call): boolean => def.minArity <= args.length && args.length <= def.arity;
+/** The calls and captures of a function in production code, also through an import. */
+export function referencesTo(code: Code, home: FileFacts, def: FunctionDef): readonly Located[] {
+  const name = fullNameOf(def);
+  const callers = code.functionsNamed(name).flatMap((fn) => callersOfFunction(code, fn).map((site) => site.function));
+  return filesAt(code, home, callers).flatMap((file) =>
+    [...callsTo(file, [name, `?.${def.name}`]), ...capturesOf(file, def)].filter((e) => takes(def, e)).map((e): Located => [e, file]),
+  );
+}
+
+function takes(def: FunctionDef, e: Call | Capture): boolean {
+  const arity = e.kind === 'call' ? e.args.length : e.arity;
+  return def.minArity <= arity && arity <= def.arity;
+}
 
 function filesAt(code: Code, own: FileFacts, places: readonly { readonly path: string }[]): readonly FileFacts[] {
   const others = new Set(places.map(({ path }) => path).filter((path) => path !== own.path));
@@ -113,7 +126,7 @@ function sourcesOf(code: Code, [e, file]: Located): readonly Located[] {
 function returnedBy(code: Code, file: FileFacts, e: Call | Capture): readonly Located[] {
   return filesAt(code, file, code.functionsNamed(calledName(e))).flatMap((home) =>
     functionsIn(home)
-      .filter((def) => fullNameOf(def) === calledName(e) && (e.kind === 'capture' || takes(def, e)))
+      .filter((def) => fullNameOf(def) === calledName(e) && takes(def, e))
       .flatMap(resultsOfFunction)
       .map((result): Located => [result, home]),
   );
