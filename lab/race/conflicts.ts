@@ -13,7 +13,8 @@ export function conflictsOf({ steps }: Run, stale: StaleRead | undefined, writte
   );
   const bothWrite = [...new Map(shared.map((place) => [`${place.path}:${place.line}`, place])).values()];
   const row = stale && staleRowOf(stale, steps, written);
-  return { bothWrite, ...(row && { staleRow: row }) };
+  const staleRead = stale && { label: stale.read.label, place: placesOf(stale.read)[0], isArgument: stale.read.uses !== undefined };
+  return { bothWrite, ...(staleRead && { staleRead }), ...(row && { staleRow: row }) };
 }
 
 /** Whether the call read this state without a lock, before a write of the other call took effect. */

@@ -41,6 +41,7 @@ export function describeFailure(
     message: message + cause,
     rank: -harm,
     ...evidence,
+    ...(failed.bothSucceed && { conflicts: { ...evidence.conflicts, bothSucceed: true as const } }),
     differences: [...failed.differences, ...exceptions(run)],
     ...savedAs(scenario, evidence.calls, run, reasonsFor(accepted, kind)),
   };
@@ -209,6 +210,7 @@ function exceptions(run: Run): readonly string[] {
 
 /** A recorded setup has all rows of its test. */
 function holdsSecrets(text: string, { setup }: Scenario, run: Run): boolean {
+  if (text.includes('Netsplit.Request.run') && /\bsession: |\{"(?:cookie|authorization|[\w-]{0,40}(?:key|token))",/.test(text)) return true;
   if (maskSource(text) !== text || holdsSecretOf([run], text)) return true;
   return setup?.kind === 'recorded' && secretsOf([{ ...run, rows: {} }]).length > 0;
 }

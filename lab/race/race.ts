@@ -15,6 +15,7 @@ import { Sightings } from './proof/sightings';
 import type { RaceReport, ScenarioResult } from './result';
 import { type RunOptions, runScenarios } from './run-scenarios';
 import { Runner, type Stage } from './runner';
+import { withSharedCauses } from './same-cause';
 import type { Plan, Scenario } from './scenario';
 import { screen } from './screen';
 
@@ -110,7 +111,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
     notes.push(...lab.notices);
     const checked = coverageOf(plan, code.writers, { ...examined, functionsOf });
     const { unchecked: reason } = checked;
-    const results = examined.results.map(
+    const results = withSharedCauses(examined.results).map(
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );
     const report = { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked, hasDatabase: Boolean(lab.database) };

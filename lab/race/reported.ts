@@ -21,6 +21,10 @@ export interface ShownStep {
 export interface Conflicts {
   /** The lines on the way to a write that both calls made, each without having seen the other's. */
   readonly bothWrite: readonly Place[];
+  /** The statement that went stale, and the innermost line that runs it. */
+  readonly staleRead?: { readonly label: string; readonly place: Place | undefined; readonly isArgument: boolean };
+  /** Both calls pass a check that refuses one in any serial order. */
+  readonly bothSucceed?: true;
   /** If the call updates the table of its stale read: where, and the columns that the calls change there. */
   readonly staleRow?: { readonly update: Place; readonly columns: readonly string[]; readonly isArgument: boolean };
 }

@@ -24,6 +24,8 @@ export interface RecordedCall {
   readonly arity: number | null;
   /** Of a get-or-create: the call that found nothing, as `Shop.get/1`. */
   readonly after?: string;
+  /** Set for a request, whose action is `function`: its parameters and assigns as source, without its path and headers. */
+  readonly parameters?: string;
   /** Absolute path of a file with the list of arguments, in the external term format. */
   readonly argumentsFile: string;
   /** Absolute path of a file with what its mocks answered. It exists only if any did. */
@@ -130,7 +132,13 @@ export interface Code {
 }
 
 /** Why a recorded call cannot be replayed. */
-export type SkipReason = 'process-argument' | 'closure-argument' | 'too-many-rows' | 'too-many-statements' | 'unreadable-state';
+export type SkipReason =
+  | 'process-argument'
+  | 'closure-argument'
+  | 'too-many-rows'
+  | 'too-many-statements'
+  | 'unreadable-state'
+  | 'live-event';
 
 /** Why a write is in no raced call. docs/race-reference.md explains each. */
 export type LeftOutReason =

@@ -47,7 +47,8 @@ const isMark = (value: string | undefined): boolean => /^(?:NULL|true|false|\d{4
 const setsStatus = ({ before, after, columns }: Touched): boolean =>
   columns.some((name) => before[name] !== 'NULL' && !isMark(after?.[name]));
 
-const literalsOf = ({ text = '' }: RecordedCall): readonly string[] => text.match(/"(?:[^"\\]|\\.)*"|<<[\d, ]+>>|\b\d+\b/g) ?? [];
+const literalsOf = ({ text = '', parameters = text }: RecordedCall): readonly string[] =>
+  parameters.match(/"(?:[^"\\]|\\.)*"|<<[\d, ]+>>|\b\d+\b/g) ?? [];
 const hasLiteral = (call: RecordedCall, value: string): boolean => literalsOf(call).some((text) => text === value || text === `"${value}"`);
 /** A longer text is generated for a link, which only its holder can open twice. */
 const longestCode = 20;
@@ -93,6 +94,8 @@ function isNamedForSpending(calls: readonly RecordedCall[], { touched, refusals 
  * field, in which two structs of one row may differ.
  */
 function differInArguments(a: RecordedCall, b: RecordedCall): boolean {
-  const [x, y] = [a, b].map(({ text }) => (text?.includes(') | ') ? undefined : text?.replace(/, \[(?:\w+: [^[\]]*)?\]\)$/, ')')));
+  const [x, y] = [a, b]
+    .map((call) => call.parameters ?? call.text)
+    .map((text) => (text?.includes(') | ') ? undefined : text?.replace(/, \[(?:\w+: [^[\]]*)?\]\)$/, ')')));
   return x !== undefined && y !== undefined && x !== y;
 }

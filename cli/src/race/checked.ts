@@ -11,6 +11,7 @@ const mostPlaces = 3;
 const reasons: Readonly<Record<LeftOutReason, string>> = {
   library: 'they go through a library',
   web: 'the web layer uses the Repo directly',
+  'live-event': 'a LiveView event checks and then writes; move both into one function',
   process: 'they run in a GenServer, a Task or a job',
   startup: 'they run when the application starts',
   unrecorded: 'their function is not recorded, as when its Repo is in a variable',
@@ -71,7 +72,7 @@ function writesLines({ total, raced, leftOut, fixtures }: Writes, shown: Shown):
       .map(([reason, groups]) => {
         const places = [...new Set(groups.map(placeOf))];
         const more = places.length > mostPlaces ? ` and ${places.length - mostPlaces} more` : '';
-        return `Left out (${sum(groups)}), because ${reason}: ${places.slice(0, mostPlaces).join(', ')}${more}.`;
+        return `${sum(groups) > 0 ? `Left out (${sum(groups)})` : 'Not raced'}, because ${reason}: ${places.slice(0, mostPlaces).join(', ')}${more}.`;
       }),
   ];
 }

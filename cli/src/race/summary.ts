@@ -137,11 +137,15 @@ export function verdictOf(summary: RaceSummary): string {
   return `${[outcomeOf(summary) + hiddenIn(report), ...rest].filter(Boolean).join('; ')}.${reachOf(race)}`;
 }
 
-function outcomeOf({ results }: RaceSummary): string {
+function outcomeOf({ race, results }: RaceSummary): string {
+  // A group without writes of its own is a request or an event whose call was raced without its check.
+  const isWhole = !race.checked.writes?.leftOut.some(({ reason, statements }) => statements === 0 && !noGaps.includes(reason));
   const { failed = 0, passed = 0, fixed = 0, known = 0 } = amountsOf(order, results);
   const kind = results.every(({ scenario }) => scenario.place?.path.endsWith('.race.exs')) ? 'saved race' : 'race';
   const share = (amount: number) =>
-    results.length === 1 ? `The ${kind}` : `${amount === results.length ? 'All' : `${amount} of`} ${counted(results.length, kind)}`;
+    results.length === 1
+      ? `The ${kind}`
+      : `${amount === results.length && isWhole ? 'All' : `${amount} of`} ${counted(results.length, kind)}`;
   if (failed > 0) return `${share(failed)} ${fixed > 0 ? 'failed and got no fix' : 'failed'}`;
   if (fixed + known > 0) return `No ${fixed > 0 ? 'other' : 'new'} failure`;
   if (passed > 0) return `${share(passed)} passed`;

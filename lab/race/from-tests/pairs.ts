@@ -49,7 +49,7 @@ export const functionOf = (call: CallEvent): string => `${call.module}.${call.fu
 export const nameOf = (call: CallEvent): string => withArity(functionOf(call), call.arity);
 
 export const titleOf = (call: CallEvent): string =>
-  call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : nameOf(call);
+  call.check ? `${nameOf(call)} after ${call.check.name}/${call.check.arity}` : (call.route ?? nameOf(call));
 
 export function accessOf(sql: string): Access {
   const tables = [...sql.matchAll(/\b(?:FROM|JOIN|INTO|UPDATE) ([\w".]+)/gi)].map(([, name = '']) =>
@@ -116,7 +116,7 @@ export async function selectPairs(
       ...(call.caller && { caller: call.caller }),
       reason,
       name: nameOf(call),
-      statements: count + call.writes,
+      statements: count + (call.request?.ownWrites ?? call.writes),
       tables: [...new Set([...tables, ...call.tables])],
     });
     for (const name of call.writers) writers.add(name);
@@ -131,7 +131,7 @@ export async function selectPairs(
     if (skipReason(a) || skipReason(b) || (nameOf(a) === nameOf(b) && a.arguments === b.arguments)) return;
     const kind = isRefused(b) ? 'refused' : 'next';
     // Invalid input is refused without a statement too, and must not displace a refusal by the rows.
-    const key = `${kind} ${nameOf(a)} ${nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
+    const key = `${kind} ${a.route ?? nameOf(a)} ${b.route ?? nameOf(b)} ${b.refusal ?? ''}${b.statementCount === 0 ? ' by its arguments' : ''}`;
     if (isBest(key, a) && touchesWrittenTable(a, b) && !needsLaterRow(a, b)) best.set(key, { key, kind, a, b });
   };
 
@@ -147,7 +147,7 @@ export async function selectPairs(
       const previous = lastWrites.get(event.test);
       if (previous) addSuccessive(previous, event);
       if (isRefused(event) && !keepsWrites(event)) continue;
-      counts.writingCalls++;
+      if (event.request?.ownWrites !== 0) counts.writingCalls++;
       addSelf(event);
       if (!isRefused(event)) rememberLast(lastWrites, event);
     }

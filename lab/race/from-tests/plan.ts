@@ -17,6 +17,7 @@ import { derivePairs } from './derived/derive';
 import { inOrder } from './order';
 import { selectPairs } from './pairs';
 import { type CallEvent, Recording } from './recording';
+import { chooseRequests } from './requests';
 import { type Finished, planOf } from './scenarios';
 import { isStoredAsText, setupSource } from './setup-source';
 
@@ -56,7 +57,8 @@ export function planFromTests(
     if ('code' in recorded) return narrowed?.withoutTests(recorded.code) ?? { scenarios: [] };
     const { output, columns, began, ...found } = recorded;
     const database = recordableDatabase(lab);
-    const events = () => narrowed?.noting(recording.events()) ?? recording.events();
+    const chosen = await chooseRequests(() => recording.events(), Object.values(columns).flatMap(Object.keys));
+    const events = () => narrowed?.noting(chosen.all()) ?? chosen.all();
     const writers = found.functions.flatMap(({ name, writes }) => (writes ? [name] : []));
     const selection = await selectPairs(events(), (name) => recording.read(name), writers);
     if (selection.tests === 0 && !narrowed)
@@ -71,8 +73,10 @@ export function planFromTests(
     const stateOf = (call: CallEvent, rows = snapshotOf(call, recording)) =>
       recordedState(call, rows, recording, database.initial, columns);
     const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
-    const crashes = await selectCrashes(recording.events());
-    const derived = await derivePairs(recording.events(), recording, columns, selection.pairs);
+    const crashes = await selectCrashes(chosen.calls());
+    const ofCalls = await derivePairs(chosen.calls(), recording, columns, selection.pairs);
+    const ofRequests = await derivePairs(chosen.requests(), recording, columns, selection.pairs);
+    const derived = { pairs: [...ofCalls.pairs, ...ofRequests.pairs], untried: ofCalls.untried + ofRequests.untried };
     const whole = planOf(selection, { ...found, derived, crashes, stateOf, isText, fileOf: (name) => recording.file(name) });
     const pairs = [...selection.pairs, ...crashes.pairs, ...derived.pairs];
     const scenarios = await inOrder(whole.scenarios, { pairs, events: recording.events(), columns, warned: new Set(await warned) });

@@ -13,7 +13,7 @@ export type Moment =
   /** `table` is as in lab/history/effects.ts. A job is a statement on `oban_jobs`, also if Oban ran it inline. */
   | { readonly after: number; readonly kind: EffectKind; readonly table: string };
 
-/** An outermost call of the application that changed rows or was refused. */
+/** An outermost call of the application, a request or a LiveView event that changed rows or was refused. */
 export interface CallEvent {
   readonly type: 'call';
   /** The same for all calls of one test. */
@@ -24,6 +24,16 @@ export interface CallEvent {
   readonly function: string;
   /** Null for an action of Ash: `module` is its resource, `function` its name, and `argumentsText` the whole call. */
   readonly arity: number | null;
+  /** Set for a request or an event, which is named after its action. `ownWrites` counts the writes that no call's event has. */
+  readonly request?: { readonly id: string; readonly ownWrites: number };
+  /** The arguments of `Netsplit.Request.run/4`. A request's `argumentsText` has only its parameters and assigns. */
+  readonly requestText?: string | null;
+  /** `POST /tickets/:id`, for a `Plug.Router`, whose routes all share one function. */
+  readonly route?: string | null;
+  /** The LiveView of this event makes its writing call in a branch. */
+  readonly isConditional?: boolean;
+  /** The id of the request that has a transaction around this call. */
+  readonly enclosedBy?: string | null;
   /** The library that made the call, as it calls a callback. */
   readonly caller?: string | null;
   /** The reason of an `{:error, reason}` result. Without a write also `false`, `raised`, or `no write` for a repeat of the last writing function. */
@@ -33,7 +43,13 @@ export interface CallEvent {
   /** The call is a worker's `perform/1`, and its job has another attempt or not. */
   readonly job?: 'retried' | 'last' | null;
   /** The first statements that it ran, whether each changed a row, and in which tables. */
-  readonly statements: readonly { readonly id: number; readonly wrote: boolean; readonly tables?: readonly string[] | null }[];
+  readonly statements: readonly {
+    readonly id: number;
+    readonly wrote: boolean;
+    readonly tables?: readonly string[] | null;
+    /** In a request: the call that ran it, if one did. */
+    readonly call?: number | null;
+  }[];
   readonly statementCount: number;
   /** What happened between its statements, in order. */
   readonly timeline?: readonly Moment[];

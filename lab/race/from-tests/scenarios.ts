@@ -72,6 +72,7 @@ export function planOf(selection: Selection, context: Context): Plan {
       function: name,
       arity,
       ...(call.check && { after: `${call.check.name}/${call.check.arity}` }),
+      ...(call.request && { parameters: call.argumentsText ?? '' }),
       argumentsFile: fileOf(call.arguments),
       answersFile: fileOf(`${call.answers}.answers`),
       ...(text !== undefined && { text: relative(text, first) }),
@@ -91,7 +92,7 @@ export function planOf(selection: Selection, context: Context): Plan {
     hasEffects: true,
     ...(repeats !== undefined && { repeats }),
     ...whyUnlikely(a, b, isRace, context),
-    ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' }),
+    ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' || !!b.request }),
     // A call that its test refused writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
       (name) => arities.get(name) ?? (name === functionOf(b) ? nameOf(b) : name),
@@ -114,7 +115,7 @@ export function planOf(selection: Selection, context: Context): Plan {
 }
 
 function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: Finished): Pick<Scenario, 'unlikely'> {
-  const uncalled = [a, b].find((call) => call.arity !== null && callers?.uncalled.includes(functionOf(call)));
+  const uncalled = [a, b].find((call) => call.arity !== null && !call.request && callers?.uncalled.includes(functionOf(call)));
   if (uncalled) return { unlikely: `Only tests call ${nameOf(uncalled)}.` };
   const isOneWorker = isRace && a.job && a.module === b.module && a.arguments === b.arguments && callers?.alone.includes(a.module);
   return isOneWorker ? { unlikely: 'The worker is unique or scheduled, so this takes a job that runs for an hour or is rescued.' } : {};
@@ -127,7 +128,17 @@ function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
   return kind === 'rival' && titleOf(a) === titleOf(b) ? 'itself with other arguments' : titleOf(b);
 }
 
-function sourceOf({ module, function: name, arity, argumentsText, check, dictionaryText = '' }: CallEvent): string | undefined {
+function sourceOf({
+  module,
+  function: name,
+  arity,
+  argumentsText,
+  check,
+  dictionaryText = '',
+  request,
+  requestText,
+}: CallEvent): string | undefined {
+  if (request) return requestText ? `${dictionaryText}Netsplit.Request.run(${requestText})` : undefined;
   if (typeof argumentsText !== 'string') return undefined;
   const text = arity === null ? argumentsText : `${module}.${name}(${argumentsText})`;
   const before = text.includes('Ash.Expr.expr(') ? `require Ash.Expr\n\n${dictionaryText}` : dictionaryText;

@@ -3,6 +3,7 @@ defmodule Netsplit.Record do
 
   alias Netsplit.Patch
   alias Netsplit.Record.{Actions, Callers, Calls, Check, Fakes, Log, Modules, State, Writes}
+  alias Netsplit.Record.{Plugs, Requests}
 
   @clients [Ecto.Adapters.SQL, Oban, Oban.Worker, Ash, Ash.CodeInterface, AshPhoenix.Form]
 
@@ -45,6 +46,8 @@ defmodule Netsplit.Record do
       |> Task.async_stream(&wrap/1, timeout: :infinity)
       |> Enum.flat_map(fn {:ok, failed} -> failed end)
 
+    Plugs.start(others, Enum.reject(reaching, &Modules.web?/1))
+    Requests.watch_events()
     Fakes.start(others ++ vendored)
     Code.put_compiler_option(:tracers, [__MODULE__ | Code.get_compiler_option(:tracers)])
     unwrapped ++ unfollowed
@@ -134,5 +137,6 @@ defmodule Netsplit.Record do
 
   # `mix test` turns it off, and a fake in a test file is wrapped from it.
   def trace(:start, _env), do: Code.put_compiler_option(:debug_info, true)
+  def trace({:remote_function, _, m, f, arity}, env), do: Plugs.called({m, f, arity}, env)
   def trace(_event, _env), do: :ok
 end

@@ -41,6 +41,9 @@ defmodule Netsplit.Replay do
     with ^empty <- call(m, f, xs), do: call(module, name, arguments)
   end
 
+  # A request is named after its action, but enters at the endpoint.
+  def call(_module, _name, %Built{module: m, function: f, arguments: xs}), do: call(m, f, xs)
+
   def call(module, name, arguments) do
     load_closures(arguments)
     function = {module, name, length(arguments)}

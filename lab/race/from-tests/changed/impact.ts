@@ -33,7 +33,7 @@ export class Impact {
   readonly #graph: Graph;
   readonly #changed = new Set<string>();
   readonly #reaching: ReadonlySet<string>;
-  /** What changed controllers, LiveViews and plugs call. They are not replayed themselves. */
+  /** What changed controllers, LiveViews and plugs call. */
   readonly #entered: ReadonlySet<string>;
   /** The tests, setups and fixtures that have changed, or that use such. */
   readonly #changedTests: ReadonlySet<string>;
@@ -113,12 +113,13 @@ export class Impact {
   }
 
   /** Whether a recorded call can run changed code, or has arguments and rows that changed code made. */
-  selects({ module, function: name, check, writers, place, argumentsText }: CallEvent): boolean {
+  selects({ module, function: name, check, writers, place, argumentsText, request }: CallEvent): boolean {
     const called = [`${module}.${name}`, ...(check ? [check.name] : [])];
     if ([...called, ...writers].some((each) => this.reaches(each))) return true;
     if (called.some((each) => this.#entered.has(nodeOfName(each)))) return true;
-    // Arguments that cannot be written down may hold a function of the test. The caller of a get-or-create is not known.
-    if (typeof argumentsText !== 'string' || check) return true;
+    // Arguments that cannot be written down may hold a function of the test. The caller of a get-or-create is not known,
+    // nor are the plugs of a request.
+    if (typeof argumentsText !== 'string' || check || request) return true;
     const modules = argumentsText.match(/\b[A-Z]\w*(?:\.[A-Z]\w*)*/g) ?? [];
     return modules.some((each) => builders.includes(each) || this.#reaching.has(nodeOf(each))) || this.#isInChangedTest(place);
   }

@@ -177,12 +177,18 @@ defmodule Netsplit.Race.Pause do
           {_, _} = source <- [get({:source, module})],
           is_integer(location[:line]) and location[:line] > 0,
           arity = if(is_list(arity), do: length(arity), else: arity),
+          not pipeline?(module, Atom.to_string(function), arity),
           frame = {module, function, arity, location[:file], location[:line]},
           place = once({:place, frame, source}, fn -> place(frame, source) end),
           do: place
 
     Enum.take(places, @frames)
   end
+
+  # Plug and Phoenix generate these functions at the line of `defmodule`, which is never the cause.
+  defp pipeline?(_module, "__pipe_through" <> _, _arity), do: true
+  defp pipeline?(module, "action", 2), do: function_exported?(module, :call, 2)
+  defp pipeline?(_module, name, _), do: name in ~w(plug_builder_call phoenix_controller_pipeline)
 
   defp place({module, function, arity, named, line}, {file, own?}) do
     name = Exception.format_mfa(module, function, arity)

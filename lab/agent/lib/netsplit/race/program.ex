@@ -75,6 +75,10 @@ defmodule Netsplit.Race.Program do
     if action, do: Netsplit.Actions.name(action), else: function_name(code)
   end
 
+  defp function_name({{:., _, [{_, _, [:Netsplit, :Request]}, :run]}, _, [_, method, url | _]})
+       when is_atom(method) and is_binary(url),
+       do: "#{String.upcase(Atom.to_string(method))} #{URI.parse(url).path}"
+
   defp function_name({{:., _, [module, function]}, _, arguments})
        when is_atom(module) or elem(module, 0) == :__aliases__,
        do: "#{Macro.to_string(module)}.#{function}/#{length(arguments)}"

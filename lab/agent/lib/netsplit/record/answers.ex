@@ -7,7 +7,7 @@ defmodule Netsplit.Record.Answers do
   """
 
   alias Netsplit.Outside
-  alias Netsplit.Record.{Arguments, Log}
+  alias Netsplit.Record.{Arguments, Log, Requests}
 
   # A clock may be asked thousands of times.
   @most 50
@@ -18,18 +18,20 @@ defmodule Netsplit.Record.Answers do
     :ok
   end
 
-  @doc "Makes `id` the call that this process runs, and returns the one before."
+  @doc "Makes `id` the call that this process runs, and returns the one before. Its request gets the answers too."
   @spec open(pos_integer | nil) :: pos_integer | nil
   def open(id) do
-    [{_, outer, logged}] = with [] <- :ets.lookup(__MODULE__, self()), do: [{self(), nil, nil}]
-    :ets.insert(__MODULE__, {self(), id, logged})
+    [{_, [outer | _], logged}] =
+      with [] <- :ets.lookup(__MODULE__, self()), do: [{self(), [nil], []}]
+
+    :ets.insert(__MODULE__, {self(), [id, Requests.get(:id)], logged})
     outer
   end
 
   @doc "Lets the tasks of a call go on answering for it. Returns the effects that they have had."
   @spec logged(pos_integer) :: [map]
   def logged(id) do
-    :ets.update_element(__MODULE__, self(), {3, id})
+    :ets.update_element(__MODULE__, self(), {3, [id, Requests.get(:id)]})
     for {_, moments} <- :ets.lookup(__MODULE__, {:effects, id}), moment <- moments, do: moment
   end
 
@@ -51,12 +53,12 @@ defmodule Netsplit.Record.Answers do
   defp calls do
     case :ets.lookup(__MODULE__, self()) do
       [{_, open, _}] ->
-        List.wrap(open)
+        Enum.filter(open, & &1)
 
       [] ->
         for {pid, open, logged} <- served(),
             Process.alive?(pid),
-            id <- [open, logged],
+            id <- open ++ logged,
             id,
             uniq: true,
             do: id

@@ -19,6 +19,7 @@ defmodule Netsplit.Record.Calls do
     Log,
     Modules,
     Outside,
+    Requests,
     State,
     Writes
   }
@@ -29,10 +30,16 @@ defmodule Netsplit.Record.Calls do
   @last_write :netsplit_last_write
   @connections [Plug.Conn, Phoenix.LiveView.Socket, Phoenix.Socket, Absinthe.Resolution]
   @max_statements 200
+  @job_insert ~s(INSERT INTO "oban_jobs")
   @transactions %{handle_begin: :begin, handle_commit: :commit, handle_rollback: :rollback}
 
   @doc "Wraps a public function of the application."
   @spec application(atom, list, function) :: term
+  def application(:call, [%{__struct__: Plug.Conn}, _] = args, body) do
+    plug = {module_of(body), :call}
+    Requests.follow(plug, args, fn -> follow(plug, args, body) end)
+  end
+
   def application(name, args, body), do: follow({module_of(body), name}, args, body)
 
   @doc "Runs `body` as a call of this function, or of this action of Ash."
@@ -69,8 +76,13 @@ defmodule Netsplit.Record.Calls do
   defp connection?(%struct{}), do: struct in @connections
   defp connection?(_), do: false
 
-  # A test's own process has no initial call. LiveViews and channels name the test as a caller.
-  defp test_process do
+  @doc "Whether this process runs no call."
+  @spec idle?() :: boolean
+  def idle?, do: Process.get(@key) == nil
+
+  @doc "A test's own process has no initial call. LiveViews and channels name the test as a caller."
+  @spec test_process() :: pid | nil
+  def test_process do
     case Process.get(:"$initial_call") do
       nil -> if not starting?(), do: self()
       {_, name, 3} when name in [:mount, :join] -> List.last(Process.get(:"$callers", []))
@@ -172,7 +184,13 @@ defmodule Netsplit.Record.Calls do
       )
     end
 
+    before_query(module_of(body), fn -> Modules.may_write?(name) or writing_query?(args) end)
     apply(body, args)
+  end
+
+  defp before_query(repo, writes?) do
+    call = Process.get(@key)
+    if call != :suspended, do: Requests.before_query(repo, call[:state], writes?)
   end
 
   # A query of `Repo.one/2` and the like can write in a CTE, or in a function that a fragment calls.
@@ -190,9 +208,12 @@ defmodule Netsplit.Record.Calls do
   @doc "Wraps `Ecto.Adapters.SQL.query/4`, which takes the Repo as an argument."
   @spec adapter(atom, list, function) :: term
   def adapter(_name, [repo | _] = args, body) do
-    with %{state: nil} = call <- Process.get(@key),
-         true <- is_atom(repo) and function_exported?(repo, :__adapter__, 0),
-         do: Process.put(@key, save(%{call | repo: repo}))
+    if is_atom(repo) and function_exported?(repo, :__adapter__, 0) do
+      with %{state: nil} = call <- Process.get(@key),
+           do: Process.put(@key, save(%{call | repo: repo}))
+
+      before_query(repo, fn -> true end)
+    end
 
     apply(body, args)
   end
@@ -210,7 +231,11 @@ defmodule Netsplit.Record.Calls do
   @spec statement(atom, list, function) :: term
   def statement(_, [_, callback, parameters | _] = args, body) do
     reply = apply(body, args)
-    if kind = @transactions[callback], do: update(&add_moment(&1, %{kind: kind}))
+
+    if kind = @transactions[callback] do
+      update(&add_moment(&1, %{kind: kind}))
+      Requests.note(%{kind: kind})
+    end
 
     if sql = Changes.sql(callback, parameters) do
       {tables, reply} = Changes.take(reply, sql)
@@ -218,6 +243,11 @@ defmodule Netsplit.Record.Calls do
       case Process.get(@key) do
         %{} = call when tables != nil or callback == :handle_execute ->
           Process.put(@key, add_statement(call, Log.statement(sql), tables))
+          Requests.statement(sql, tables, call)
+
+        nil when tables != nil or callback == :handle_execute ->
+          if tables, do: Requests.direct(Writes.outside(process_kind(), tables))
+          Requests.statement(sql, tables, nil)
 
         _ ->
           if tables, do: Writes.outside(process_kind(), tables)
@@ -232,6 +262,8 @@ defmodule Netsplit.Record.Calls do
   @doc "Notes a mail, or a call that changes something at a provider."
   @spec note(map) :: term
   def note(effect) do
+    Requests.note(effect)
+
     case Process.get(@key) do
       %{} = call -> Process.put(@key, add_moment(call, effect))
       _ -> Answers.effect(effect)
@@ -245,11 +277,23 @@ defmodule Netsplit.Record.Calls do
 
   @doc "How many statements of the running call have changed rows."
   @spec writes() :: non_neg_integer
-  def writes, do: with(%{writes: all} <- Process.get(@key), do: length(all), else: (_ -> 0))
+  def writes,
+    do:
+      with(
+        %{writes: all} <- Process.get(@key),
+        do: length(all),
+        else: (_ -> Requests.get(:writes) || 0)
+      )
 
   @doc "How many statements the running call has sent."
   @spec statements() :: non_neg_integer
-  def statements, do: with(%{count: count} <- Process.get(@key), do: count, else: (_ -> 0))
+  def statements,
+    do:
+      with(
+        %{count: count} <- Process.get(@key),
+        do: count,
+        else: (_ -> Requests.get(:count) || 0)
+      )
 
   @doc "In production the call only inserts the job. What the job does is a call of its own."
   @spec inline_job(module, (() -> result)) :: result when result: term
@@ -257,18 +301,24 @@ defmodule Netsplit.Record.Calls do
     case Process.get(@key) do
       %{} = call ->
         call = save(%{call | repo: call.repo || repo})
-        call = add_statement(call, Log.statement(~s(INSERT INTO "oban_jobs")), ["oban_jobs"])
+        call = add_statement(call, Log.statement(@job_insert), ["oban_jobs"])
         Process.delete(@key)
 
         try do
-          run.()
+          job_of_request(repo, call, run)
         after
           Process.put(@key, call)
         end
 
       _ ->
-        run.()
+        job_of_request(repo, nil, run)
     end
+  end
+
+  defp job_of_request(repo, call, run) do
+    Requests.before_query(repo, call[:state], fn -> true end)
+    Requests.statement(@job_insert, ["oban_jobs"], call)
+    Requests.apart(run)
   end
 
   defp process_kind do
@@ -299,16 +349,17 @@ defmodule Netsplit.Record.Calls do
 
   @doc "Runs `body` so that no call starts in it. One that is under way goes on."
   @spec suspended((() -> result)) :: result when result: term
-  def suspended(body) do
-    if Process.get(@key) do
+  def suspended(body), do: if(idle?(), do: unobserved(body), else: body.())
+
+  @doc "Runs `body` so that its statements belong to no call and no request."
+  @spec unobserved((() -> result)) :: result when result: term
+  def unobserved(body) do
+    call = Process.put(@key, :suspended)
+
+    try do
       body.()
-    else
-      try do
-        Process.put(@key, :suspended)
-        body.()
-      after
-        Process.delete(@key)
-      end
+    after
+      if call, do: Process.put(@key, call), else: Process.delete(@key)
     end
   end
 
@@ -346,6 +397,7 @@ defmodule Netsplit.Record.Calls do
       arity: Arguments.arity(args),
       refusal: refusal,
       job: call.job,
+      enclosedBy: Requests.in_transaction(),
       mayBeReader: Map.has_key?(call, :unsure),
       caller: Writes.calling_library(),
       statements: Enum.reverse(call.statements ++ check.statements),

@@ -3,8 +3,8 @@ defmodule Netsplit.Record.Modules do
   Finds the modules whose calls are recorded, and the functions that write.
 
   Only modules that can reach a Repo are compiled again, and the web layer is not: a controller
-  or a LiveView is recorded through the functions that it calls. Code interfaces and changes of
-  Ash are recorded through their actions.
+  or a LiveView is recorded through the functions that it calls, and by `Requests`. Code interfaces
+  and changes of Ash are recorded through their actions.
   """
 
   alias Netsplit.Changes
@@ -192,8 +192,8 @@ defmodule Netsplit.Record.Modules do
 
   defp delegate?(_clauses), do: false
 
-  @doc "Whether `module` branches on the result of `check`, and calls `write` in a branch."
-  @spec branches?(module, {module, atom}, {module, atom}) :: boolean
+  @doc "Whether `module` branches on the result of `check` or on `:any` value, and calls `write` in a branch."
+  @spec branches?(module, {module, atom} | :any, {module, atom}) :: boolean
   def branches?(module, check, write) do
     forms = forms(module)
 
@@ -202,7 +202,10 @@ defmodule Netsplit.Record.Modules do
         {{f, n}, [{:remote, module, f} | calls]}
       end)
 
-    calls? = fn form, {m, f} -> {:remote, m, f} in reached(calls(form, []), locals) end
+    calls? = fn
+      _form, :any -> true
+      form, {m, f} -> {:remote, m, f} in reached(calls(form, []), locals)
+    end
 
     Enum.any?(for({:function, _, _, _, clauses} <- forms, c <- clauses, do: parts(c)), fn parts ->
       results = for {:match, _, {:var, _, name}, value} <- parts, calls?.(value, check), do: name

@@ -63,7 +63,7 @@ defmodule Netsplit.Record.Writes do
   def finished(writes), do: Enum.each(writes, &Log.count(&1, -1))
 
   @doc "Counts a write that this process made outside a recorded call."
-  @spec outside(:test | :startup | :process, [String.t()]) :: integer
+  @spec outside(:test | :startup | :process, [String.t()]) :: write
   def outside(process, tables) do
     frames = Enum.flat_map(stack(), &classify/1)
 
@@ -74,7 +74,7 @@ defmodule Netsplit.Record.Writes do
         action -> Map.put(of_action(process), :name, Netsplit.Actions.name(action))
       end
 
-    Log.count(Map.put(write, :tables, tables), 1)
+    tap(Map.put(write, :tables, tables), &Log.count(&1, 1))
   end
 
   defp of_action(:test), do: through({:library, "Ash"})

@@ -1,0 +1,254 @@
+defmodule Netsplit.Record.Requests do
+  @moduledoc """
+  Follows a test's request or LiveView event, around the calls that `Calls` records in it. Each
+  statement is logged with the call that ran it, and the CLI decides whether that call is enough to
+  race. An event cannot be replayed, so it is logged only to be named as not raced.
+  """
+
+  @compile {:no_warn_undefined, [Phoenix.Router, :telemetry]}
+
+  alias Netsplit.Record.{
+    Answers,
+    Arguments,
+    Calls,
+    Dictionary,
+    Fakes,
+    Log,
+    Modules,
+    State,
+    Writes
+  }
+
+  alias Netsplit.Replay.{Built, Within}
+  alias Netsplit.Request
+
+  @key :netsplit_recorded_request
+  @max_statements 200
+
+  @spec watch_events() :: term
+  def watch_events do
+    with true <- Netsplit.Patch.exists?(Phoenix.LiveView),
+         {:ok, _} <- Application.ensure_all_started(:telemetry) do
+      events =
+        for kind <- [:live_view, :live_component],
+            moment <- [:start, :stop],
+            do: [:phoenix, kind, :handle_event, moment]
+
+      :telemetry.attach_many(__MODULE__, events, &__MODULE__.event/4, nil)
+    end
+  end
+
+  @doc false
+  @spec event([atom], map, map, nil) :: term
+  def event([_, _, _, :start], _measurements, _metadata, _config),
+    do: if(test = Calls.test_process(), do: open(test, %{state: %{skipped: "live-event"}}))
+
+  def event([_, _, _, :stop], _measurements, metadata, _config) do
+    with %{calls: [_ | _]} = event <- Process.delete(@key) do
+      view = metadata[:component] || metadata.socket.view
+
+      # The condition may be on assigns, which an earlier callback has read.
+      conditional? =
+        Enum.any?(event.calls, &Log.once({view, &1}, fn -> Modules.branches?(view, :any, &1) end))
+
+      log(%{event | direct: []}, {view, :handle_event, 3}, %{isConditional: conditional?})
+    end
+  end
+
+  @doc "Wraps a function that takes a connection."
+  @spec plug(atom, list, function) :: term
+  def plug(name, args, body),
+    do: follow({Function.info(body)[:module], name}, args, fn -> apply(body, args) end)
+
+  @doc "Runs `body`, as a request if it is the outermost plug that a test calls."
+  @spec follow({module, atom}, list, (() -> result)) :: result when result: term
+  def follow({module, name}, [%{adapter: {Plug.Adapters.Test.Conn, _}} = conn, argument], body) do
+    if Process.get(@key) == nil and Calls.idle?() and Calls.test_process() == self() do
+      args = Request.arguments({module, name, argument}, conn)
+      dictionary = Dictionary.own()
+      Fakes.select({args, dictionary})
+      open(self(), %{args: args, dictionary: dictionary})
+      outer = Answers.open(nil)
+
+      try do
+        tap(body.(), &finish(Process.delete(@key), {module, name, 2}, conn, &1))
+      after
+        Process.delete(@key)
+        Answers.open(outer)
+      end
+    else
+      body.()
+    end
+  end
+
+  def follow(_function, _args, body), do: body.()
+
+  defp open(test, fields) do
+    id = System.unique_integer([:positive])
+    lists = Map.new([:statements, :timeline, :tables, :writers, :calls, :direct], &{&1, []})
+    request = %{id: id, test: test, repo: nil, state: nil, count: 0, writes: 0, depth: 0}
+    Process.put(@key, request |> Map.merge(lists) |> Map.merge(fields))
+  end
+
+  defp update(fun),
+    do: with(%{} = request <- Process.get(@key), do: Process.put(@key, fun.(request)))
+
+  @doc "A field of the request that this process runs, if it runs one."
+  @spec get(:id | :count | :writes) :: non_neg_integer | nil
+  def get(field), do: Process.get(@key)[field]
+
+  @doc "The id of the running request, if it has a transaction open."
+  @spec in_transaction() :: String.t() | nil
+  def in_transaction,
+    do:
+      with(
+        %{id: id, depth: depth} when depth > 0 <- Process.get(@key),
+        do: "#{id}",
+        else: (_ -> nil)
+      )
+
+  @doc "Saves the rows before the first write. `state` has them if the running call has just saved them."
+  @spec before_query(module, map | nil, (() -> boolean)) :: term
+  def before_query(repo, state, writes?) do
+    with %{state: nil} = request <- Process.get(@key) do
+      request = %{request | repo: repo}
+      Process.put(@key, if(writes?.(), do: save(request, state), else: request))
+    end
+  end
+
+  defp save(%{state: nil, repo: repo} = request, state) do
+    Calls.unobserved(fn ->
+      %{request | args: Arguments.detach(request.args, repo), state: state || State.save(repo)}
+    end)
+  end
+
+  defp save(request, _state), do: request
+
+  @doc "Notes a statement of `call`, or with `nil` of the web layer itself. It changed `tables`, unless that is nil."
+  @spec statement(String.t(), [String.t()] | nil, map | nil) :: term
+  def statement(sql, tables, call) do
+    update(fn request ->
+      statement = %{id: Log.statement(sql), wrote: tables != nil, tables: tables, call: call[:id]}
+      more = if request.count < @max_statements, do: [statement], else: []
+      request = %{request | statements: more ++ request.statements, count: request.count + 1}
+      if tables, do: add_write(request, tables, call), else: request
+    end)
+  end
+
+  defp add_write(request, tables, call) do
+    %{
+      request
+      | writes: request.writes + 1,
+        tables: Enum.uniq(tables ++ request.tables),
+        writers: Enum.uniq((call[:stack] || []) ++ request.writers),
+        calls: Enum.uniq(List.wrap(call[:function]) ++ request.calls),
+        state: request.state || %{skipped: "unreadable-state"}
+    }
+  end
+
+  @doc "Notes a write outside any call. `Writes` counts it as left out until the request is logged."
+  @spec direct(Writes.write()) :: term
+  def direct(write), do: update(&%{&1 | direct: [write | &1.direct]})
+
+  @doc "Notes an effect, or the start or the end of a transaction."
+  @spec note(map) :: term
+  def note(moment) do
+    update(fn request ->
+      depth = request.depth + Map.get(%{begin: 1, commit: -1, rollback: -1}, moment.kind, 0)
+
+      more =
+        if request.count < @max_statements, do: [Map.put(moment, :after, request.count)], else: []
+
+      %{request | depth: depth, timeline: more ++ request.timeline}
+    end)
+  end
+
+  @doc "Runs `body` as no part of the request."
+  @spec apart((() -> result)) :: result when result: term
+  def apart(body) do
+    request = Process.delete(@key)
+
+    try do
+      body.()
+    after
+      if request, do: Process.put(@key, request)
+    end
+  end
+
+  defp finish(request, entry, conn, result) do
+    response = if is_struct(result, Plug.Conn), do: result, else: conn
+    refusal = refusal(Request.answer(result), request.writes, conn.method)
+
+    if request.writes > 0 or (refusal && request.repo) do
+      request = save(request, nil)
+      route = with {path, _} <- response.private[:plug_route], do: "#{conn.method} #{path}"
+      fields = Map.merge(arguments(request, response), %{refusal: refusal, route: route})
+      log(request, action(response) || entry, fields)
+    end
+  end
+
+  defp refusal(answer, _writes, _method) when elem(answer, 0) == :error,
+    do: if(is_atom(elem(answer, 1)), do: inspect(elem(answer, 1)), else: "error")
+
+  defp refusal(_answer, writes, method), do: if(writes == 0 and method != "GET", do: "no write")
+
+  defp action(%{private: %{phoenix_live_view: live}}), do: {elem(live, 0), :mount, 3}
+
+  defp action(%{private: %{phoenix_controller: module, phoenix_action: name}}),
+    do: {module, name, 2}
+
+  # A plug of the router has halted, or the route leads to no controller.
+  defp action(%{private: %{phoenix_router: router}} = conn) do
+    case Phoenix.Router.route_info(router, conn.method, conn.request_path, conn.host) do
+      %{plug: plug, plug_opts: name} when is_atom(name) -> {plug, name, 2}
+      _ -> nil
+    end
+  end
+
+  defp action(_conn), do: nil
+
+  defp arguments(request, response) do
+    [_, _, _, options] = args = Fakes.without_pids(request.args)
+    dictionary = request.dictionary |> Enum.map(&Fakes.without_pids/1) |> Dictionary.portable()
+    call = %Built{module: Request, function: :run, arguments: args}
+    # The router and the parsers have added the parameters of the path and of the body.
+    given = Enum.filter([response.params, options[:assigns]], &(&1 && not is_struct(&1)))
+
+    if Arguments.portable?(args) do
+      %{
+        arguments:
+          Log.store(:erlang.term_to_binary(%Within{dictionary: dictionary, arguments: call})),
+        identifiers: Arguments.identifiers([given, args, dictionary]),
+        dictionaryText: Dictionary.source(dictionary),
+        loads: Arguments.tables(args),
+        argumentsText: Arguments.source(given),
+        requestText: Arguments.source(args)
+      }
+    else
+      %{skipped: "process-argument"}
+    end
+  end
+
+  defp log(request, {module, name, arity}, fields) do
+    direct = for %{name: name} <- request.direct, do: String.replace(name, ~r{/\d+\z}, "")
+
+    entry = %{
+      request: %{id: "#{request.id}", ownWrites: length(request.direct)},
+      test: "requests of #{inspect(request.test)}",
+      place: Writes.place_in_test(request.test),
+      module: inspect(module),
+      function: Atom.to_string(name),
+      arity: arity,
+      statements: Enum.reverse(request.statements),
+      statementCount: request.count,
+      timeline: Enum.reverse(request.timeline),
+      answers: "#{request.id}",
+      writes: request.writes,
+      tables: request.tables,
+      writers: Enum.uniq(direct ++ for({m, f} <- request.writers, do: "#{inspect(m)}.#{f}"))
+    }
+
+    Log.event("call", entry |> Map.merge(fields) |> Map.merge(request.state))
+    Writes.finished(request.direct)
+  end
+end

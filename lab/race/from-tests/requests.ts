@@ -1,0 +1,89 @@
+/** Decides which recorded requests are raced. For the others, the call that they make shows the same and is cheaper. */
+import { tableName } from './derived/rows';
+import { accessOf, functionOf, skipReason } from './pairs';
+import type { CallEvent, RecordedEvent } from './recording';
+
+type Events = () => AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>;
+
+/** Views of a recording. A request is paired only with requests: a bare context call would skip the checks and locks of its controller. */
+export type Chosen = Readonly<Record<'all' | 'calls' | 'requests', () => AsyncIterable<RecordedEvent>>>;
+
+/** What a writing request does to which tables. */
+interface Footprint {
+  readonly action: string;
+  readonly isEvent: boolean;
+  readonly writes: readonly string[];
+  readonly reads: readonly string[];
+  /** The tables that it reads before its last write, outside the call that makes that write. */
+  readonly checks: readonly string[];
+  /** No one call makes all its writes, or the web layer puts a transaction or a condition around that call. */
+  readonly exceedsCall: boolean;
+}
+
+/** `tables` are those of the database. Anything else that is read, such as a view, may show any of them. */
+export async function chooseRequests(events: Events, tables: readonly string[]): Promise<Chosen> {
+  const statements = new Map<number, readonly string[]>();
+  const footprints = new Map<string, Footprint>();
+  /** For each request with a transaction, the writes of the calls in it. */
+  const enclosed = new Map<string, number>();
+  const footprintOf = (event: CallEvent) => footprint(event, statements, enclosed.has(event.request?.id ?? ''));
+  const replayable = new Set<string>();
+  for await (const event of events()) {
+    if (event.type === 'statement') statements.set(event.id, accessOf(event.sql).tables.map(tableName));
+    if (event.type !== 'call') continue;
+    if (event.enclosedBy) enclosed.set(event.enclosedBy, (enclosed.get(event.enclosedBy) ?? 0) + event.writes);
+    if (!event.request) continue;
+    if (enclosed.has(event.request.id) && !skipReason(event)) replayable.add(event.request.id);
+    if (event.writes > 0) footprints.set(JSON.stringify(footprintOf(event)), footprintOf(event));
+  }
+
+  const known = new Set(tables.map(tableName));
+  const all = [...footprints.values()].filter(({ isEvent }) => !isEvent);
+  const matters = (one: Footprint) =>
+    one.exceedsCall ||
+    one.checks.some((table) => one.writes.includes(table) || !known.has(table)) ||
+    (!one.isEvent && all.some((other) => outdates(other, one) || outdates(one, other)));
+  const raced = new Map([...footprints].filter(([, one]) => matters(one)));
+  const actions = new Set([...raced.values()].map(({ action }) => action));
+
+  async function* view(wanted: (event: CallEvent) => boolean): AsyncGenerator<RecordedEvent> {
+    for await (const event of events()) {
+      if (event.type !== 'call') yield event;
+      // Without the transaction and the locks of its request, a call would fail where production cannot.
+      else if (!wanted(event) || replayable.has(event.enclosedBy ?? '')) continue;
+      else if (!event.request) yield event;
+      else if (event.writes > 0 ? raced.has(JSON.stringify(footprintOf(event))) : actions.has(functionOf(event))) {
+        const { id, ownWrites } = event.request;
+        yield { ...event, request: { id, ownWrites: ownWrites + (replayable.has(id) ? (enclosed.get(id) ?? 0) : 0) } };
+      }
+    }
+  }
+  return { all: () => view(() => true), calls: () => view(({ request }) => !request), requests: () => view(({ request }) => !!request) };
+}
+
+/**
+ * Whether `writer` changes what `checker` has checked, and depends on what that writes. Without the second half, the outcome is that of running
+ * `checker` first. So to look up the logged-in user does not by itself make a request worth racing.
+ */
+function outdates(writer: Footprint, checker: Footprint): boolean {
+  return checker.checks.some((table) => writer.writes.includes(table)) && checker.writes.some((table) => writer.reads.includes(table));
+}
+
+function footprint(event: CallEvent, tablesOf: ReadonlyMap<number, readonly string[]>, hasTransaction: boolean): Footprint {
+  const { statements, loads = [] } = event;
+  const writing = statements.filter(({ wrote }) => wrote);
+  const last = writing.at(-1);
+  const before = statements.slice(0, last && statements.indexOf(last)).filter(({ call }) => !call || call !== last?.call);
+  // The replay loads the structs among the assigns, as a plug would.
+  const read = (some: typeof statements) =>
+    [...new Set([...loads.map(tableName), ...some.flatMap(({ id, wrote }) => (wrote ? [] : (tablesOf.get(id) ?? [])))])].sort();
+  return {
+    action: functionOf(event),
+    isEvent: event.skipped === 'live-event',
+    writes: event.tables.map(tableName).sort(),
+    reads: read(statements),
+    checks: read(before),
+    exceedsCall:
+      hasTransaction || !!event.isConditional || !!event.request?.ownWrites || writing.some(({ call }) => !call || call !== last?.call),
+  };
+}

@@ -1,0 +1,7 @@
+import Config
+
+config :phoenix, :json_library, Jason
+
+config :shop, Shop.Endpoint,
+  secret_key_base: String.duplicate("x", 64),
+  live_view: [signing_salt: "saltsalt"]

@@ -1,0 +1,23 @@
+defmodule Shop.MixProject do
+  use Mix.Project
+
+  def project do
+    [
+      app: :shop,
+      version: "0.1.0",
+      deps: [
+        {:ecto_sql, "~> 3.13"},
+        {:postgrex, "~> 0.21"},
+        {:jason, "~> 1.4"},
+        {:lazy_html, "~> 0.1"},
+        {:mox, "~> 1.2"},
+        {:phoenix, "~> 1.8"},
+        {:phoenix_live_view, "~> 1.1"},
+        {:plug, "~> 1.16"}
+      ],
+      aliases: [test: ["ecto.create --quiet", "ecto.migrate --quiet", "test"]]
+    ]
+  end
+
+  def application, do: [mod: {Shop.Application, []}, extra_applications: [:logger]]
+end
