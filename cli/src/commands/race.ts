@@ -1,6 +1,6 @@
 /** `netsplit race`: interleave and crash calls of the application, and report outcomes that whole calls, one after the other, do not have. */
 
-import type { RaceFailure, RaceReport } from '../../../lab/race/result';
+import type { RaceReport } from '../../../lab/race/result';
 import { shownFrom } from '../files/shown-paths';
 import { type LabRun, labCommand, type Outcome, type Wording } from '../lab/command';
 import { sharedLabFlags } from '../lab/flags';
@@ -10,7 +10,8 @@ import { saveFiles } from '../lab/save';
 import type { Parsed } from '../options/arguments';
 import { flagsAndStatus } from '../options/shared-flags';
 import type { Report } from '../output/report';
-import { occurrencesOf, problemsOf, type RaceFinding, raceFindingsOf } from '../race/findings';
+import { distinctFailures } from '../race/distinct-failures';
+import { occurrencesOf, problemsOf, raceFindingsOf } from '../race/findings';
 import { chooseFindings } from '../race/fix/choice';
 import { readFixing } from '../race/fix/flags';
 import { reportFixes, type Tried } from '../race/fix/report';
@@ -111,18 +112,11 @@ async function run(parsed: Parsed, host: Host, labRun: LabRun): Promise<ExitStat
   return status;
 }
 
-/** One line can be at fault with several other calls, and a fix for one of them need not fix the others. */
-function pairsOf({ occurrences }: RaceFinding): readonly RaceFailure[] {
-  const all = occurrences.map(({ failure }) => failure).filter(({ severity }) => severity !== 'info');
-  const pairOf = ({ calls }: RaceFailure) => [calls.a, calls.b].sort().join();
-  return all.filter((one, index) => all.findIndex((other) => pairOf(other) === pairOf(one)) === index);
-}
-
-/** Writes a race file for each pair of calls that fails in an interleaving, and for each call that fails after a crash. */
+/** Writes a race file for each distinct failure of a finding. */
 function save(report: Report, root: string, host: Host): readonly string[] {
   const files = raceFindingsOf(report).flatMap(({ finding }) => {
     if (finding.occurrences.some(({ source }) => source.scenario.place?.path.endsWith('.race.exs'))) return [];
-    return pairsOf(finding).flatMap(({ raceFile, place }) => {
+    return distinctFailures(finding.occurrences.map(({ failure }) => failure)).flatMap(({ raceFile, place }) => {
       if (!raceFile)
         host.note(
           `${shownFrom(host.cwd, root)(place.path)}:${place.line}: not saved, because the arguments of the calls cannot be written as Elixir source.`,

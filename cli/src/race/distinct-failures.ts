@@ -1,0 +1,19 @@
+/** Which failures of a finding `--save` keeps. */
+import type { RaceFailure } from '../../../lab/race/result';
+
+/**
+ * A fix for one failure of a line need not fix another: an atomic decrement ends the lost update, and still overdraws at the limit. Failures are
+ * alike only if the same calls take the same steps to the same kind of harm, whatever the numbers are.
+ */
+export function distinctFailures(failures: readonly RaceFailure[]): readonly RaceFailure[] {
+  const distinct = new Map<string, RaceFailure>();
+  for (const failure of failures.filter(({ severity }) => severity !== 'info')) {
+    const { calls, kind, message, steps, differences } = failure;
+    const taken = steps.map(({ label, place }) => `${label} ${place?.path}:${place?.line}`);
+    const subjects = differences.map((line) => /^[\w.]*/.exec(line)?.[0]);
+    const sets = [[calls.a, calls.b], taken, subjects].map((list) => [...new Set(list)].sort());
+    const key = JSON.stringify([kind, message.replace(/-?\d+/g, ''), sets]);
+    if (!distinct.get(key)?.raceFile) distinct.set(key, failure);
+  }
+  return [...distinct.values()];
+}
