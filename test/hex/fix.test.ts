@@ -66,6 +66,24 @@ test('an edit does not abort the transaction of a caller that ignores its error'
   assert.match(text, /^\+ {4}within_transaction\(fn ->[\s\S]*Proven: .*2 tests pass/m);
 });
 
+test('an edit whose transaction encloses a branch that no race ran is shown, and not applied', async () => {
+  const root = project('items', 'untested-branch');
+  const before = treeOf(root);
+  const { status, stdout, stderr } = await race(
+    root,
+    'test/orders_test.exs',
+    '--no-crashes',
+    '--fix',
+    '--output-file',
+    'json:_build/report.json',
+  );
+  assert.equal(status, 1, stderr);
+  assert.deepEqual(changesOf(before, treeOf(root)), ['_build/report.json']);
+  assert.match(stdout, /Not applied: [\s\S]*\+.*FOR UPDATE[\s\S]*Not proven: .*`Task.await` at lib\/audit.ex:6/);
+  const answer = raceAnswer(JSON.parse(readFileSync(path.join(root, '_build/report.json'), 'utf8')), '');
+  assert.match(answer, /lib\/audit.ex:6[\s\S]*^Not proven, so ask the user[\s\S]*^\+.*FOR UPDATE/m);
+});
+
 test('an edit is dropped if a later one cures its race too', async () => {
   const root = project('items', 'shared-cause');
   const file = 'lib/stock.ex';

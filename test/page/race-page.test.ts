@@ -102,6 +102,10 @@ test('it has the remedy, then a proven fix with what was run or the edits that f
     [await textOf('section'), await preview.count()],
     ['Remedy No edit could be proven. Reload the row with FOR UPDATE.', 0],
   );
+  const withheld = { ...tried[0], verdict: 'Not proven', path: 'lib/audit.ex', line: 4, caveats: [], hunks: '+ <b>locked</b>' };
+  await tell({ type: 'race', shown: { ...explained, fix: { tried, withheld } } });
+  await page.getByText(withheld.hunks).waitFor();
+  assert.deepEqual([await page.getByRole('button', { name: 'lib/audit.ex:4' }).count(), await preview.count()], [1, 0]);
   await tell({ type: 'race', shown: { ...explained, fix } });
   await preview.click();
   await asked('preview-fix');

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
+import { distinctFailures } from '../../cli/src/race/distinct-failures';
 import { rootsFirst } from '../../cli/src/race/fix/choice';
 import { filesOf, writeEdits } from '../../cli/src/race/fix/write';
 import type { Answer, History, Run } from '../../lab/history/race';
@@ -11,6 +12,7 @@ import type { EditedFile, Fix } from '../../lab/race/proof/edit';
 import { type Round, withFewestEdits } from '../../lab/race/proof/fewest';
 import { hasOtherCause, joined } from '../../lab/race/proof/second-cause';
 import { isStuck, refusesNeedlessly, Sightings } from '../../lab/race/proof/sightings';
+import type { RaceFailure } from '../../lab/race/result';
 import type { RunRequest, Stage } from '../../lab/race/runner';
 import type { Scenario } from '../../lab/race/scenario';
 import { interrupted } from '../../lab/stop';
@@ -98,10 +100,15 @@ test('an overtaken finding is tried again last, and that counts only if fewer ed
   const fewer: Round = { fixes: [cured, cured, proven(0)], overtaken: [] };
   const outcome = async (...rounds: Round[]) => {
     const orders: string[] = [];
-    const { fixes, stop } = await withFewestEdits([0, 1, 2], async (order) => rounds[orders.push(order.join('')) - 1] ?? assert.fail());
+    const { fixes, stop } = await withFewestEdits(
+      [0, 1, 2],
+      async (order) => rounds[orders.push(order.join('')) - 1] ?? assert.fail(),
+      async () => rounds.length > 1,
+    );
     return [orders.join(), fixes, stop];
   };
   assert.deepEqual(await outcome(fewer), ['012', fewer.fixes, undefined]);
+  assert.deepEqual(await outcome(first), ['012', first.fixes, undefined]);
   assert.deepEqual(await outcome(first, fewer), ['012,201', fewer.fixes, undefined]);
   assert.deepEqual(await outcome(first, { ...fewer, stop: interrupted }), ['012,201', first.fixes, interrupted]);
   const worse: Partial<Round>[] = [
@@ -149,4 +156,14 @@ test('an edit that uncovers a stale read of another table is joined with the edi
     caveats: ['One.', 'Two.'],
     files: [{ path: 'a.ex', before: '1', after: '3' }, migration],
   });
+});
+
+test('--save keeps the failure at a limit beside the lost update, and one of those that differ only in numbers', () => {
+  const failure = (message: string, name?: string) =>
+    ({ calls: { a: 'f', b: 'f' }, message, steps: [], differences: [], raceFile: name && { name } }) as unknown as RaceFailure;
+  const all = [failure('litres is 4'), failure('litres is 40', 'lost'), failure('litres is -7', 'again'), failure('both succeed', 'limit')];
+  assert.deepEqual(
+    distinctFailures(all).map(({ raceFile }) => raceFile?.name),
+    ['lost', 'limit'],
+  );
 });

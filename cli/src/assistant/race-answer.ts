@@ -27,6 +27,13 @@ export interface JsonFix {
   readonly caveats?: readonly string[];
   readonly curedBy?: Place;
   readonly tried: readonly Rejected[];
+  readonly withheld?: {
+    readonly title: string;
+    readonly verdict: string;
+    readonly reason: string;
+    readonly caveats: readonly string[];
+    readonly hunks: string;
+  };
   readonly stopped?: string;
   readonly remedy?: string;
 }
@@ -51,7 +58,7 @@ export function raceAnswer(report: JsonRace, notes: string): string {
     [
       ...(report.checked.nothing === undefined ? [] : ["Inconclusive: the application's code went unchecked, so this is not a pass."]),
       ...findingsAndSummary(report, notes, ({ race }) => ({ ...race, details: detailsOf(race) })),
-      ...report.findings.flatMap(({ race }) => (race.fix ? oneLine(fixLine(race, race.fix)) : [])),
+      ...report.findings.flatMap(({ race }) => (race.fix ? [oneLine(fixLine(race, race.fix)), ...withheldLines(race.fix)] : [])),
       ...patchLines(report),
       ...capped(coverage, most.lines + 4),
       ...leftOut.map(leftOutLine),
@@ -67,6 +74,12 @@ export function fixLine({ path, line }: Place, { title, proof, caveats = [], cur
   return [`${path}:${line}: no proven fix${stopped ? `: ${stopped}` : '.'}`, ...rejected, ...(remedy ? [`By hand: ${remedy}`] : [])].join(
     ' ',
   );
+}
+
+function withheldLines({ withheld }: JsonFix): readonly string[] {
+  if (!withheld) return [];
+  const { verdict, title, caveats, hunks } = withheld;
+  return [oneLine([`${verdict}, so ask the user before applying "${title}".`, ...caveats].join(' ')), hunks];
 }
 
 export function patchLines({ edits = [] }: JsonEdits): readonly string[] {

@@ -51,6 +51,14 @@ export interface Fix {
   /** Only of a proven edit. `before` is null for a new file. */
   readonly files?: readonly { readonly path: string; readonly before: string | null; readonly after: string }[];
   readonly applied?: boolean;
+  /** An edit that ends the race and is not proven, at the place of the code or the test that says why. */
+  readonly withheld?: Place & {
+    readonly title: string;
+    readonly verdict: string;
+    readonly reason: string;
+    readonly caveats: readonly string[];
+    readonly hunks: string;
+  };
   /** Why not all edits were tried. */
   readonly stopped?: string;
   /** The edits that were rejected. */

@@ -91,18 +91,20 @@ function placesLine<Item extends Place>(page: Page, lead: string, places: readon
 }
 
 /** A proven edit, or else the remedy in words. */
-function fixView({ fix, ask }: Page, failure: Failure): TemplateResult | typeof nothing {
+function fixView(page: Page, failure: Failure): TemplateResult | typeof nothing {
+  const { fix, ask } = page;
   const remedy = fix?.remedy ?? failure.remedy;
   const inWords = remedy ? html`<p>${prose(remedy)}</p>` : nothing;
   if (!fix) return remedy ? section('Remedy', inWords) : nothing;
-  const { title: name = '', proof = '', caveats = [], files, applied, stopped, tried } = fix;
-  const rejected = listSection('Edits that were tried and rejected', tried, () =>
-    bullets(tried.map((edit) => `${edit.title}: ${edit.reason}`)),
+  const { title: name = '', proof = '', caveats = [], files, applied, stopped, tried, withheld } = fix;
+  const others = tried.filter((edit) => edit.title !== withheld?.title || edit.reason !== withheld.reason);
+  const rejected = listSection('Edits that were tried and rejected', others, () =>
+    bullets(others.map((edit) => `${edit.title}: ${edit.reason}`)),
   );
   if (!files) {
     const why =
       stopped || tried.length > 0 ? `No edit could be proven${stopped ? `: ${stopped}` : '.'}` : 'Netsplit has no edit for this code.';
-    return html`${section('Remedy', html`<div class="callout caution" role="status"><p><strong>${prose(why)}</strong></p>${inWords}</div>`)}${rejected}`;
+    return html`${section('Remedy', html`<div class="callout caution" role="status"><p><strong>${prose(why)}</strong></p>${inWords}</div>`)}${withheldView(page)}${rejected}`;
   }
   return html`${section(
     applied ? 'Applied fix' : 'Proven fix',
@@ -111,6 +113,17 @@ function fixView({ fix, ask }: Page, failure: Failure): TemplateResult | typeof 
       <ul>${files.map(({ path, before }) => html`<li><samp>${path}</samp>${before === null ? ' (new)' : ''}</li>`)}</ul>
       ${applied ? nothing : html`<div class="actions"><vscode-button @click=${() => ask({ type: 'preview-fix' })}>Preview the edit</vscode-button></div>`}</div>`,
   )}${rejected}`;
+}
+
+function withheldView(page: Page): TemplateResult | typeof nothing {
+  const edit = page.fix?.withheld;
+  if (!edit) return nothing;
+  return section(
+    edit.verdict,
+    html`<div class="race-fix"><div class="callout caution"><p><strong>${prose(edit.title)}</strong></p><p>${prose(`This edit ends the race, but ${edit.reason}`)}</p><p>${placeLink(page, edit)}</p></div>
+      ${edit.caveats.map((caveat) => html`<p class="callout caution">${sign('caution')} ${prose(caveat)}</p>`)}
+      ${listing('the edit', edit.hunks)}</div>`,
+  );
 }
 
 function stepsView(page: Page, failure: Failure): TemplateResult {

@@ -21,7 +21,8 @@ export async function fixRaces(
   for (const runner of others) lanes.add(runner);
   const start = performance.now();
   const deadline = start + budgetMs;
-  const judge = new RaceJudge({ ...finished, lanes }, { signal, crashes, deadline });
-  const { fixes, stop } = await prove(targets, new Workbench([first, ...others]), judge, { signal, deadline, progress });
+  const bench = new Workbench([first, ...others]);
+  const judge = new RaceJudge({ ...finished, lanes }, bench, { signal, crashes, deadline });
+  const { fixes, stop } = await prove(targets, bench, judge, { signal, deadline, progress });
   return { fixes, proofMs: Math.round(performance.now() - start), ...(stop && { stopped: stop.why }) };
 }

@@ -10,11 +10,12 @@ import { type Runner, ScenarioError } from '../runner';
 import type { Call, Scenario } from '../scenario';
 import { changeOfBehaviour, runInTurn } from './behaviour';
 import type { Edit } from './edit';
-import type { Judge } from './prove';
+import type { Judge, ProofTarget } from './prove';
 import { Rejection } from './rejection';
 import { hasOtherCause, joined } from './second-cause';
 import { isStuck, refusesNeedlessly, type Sighting, Sightings } from './sightings';
 import type { Reach } from './tests';
+import type { Workbench } from './workbench';
 
 interface Occurrence {
   readonly failure: RaceFailure;
@@ -22,9 +23,7 @@ interface Occurrence {
 }
 
 /** A finding of a race. */
-export interface RaceTarget {
-  /** Its place, for messages. */
-  readonly name: string;
+export interface RaceTarget extends ProofTarget {
   readonly occurrences: readonly Occurrence[];
   /** The best first. `texts` are those that earlier edits have left, by path. `areSeenEdited`: the failures have their lines. */
   editsFor(failures: readonly RaceFailure[], texts: ReadonlyMap<string, string>, areSeenEdited?: boolean): Promise<readonly Edit[]>;
@@ -70,10 +69,13 @@ export class RaceJudge implements Judge<RaceTarget> {
   readonly #accepted = new Map<Scenario, Examined>();
   /** With the edit that is being tried. */
   #pending = new Map<Scenario, Examined>();
+  /** By the code's digest and the scenario's id. Findings with one cause try the same edits. */
+  readonly #judged = new Map<string, Examined>();
 
   /** `deadline` is a time of `performance.now()`. */
   constructor(
     private readonly finished: Finished,
+    private readonly bench: Pick<Workbench, 'digest'>,
     private readonly options: Pick<RunOptions, 'signal' | 'crashes'> & { readonly deadline: number },
   ) {
     this.reset();
@@ -223,8 +225,15 @@ export class RaceJudge implements Judge<RaceTarget> {
     });
   }
 
+  async #examine(source: ScenarioResult, runner: Runner): Promise<Examined> {
+    const key = `${this.bench.digest} ${source.scenario.id}`;
+    const examined = this.#judged.get(key) ?? (await this.#race(source, runner));
+    if (isJudged(examined.result)) this.#judged.set(key, examined);
+    return examined;
+  }
+
   /** At least as thoroughly as before, and with room for the steps that a transaction adds. */
-  async #examine({ scenario, switches }: ScenarioResult, runner: Runner): Promise<Examined> {
+  async #race({ scenario, switches }: ScenarioResult, runner: Runner): Promise<Examined> {
     const { steps, schedules, scenarioMs } = { ...defaultLimits, ...scenario.limits };
     // A scenario can fail with half of its schedules run when its time is up, but passes only with all.
     const limits = { ...scenario.limits, steps: 2 * steps, schedules: 2 * schedules, ...(scenarioMs && { scenarioMs: 4 * scenarioMs }) };

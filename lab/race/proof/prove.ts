@@ -4,12 +4,27 @@
  */
 import { LabError } from '../../error';
 import { OutOfTime, type Stop, stopOf } from '../../stop';
-import type { Edit, Fix, Rejected } from './edit';
+import { doubtOf, timeoutCaveats } from './doubts';
+import type { Edit, Enclosure, Fix, Rejected, Withheld } from './edit';
 import { type Round, withFewestEdits } from './fewest';
-import { brief } from './rejection';
+import { brief, Rejection } from './rejection';
+import { joined } from './second-cause';
 import { deadlock } from './sightings';
 import { type Reach, Tests } from './tests';
 import type { Workbench } from './workbench';
+
+export interface ProofTarget {
+  /** Its place, for messages. */
+  readonly name: string;
+  /** `texts` are those that the accepted edits have left. */
+  enclosureOf?(edit: Edit, texts: ReadonlyMap<string, string>): Promise<Enclosure>;
+}
+
+type Proven = Omit<Extract<Fix, { status: 'proven' }>, 'status' | 'tried'>;
+
+const nothingEnclosed: Enclosure = { texts: new Map(), probes: [], aborting: [], slow: [] };
+
+const unreadable = (error: unknown): Promise<never> => Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));
 
 /** Its methods return what they ran, as clauses, or throw a `Rejection`. */
 export interface Judge<Target> {
@@ -45,38 +60,93 @@ export interface ProofOptions {
 const sentence = (clauses: readonly string[]) => `${clauses.join('; ').replace(/^./, (letter) => letter.toUpperCase())}.`;
 
 /** Returns a fix for each target. After an interruption or an error of the lab, the edits that are proven stay so. */
-export function prove<Target extends { readonly name: string }>(
+export function prove<Target extends ProofTarget>(
   targets: readonly Target[],
   bench: Workbench,
   judge: Judge<Target>,
   options: ProofOptions,
 ): Promise<Pick<Round, 'fixes' | 'stop'>> {
-  return withFewestEdits([...targets.keys()], (order) => proveInOrder(targets, order, bench, judge, options));
+  const tests = new Tests(bench, options);
+  return withFewestEdits(
+    [...targets.keys()],
+    (order) => proveInOrder(targets, order, { bench, judge, tests }, options),
+    (order, first) => hasNeedlessEdit(targets, order, first, { bench, judge, tests }, options),
+  );
+}
+
+interface Tools<Target> {
+  readonly bench: Workbench;
+  readonly judge: Judge<Target>;
+  readonly tests: Tests;
+}
+
+/** Builds the proven edits again in `order`, without proofs, and races each overtaken finding before its own edit is added. */
+async function hasNeedlessEdit<Target extends ProofTarget>(
+  targets: readonly Target[],
+  order: readonly number[],
+  { fixes, overtaken }: Round,
+  { bench, judge }: Tools<Target>,
+  { signal, progress }: ProofOptions,
+): Promise<boolean | Stop> {
+  const isRejected = (error: unknown) => (error instanceof Rejection ? false : Promise.reject(error));
+  let all: Edit = { title: '', caveats: [], files: [] };
+  try {
+    judge.reset();
+    for (const index of order) {
+      const [target, fix] = [targets[index], fixes[index]];
+      if (!target || fix?.status !== 'proven') continue;
+      if (overtaken.includes(index)) {
+        progress?.(`Trying whether the other edits fix ${target.name} too`);
+        await bench.reset();
+        await bench.apply(all);
+        if (await judge.cures(target).catch(isRejected)) return true;
+      }
+      if (index === order.at(-1)) break;
+      const edits = await judge.editsFor(target, new Map(all.files.map(({ path, after }) => [path, after])));
+      const same = edits.flatMap((edit) => [edit, edit.afterDeadlock]).find((edit) => edit?.title === fix.edit.title) ?? edits[0];
+      if (same) all = joined(all, same);
+    }
+    return false;
+  } catch (error) {
+    return stopOf(error, signal) ?? (error instanceof LabError ? false : Promise.reject(error));
+  }
 }
 
 /** Begins with the code as it is without any edit. */
-async function proveInOrder<Target extends { readonly name: string }>(
+async function proveInOrder<Target extends ProofTarget>(
   targets: readonly Target[],
   order: readonly number[],
-  bench: Workbench,
-  judge: Judge<Target>,
+  { bench, judge, tests }: Tools<Target>,
   { signal, deadline, progress }: ProofOptions,
 ): Promise<Round> {
   const reaches: Reach[] = [];
-  const tests = new Tests(bench, deadline);
+  const withheld = new Map<Target, Withheld>();
   const entries = targets.map((target) => ({ target, tried: [] as Rejected[], isDone: false, fix: undefined as Fix | undefined }));
 
-  async function attempt(target: Target, edit: Edit): Promise<{ edit: Edit; proof: string; turn: number } | LabError> {
+  /** With `hasFallback` there is an edit to show already, so another that is in doubt is rejected at once. */
+  async function attempt(target: Target, edit: Edit, hasFallback: boolean): Promise<Proven | Withheld | LabError> {
     try {
-      const warnings = await bench.apply(edit);
+      const enclosure = (await target.enclosureOf?.(edit, bench.texts).catch(unreadable)) ?? nothingEnclosed;
+      const apply = () => bench.apply(edit, enclosure.texts);
+      const warnings = await apply();
       const own = await judge.cures(target);
-      const { reach, ran } = await tests.passAsBefore(edit, (affected) => judge.testsThrough(affected));
+      const reach = await tests.reachOf(edit, (affected) => judge.testsThrough(affected));
+      progress?.('Racing the other scenarios through the edit');
       const others = await judge.sparesOthers(reach);
+      const uncovered = doubtOf(enclosure, await bench.covered(enclosure));
+      if (uncovered && hasFallback) throw new Rejection(uncovered.reason);
+      const { ran, failing } = await tests.compare(reach.tests, apply);
+      if (uncovered && failing) throw new Rejection(failing.reason);
+      const caveats = [...edit.caveats, ...timeoutCaveats(enclosure), ...warnings.map((text) => `The compiler warns: ${brief(text)}`)];
+      const doubt = uncovered ?? failing;
+      if (doubt) {
+        await bench.revert();
+        return { ...doubt, edit: { ...edit, caveats } };
+      }
       bench.accept(edit);
       tests.accept();
       judge.accept();
       reaches.push(reach);
-      const caveats = [...edit.caveats, ...warnings.map((text) => `The compiler warns: ${brief(text)}`)];
       return { edit: { ...edit, caveats }, proof: sentence([...own, ran, ...others]), turn: reaches.length - 1 };
     } catch (error) {
       if (!(error instanceof LabError) || bench.lab.signal.aborted) throw error;
@@ -88,9 +158,13 @@ async function proveInOrder<Target extends { readonly name: string }>(
   let stop: Stop | undefined;
   try {
     bench.lab.signal.throwIfAborted();
-    if (bench.texts.size === 0) await judge.prepare(targets);
-    else {
-      progress?.('Trying whether fewer edits are enough');
+    if (bench.isUnused) {
+      progress?.('Running the calls alone, to compare the edits with');
+      // An error of Mix counts when an edit needs the call graph.
+      const reading = tests.readCode().catch(() => {});
+      await judge.prepare(targets).finally(() => reading);
+    } else {
+      progress?.('Proving the edits again in an order that needs fewer');
       await bench.reset();
       judge.reset();
     }
@@ -101,7 +175,7 @@ async function proveInOrder<Target extends { readonly name: string }>(
       for (const [at, { afterDeadlock, ...edit }] of edits.entries()) {
         if (performance.now() > deadline) throw new OutOfTime();
         progress?.(`Trying a fix for ${target.name}: ${edit.title}`);
-        const result = await attempt(target, edit);
+        const result = await attempt(target, edit, withheld.get(target)?.because === 'not-run');
         if (result instanceof LabError) {
           tried.push({ title: edit.title, reason: brief(result.message) });
           if (afterDeadlock && result.message.includes(deadlock)) edits.splice(at + 1, 0, afterDeadlock);
@@ -110,6 +184,12 @@ async function proveInOrder<Target extends { readonly name: string }>(
             completions = (await judge.completionsOf?.(target, edit, result, bench.texts)) ?? [];
             edits.push(...completions);
           }
+          continue;
+        }
+        if ('because' in result) {
+          tried.push({ title: edit.title, reason: result.reason });
+          // An edit with no known fault is a better suggestion than one that fails a test.
+          if (!withheld.has(target) || result.because === 'not-run') withheld.set(target, result);
           continue;
         }
         entry.fix = { status: 'proven', ...result, tried };
@@ -125,9 +205,10 @@ async function proveInOrder<Target extends { readonly name: string }>(
     stop = stopOf(error, signal) ?? (error instanceof LabError ? { why: 'error', message: brief(error.message) } : undefined);
     if (!stop) throw error;
   }
-  const fixes = entries.map(
-    ({ fix, tried, isDone }): Fix => fix ?? { status: 'unproven', tried, ...(stop && !isDone && { stopped: stop.message }) },
-  );
+  const fixes = entries.map(({ target, fix, tried, isDone }): Fix => {
+    const shown = withheld.get(target);
+    return fix ?? { status: 'unproven', tried, ...(shown && { withheld: shown }), ...(stop && !isDone && { stopped: stop.message }) };
+  });
   const overtaken = entries.flatMap(({ target, fix }, index) =>
     fix?.status === 'proven' && judge.liesWithin(target, reaches.slice(fix.turn + 1)) ? index : [],
   );

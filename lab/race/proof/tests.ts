@@ -1,13 +1,13 @@
 /** Runs the tests that can reach an edit. Those that fail with it run again without it. */
 import { counted } from '../../../core/text/words';
 import type { Place } from '../../history/place';
-import { event } from '../../nodes/protocol';
+import { event, request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
 import { OutOfTime } from '../../stop';
-import type { ProjectCode } from '../from-tests/changed/code';
+import type { ProjectCode, SourceFile } from '../from-tests/changed/code';
 import { Impact } from '../from-tests/changed/impact';
 import { describe, placesOf } from '../from-tests/changed/selection';
-import type { Edit, EditedFile } from './edit';
+import type { Doubt, Edit, EditedFile } from './edit';
 import { Rejection } from './rejection';
 import { isMigration, type Workbench } from './workbench';
 
@@ -27,6 +27,7 @@ export interface Reach {
   migrates(table: string): boolean;
 }
 
+const read = request<{ files: readonly { path: string; text: string }[] }, readonly SourceFile[]>('Netsplit.Reach', 'read');
 const testFinished = event<TestResult>('test_finished');
 
 /** The longest delay of a timer. */
@@ -36,47 +37,71 @@ export class Tests {
   /** By id: whether a test passes with the accepted edits. */
   readonly #known = new Map<string, boolean>();
   #latest: readonly TestResult[] = [];
+  /** By the code's digest and the test files. */
+  readonly #results = new Map<string, readonly TestResult[]>();
+  #code: Promise<ProjectCode> | undefined;
 
   /** `deadline` is a time of `performance.now()`. */
   constructor(
     private readonly bench: Workbench,
-    private readonly deadline: number,
+    private readonly options: { readonly deadline: number; readonly progress?: ((message: string) => void) | undefined },
   ) {}
 
-  /** `edit` is applied, and still is afterwards unless this throws. Returns what was run, as a clause. */
-  async passAsBefore(edit: Edit, seen: (reach: Reach) => readonly string[]): Promise<{ readonly reach: Reach; readonly ran: string }> {
+  /** The call graph without any edit. It is read once, in a VM of `mix test` that runs no test. */
+  readCode(): Promise<ProjectCode> {
+    let code: ProjectCode | undefined;
+    const beforeGuard = async (vm: Vm) => {
+      code = await vm.call(describe, { former: [] });
+    };
+    this.#code ??= this.bench.lab
+      .mixTest({ args: () => undefined, beforeGuard })
+      .then(({ output }) => code ?? Promise.reject(stoppedEarly(output)));
+    return this.#code;
+  }
+
+  /** `seen` returns the files of the tests that were seen to run such code. */
+  async reachOf(edit: Edit, seen: (reach: Reach) => readonly string[]): Promise<Reach & { readonly tests: readonly string[] }> {
     const migrations = edit.files.filter(isMigration);
     const sources = edit.files.filter((file) => !isMigration(file));
-    let impact: Impact | undefined;
+    const code = await this.#codeWith(sources);
+    const changed = sources.map(({ path }) => ({ path, namedBy: [] }));
+    const impact = new Impact(code, changed, placesOf(this.bench.lab.project));
     const words = new Set(migrations.flatMap(({ after }) => after.match(/\w+/g) ?? []));
     const reach: Reach = {
       paths: sources.map(({ path }) => path),
-      runs: (name) => impact?.reaches(name) ?? true,
+      runs: (name) => impact.reaches(name),
       migrates: (table) => words.has(table.replace(/^.*[.:]/, '')),
     };
-    const results = await this.#run(async (vm) => {
-      const code = await this.#codeWith(vm, sources);
-      const changed = sources.map(({ path }) => ({ path, namedBy: [] }));
-      impact = new Impact(code, changed, placesOf(this.bench.lab.project));
-      const reaching = new Set([...impact.tests, ...seen(reach)]);
-      // Any fixture may write to the table of a new index.
-      return code.tests.filter((file) => migrations.length > 0 || reaching.has(file));
-    });
+    const reaching = new Set([...impact.tests, ...seen(reach)]);
+    // Any fixture may write to the table of a new index.
+    return { ...reach, tests: code.tests.filter((file) => migrations.length > 0 || reaching.has(file)) };
+  }
+
+  /**
+   * Runs `files` with the pending edit, and throws if several tests start to fail. `ran` is a clause for the proof. If no test is `failing`, the
+   * edit is still applied afterwards.
+   */
+  async compare(files: readonly string[], applyAgain: () => Promise<unknown>): Promise<{ readonly ran: string; readonly failing?: Doubt }> {
+    const results = await this.#resultsOf(files, 'with');
     const failed = results.filter(({ passed }) => !passed);
     const unknown = failed.filter(({ id }) => !this.#known.has(id));
-    const needsBaseline = unknown.length > 0 && !failed.some(({ id }) => this.#known.get(id));
+    const needsBaseline = unknown.length > 0 && failed.filter(({ id }) => this.#known.get(id)).length < 2;
     if (needsBaseline) {
       await this.bench.revert();
-      for (const { id, passed } of await this.#run(async () => [...new Set(unknown.map(({ path }) => path))])) this.#known.set(id, passed);
+      for (const { id, passed } of await this.#resultsOf([...new Set(unknown.map(({ path }) => path))], 'without'))
+        this.#known.set(id, passed);
     }
+    const ran = describeTests(results.length - failed.length, failed.length);
     const [first, ...others] = failed.filter(({ id }) => this.#known.get(id) ?? needsBaseline);
     if (first) {
-      const more = others.length > 0 ? `, and ${others.length} more` : '';
-      throw new Rejection(`the test at ${first.path}:${first.line} starts to fail${more}.`);
+      const { path, line } = first;
+      const fails = `the test at ${path}:${line} starts to fail`;
+      if (others.length > 0) throw new Rejection(`${fails}, and ${others.length} more.`);
+      return { ran, failing: { because: 'test', path, line, reason: `${fails}.` } };
     }
-    if (needsBaseline) await this.bench.apply(edit);
+    if (needsBaseline) await applyAgain();
     this.#latest = results;
-    return { reach, ran: describeTests(results.length - failed.length, failed.length) };
+    return { ran };
   }
 
   /** The last edit stays. */
@@ -85,39 +110,43 @@ export class Tests {
   }
 
   /** The code with the accepted edits. The new edit stands in as its former version, since the same functions differ either way. */
-  async #codeWith(vm: Vm, edited: readonly EditedFile[]): Promise<ProjectCode> {
-    const accepted = [...this.bench.texts].map(([path, text]) => ({ path, text }));
-    const code = await vm.call(describe, { former: [...edited.map(({ path, after }) => ({ path, text: after })), ...accepted] });
-    const present = code.former.slice(edited.length);
-    const files = code.files.map((file) => present.find(({ path }) => path === file.path) ?? file);
-    return { ...code, files, former: code.former.slice(0, edited.length) };
+  async #codeWith(edited: readonly EditedFile[]): Promise<ProjectCode> {
+    const code = await this.readCode();
+    const present = await this.bench.node.call(read, { files: [...this.bench.texts].map(([path, text]) => ({ path, text })) });
+    const former = await this.bench.node.call(read, { files: edited.map(({ path, after }) => ({ path, text: after })) });
+    return { ...code, files: code.files.map((file) => present.find(({ path }) => path === file.path) ?? file), former };
   }
 
-  /** `choose` returns the test files, before the edits are loaded. */
-  async #run(choose: (vm: Vm) => Promise<readonly string[]>): Promise<readonly TestResult[]> {
+  async #resultsOf(files: readonly string[], edit: 'with' | 'without'): Promise<readonly TestResult[]> {
+    const key = JSON.stringify([this.bench.digest, files]);
+    const known = files.length === 0 ? [] : this.#results.get(key);
+    if (known) return known;
+    this.options.progress?.(`Running ${counted(files.length, 'test file')} ${edit} the edit`);
+    const results = await this.#run(files);
+    this.#results.set(key, results);
+    return results;
+  }
+
+  async #run(files: readonly string[]): Promise<readonly TestResult[]> {
     const { lab } = this.bench;
     await this.bench.stop();
     await lab.database?.restore(lab.database.initial);
     const results: TestResult[] = [];
-    let files: readonly string[] | undefined;
     let isFinished = false;
     let isLate = false;
     let timer: NodeJS.Timeout | undefined;
     const options = ['--seed', '0', '--formatter', 'Netsplit.TestResults', ...(lab.database?.isEmbedded ? ['--max-cases', '1'] : [])];
     const { output } = await lab
       .mixTest({
-        args: () => (files?.length ? [...options, ...files] : undefined),
-        beforeGuard: async (vm) => {
-          files = await choose(vm);
-          await this.bench.loadInto(vm);
-        },
+        args: [...options, ...files],
+        beforeGuard: (vm) => this.bench.loadInto(vm),
         beforeStart: async (vm) => {
           vm.on(testFinished, (result) => results.push(result));
           const stop = () => {
             isLate = true;
             void vm.stop();
           };
-          timer = setTimeout(stop, Math.min(Math.max(this.deadline - performance.now(), 0), mostMs));
+          timer = setTimeout(stop, Math.min(Math.max(this.options.deadline - performance.now(), 0), mostMs));
         },
         afterTests: async () => {
           isFinished = true;
@@ -125,11 +154,14 @@ export class Tests {
       })
       .catch((error) => Promise.reject(isLate ? new OutOfTime() : error))
       .finally(() => clearTimeout(timer));
-    if (isFinished || files?.length === 0) return results;
+    if (isFinished) return results;
     if (isLate) throw new OutOfTime();
-    throw new Rejection(`mix test stops before the end of the tests: ${/^\*\* .*/m.exec(output)?.[0] ?? output.trim().split('\n').at(-1)}`);
+    throw stoppedEarly(output);
   }
 }
+
+const stoppedEarly = (output: string) =>
+  new Rejection(`mix test stops before the end of the tests: ${/^\*\* .*/m.exec(output)?.[0] ?? output.trim().split('\n').at(-1)}`);
 
 function describeTests(passed: number, failed: number): string {
   if (passed + failed === 0) return 'no test reaches the edit';

@@ -1,4 +1,5 @@
 /** Runs the application with edits: modules are compiled in memory and loaded over those of the build, and migrations run on the scratch databases. */
+import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { LabError } from '../../error';
@@ -7,7 +8,7 @@ import { entriesOf, remove } from '../../nodes/directories';
 import type { LabNode } from '../../nodes/node';
 import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
-import type { Edit, EditedFile } from './edit';
+import type { Edit, EditedFile, Enclosure } from './edit';
 import { Rejection } from './rejection';
 
 /** Nodes with their own scratch databases. */
@@ -29,6 +30,7 @@ const compile = request<{ file: string; text: string }, { replaced: readonly str
   'compile',
 );
 export const loadEdited = request<{ directory: string; modules: readonly string[]; pauses: boolean }, null>('Netsplit.Edit', 'load');
+const covered = request<{ ids: readonly string[] }, readonly string[]>('Netsplit.Race.Covered', 'among');
 
 /** By path. */
 type Version = ReadonlyMap<string, Compiled>;
@@ -39,6 +41,8 @@ export class Workbench {
   /** By path: what the accepted edits have made of the files. */
   readonly texts = new Map<string, string>();
   readonly lab: Lab;
+  /** The node that compiles. */
+  readonly node: LabNode;
   readonly #directory: string;
   #accepted: Version = new Map();
   #present: Version = new Map();
@@ -46,22 +50,48 @@ export class Workbench {
   readonly #acceptedReverts: (() => Promise<void>)[] = [];
   /** The modules that may differ from those of the build. */
   readonly #touched = new Set<string>();
+  /** By path and text. */
+  readonly #compiled = new Map<string, Compiled>();
+  #pending: readonly EditedFile[] = [];
 
   constructor(private readonly sites: readonly [Site, ...Site[]]) {
     this.lab = sites[0].lab;
+    this.node = sites[0].nodes[0];
     this.#directory = path.join(this.lab.directory, 'edited');
     mkdirSync(this.#directory, { recursive: true });
   }
 
-  /** Applies an edit on top of the accepted ones, and returns the compiler's new warnings. `accept` or `revert` must follow, also after an error. */
-  async apply({ files }: Edit): Promise<readonly string[]> {
+  /** No edit has been tried yet. */
+  get isUnused(): boolean {
+    return this.#compiled.size === 0;
+  }
+
+  /** Identifies the present code, so that no experiment runs twice on it. */
+  get digest(): string {
+    const texts = new Map([...this.texts, ...this.#pending.map(({ path: file, after }) => [file, after] as const)]);
+    return createHash('sha256')
+      .update(JSON.stringify([...texts.values()]))
+      .digest('hex');
+  }
+
+  /**
+   * Applies an edit on top of the accepted ones, and returns the compiler's new warnings. `accept` or `revert` must follow, also after an error.
+   * A text in `probed` runs in the place of its file. If it does not compile, its probes never report.
+   */
+  async apply({ files }: Edit, probed: Enclosure['texts'] = new Map()): Promise<readonly string[]> {
     for (const file of files) this.#check(file);
     await this.stop();
     const version = new Map(this.#accepted);
     const warnings: string[] = [];
+    this.#pending = files;
+    const withProbes = new Map<string, Compiled>();
+    for (const [file, text] of probed) {
+      const compiled = await this.#compile(file, text).catch((error) => (error instanceof Rejection ? undefined : Promise.reject(error)));
+      if (compiled) withProbes.set(file, compiled);
+    }
     for (const { path: file, before, after } of files) {
       if (before === undefined) continue;
-      const compiled = await this.#compile(file, after);
+      const compiled = withProbes.get(file) ?? (await this.#compile(file, after));
       version.set(file, compiled);
       // A function that the edit adds to another file may not be compiled yet.
       const found = compiled.warnings.filter((text) => !text.includes('is undefined'));
@@ -69,11 +99,17 @@ export class Workbench {
       const headOf = (text: string) => text.split('\n')[0] ?? '';
       warnings.push(...found.map(headOf).filter((head) => !known.map(headOf).includes(head)));
     }
-    await this.#install(version);
+    await this.#install(new Map([...version, ...withProbes]));
     for (const { path: file, after } of files.filter(isMigration))
       for (const { lab } of this.sites)
         this.#reverts.push(await lab.addMigration(file, after).catch((error) => Promise.reject(migrationError(error))));
     return warnings;
+  }
+
+  /** The probes that have run on any node. */
+  async covered({ probes }: Enclosure): Promise<ReadonlySet<string>> {
+    const ids = probes.map(({ id }) => id);
+    return new Set((await Promise.all(this.sites.flatMap(({ nodes }) => nodes.map((node) => node.call(covered, { ids }))))).flat());
   }
 
   accept({ files }: Edit): void {
@@ -92,6 +128,7 @@ export class Workbench {
 
   /** Goes back to the accepted edits. */
   async revert(): Promise<void> {
+    this.#pending = [];
     await this.stop();
     for (const revert of this.#reverts.splice(0).reverse()) await revert();
     await this.#install(this.#accepted);
@@ -118,10 +155,14 @@ export class Workbench {
   }
 
   async #compile(file: string, text: string): Promise<Compiled> {
-    const reply = await this.sites[0].nodes[0].call(compile, { file: path.resolve(this.lab.project.compiledIn, file), text });
+    const key = `${file}\n${text}`;
+    const known = this.#compiled.get(key);
+    if (known) return known;
+    const reply = await this.node.call(compile, { file: path.resolve(this.lab.project.compiledIn, file), text });
     for (const name of reply.replaced) this.#touched.add(name);
     if ('error' in reply) throw new Rejection(`${file} does not compile: ${reply.error}`);
     for (const { name } of reply.modules) this.#touched.add(name);
+    this.#compiled.set(key, reply);
     return reply;
   }
 

@@ -10,6 +10,7 @@ import { oneLine } from '../../terminal/text';
 import { candidatesFor } from '../candidates';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 import { reviseRemedy } from '../remedy';
+import { enclosureOf } from './enclosure';
 import type { Fixing } from './flags';
 
 type Raced = Pick<RaceFailure, 'place' | 'calls' | 'steps'>;
@@ -57,6 +58,7 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
           if (remedy !== chosen.usualRemedy) chosen.remedy = remedy;
           chosen.usualRemedy = remedy;
         },
+        enclosureOf: (edit, texts) => enclosureOf(edit, root, texts),
         async editsFor(failures, texts, areSeenEdited) {
           try {
             const { candidates, remedy } = await candidatesFor(failures, root, texts, undefined, areSeenEdited);

@@ -61,7 +61,10 @@ export async function reportFixes(
     isReplaced: fixing.printsPatch,
     fold: (all) => without(outcome.fold?.(all) ?? all, isFixed),
     pretty(remaining, _, colours) {
-      const paragraphs = [...provenTexts(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown), ...unprovenTexts(attempts, colours)];
+      const paragraphs = [
+        ...provenTexts(attempts, isApplied ? 'Fixed' : 'Would fix', colours, shown),
+        ...unprovenTexts(attempts, colours, shown),
+      ];
       const isMoved =
         isApplied &&
         remaining.results.some((result) => result.findings.length > 0 && files.some((file) => shown(file.path) === result.path));
@@ -86,7 +89,7 @@ export async function reportFixes(
       host.stdout.write(
         patchOf({ target: { file: path.resolve(root, file), shown: shown(file) }, before, after, encoding: undefined }, host),
       );
-    for (const text of [...provenTexts(attempts, 'Would fix', plain), ...unprovenTexts(attempts, plain, true)]) host.note(text);
+    for (const text of [...provenTexts(attempts, 'Would fix', plain), ...unprovenTexts(attempts, plain, shown, true)]) host.note(text);
     host.note(`${report.conclusion}${files.length > 0 ? ` ${toApply(size)}` : ''}`);
   }
   if (fixing.only && chosen.length === 0)

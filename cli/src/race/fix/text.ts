@@ -1,8 +1,8 @@
 /** The edits of a run and their proofs, for people and for programs. */
 import { structuredPatch } from 'diff';
-import type { EditedFile, Fix } from '../../../../lab/race/proof/edit';
+import type { EditedFile, Fix, Withheld } from '../../../../lab/race/proof/edit';
 import type { Shown } from '../../files/shown-paths';
-import { type Colours, oneLine, printable } from '../../terminal/text';
+import { type Colours, oneLine, plain, printable } from '../../terminal/text';
 import type { Target } from './choice';
 
 /** A finding, and what trying its edits showed. */
@@ -41,16 +41,49 @@ export function provenTexts(attempts: readonly Attempt[], verb: string, colours:
 }
 
 /** A paragraph for each finding without a proven edit. Without `withRemedy` the usual remedy is left to the report. */
-export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, withRemedy = false): readonly string[] {
+export function unprovenTexts(attempts: readonly Attempt[], colours: Colours, shown: Shown, withRemedy = false): readonly string[] {
   return attempts.flatMap(({ chosen, fix }) => {
     if (fix.status !== 'unproven') return [];
-    const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : 'no edit passed.');
+    const { withheld } = fix;
+    const outcome = withheld ? 'an edit ends the race, but needs your review.' : 'no edit passed.';
+    const why = fix.stopped ?? (fix.tried.length === 0 ? 'Netsplit has no edit for this code.' : outcome);
+    const rejected = fix.tried.filter(({ title, reason }) => title !== withheld?.edit.title || reason !== withheld.reason);
+    const first = withheld && attempts.find((other) => other.fix.status === 'unproven' && isSameEdit(other.fix.withheld, withheld))?.chosen;
+    const edit = withheld ? withheldLines(withheld, first === chosen ? undefined : first, shown, colours) : [];
     const lines = [
-      ...fix.tried.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
+      ...rejected.flatMap(({ title, reason }) => [`Tried: ${title}`, `  Rejected: ${reason}`]),
       ...(chosen.remedy && (withRemedy || chosen.remedy !== chosen.usualRemedy) ? [`By hand: ${chosen.remedy}`] : []),
     ];
-    return [[colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)), ...lines.map((line) => `  ${oneLine(line)}`)].join('\n')];
+    return [
+      [
+        colours.bold(oneLine(`No proven fix for ${chosen.name}: ${why}`)),
+        ...[...edit, ...lines.map(oneLine)].map((line) => line && `  ${line}`),
+      ].join('\n'),
+    ];
   });
+}
+
+const isSameEdit = (x: Withheld | undefined, y: Withheld): boolean => JSON.stringify(x?.edit.files) === JSON.stringify(y.edit.files);
+
+/** `earlier` is a finding whose paragraph has the same edit. */
+function withheldLines(
+  { edit, because, reason }: Withheld,
+  earlier: Target | undefined,
+  shown: Shown,
+  colours: Colours,
+): readonly string[] {
+  return [
+    oneLine(`Not applied: ${edit.title}${earlier ? `, as shown for ${earlier.name}` : ''}`),
+    ...(earlier ? [] : ['', ...edit.files.flatMap((file) => hunkLines(file, shown, colours)), '']),
+    ...[`${verdictOf(because)}: ${reason}`, ...(earlier ? [] : edit.caveats)].map((line) => colours.yellow(oneLine(line))),
+  ];
+}
+
+const verdictOf = (because: Withheld['because']): string => (because === 'not-run' ? 'Not proven' : 'Not recommended');
+
+function jsonWithheld({ edit: { title, caveats, files }, ...doubt }: Withheld, shown: Shown): object {
+  const hunks = files.flatMap((file) => hunkLines(file, shown, plain)).join('\n');
+  return { ...doubt, path: shown(doubt.path), verdict: verdictOf(doubt.because), title, caveats, files: jsonFiles(files, shown), hunks };
 }
 
 export const jsonFiles = (files: readonly EditedFile[], shown: Shown) =>
@@ -58,7 +91,8 @@ export const jsonFiles = (files: readonly EditedFile[], shown: Shown) =>
 
 export function jsonFix({ chosen, fix }: Attempt, attempts: readonly Attempt[], shown: Shown): object {
   const { status, tried } = fix;
-  if (fix.status === 'unproven') return { status, tried, stopped: fix.stopped, remedy: chosen.remedy };
+  if (fix.status === 'unproven')
+    return { status, tried, withheld: fix.withheld && jsonWithheld(fix.withheld, shown), stopped: fix.stopped, remedy: chosen.remedy };
   if (fix.status === 'cured') {
     const by = attempts[fix.by]?.chosen;
     return { status, proof: fix.proof, curedBy: { path: by?.path, line: by?.line }, tried };

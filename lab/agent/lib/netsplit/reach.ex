@@ -14,7 +14,7 @@ defmodule Netsplit.Reach do
     modules = Netsplit.Node.modules() |> in_parallel(&compiled/1) |> Enum.concat()
     {tests, scripts} = test_files()
     paths = Enum.uniq(for(%{path: path} <- modules, path =~ ~r/\.exs?$/, do: path) ++ scripts)
-    former = for %{path: path, text: text} <- former, do: Map.put(Written.read(text), :path, path)
+    former = read(%{files: former})
     removed = for %{units: units} <- former, unit <- units, do: unit.module
     own = MapSet.new(Enum.map(modules, & &1.name) ++ removed)
 
@@ -27,6 +27,11 @@ defmodule Netsplit.Reach do
       starts: for(name <- own_applications(), {module, _} <- [mod(name)], do: inspect(module))
     }
   end
+
+  @doc "Describes source texts. It needs no Mix, so it runs on any node."
+  @spec read(%{files: [%{path: Path.t(), text: String.t()}]}) :: [map]
+  def read(%{files: files}),
+    do: for(%{path: path, text: text} <- files, do: Map.put(Written.read(text), :path, path))
 
   defp own_applications, do: Netsplit.Node.project().applications
   defp mod(application), do: Application.spec(application, :mod)

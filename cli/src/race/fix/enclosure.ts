@@ -1,0 +1,75 @@
+/** Tells the lab which code an edit encloses, and puts probes there that record whether it ran. */
+import { createHash } from 'node:crypto';
+import { diffLines } from 'diff';
+import { type Enclosed, enclosedBy, type Site } from '../../../../core/cures/enclosed';
+import { groupBy, textOf } from '../../../../core/elixir/facts';
+import { lineAt, lineStarts } from '../../../../core/text/positions';
+import type { Edit, Enclosure, NamedPlace } from '../../../../lab/race/proof/edit';
+import { openEdited } from '../candidates';
+
+/** `texts` are those that earlier edits have left. */
+export async function enclosureOf({ files }: Edit, root: string, texts: ReadonlyMap<string, string>): Promise<Enclosure> {
+  const edited = new Map([...texts, ...files.map(({ path, after }) => [path, after] as const)]);
+  const [former, now] = [await openEdited(root, texts), await openEdited(root, edited)];
+  if (!former || !now) throw new Error('the project cannot be read');
+  const saved = texts.size === 0 ? former : await openEdited(root, new Map());
+  const prefix = createHash('sha256')
+    .update(JSON.stringify([...edited.values()]))
+    .digest('hex');
+  return withProbes(enclosedBy(former.scene, files, now.scene), prefix.slice(0, 12), (path) => saved?.scene.project.textOf(path) ?? '');
+}
+
+/** `prefix` keeps the probes apart from those of other edits. `savedText` is a file as the user has it, to which the places refer. */
+export function withProbes({ acting, aborting, slow }: Enclosed, prefix: string, savedText: (path: string) => string): Enclosure {
+  const placeOf = (site: Site) => namedPlaceOf(site, savedText(site.file.path));
+  const probes = acting.map((site, index) => ({ ...site, id: `${prefix}-${index}` }));
+  const texts = [...groupBy(probes, ({ file }) => file)].map(([file, own]) => {
+    // The stages of a pipe start at one offset, and the last stage has to open first.
+    const insertions = own.flatMap(probeAround).sort((x, y) => y.start - x.start || x.size - y.size);
+    return [
+      file.path,
+      insertions.reduce((text, { start, end, code }) => text.slice(0, start) + code + text.slice(end), file.text),
+    ] as const;
+  });
+  return {
+    texts: new Map(texts),
+    probes: probes.map((probe) => ({ id: probe.id, ...placeOf(probe) })),
+    aborting: aborting.map(placeOf),
+    slow: slow.map(placeOf),
+  };
+}
+
+/** No line moves, so stacks stay true. A capture counts when it is called, not when it is made. */
+function probeAround({ file, e, id }: Site & { readonly id: string }) {
+  const { start, end } = e.range;
+  const [opening, size] = [`Elixir.Netsplit.Race.Covered.note("${id}", (`, end - start];
+  if (e.kind === 'capture') {
+    const parameters = Array.from({ length: e.arity }, (_, index) => `probed${index}`).join(', ');
+    return [{ start, end, size, code: `fn ${parameters} -> ${opening}${textOf(file, e.range)}).(${parameters})) end` }];
+  }
+  return [
+    { start, end: start, size, code: opening },
+    { start: end, end, size, code: '))' },
+  ];
+}
+
+function namedPlaceOf({ file, e }: Site, saved: string): NamedPlace {
+  const range = e.kind === 'call' ? e.callee : e.range;
+  const name = /^[^\s(]*/.exec(textOf(file, range))?.[0] ?? '';
+  return { path: file.path, line: savedLine(saved, file.text, lineAt(lineStarts(file.text), range.start) + 1, name), name };
+}
+
+/** The line of `saved` that has become `line` of `edited`. For a changed line it is the next that has `name`. */
+function savedLine(saved: string, edited: string, line: number, name: string): number {
+  let [old, now, changeStart] = [1, 1, 1];
+  for (const { added, removed, count } of diffLines(saved, edited, { ignoreWhitespace: true })) {
+    if (!removed && line < now + count) {
+      if (!added) return old + line - now;
+      break;
+    }
+    if (!added) old += count;
+    if (!removed) now += count;
+    if (!added && !removed) changeStart = old;
+  }
+  return saved.split('\n').findIndex((text, index) => index + 1 >= changeStart && text.includes(name)) + 1 || changeStart;
+}

@@ -1,0 +1,149 @@
+/** The writes and waits that an edit puts into a transaction or under a lock. It compares texts, so it works for any candidate. */
+import { libraryOf } from '../analysis/calls/call-graph';
+import { definitionOf, reachedFrom, resultsOf } from '../analysis/values/data-flow';
+import { variablesNaming } from '../analysis/values/pattern-matching';
+import { branchesFor, isResultUsed, listGivenTo } from '../analysis/values/result-branches';
+import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, parentOf, textOf } from '../elixir/facts';
+import { atomOrTagOf, type Call, calledName, descendants, type Expr, isEnumeration, keywordValue } from '../elixir/ir';
+import { clients } from '../libraries/functions';
+import { isRepo } from '../rules/race/analysis/commits';
+import type { CandidateFile } from './candidate';
+import { isOwnTransaction, transactionAround } from './effects';
+import { resultKindsOf } from './results';
+import { definitionCalled, definitionNamed, fileAt, isSqlite, type Scene } from './scene';
+
+export interface Site {
+  readonly file: FileFacts;
+  readonly e: Expr;
+}
+
+/** `acting` may write or wait, also in a callee. `aborting` may fail although the code goes on. `slow` may outlast the Repo's timeout. */
+export type Enclosed = Readonly<Record<'acting' | 'aborting' | 'slow', readonly Site[]>>;
+
+const waiting = /^(?:Task|Agent|GenServer|File|Port|:gen_\w+|:global|:e?rpc|:poolboy)\.|\.(?:sleep|cmd|shell|apply|hash_pwd_salt)$/;
+const leaving = /^(?:sends|sends mail|asks another system|tells all nodes|clears cache|another process|calls a server)$/;
+/** A dependency that has no entry in `libraries`, such as PaperTrail, is out of sight. Only the function's name is left. */
+const writing = /^(?!Map|List|Keyword|Kernel|undefined|Ecto\.(?:Changeset|Query)|:ets).*\.(?:insert|update|delete|create|destroy|query)/;
+
+const isTransaction = (e: Expr): boolean => e.kind === 'call' && isRepo(e) && e.name.startsWith('transact');
+const codeAt = (file: FileFacts, e: Expr): string => textOf(file, e.range).replace(/\s/g, '');
+const clausesIn = (file: FileFacts | undefined): readonly FunctionClause[] => [...new Set(file?.owners.values())];
+
+/** `former` is the project without the edit. The sites are in the edited texts. */
+export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene: Scene): Enclosed {
+  const homes = new Map<Expr, FileFacts>();
+  const fileOf = (e: Expr) => homes.get(e) as FileFacts;
+  const within = (file: FileFacts, code: Expr) => [...descendants(code)].filter((e) => homes.set(e, file));
+  const callees = new Map<Expr, readonly Expr[]>();
+  const runBy = (e: Expr): readonly Expr[] => {
+    const known = callees.get(e) ?? bodiesRunBy(scene, fileOf(e), e).flatMap((body) => within(body.file, body.e));
+    callees.set(e, known);
+    return known;
+  };
+  const leadsTo = (from: readonly Expr[], holds: (e: Expr) => boolean) => [...reachedFrom(from, runBy)].some(holds);
+  const nameOf = (e: Expr) => (e.kind === 'call' && isRepo(e) ? `Repo.${e.name}` : calledName(e));
+  const writes = (e: Expr) => isTransaction(e) || (runBy(e).length === 0 && writing.test(nameOf(e)));
+  const waits = (e: Expr) => {
+    if (e.kind === 'apply' || (e.kind === 'call' && e.receiver && !isRepo(e) && !e.name.startsWith('__'))) return runBy(e).length === 0;
+    if (e.kind === 'call' && clients.includes(e.module ?? '')) return true;
+    const calls = calledName(e);
+    return (
+      e.kind === 'receive' || waiting.test(calls) || (calls !== '' && leaving.test(libraryOf(scene.project.code, { calls })?.does ?? ''))
+    );
+  };
+
+  const changed = files.flatMap(({ path }) => changedIn(fileAt(former, path), fileAt(scene, path)));
+  const around = changed.flatMap(({ file, clause }) => within(file, clause));
+  const [moved, held] = [changed.flatMap((each) => each.moved), changed.flatMap((each) => each.held)];
+  // A write that had a transaction of its own behaves as before, but a wait there is now under the lock.
+  const fresh = [...reachedFrom(moved, (e) => runBy(e).filter((part) => !transactionAround(fileOf(part), part)))];
+  const acting = [...fresh.filter((e) => leadsTo([e], writes)), ...[...reachedFrom(held, runBy)].filter((e) => leadsTo([e], waits))];
+
+  const hasConstraint = leadsTo(around, (e) => calledName(e).endsWith('_constraint'));
+  const mayAbort = (e: Expr, byRaising: boolean): boolean => {
+    if (e.kind !== 'call' || isTransaction(e)) return isTransaction(e);
+    if (!writes(e) || isSqlite(scene) || atomOrTagOf(keywordValue(e.args.at(-1), 'mode')) === 'savepoint') return false;
+    const isGiven = e.args[0] !== undefined && definitionOf(fileOf(e), e.args[0]).kind === 'variable';
+    return byRaising || e.name === 'query' || (!/!$|_all$/.test(e.name) && (hasConstraint || isGiven));
+  };
+  const goesOn = (file: FileFacts, body: Expr, pattern?: Expr) =>
+    leadsTo(within(file, body), (e) => writes(e) || (e.kind === 'call' && isRepo(e) && e.name !== 'rollback')) ||
+    resultsOf(body).some((end) => !passesError(scene, file, end, pattern));
+  const aborting = fresh.filter((e) => {
+    const file = fileOf(e);
+    if (e.kind === 'try')
+      return [...e.rescue, ...e.catch].some(({ body }) => goesOn(file, body)) && leadsTo(within(file, e.body), (x) => mayAbort(x, true));
+    if (e.kind === 'capture')
+      return listGivenTo(file, e) && !e.name.endsWith('!') && (writes(e) || leadsTo([e], (x) => mayAbort(x, false)));
+    if (e.kind !== 'call' || !leadsTo([e], (x) => mayAbort(x, false))) return false;
+    const mayFail = e.name === 'query' || resultKindsOf(scene, file, e).some((kind) => kind === 'error' || kind === 'failure');
+    return mayFail && (dropsResult(file, e) || errorBranchesOf(scene, file, e).some((each) => goesOn(each.file, each.body, each.pattern)));
+  });
+  const slow = fresh.filter((e) => waits(e) || (isEnumeration(e) && leadsTo(within(fileOf(e), e), writes)));
+  const sites = (all: readonly Expr[]) => [...new Set(all)].map((e) => ({ file: fileOf(e), e }));
+  const isWritten = (e: Expr) => functionClauseOf(fileOf(e), e)?.def.kind !== 'defdelegate';
+  return { acting: sites(acting.filter(isWritten)), aborting: sites(aborting), slow: sites(slow) };
+}
+
+/** The function clauses that an edit changes. `held` runs in a transaction or after a lock, and `moved` had no transaction before. */
+function changedIn(before: FileFacts | undefined, file: FileFacts | undefined) {
+  if (!before || !file) return [];
+  const missingIn = (other: FileFacts, own: FileFacts) => {
+    const kept = new Set(clausesIn(other).map(({ clause }) => codeAt(other, clause)));
+    return clausesIn(own).filter(({ clause, def }) => !kept.has(codeAt(own, clause)) && !isOwnTransaction(def.name));
+  };
+  const enclosedIn = (own: FileFacts, clause: FunctionClause) => [...descendants(clause.clause)].filter((e) => transactionAround(own, e));
+  const replaced = missingIn(file, before);
+  return missingIn(before, file).map((own) => {
+    const earlier = replaced.filter(({ def }) => def.name === own.def.name).flatMap((clause) => enclosedIn(before, clause));
+    const known = new Set(earlier.map((e) => codeAt(before, e)));
+    const enclosed = enclosedIn(file, own);
+    const locks = enclosed.length === 0 && /\block(?:_row!)?[(:]|advisory_xact/.test(textOf(file, own.clause.range));
+    return {
+      file,
+      clause: own.clause,
+      held: locks ? [...descendants(own.clause)] : enclosed,
+      moved: enclosed.filter((e) => !known.has(codeAt(file, e))),
+    };
+  });
+}
+
+/** The bodies that a call can run: of a function, of a closure in a variable, or of the module's own server. */
+function bodiesRunBy(scene: Scene, file: FileFacts, e: Expr): readonly Site[] {
+  if (e.kind === 'apply') return [definitionOf(file, e.fun)].flatMap((fun) => (fun.kind === 'fn' ? { file, e: fun } : []));
+  if (e.kind !== 'capture' && (e.kind !== 'call' || isRepo(e) || isOwnTransaction(e.name))) return [];
+  const isRequest = calledName(e) === 'GenServer.call';
+  const callee = isRequest ? definitionNamed(scene, moduleOf(file, e)?.name, 'handle_call', 3) : definitionCalled(scene, e);
+  if (!callee || callee.def.kind.startsWith('defmacro')) return [];
+  const given = e.kind === 'call' ? e.args : [];
+  const args = isRequest ? given.slice(1, 2) : given.filter(() => given.length === callee.def.arity);
+  const mayMatch = (pattern: Expr, at: number) => new Set([pattern, args[at]].flatMap((each) => atomOrTagOf(each) ?? [])).size < 2;
+  return callee.def.clauses.flatMap(({ clause }) => (clause.patterns.every(mayMatch) ? { file: callee.file, e: clause.body } : []));
+}
+
+/** Whether a branch ends with an error tuple, a rollback or an exception. Anything else would commit the aborted transaction. */
+function passesError(scene: Scene, file: FileFacts, end: Expr, pattern?: Expr): boolean {
+  if (end.kind === 'tuple' && atomOrTagOf(end) === 'halt') return passesError(scene, file, end.items.at(-1) as Expr, pattern);
+  if (end.kind === 'variable') return variablesNaming(pattern).some(({ name }) => name === end.name);
+  return end.kind !== 'atom' && resultKindsOf(scene, file, end).every((kind) => kind === 'error' || kind === 'failure');
+}
+
+/** The clauses that get the call's error: of a `case` or `with`, or of a function that the result is passed to. */
+function errorBranchesOf(scene: Scene, file: FileFacts, call: Call) {
+  const tagsOf = (e: Expr): readonly string[] =>
+    e.kind === 'match' ? [e.pattern, e.value].flatMap(tagsOf) : [atomOrTagOf(e) ?? []].flat();
+  const taker = parentOf(file, call);
+  const callee = taker?.kind === 'call' && taker.args[0] === call ? definitionCalled(scene, taker) : undefined;
+  const heads = callee?.def.clauses.map(({ clause: { patterns, body } }) => ({ file: callee.file, pattern: patterns[0] as Expr, body }));
+  const branches = heads ?? branchesFor(file, call).map((branch) => ({ ...branch, file }));
+  const named = branches.filter(({ pattern }) => tagsOf(pattern).includes('error'));
+  return named.length > 0 ? named : branches.filter(({ pattern }) => tagsOf(pattern).length === 0);
+}
+
+/** The result is unused, only tested, or one of a loop's, which then goes on with its next round. */
+function dropsResult(file: FileFacts, call: Call): boolean {
+  const [round, loop] = [...ancestorsOf(file, call)].filter((e) => e.kind === 'fn' || e.kind === 'for' || e.kind === 'call');
+  if (round?.kind === 'call' && /^(?:match\?|elem)$/.test(round.name)) return true;
+  const bodies = round?.kind === 'fn' && loop && isEnumeration(loop) ? round.clauses.map(({ body }) => body) : [];
+  return !isResultUsed(file, call) || (round?.kind === 'for' ? [round.body] : bodies).flatMap(resultsOf).includes(call);
+}

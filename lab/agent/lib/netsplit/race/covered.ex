@@ -1,0 +1,32 @@
+defmodule Netsplit.Race.Covered do
+  @moduledoc """
+  Records which of the calls that an edit encloses have run in a transaction, for a raced call.
+  Tests do not count: the SQL sandbox shares one connection between processes and adds savepoints.
+  """
+
+  alias Netsplit.Race.Pause
+
+  @doc "The probe that the CLI wraps around a call. Returns the call's `result`."
+  @spec note(String.t(), result) :: result when result: term
+  def note(id, result) do
+    if :ets.whereis(Pause) != :undefined and Pause.side() in [:a, :b] and enclosed?(),
+      do: Pause.put({:covered, id}, true)
+
+    result
+  end
+
+  @doc "Those of `ids` that have run on this node."
+  @spec among(%{ids: [String.t()]}) :: [String.t()]
+  def among(%{ids: ids}), do: Enum.filter(ids, &Pause.get({:covered, &1}))
+
+  # A task or a server that works for the call cannot see the call's transaction.
+  defp enclosed? do
+    Process.get(:netsplit_root) == nil or Enum.any?(Pause.get(:repos, []), &in_transaction?/1)
+  end
+
+  defp in_transaction?(repo) do
+    repo.in_transaction?()
+  rescue
+    _not_started -> false
+  end
+end

@@ -1,0 +1,26 @@
+/** What keeps an edit from being proven although its races pass, and the caveat for slow work in its transaction. */
+import type { Doubt, Enclosure, NamedPlace } from './edit';
+
+const named = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
+
+/** `covered` are the ids of the probes that ran on the nodes. */
+export function doubtOf({ probes, aborting }: Enclosure, covered: ReadonlySet<string>): Doubt | undefined {
+  const [handled] = aborting;
+  // Coverage cannot settle this: a failed validation takes the same branch, and aborts nothing.
+  if (handled) {
+    const reason = `the code goes on after a failure of ${named(handled)}, which would now abort the whole transaction.`;
+    return { because: 'handled-failure', path: handled.path, line: handled.line, reason };
+  }
+  const missed = probes.find(({ id }) => !covered.has(id));
+  if (!missed) return undefined;
+  const reason = `its transaction encloses ${named(missed)}, which may write or wait, and which no race ran. Review that branch, or race a call that takes it.`;
+  return { because: 'not-run', path: missed.path, line: missed.line, reason };
+}
+
+export const timeoutCaveats = ({ slow }: Enclosure): readonly string[] =>
+  slow
+    .slice(0, 1)
+    .map(
+      (place) =>
+        `${named(place)} now runs in the transaction, which raises after the Repo's timeout (15 s by default). Pass \`timeout:\` if it can take longer.`,
+    );
