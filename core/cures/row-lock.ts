@@ -49,7 +49,7 @@ export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly 
     });
     const guards = [option, ...more].flatMap((each) => each?.guards ?? []);
     if (more.includes(undefined)) return [];
-    const hasWeaker = scene.project.dependencies.has('postgrex') && guards.some(({ table }) => table !== noTable);
+    const hasWeaker = !isSqlite(scene) && guards.some(({ table }) => table !== noTable);
     const weaker = hasWeaker ? draftOf(scene, guards, option.cost, 'FOR NO KEY UPDATE') : undefined;
     if (weaker && guards.some(({ trace, table }) => sharesKeyFirst(trace.call, table, trace.evidence))) return weaker;
     const draft = draftOf(scene, guards, option.cost, 'FOR UPDATE');

@@ -13,6 +13,8 @@ export interface Scene {
   lineNow(path: string, line: number): number;
   /** For the version of a migration. */
   readonly now: Date;
+  /** As the run saw it: a project may depend on both adapters. */
+  readonly isSqlite?: boolean;
 }
 
 const opened = onceFor((_: Scene) => new Map<string, FileFacts | undefined>());
@@ -92,5 +94,4 @@ export const isOnReplica = (scene: Scene, file: FileFacts, call: Call | Capture)
 export const isEcto2 = ({ project }: Scene): boolean => isBefore(project, 'ecto', '3') === true;
 
 /** SQLite has no row locks. A transaction that begins as the writer excludes all others. */
-export const isSqlite = ({ project: { dependencies } }: Scene): boolean =>
-  dependencies.has('ecto_sqlite3') && !dependencies.has('postgrex');
+export const isSqlite = (scene: Scene): boolean => scene.isSqlite === true;

@@ -26,7 +26,7 @@ export function evidenceOfCrash({ run, whole }: { readonly run: Run; readonly wh
     .slice(Math.max(0, done - 1))
     .flatMap(({ writes }) => writes);
   const calls = [callOf('a', whole, [whole], subject, (step) => run.diedAfter !== undefined && together.includes(step))];
-  return { calls, tables: tablesOf(calls, [whole], subject), isCrash: true };
+  return { calls, tables: tablesOf(calls, [whole], subject), isCrash: true, ...(subject.isSqlite && { isSqlite: true }) };
 }
 
 function callOf(side: Side, run: Run, serial: readonly Run[], { names }: Subject, isBlamed: (step: Step) => boolean): SeenCall {

@@ -106,8 +106,9 @@ export function staged({
   const others = { ...projectWith(ecto, adapter), ...files };
   const context = offerContextOf({ path, project: others }, lines.join(lineEnd));
   const project = context.options.context.project ?? assert.fail('no project');
-  const scene = { project, paths: Object.keys(others), lineNow: (_: string, line: number) => line, now: new Date(0) };
-  return { scene, failures: [{ calls: seen, tables, isCrash, isSqlite: adapter === 'ecto_sqlite3' }], context };
+  const isSqlite = adapter === 'ecto_sqlite3';
+  const scene = { project, isSqlite, paths: Object.keys(others), lineNow: (_: string, line: number) => line, now: new Date(0) };
+  return { scene, failures: [{ calls: seen, tables, isCrash, isSqlite }], context };
 }
 
 export function candidatesIn(race: Race): readonly Candidate[] {

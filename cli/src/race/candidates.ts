@@ -41,7 +41,7 @@ export async function candidatesFor(
     [first.place, ...frames].map(({ path }) => path),
   );
   if (!opened) return none;
-  const { scene } = opened;
+  const scene = { ...opened.scene, isSqlite: evidence.some(({ isSqlite }) => isSqlite) };
   const { linted, context } = await opened.lint(first.place.path);
   const lines = [first.place, first.write, ...first.steps.map(({ place }) => place)].flatMap((place) =>
     place?.path === context.path ? scene.lineNow(place.path, place.line) : [],
