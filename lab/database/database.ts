@@ -22,6 +22,8 @@ export interface Column {
   readonly name: string;
   /** Of a domain, its base type. In SQLite, the type of its field in an Ecto schema, or empty. */
   readonly type: string;
+  /** The unique indexes that include the column. The primary key may be missing. */
+  readonly unique?: readonly string[];
 }
 
 /** A schema, or a table in it, that was created after the migrations. */

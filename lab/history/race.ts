@@ -74,6 +74,8 @@ export interface Step {
   readonly changed?: readonly string[];
   /** Set if an SQL statement is in a transaction, or ends it. It tells apart those that one process has open in several Repos. */
   readonly transaction?: number;
+  /** Set if an SQL statement releases a session advisory lock. */
+  readonly unlocks?: true;
   /** Innermost first. */
   readonly stack: readonly Frame[];
   /** If the step loads an argument of the call: where the called function first uses each field of it, in order. */
@@ -95,6 +97,13 @@ export type Rows = Readonly<Record<string, readonly Readonly<Record<string, stri
 
 export type NodeCount = 1 | 2;
 
+/** A session advisory lock that a connection still holds although it is back in its pool. */
+export interface LeftLock {
+  readonly side: Side;
+  /** Where the call took it. */
+  readonly stack: readonly Frame[];
+}
+
 /** One execution, from a fresh state. */
 export interface Run {
   readonly nodes: NodeCount;
@@ -105,6 +114,7 @@ export interface Run {
   readonly diedAfter?: number;
   /** In a serial order: the calls that are a worker's `perform/1`, and whether the job has another attempt. */
   readonly jobs?: Readonly<Partial<Record<Side, 'retried' | 'last'>>>;
+  readonly leftLocks?: readonly LeftLock[];
   /** Whether the steps began as the schedule asked. */
   readonly followed: boolean;
   readonly answers: Readonly<Partial<Record<Side, Answer>>>;

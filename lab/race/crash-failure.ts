@@ -2,7 +2,7 @@
 import { effectKindOf, effectNameOf, effectNoun } from '../history/effects';
 import type { Place } from '../history/place';
 import type { Frame, Step } from '../history/race';
-import { isValueChange, referencedTable } from '../oracles/race/changes';
+import { isNumber, isValueChange, referencedTable } from '../oracles/race/changes';
 import { differences, shownValue, tellingChanges } from '../oracles/race/differences';
 import { type Durable, durableSteps, writesTo } from '../oracles/race/durable';
 import type { Outcome } from '../oracles/race/outcome';
@@ -40,10 +40,14 @@ export function describeCrash(damaged: Damaged, harm: Harm, scenario: Scenario, 
     steps: stepsOf(damaged),
     differences: differencesOf(damaged, hide),
     rank: -weight,
+    ...(hasWrongAmount(damage) && { differsInAmount: true as const }),
     // The race file of information would pass.
     ...(severity !== 'info' && savedAs(scenario, calls, run)),
   };
 }
+
+const hasWrongAmount = ({ total, changes }: Damage): boolean =>
+  total !== undefined || changes.filter(isValueChange).some(({ got, wanted }) => isNumber(got) && isNumber(wanted));
 
 const placeOf = (frame: Frame | undefined): Place | undefined => frame && { path: frame.path, line: frame.line };
 

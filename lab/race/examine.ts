@@ -1,18 +1,21 @@
 /** Examines one scenario: runs the serial orders, searches the interleavings, and keeps the failures to report. */
 import type { NodeCount, Run, Step, Store, Term } from '../history/race';
+import { earlyReadOf } from '../oracles/race/early-read';
 import { isHarmless, tiesOf } from '../oracles/race/harm';
 import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides, tagOf } from '../oracles/race/outcome';
 import { createHider } from '../oracles/race/secrets';
 import type { Failed, FailureKind } from '../oracles/race/verdict';
-import { answersAre, isAccepted, isExcused } from './accepted';
+import { answersAre, isAccepted, isExcused, reasonsFor } from './accepted';
+import { findEarlyRead } from './early-read';
 import { evidenceOfRace } from './evidence';
 import { describeFailure, describeTie, describeUnclear } from './failure';
 import type { RaceFailure, ScenarioResult } from './result';
 import { ScenarioError, type Stage } from './runner';
 import type { Limits, Scenario } from './scenario';
 import { firstSchedules, isMirrored, isOperation, type Schedule, sharesState, successors } from './search';
-import { orders, Trials } from './trials';
+import { describeEarlyRead, describeLockLeak } from './single-call-failure';
+import { LockLeft, orders, Trials } from './trials';
 
 export const defaultLimits: Limits = { steps: 500, schedules: 1000, rows: 10_000, callMs: 10_000 };
 
@@ -46,7 +49,7 @@ export class Examination {
     private readonly scenario: Scenario,
     private readonly stage: Stage,
     private readonly limits: Limits,
-    beforeRun: () => void,
+    private readonly beforeRun: () => void,
   ) {
     this.#trials = new Trials(scenario, stage, limits, beforeRun);
   }
@@ -76,6 +79,16 @@ export class Examination {
   }
 
   async run(): Promise<void> {
+    try {
+      await this.#examine();
+    } catch (error) {
+      if (!(error instanceof LockLeft) || this.scenario.accept?.includes('hangs')) throw error;
+      this.#schedules++;
+      this.failures.unshift(describeLockLeak(error.leak, error.run, this.scenario, this.stage));
+    }
+  }
+
+  async #examine(): Promise<void> {
     const { nodes = [2, 1], optional, requiresWrite } = this.scenario;
     const main = nodes.includes(2) ? 2 : 1;
     // Recorded calls ran one after the other without a restart. They are judged by rows, and two nodes do not share their memory.
@@ -93,6 +106,7 @@ export class Examination {
     // On the database alone, a race shows on one node as it does on two.
     const isFound = agree && this.#isHarmFound();
     if (compares && !isFound && this.#trials.touchesMemory && this.#trials.localPauses) await this.#explore(1);
+    if (agree) await this.#checkSubscribers(serial);
 
     if (this.failures.some(({ severity }) => severity !== 'info')) return;
     this.stage.checkCompared();
@@ -106,6 +120,17 @@ export class Examination {
     const mayWrite = ({ effect }: Step) => effect === 'write' || (effect === 'message' && this.scenario.observe !== undefined);
     if (serial.every((run) => isRefusedFirst(run) && !run.steps.some(mayWrite)))
       throw new NothingShared('both calls return an error even when they run first. Use a setup in which they succeed.');
+  }
+
+  async #checkSubscribers(serial: readonly Run[]): Promise<void> {
+    const { a, b } = this.scenario;
+    for (const run of JSON.stringify(a) === JSON.stringify(b) ? serial.slice(0, 1) : serial) {
+      // The failure that the search found already shows this cause.
+      if (this.#worst && earlyReadOf(this.#worst.run)) return;
+      const early = await findEarlyRead(run, this.stage, this.beforeRun);
+      if (early)
+        this.failures.unshift(describeEarlyRead(early, this.scenario, this.stage, reasonsFor([...this.#accepted.values()], 'state')));
+    }
   }
 
   async #serial(nodes: NodeCount): Promise<readonly Run[]> {

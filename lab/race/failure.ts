@@ -3,7 +3,7 @@
 import { shortened } from '../../core/text/words';
 import type { Place } from '../history/place';
 import type { Frame, Run, Side, Step } from '../history/race';
-import type { Tie } from '../oracles/race/harm';
+import { hasWrongAmount, type Tie } from '../oracles/race/harm';
 import { sides } from '../oracles/race/outcome';
 import { createHider, holdsSecretOf, maskSource, secretsOf } from '../oracles/race/secrets';
 import type { Failed } from '../oracles/race/verdict';
@@ -40,6 +40,7 @@ export function describeFailure(
     ...(isMinor(failed, scenario) && { severity: 'warning' as const }),
     message: message + cause,
     rank: -harm,
+    ...(hasWrongAmount(harm) && { differsInAmount: true as const }),
     ...evidence,
     ...(failed.bothSucceed && { conflicts: { ...evidence.conflicts, bothSucceed: true as const } }),
     differences: [...failed.differences, ...exceptions(run)],
@@ -61,7 +62,7 @@ const excuses: Readonly<Record<Excuse, string>> = {
 function withChecks(names: Names, scenario: Scenario): Names {
   const titled = (side: Side, call = scenario[side]) =>
     call.kind === 'recorded' && call.after ? `${names[side]} after ${call.after}` : names[side];
-  return { a: titled('a'), b: scenario.derived === 'sibling' ? 'itself on a similar row' : titled('b') };
+  return { a: titled('a'), b: scenario.derived === 'sibling' || scenario.derived === 'copy' ? 'itself on a similar row' : titled('b') };
 }
 
 /** It loses its race file, since the scenario passes. */

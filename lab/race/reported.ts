@@ -45,6 +45,10 @@ export interface RaceFailure {
   readonly calls: Readonly<Record<Side, string>>;
   readonly steps: readonly ShownStep[];
   readonly differences: readonly string[];
+  /** A stored number is wrong. Such failures are most often real, so reports list them first. */
+  readonly differsInAmount?: true;
+  /** Set if the run itself shows what to do. */
+  readonly remedy?: string;
   /** Of two failures at one line, the one with the lower rank is shown. */
   readonly rank: number;
   /** Absent if the arguments of a recorded call cannot be written down. */

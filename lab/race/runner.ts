@@ -4,7 +4,7 @@ import path from 'node:path';
 import { shortened } from '../../core/text/words';
 import type { Snapshot, Table } from '../database/database';
 import { LabError } from '../error';
-import type { Answer, Frame, History, NodeCount, Rows, Run, Side, Step } from '../history/race';
+import type { Answer, Frame, History, LeftLock, NodeCount, Rows, Run, Side, Step } from '../history/race';
 import type { Lab } from '../lab';
 import type { LabNode } from '../nodes/node';
 import { event, type NoArgument, request } from '../nodes/protocol';
@@ -30,6 +30,8 @@ export interface RunRequest {
   readonly isRetry?: boolean;
   /** In a serial order: kill call `a` after this many steps, unless it has returned. */
   readonly crashAfter?: number;
+  /** Whether a commit runs before or after the call's other processes. With either, their memory is read in place of `observe`. */
+  readonly commits?: 'first' | 'last';
   /** Restart the application even if no write to its memory was seen. */
   readonly restart: boolean;
   /** Do not restart the application although its memory was written. */
@@ -70,7 +72,7 @@ export interface Stage {
 type Text = { text: string; quoted: string | undefined } | undefined;
 type Names = Partial<Record<Side, string | null>>;
 type Conducted = Pick<Run, 'steps' | 'answers' | 'followed'> &
-  Required<Pick<Run, 'jobs'>> & { died: boolean; ending: 'returned' | 'timeout' | 'too_many_steps' };
+  Required<Pick<Run, 'jobs'>> & { died: boolean; left_locks: LeftLock[]; ending: 'returned' | 'timeout' | 'too_many_steps' };
 type Conduct = {
   nodes: string[];
   calls: string[];
@@ -80,6 +82,7 @@ type Conduct = {
   timeout: number;
   linger: number;
   retry: boolean;
+  late_commits: boolean;
   crash_after: number | null;
 };
 
@@ -98,6 +101,7 @@ const compile = request<{ prelude: Text; setup: Text; parts: object; file: strin
 const load = request<{ code: string; file: string | undefined }>('Netsplit.Race.Program', 'load');
 const setup = request<{ compiled: boolean; recorded: object; timeout: number }, Answer | null>('Netsplit.Race.Program', 'setup');
 const observe = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Program', 'observe');
+const observeMemory = request<{ nodes: string[]; timeout: number }, Answer[]>('Netsplit.Race.Memory', 'observe');
 const repeatCall = request<{ most: number; timeout: number; within: number | null }, Repeated>('Netsplit.Race.Program', 'repeat');
 const conduct = request<Conduct, Conducted>('Netsplit.Race.Conductor', 'run');
 const lockWaits = request<{ count: number }>('Netsplit.Race.Conductor', 'lock_waits');
@@ -244,6 +248,7 @@ export class Runner {
         timeout: limits.callMs + lingerMs,
         linger: lingerMs,
         retry: isRetry,
+        late_commits: asked.commits === 'last',
         crash_after: crashAfter,
       };
       const done = await first.call(conduct, { nodes, calls, serial, prefix: serial ? calls.slice(0, 1) : prefix, ...options });
@@ -252,7 +257,8 @@ export class Runner {
       if (done.ending === 'too_many_steps')
         throw new ScenarioError(`the calls take more than ${limits.steps} steps. Race smaller calls, or raise --max-steps.`);
       const isComplete = done.ending === 'returned';
-      const observed = scenario.observe && isComplete ? await first.call(observe, { nodes, timeout: limits.callMs }) : [];
+      const observer = asked.commits ? observeMemory : scenario.observe && observe;
+      const observed = observer && isComplete ? await first.call(observer, { nodes, timeout: limits.callMs }) : [];
       const answers = Object.fromEntries(calls.map((side) => [side, this.#located(done.answers[side as Side] ?? { timeout: true })]));
       const [stored, effects] = await Promise.all([
         tables.afterCalls(done.steps.map((step): Step => this.#located(step))),
@@ -267,8 +273,18 @@ export class Runner {
           }
         : stored;
       checkSize(found.rows, limits);
+      const locks = done.left_locks.length > 0 && { leftLocks: done.left_locks.map((lock) => this.#located(lock)) };
       const death = done.died && crashAfter !== null && { diedAfter: crashAfter };
-      return { nodes: count, ...(serial && { order, jobs: done.jobs }), ...death, followed: done.followed, answers, observed, ...found };
+      return {
+        nodes: count,
+        ...(serial && { order, jobs: done.jobs }),
+        ...death,
+        ...locks,
+        followed: done.followed,
+        answers,
+        observed,
+        ...found,
+      };
     };
 
     const checkCompared = () => {

@@ -70,10 +70,11 @@ export interface Limits {
 
 /**
  * - `sibling`: a call, and the same call on a similar row.
+ * - `copy`: a call, and the same call on a copy of a row that it names.
  * - `rival`: two requests of different tests, on one row.
  * - `limit`: two calls that start one row or one call below a limit.
  */
-export type Derivation = 'sibling' | 'rival' | 'limit';
+export type Derivation = 'sibling' | 'copy' | 'rival' | 'limit';
 
 export interface Scenario {
   /** Unique in a run and the same in every run: `--shard` divides by it. */

@@ -1,10 +1,10 @@
 /**
- * Keeps a derived pair only if one of its calls can make the other refuse, and finds the limits of repeated calls. That takes one or two serial runs
+ * Keeps a derived pair only if one of its calls can change what the other does, and finds the limits of repeated calls. That takes one or two serial runs
  * each, before any scenario is announced.
  */
 import { counted } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
-import { isValueChange, writtenIn } from '../oracles/race/changes';
+import { changesOf, isValueChange, writtenIn } from '../oracles/race/changes';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { defaultLimits } from './examine';
 import type { Lanes } from './lanes';
@@ -55,7 +55,7 @@ export async function screen(
   const untried = verdicts.filter((verdict) => verdict === undefined).length;
   const [tried, kept] = [derived.length - untried, contested.size];
   const notes = [
-    ...(tried > 0 ? [`Of ${counted(tried, 'pair')} that no test makes, kept ${kept} in which one call makes the other refuse.`] : []),
+    ...(tried > 0 ? [`Of ${counted(tried, 'pair')} that no test makes, kept ${kept} in which one call changes what the other does.`] : []),
     ...(untried > 0 ? [`Not tried within the time budget: ${counted(untried, 'pair')} that no test makes.`] : []),
   ];
   return { scenarios, notes };
@@ -67,6 +67,15 @@ async function isContested(scenario: Scenario, runner: Runner): Promise<boolean>
   const limits = { ...defaultLimits, ...scenario.limits };
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, () => {});
   [trials.localPauses, trials.keepsMemory] = [false, true];
+  if (scenario.derived === 'copy') {
+    // The two calls are alike, so one order stands for both.
+    for (const order of ['b', 'ab'] as const) {
+      const run = await trials.run({ nodes: nodesOf(scenario), order });
+      trials.add([run]);
+      if (!firstSucceeds(trials.history, run)) return false;
+    }
+    return dependsOnFirst(trials.history);
+  }
   // Call b is the one that has not run on these rows.
   for (const order of ['ba', 'ab'] as const) {
     const run = await trials.run({ nodes: nodesOf(scenario), order });
@@ -113,4 +122,22 @@ export function dependsOnOrder(history: History): boolean {
   const run = asSecond[loser];
   const deletes = writtenIn(run, history).some((change) => !isValueChange(change) && change.got < change.wanted);
   return !(deletes && /^(?:nil$|\{:error, :not_found\}|\*\* \([\w.]*(?:NoResults|NotFound|Stale))/.test(outcomes.of(run).answers[loser]));
+}
+
+/** Whether call `b` answers or writes otherwise after `a` than alone. `history` has those two runs. */
+export function dependsOnFirst(history: History): boolean {
+  const [alone, second] = ['b', 'ab'].map((order) => history.runs.find((run) => run.order === order));
+  if (!alone || !second) return false;
+  const { of } = outcomesOf(history);
+  const writesOf = ({ steps }: Run) =>
+    steps.flatMap(({ side, effect, label, changed }) => (side === 'b' && effect === 'write' ? `${label} ${changed}` : [])).join();
+  if (of(alone).kinds.b !== of(second).kinds.b || writesOf(alone) !== writesOf(second)) return true;
+  // A value that `b` stores by itself and that is missing after both calls was computed from what `a` changes, such as a total.
+  const { tables, before } = of(alone);
+  return changesOf(tables, before, history.keys)
+    .filter(isValueChange)
+    .some(({ table, column, got }) => {
+      const holders = (run: Run) => (of(run).tables[table] ?? []).filter((row) => row[column] === got).length;
+      return holders(second) < holders(alone);
+    });
 }

@@ -1,5 +1,6 @@
 /** The runs of one scenario and their history. Runs are quick until a suspicion has to be confirmed, which takes careful ones. */
 import type { History, NodeCount, Run } from '../history/race';
+import { type LockLeak, lockLeakOf } from '../oracles/race/left-lock';
 import { nodesAgree } from '../oracles/race/nodes-agree';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { serializable } from '../oracles/race/serializable';
@@ -12,6 +13,17 @@ export const orders = ['ab', 'ba'] as const;
 const replays = 3;
 /** A replay waits this long for timers, so that state which converges by itself is no failure. */
 const lingerMs = 200;
+
+/** The run cannot be compared with others, but is a failure by itself. */
+export class LockLeft extends ScenarioError {
+  constructor(
+    name: string,
+    readonly leak: LockLeak,
+    readonly run: Run,
+  ) {
+    super(`${name} leaves a session advisory lock on a pooled connection.`);
+  }
+}
 
 export class Trials {
   /** Why an outcome could be neither confirmed nor dismissed. */
@@ -60,6 +72,8 @@ export class Trials {
     const lingers = this.#lingers || (careful && (this.touchesMemory || observe !== undefined));
     const memory = { keepsMemory: this.keepsMemory, localPauses: this.localPauses };
     const run = await this.stage.run({ ...request, ...memory, spansEdit: this.spansEdit, restart, lingerMs: lingers ? lingerMs : 0 });
+    const leak = lockLeakOf(run);
+    if (leak) throw new LockLeft(this.stage.names[leak.side], leak, run);
     const stuck = request.order !== undefined && sides.find((side) => 'timeout' in (run.answers[side] ?? {}));
     if (stuck)
       throw new ScenarioError(

@@ -1,4 +1,4 @@
-/** Siblings, rivals and limits on the real Ecto. */
+/** Siblings, copies, rivals, limits, leaked locks and early reloads on the real Ecto. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { fromTests, project, run, statuses } from './run';
@@ -19,6 +19,12 @@ test('pairs that no test makes fail, also when they are saved, and their fixed t
     'Limits.add_room/1 with itself, one below a limit',
     'Limits.seat/2 with itself, one below a limit',
     'Limits.add_page/1 with itself',
+    'Copies.pack/1 with itself on a copy of a row',
+    'Copies.redeem/2 with itself on a copy of a row',
+    'Turns.waiting/0 with itself',
+    'Turns.trying/0 with itself',
+    'Notices.to_state/0 with itself',
+    'Notices.to_table/0 with itself',
   ];
   assert.deepEqual(missing('failed', failing), [], text);
   const fixed = [
@@ -26,6 +32,11 @@ test('pairs that no test makes fail, also when they are saved, and their fixed t
     'Fixed.seat/2 with itself, one below a limit',
     'Fixed.sign/1 with Fixed.void/1',
     'Fixed.pay/1 with Fixed.waive/1',
+    'Copies.pack_locked/1 with itself on a copy of a row',
+    'Turns.checked_out/0 with itself',
+    'Notices.counted/0 with itself',
+    'Notices.reloaded/0 with itself',
+    'Notices.committed/0 with itself',
     'Fixed.bump/1 with itself',
     'Fixed.ensure_page/1 with itself',
   ];

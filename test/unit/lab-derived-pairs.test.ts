@@ -8,6 +8,7 @@ import { isAccepted } from '../../lab/race/accepted';
 import { derivePairs } from '../../lab/race/from-tests/derived/derive';
 import { substituteSource, substituteTerm } from '../../lab/race/from-tests/derived/substitution';
 import type { CallEvent, RecordedEvent } from '../../lab/race/from-tests/recording';
+import { withValues } from '../../lab/race/from-tests/setup-source';
 import type { Scenario } from '../../lab/race/scenario';
 import { dependsOnOrder, firstSucceeds } from '../../lab/race/screen';
 
@@ -20,7 +21,10 @@ const tables = {
 };
 const columns = {
   Repo: Object.fromEntries(
-    Object.entries(tables).map(([table, names]) => [`public.${table}`, names.map((name) => ({ name, type: 'text' }))]),
+    Object.entries(tables).map(([table, names]) => [
+      `public.${table}`,
+      names.map((name) => ({ name, type: 'text', unique: table === 'members' && name.endsWith('_id') ? ['one_membership'] : [] })),
+    ]),
   ),
 };
 const statements = {
@@ -84,7 +88,13 @@ function call(name: string, source: string, ran: readonly Statement[], rows: Sna
 const prelude = Object.values(statements).map((sql, id): RecordedEvent => ({ type: 'statement', id, sql }));
 async function derive(calls: readonly CallEvent[], from = files) {
   const { pairs, untried } = await derivePairs([...prelude, ...calls], from, columns, []);
-  return { pairs: pairs.filter(({ repeats }) => !repeats), repeated: pairs.filter(({ repeats }) => repeats), untried };
+  const copies = pairs.filter(({ kind }) => kind === 'copy');
+  return {
+    copies,
+    pairs: pairs.filter(({ repeats, kind }) => !repeats && kind !== 'copy'),
+    repeated: pairs.filter(({ repeats }) => repeats),
+    untried,
+  };
 }
 const shown = ({ function: name, argumentsText }: CallEvent) => short(`${name}(${argumentsText})`);
 const pairsOf = async (...calls: readonly CallEvent[]) =>
@@ -124,6 +134,24 @@ test('siblings are also tried as the last two of their kind', async () => {
     pairs.map(({ a }) => rowsOf(a, 'members').length),
     [4, 3],
   );
+});
+
+test('a copied row replaces its peers, and gets another parent where a unique index needs one', async () => {
+  const [pair, ...more] = (await derive([remove('@10', team('owner', 'guest', 'owner'))])).copies;
+  assert.ok(pair);
+  assert.deepEqual([shown(pair.a), shown(pair.b), more], ['remove(@10)', 'remove(@13)', []]);
+  const [, user] = /^\((.{36}),u0\.org2\)$/.exec(rowsOf(pair.a, 'users')[1]) ?? [];
+  assert.deepEqual(rowsOf(pair.a, 'members'), ['(@10,@1,%0,owner)', `(@13,@1,${user},owner)`, '(@11,@1,%1,guest)']);
+});
+
+test('no row is copied for a call that sees only the row that it changes', async () => {
+  assert.deepEqual((await derive([decide('accept', '"%1", @1', { users: ['%1,a'], offers: ['@1,%1,A,open'] })])).copies, []);
+});
+
+test('a copy in SQLite keeps the storage class of each value', () => {
+  const contents = JSON.parse('{"dialect": "sqlite", "columns": {"t": ["id", "uuid", "name", "note"]}}');
+  const row = withValues(`1,X'${'00'.repeat(16)}','it''s',NULL`, ['2', long('%1'), "it's2", null], 't', contents, {});
+  assert.equal(row, "2,X'00000000000040008000000000000001','it''s2',NULL");
 });
 
 test('a rival gets the row of the other test, and the rows that belong to it', async () => {

@@ -227,3 +227,13 @@ test('what check warns about is raced first, then what changes a number other th
     ['warned', 'charge', 'spend', 'open', 'rename', 'note', 'crashed'],
   );
 });
+
+test('an error in which an amount differs is listed first, and the other findings keep their order', async () => {
+  const amount = { differsInAmount: true } as const;
+  const failures = [failure('cook'), failure('take', amount), failure('pay', { ...amount, severity: 'info' }), failure('deliver')];
+  const { all } = await reported(writeProject(files), failures);
+  assert.deepEqual(
+    findingsOf(all).map(({ finding }) => finding.message),
+    ['take.', 'deliver.', 'cook.', 'pay.'],
+  );
+});

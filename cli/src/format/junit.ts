@@ -1,9 +1,16 @@
 /** JUnit's XML: a suite for each file with findings, a failed case for each of its rules. */
+import { groupBy } from '../../../core/elixir/facts';
 import type { LintFinding } from '../../../core/lint/linter';
-import { type FileResult, type Report, regionOf } from '../output/report';
+import { findingsOf, type Report, regionOf } from '../output/report';
 
 export function formatJunit(report: Report): string {
-  const suites = report.results.filter(({ findings }) => findings.length > 0).map((result) => suiteOf(report, result));
+  const suites = [...groupBy(findingsOf(report), ({ path }) => path)].map(([path, own]) =>
+    suiteOf(
+      report,
+      path,
+      own.map(({ finding }) => finding),
+    ),
+  );
   const cases = suites.reduce((sum, suite) => sum + suite.cases, 0);
   // Readers of the format take a report without any case for a broken one.
   const passed =
@@ -16,7 +23,7 @@ export function formatJunit(report: Report): string {
   ].join('');
 }
 
-function suiteOf(report: Report, { path, findings }: FileResult): { readonly xml: string; readonly cases: number } {
+function suiteOf(report: Report, path: string, findings: readonly LintFinding[]): { readonly xml: string; readonly cases: number } {
   const byRule = new Map<string, LintFinding[]>();
   for (const finding of findings) byRule.set(finding.rule.id, [...(byRule.get(finding.rule.id) ?? []), finding]);
   const cases = [...byRule].map(([id, own]) => caseOf(report, path, id, own));

@@ -9,6 +9,7 @@ import { pageOf } from '../../../core/lint/pages/index';
 import type { Severity } from '../../../core/lint/rule';
 import type { Range } from '../../../core/text/positions';
 import {
+  byPriority,
   describeNote,
   type FileResult,
   type Note,
@@ -80,28 +81,31 @@ function resultsOf(report: Report): readonly object[] {
   const fingerprintOf = createFingerprints(report);
   // Where one result tells whether it is suppressed, all of them have to.
   const telling = report.listsSuppressed && report.results.some((result) => result.suppressed.length > 0);
-  return report.results.flatMap((result) => {
+  const entries = report.results.flatMap((result) => {
     const lineHashOf = createLineHashes(report.documents.get(result.path)?.text ?? '');
     // A fingerprint counts the equal findings before it, also those that are left out.
     const all = inOrder(result).map((one) => ({ ...one, fingerprint: fingerprintOf(result.path, one.finding) }));
     return all
       .filter(({ suppressed, isFolded }) => !isFolded && (report.listsSuppressed || !suppressed))
-      .map(({ finding, suppressed, fingerprint }) => ({
-        ruleId: finding.rule.id,
-        ruleIndex: index.get(finding.rule.id) ?? -1,
-        level: levels[finding.severity],
-        message: messageOf(finding.message),
-        locations: [locationOf(report, result.path, finding.range)],
-        ...(finding.related && finding.related.length > 0 && { relatedLocations: relatedLocations(report, result.path, finding) }),
-        ...fixesOf(report, result.path, finding),
-        partialFingerprints: {
-          'netsplit/v1': fingerprint,
-          primaryLocationLineHash: lineHashOf(regionOf(report, result.path, finding.range).start.line),
-        },
-        ...(telling && { suppressions: suppressed ? [suppressionOf(suppressed)] : [] }),
-        properties: { severity: finding.severity satisfies Severity },
-      }));
+      .map((one) => ({ ...one, result, lineHashOf }));
   });
+  return entries
+    .sort((a, b) => byPriority(a.finding, b.finding))
+    .map(({ finding, suppressed, fingerprint, result, lineHashOf }) => ({
+      ruleId: finding.rule.id,
+      ruleIndex: index.get(finding.rule.id) ?? -1,
+      level: levels[finding.severity],
+      message: messageOf(finding.message),
+      locations: [locationOf(report, result.path, finding.range)],
+      ...(finding.related && finding.related.length > 0 && { relatedLocations: relatedLocations(report, result.path, finding) }),
+      ...fixesOf(report, result.path, finding),
+      partialFingerprints: {
+        'netsplit/v1': fingerprint,
+        primaryLocationLineHash: lineHashOf(regionOf(report, result.path, finding.range).start.line),
+      },
+      ...(telling && { suppressions: suppressed ? [suppressionOf(suppressed)] : [] }),
+      properties: { severity: finding.severity satisfies Severity },
+    }));
 }
 
 /** Single braces would be placeholders (SARIF 3.11.5). */

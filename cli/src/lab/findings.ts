@@ -24,6 +24,7 @@ export interface LabFailure {
   readonly severity: Severity;
   readonly message: string;
   readonly place: Place;
+  readonly differsInAmount?: true;
 }
 
 /** A failure, and the scenario or drill in which it showed. */
@@ -117,6 +118,7 @@ export async function findingsFrom(run: Occurrences, { workspace, disk }: RunWor
       formerPlaces,
       failure,
       occurrences: group,
+      ...(failure.differsInAmount && (level === 'error' || level === 'warning') && { isListedFirst: true }),
       ...(designKind && { designKind, designSubject: await subjectAt(place) }),
     };
     const directive = directives.get(group[0]);

@@ -15,6 +15,8 @@ export interface ReportedFinding extends LintFinding {
   readonly offers?: readonly Offer[];
   /** Where it has a use case in the design wizard. Once it is collected, `project` is relative to the working directory. */
   readonly designSubject?: DesignSubject;
+  /** Every format lists the finding before those without this flag, whatever its path. */
+  readonly isListedFirst?: boolean;
 }
 
 export interface ReportedRule extends Rule {
@@ -136,9 +138,13 @@ export function repositoryPath({ root, cwd }: Report, path: string): string {
   return relativePath(root, resolve(cwd, path));
 }
 
+export const byPriority = (a: ReportedFinding, b: ReportedFinding): number => Number(!a.isListedFirst) - Number(!b.isListedFirst);
+
 /** Every finding with its path, in the order of the report. */
 export function findingsOf(report: Pick<Report, 'results'>): readonly { readonly path: string; readonly finding: LintFinding }[] {
-  return report.results.flatMap(({ path, findings }) => findings.map((finding) => ({ path, finding })));
+  return report.results
+    .flatMap(({ path, findings }) => findings.map((finding) => ({ path, finding })))
+    .sort((a, b) => byPriority(a.finding, b.finding));
 }
 
 export function foldedByCause({ results, documents }: Findings): Findings {

@@ -80,7 +80,7 @@ function titleOf(side: ShownStep['side'], nodes: number, isRetry: boolean | unde
 }
 
 export function jsonFailure(failure: RaceFailure, shown: Shown): object {
-  const { place, write, conflicts: _conflicts, steps, rank: _, evidence: _evidence, raceFile, ...rest } = failure;
+  const { place, write, conflicts: _conflicts, steps, rank: _, differsInAmount: _amount, evidence: _evidence, raceFile, ...rest } = failure;
   const remedy = remedyFor(failure);
   return {
     ...rest,

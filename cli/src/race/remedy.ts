@@ -19,9 +19,10 @@ export function reviseRemedy(failures: readonly RaceFailure[], built: readonly C
 
 /** The message of a crash ends in its own remedy, and other information than a tie needs none. */
 export function remedyFor(failure: RaceFailure): string | undefined {
-  const { rule, kind, severity, isRetry, evidence } = failure;
+  const { rule, kind, severity, isRetry, evidence, remedy } = failure;
   if (rule === 'race-ordering-tie') return 'Also sort by a unique column.';
   if (isRetry || severity === 'info') return undefined;
+  if (remedy) return remedy;
   if (rule === 'race-nodes-differ') return "Move the state out of one node's memory, or update it on every node.";
   if (revised.has(failure)) return revised.get(failure);
   if (kind === 'hangs') return 'Take the locks in one order, and let no two processes call each other.';

@@ -4,7 +4,7 @@ import { counted } from '../../../core/text/words';
 import type { RaceReport, ScenarioResult, Status } from '../../../lab/race/result';
 import type { Shown } from '../files/shown-paths';
 import { amountsOf, describeAmounts } from '../lab/text';
-import type { Report } from '../output/report';
+import { byPriority, type Report } from '../output/report';
 import { type Colours, oneLine } from '../terminal/text';
 import { changeLines, describeChange } from './change';
 import { checkedLines, describeLeftOut } from './checked';
@@ -17,7 +17,7 @@ const mostListed = 10;
 
 export function findingTexts(report: Report, shown: Shown, colours: Colours, width: number): readonly string[] {
   return [...raceFindingsOf(report)]
-    .sort((a, b) => a.finding.failure.rank - b.finding.failure.rank)
+    .sort((a, b) => byPriority(a.finding, b.finding) || a.finding.failure.rank - b.finding.failure.rank)
     .map(({ path, finding }) => findingText(report, path, finding, shown, colours, width));
 }
 

@@ -168,8 +168,11 @@ export function catalogQuery(versionsTables: readonly string[], mark: string): s
 /** Returns `Columns` as JSON. */
 export const columnsQuery = `
   SELECT coalesce(json_object_agg(format('%I.%I', nspname, relname), (
-    SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN json_build_object('name', quote_ident(attname),
-      'type', format_type(CASE typtype WHEN 'd' THEN typbasetype ELSE atttypid END, NULL)) END ORDER BY attnum), '[]')
+    SELECT coalesce(json_agg(CASE WHEN attgenerated = '' THEN json_strip_nulls(json_build_object('name', quote_ident(attname),
+      'unique', (SELECT json_agg(indexrelid::regclass::text ORDER BY indexrelid) FROM pg_index
+        WHERE indrelid = c.oid AND indisunique AND NOT (indisprimary AND indnatts = 1)
+          AND (attnum = ANY (indkey) OR attname::text = ANY (regexp_split_to_array(pg_get_expr(indexprs, indrelid), '[^[:alnum:]_]+')))),
+      'type', format_type(CASE typtype WHEN 'd' THEN typbasetype ELSE atttypid END, NULL))) END ORDER BY attnum), '[]')
     FROM pg_attribute JOIN pg_type t ON t.oid = atttypid
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped)), '{}')::text
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace

@@ -13,6 +13,7 @@ import {
   rowid,
   schemaVersionQuery,
   snapshotQuery,
+  uniqueColumnsQuery,
 } from './sql';
 import { literalsOf, textOf } from './values';
 
@@ -121,7 +122,14 @@ export class ScratchFile implements Part {
   }
 
   async columns(): Promise<Columns> {
-    const typed = (table: string, names: readonly string[]) => names.map((name) => ({ name, type: this.#typeOf(table, name) }));
+    const indexed: readonly (readonly [table: string, column: string, index: string])[] = JSON.parse(
+      await this.file.query(uniqueColumnsQuery),
+    );
+    const typed = (table: string, names: readonly string[]) =>
+      names.map((name) => {
+        const unique = indexed.flatMap(([of, column, index]) => (of === table && column === name ? index : []));
+        return { name, type: this.#typeOf(table, name), ...(unique.length > 0 && { unique }) };
+      });
     return Object.fromEntries(this.migrated.tables.map(({ name, columns }) => [name, typed(name, columns)]));
   }
 

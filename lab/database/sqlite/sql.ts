@@ -159,3 +159,7 @@ export function restoreScript(present: Catalog, migrated: Catalog, wanted: FileC
     ...[...migrated.objects, ...wanted.added].filter(isTrigger).map(({ sql }) => sql),
   ].join('\n;\n');
 }
+
+/** Returns JSON: the table, the column and the index for each column of a unique index. */
+export const uniqueColumnsQuery = `SELECT json_group_array(json_array(t.name, c.name, i.name))
+  FROM sqlite_master t, pragma_index_list(t.name) i, pragma_index_info(i.name) c WHERE t.type = 'table' AND i."unique" AND i.origin <> 'pk'`;

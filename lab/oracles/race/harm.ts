@@ -23,6 +23,8 @@ export const weights = {
 /** The search goes on to longer schedules after such a failure. */
 export const isHarmless = (harm: number): boolean => harm < weights.hangs;
 
+export const hasWrongAmount = (harm: number): boolean => (harm & (weights.newNumber | weights.amount | weights.lostAmount)) !== 0;
+
 /** `ofRows` are the weights of the differences in the rows. */
 export function harmOf(
   kind: 'state' | keyof typeof weights,

@@ -28,6 +28,21 @@ export function postgresRows(table: string, contents: Contents, columns: Columns
   );
 }
 
+/** `values` lacks the generated columns. */
+export function postgresRowWith(
+  row: string,
+  values: readonly (string | null)[],
+  table: string,
+  contents: Contents,
+  columns: Columns,
+): string {
+  const known = columnsOf(table, contents, columns);
+  let next = 0;
+  const fields = fieldsOf(row).map((old, index) => (known[index] ? (values[next++] ?? null) : old));
+  const quoted = (field: string) => (/^[\w.@-]+$/.test(field) ? field : `"${field.replace(/["\\]/g, '$&$&')}"`);
+  return `(${fields.map((field) => (field === null ? '' : quoted(field))).join(',')})`;
+}
+
 /** A table that a test has created has its types in the statement that creates it. */
 function columnsOf(table: string, recorded: Contents, migrated: Columns): Columns[string] {
   const names = recorded.columns?.[table];

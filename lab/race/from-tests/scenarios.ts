@@ -92,7 +92,9 @@ export function planOf(selection: Selection, context: Context): Plan {
     hasEffects: true,
     ...(repeats !== undefined && { repeats }),
     ...whyUnlikely(a, b, isRace, context),
-    ...(kind === 'sibling' || kind === 'rival' || kind === 'limit' ? { derived: kind } : { requiresWrite: kind !== 'self' || !!b.request }),
+    ...(kind === 'sibling' || kind === 'copy' || kind === 'rival' || kind === 'limit'
+      ? { derived: kind }
+      : { requiresWrite: kind !== 'self' || !!b.request }),
     // A call that its test refused writes here, or the scenario is skipped.
     functions: [...new Set([...a.writers, ...b.writers, functionOf(b)])].map(
       (name) => arities.get(name) ?? (name === functionOf(b) ? nameOf(b) : name),
@@ -124,6 +126,7 @@ function whyUnlikely(a: CallEvent, b: CallEvent, isRace: boolean, { callers }: F
 function partnerOf(kind: Pair['kind'], a: CallEvent, b: CallEvent): string {
   if (kind === 'self') return 'itself';
   if (kind === 'sibling') return 'itself on a similar row';
+  if (kind === 'copy') return 'itself on a copy of a row';
   if (kind === 'limit') return 'itself, one below a limit';
   return kind === 'rival' && titleOf(a) === titleOf(b) ? 'itself with other arguments' : titleOf(b);
 }

@@ -2,8 +2,8 @@
 import type { Columns, Snapshot } from '../../database/database';
 import type { Contents } from '../../database/postgres/sql';
 import type { FileContents } from '../../database/sqlite/sql';
-import { isTextInPostgres, postgresRows, postgresSetup } from './postgres-setup';
-import { isTextInSqlite, sqliteRows, sqliteSetup } from './sqlite-setup';
+import { isTextInPostgres, postgresRows, postgresRowWith, postgresSetup } from './postgres-setup';
+import { isTextInSqlite, sqliteRows, sqliteRowWith, sqliteSetup } from './sqlite-setup';
 
 type ByRepo = Readonly<Record<string, Columns>>;
 
@@ -38,4 +38,17 @@ export function recordedRows(snapshot: Snapshot, columns: ByRepo) {
       })),
     );
   });
+}
+
+/** A row of a snapshot with other values, which are in the order and the form of `recordedRows`. */
+export function withValues(
+  row: string,
+  values: readonly (string | null)[],
+  table: string,
+  contents: Contents | FileContents,
+  columns: Columns,
+): string {
+  return 'dialect' in contents
+    ? sqliteRowWith(row, values, table, contents, columns)
+    : postgresRowWith(row, values, table, contents, columns);
 }

@@ -34,6 +34,27 @@ export function sqliteRows(table: string, contents: FileContents, columns: Colum
   );
 }
 
+/** A changed value keeps the storage class of the old one. */
+export function sqliteRowWith(
+  row: string,
+  values: readonly (string | null)[],
+  table: string,
+  contents: FileContents,
+  columns: Columns,
+): string {
+  const [fields = []] = sqliteRows(table, { ...contents, tables: { [table]: [row] } }, columns);
+  const literals = literalsOf(row).map((old, index) => {
+    const [before, value] = [fields[index]?.[1], values[index]];
+    if (typeof value !== 'string' || value === before) return old;
+    if (old.startsWith("'")) return literal(value);
+    if (!old.includes("X'")) return value;
+    const isBinaryUuid = before !== stringOf(old) && /^[\da-f-]{36}$/.test(value);
+    const hex = isBinaryUuid ? value.replaceAll('-', '') : Buffer.from(value).toString('hex');
+    return old.replace(/X'[\dA-F]*'/, `X'${hex.toUpperCase()}'`);
+  });
+  return literals.join(',');
+}
+
 /** One transaction, at whose end the foreign keys are checked. The rows include what triggers wrote, so those do not fire. */
 export function sqliteSetup(repo: string, recorded: FileContents, initial: FileContents, columns: Columns): readonly string[] {
   const ownTables = ({ tables, versionsTables }: FileContents) => Object.entries(tables).filter(([name]) => !versionsTables.includes(name));

@@ -3,9 +3,10 @@ import type { Report } from '../../output/report';
 import { type RaceFinding, raceFindingsOf } from '../findings';
 
 /** The edits are for writes through a Repo. */
-const mayHaveEdit = ({ severity, failure: { rule, steps } }: RaceFinding): boolean =>
+const mayHaveEdit = ({ severity, failure: { rule, steps, remedy } }: RaceFinding): boolean =>
   (severity === 'error' || severity === 'warning') &&
   rule !== 'race-nodes-differ' &&
+  remedy === undefined &&
   steps.some(({ label }) => /^(?:INSERT|UPDATE|DELETE) /.test(label));
 
 export const toFindFixes = (report: Report): readonly string[] =>

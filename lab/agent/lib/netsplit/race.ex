@@ -3,7 +3,7 @@ defmodule Netsplit.Race do
 
   @compile {:no_warn_undefined, Netsplit.Replay}
 
-  alias Netsplit.Race.{Hooks, Pause, Probe, Program, Supervisors}
+  alias Netsplit.Race.{Hooks, Pause, Probe, Program, SessionLocks, Supervisors}
 
   @spec init(map) :: nil
   def init(_) do
@@ -14,17 +14,19 @@ defmodule Netsplit.Race do
 
   @doc """
   Ends the last schedule. Returns whether it changed state in memory, which only a restart resets,
-  and whether the application lacks its Repos, as when a call has crashed its supervisor.
+  and whether the Repos are unusable: a call has crashed their supervisor, or left a lock in a pool.
   """
   @spec clean(map) :: %{dirty: boolean, down: boolean}
   def clean(_) do
+    locked? = SessionLocks.left() != []
     Pause.begin(nil)
     Program.kill_leftovers()
     Hooks.undo()
     Supervisors.expire_restarts()
     dirty? = Pause.get(:dirty, false)
     Pause.put(:dirty, false)
-    %{dirty: dirty?, down: Netsplit.TestHelper.missing?(Netsplit.Database.Guard.repos())}
+    missing? = Netsplit.TestHelper.missing?(Netsplit.Database.Guard.repos())
+    %{dirty: dirty?, down: locked? or missing?}
   end
 
   @spec begin(%{run: integer, local_pauses: boolean, has_effects: boolean, by_line: boolean}) ::

@@ -1,5 +1,6 @@
 /** A pair that no test makes, before its files are written. Types only. */
 
+import type { Snapshot } from '../../../database/database';
 import type { Derivation } from '../../scenario';
 import type { CallEvent } from '../recording';
 import type { Row, Rows } from './rows';
@@ -17,6 +18,8 @@ export interface Draft {
   readonly start: CallEvent;
   /** Chooses the rows to leave out. */
   without?(rows: Rows): readonly Row[];
+  /** Rows to start from in place of those of `start`. */
+  readonly snapshot?: Snapshot;
   readonly a: Changed;
   readonly b: Changed;
 }

@@ -1,9 +1,10 @@
-/** The pairs that no single test makes: siblings, rivals and limits. They are guesses, which `screen.ts` tries in both orders. Start here. */
+/** The pairs that no single test makes: siblings, copies, rivals and limits. They are guesses, which `screen.ts` tries in both orders. Start here. */
 
 import type { Columns } from '../../../database/database';
 import { functionOf, type Pair } from '../pairs';
 import type { CallEvent, RecordedEvent } from '../recording';
 import type { Candidate, Changed, Draft, RowsOf } from './candidate';
+import { copiesOf } from './copies';
 import { limitsOf } from './limits';
 import { repeatsOf } from './repeats';
 import { rivalsOf } from './rivals';
@@ -27,6 +28,10 @@ export interface Derived {
 
 /** A project gets half as many candidates as its tests make pairs, which bounds their share of the time, but at least this many. */
 const leastCandidates = 80;
+/** Copies have an allowance of their own, so that they displace no pair whose rows a test had. */
+const shareOfCopies = 0.25;
+
+const likeliestFirst = (x: Candidate, y: Candidate): number => x.rank - y.rank || compareText(x.key, y.key);
 
 export async function derivePairs(
   events: AsyncIterable<RecordedEvent> | Iterable<RecordedEvent>,
@@ -45,13 +50,15 @@ export async function derivePairs(
     ...limitsOf(samples, refusals, rowsOf),
     ...siblingsOf(samples, rowsOf),
     ...rivalsOf(samples, ({ call }) => refusing.has(functionOf(call)), rowsOf),
-  ].sort((x, y) => x.rank - y.rank || compareText(x.key, y.key));
+  ].sort(likeliestFirst);
+  const copies = [...copiesOf(samples, rowsOf)].sort(likeliestFirst);
 
-  const tried = candidates.slice(0, Math.max(leastCandidates, made.length / 2));
+  const most = Math.max(leastCandidates, made.length / 2);
+  const tried = [...candidates.slice(0, most), ...copies.slice(0, most * shareOfCopies)];
   const known = new Set(made.map(contentOf));
   const isNew = (pair: Pair) => !known.has(contentOf(pair)) && known.add(contentOf(pair));
   const pairs = tried.flatMap((candidate) => candidate.drafts().flatMap((draft, index) => pairOf(candidate, draft, index, files, rowsOf)));
-  return { pairs: [...pairs.filter(isNew), ...repeatsOf(samples, refusing)], untried: candidates.length - tried.length };
+  return { pairs: [...pairs.filter(isNew), ...repeatsOf(samples, refusing)], untried: candidates.length + copies.length - tried.length };
 }
 
 /** Files are named by their content. */
@@ -60,14 +67,15 @@ const contentOf = ({ a, b }: Pair): string =>
 
 function pairOf(
   { key, kind }: Candidate,
-  { start, without, ...calls }: Draft,
+  { start, without, snapshot: edited, ...calls }: Draft,
   index: number,
   files: Files,
   rowsOf: RowsOf,
 ): readonly Pair[] {
   const [a, b] = [substituted(calls.a, files), substituted(calls.b, files)];
   if (!a || !b) return [];
-  const rest = without && Object.entries(rowsOf(start).without(without(rowsOf(start))));
+  const rows = without ? rowsOf(start).edited(without(rowsOf(start))) : edited;
+  const rest = rows && Object.entries(rows);
   const snapshot = rest ? Object.fromEntries(rest.map(([repo, text]) => [repo, files.store(Buffer.from(text))])) : start.snapshot;
   const { time, environment, environmentText = null } = start;
   // No single test leads to a pair of two.

@@ -3,7 +3,7 @@ import type { Columns, Snapshot } from '../../../database/database';
 import type { Contents } from '../../../database/postgres/sql';
 import { idRange } from '../../../history/ids';
 import type { CallEvent } from '../recording';
-import { recordedRows } from '../setup-source';
+import { recordedRows, withValues } from '../setup-source';
 import { stateName, stringsOf } from './literals';
 
 export interface Row {
@@ -45,7 +45,7 @@ export class Rows {
 
   constructor(
     private readonly snapshot: Snapshot,
-    columns: Readonly<Record<string, Columns>>,
+    private readonly columns: Readonly<Record<string, Columns>>,
   ) {
     for (const { table, fields } of recordedRows(snapshot, columns))
       this.#all.push({
@@ -98,19 +98,48 @@ export class Rows {
     return [...byId.map((row) => ({ row })), ...byKey].slice(0, mostReferences);
   }
 
-  /** The snapshot without these rows and those that refer to them. */
-  without(rows: readonly Row[]): Snapshot {
-    const gone = new Set(rows);
+  /** The columns of each unique index of a table. */
+  uniqueKeysOf(table: string): readonly (readonly string[])[] {
+    const [, columns = []] =
+      Object.values(this.columns)
+        .flatMap((tables) => Object.entries(tables))
+        .find(([name]) => tableName(name) === table) ?? [];
+    const keys = new Map<string, string[]>();
+    for (const column of columns) for (const index of column?.unique ?? []) append(keys, index, plainName(column?.name ?? ''));
+    return [...keys.values()];
+  }
+
+  /** The snapshot without the `removed` rows and those that refer to them, and with each copy after its original. */
+  edited(removed: readonly Row[], copies: ReadonlyMap<Row, Row> = new Map()): Snapshot {
+    const gone = new Set(removed);
     for (const row of gone) for (const child of this.childrenOf(row)) gone.add(child);
     let index = 0;
-    const isKept = () => !gone.has(this.#all[index++] as Row);
+    const newIds = [...copies.values()].flatMap(({ id }) => Number(id) || []);
     const parts = Object.entries(this.snapshot).map(([repo, text]) => {
       const contents: Contents = JSON.parse(text);
-      const tables = Object.entries(contents.tables ?? {}).map(([name, list]) => [name, list.filter(isKept)] as const);
-      return [repo, JSON.stringify({ ...contents, tables: Object.fromEntries(tables.filter(([, list]) => list.length > 0)) })];
+      const edit = (table: string, stored: string): readonly string[] => {
+        const row = this.#all[index++] as Row;
+        const copy = copies.get(row);
+        if (gone.has(row)) return [];
+        return copy ? [stored, withValues(stored, [...copy.values.values()], table, contents, this.columns[repo] ?? {})] : [stored];
+      };
+      const tables = Object.entries(contents.tables ?? {}).map(([name, list]) => [name, list.flatMap((row) => edit(name, row))] as const);
+      const sequences = contents.sequences && advanced(contents.sequences, newIds);
+      return [repo, JSON.stringify({ ...contents, sequences, tables: Object.fromEntries(tables.filter(([, list]) => list.length > 0)) })];
     });
     return Object.fromEntries(parts);
   }
+}
+
+/** Moves PostgreSQL's sequences past the ids in their ranges. SQLite continues after the highest id by itself. */
+function advanced(sequences: NonNullable<Contents['sequences']>, ids: readonly number[]): Contents['sequences'] {
+  const rangeOf = (id: number) => Math.floor(id / idRange.size);
+  return Object.fromEntries(
+    Object.entries(sequences).map(([name, state]) => {
+      const passed = ids.filter((id) => id >= Number(state[0]) && rangeOf(id) === rangeOf(Number(state[0])));
+      return [name, passed.length > 0 ? [String(Math.max(...passed)), true] : state];
+    }),
+  );
 }
 
 /** A status, a role or a flag as it is, and of any other column only whether it is NULL. */

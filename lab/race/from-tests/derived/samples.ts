@@ -15,6 +15,10 @@ export interface Sample {
   readonly alters: ReadonlySet<string>;
   /** The tables that it queries. */
   readonly queries: ReadonlySet<string>;
+  /** The tables that it queries other than by the id of one row. */
+  readonly searches: ReadonlySet<string>;
+  /** Whether it takes a row lock or an advisory lock. */
+  readonly locks: boolean;
   /** All that may decide its answer: the tables that it queries, alters, or has arguments from. */
   readonly reads: ReadonlySet<string>;
   /** `orders.status`, without the times of the last change. */
@@ -76,6 +80,8 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
     writes: new Set(ran.flatMap(({ written }) => written)),
     alters: new Set(alters),
     queries: new Set(queries),
+    searches: new Set(ran.flatMap(({ sql, queried }) => (isLookup(sql) ? queried.slice(1) : queried))),
+    locks: ran.some(({ sql }) => /FOR (?:NO KEY )?UPDATE|advisory_/i.test(sql)),
     reads: new Set([...queries, ...alters, ...(call.loads ?? []).map(tableName)]),
     sets: new Set(ran.flatMap(({ sql, written: [table] }) => (table ? columnsSetBy(sql).map((column) => `${table}.${column}`) : []))),
     checks: ran.flatMap(({ id, sql, written, queried }) =>
@@ -83,6 +89,8 @@ function sampleOf(call: CallEvent, variant: string, statements: ReadonlyMap<numb
     ),
   };
 }
+
+const isLookup = (sql: string): boolean => /^SELECT /i.test(sql) && /[. (]"?id"? = [$?]/.test(sql);
 
 function columnsSetBy(sql: string): readonly string[] {
   const [assignments = ''] = sql.split(/ SET /i, 2)[1]?.split(/ (?:WHERE|FROM|RETURNING) /i, 1) ?? [];

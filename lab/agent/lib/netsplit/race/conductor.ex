@@ -5,11 +5,12 @@ defmodule Netsplit.Race.Conductor do
   It follows the prefix that the CLI chose. After that the same process goes on, then another of the
   same call, then the other call. Each step lists the processes that could have run instead.
 
-  With `crash_after`, call `a` is killed after that many steps, unless it has returned.
+  With `crash_after`, call `a` is killed after that many steps, unless it has returned. With
+  `late_commits`, a commit waits until no other process can run.
   """
 
   alias Netsplit.Control
-  alias Netsplit.Race.{Pause, Probe, Program, Statement, Transactions}
+  alias Netsplit.Race.{Pause, Probe, Program, SessionLocks, Statement, Transactions}
 
   # How long the nodes may fail to settle before another process is released all the same.
   @patience 2_000
@@ -42,6 +43,7 @@ defmodule Netsplit.Race.Conductor do
         followed: true,
         locked?: false,
         died?: false,
+        returned_at: now(),
         moved_at: now()
       })
 
@@ -58,6 +60,7 @@ defmodule Netsplit.Race.Conductor do
       steps: Enum.reverse(state.steps),
       answers: state.answers,
       died: state.died?,
+      left_locks: left_locks(state),
       jobs: if(options.serial, do: jobs(state), else: %{}),
       followed: state.followed and state.prefix == []
     }
@@ -69,6 +72,23 @@ defmodule Netsplit.Race.Conductor do
     if conductor = Process.whereis(__MODULE__), do: send(conductor, {:lock_waits, count})
     nil
   end
+
+  defp left_locks(%{steps: steps, nodes: nodes}) do
+    for true <- [Enum.any?(steps, &advisory?/1)],
+        node <- nodes,
+        %{side: side} = lock when side in [:a, :b] <- :erpc.call(node, SessionLocks, :left, []),
+        do: lock
+  end
+
+  defp advisory?(step), do: String.ends_with?(step.label, "advisory lock")
+
+  # No process owns a connection that is back in its pool, so waiting longer cannot help.
+  defp waits_for_left_lock?(state),
+    do: state.locked? and not all_returned?(state) and left_locks(state) != []
+
+  # A subscriber that polls keeps taking steps, so its time counts from the end of the call.
+  defp lingered?(%{late_commits: true} = state), do: now() - state.returned_at >= state.linger
+  defp lingered?(state), do: now() - state.moved_at >= state.linger
 
   defp jobs(state) do
     for {pid, side} <- state.roots,
@@ -106,7 +126,8 @@ defmodule Netsplit.Race.Conductor do
       state.prefix != [] -> loop(%{state | prefix: [], followed: false})
       allowed != [] and waited < @lateness and out_of_sight?(state) -> state |> await(5) |> loop()
       allowed != [] -> state |> release(hd(allowed), ready) |> loop()
-      settled? and finished?(state) and waited >= state.linger -> {:returned, state}
+      settled? and finished?(state) and lingered?(state) -> {:returned, state}
+      waits_for_left_lock?(state) -> {:timeout, state}
       waited > state.timeout -> {if(all_returned?(state), do: :returned, else: :timeout), state}
       true -> state |> await(10) |> loop()
     end
@@ -156,9 +177,11 @@ defmodule Netsplit.Race.Conductor do
     |> Map.values()
     |> Enum.filter(&(&1.state == :ready and not background?(&1, state)))
     |> Enum.sort_by(fn entry ->
+      delayed? = state.late_commits and entry.step.label == "COMMIT"
+
       if repeats(entry, state) >= @spins,
         do: {1, Map.get(state.turns, entry.actor), entry.actor},
-        else: {0, {entry.pid != last[:pid], entry.side != last[:side]}, entry.actor}
+        else: {0, {delayed?, entry.pid != last[:pid], entry.side != last[:side]}, entry.actor}
     end)
   end
 
@@ -274,7 +297,8 @@ defmodule Netsplit.Race.Conductor do
         %{state | steps: later ++ List.update_at(own, 0, changed)}
 
       {:returned, side, answer} ->
-        %{state | answers: Map.put(state.answers, side, answer), moved_at: now()}
+        answers = Map.put(state.answers, side, answer)
+        %{state | answers: answers, moved_at: now(), returned_at: now()}
 
       {:DOWN, _, :process, pid, reason} ->
         exited(%{state | paused: Map.delete(state.paused, pid)}, state.roots[pid], reason)

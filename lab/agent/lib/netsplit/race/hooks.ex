@@ -2,7 +2,7 @@ defmodule Netsplit.Race.Hooks do
   @moduledoc "What rewritten code calls in place of its operations on shared state."
 
   alias Netsplit.Changes
-  alias Netsplit.Race.{Operations, Pause, Statement, Transactions, Uses}
+  alias Netsplit.Race.{Memory, Operations, Pause, SessionLocks, Statement, Transactions, Uses}
 
   # A longer sleep is a timer rather than a part of the call.
   @longest_sleep 1_000
@@ -58,7 +58,12 @@ defmodule Netsplit.Race.Hooks do
   defp step(module, function, arguments) do
     if Pause.side() do
       description = Operations.describe(module, function, arguments)
-      if changes_memory?(description), do: Pause.put(:dirty, true)
+
+      if changes_memory?(description) do
+        Pause.put(:dirty, true)
+        Memory.note_write(module, arguments)
+      end
+
       step = Map.put(description, :arguments, :erlang.phash2(arguments))
       skipped? = local?(description) and not Pause.get_in_run(:local_pauses, true)
       if not skipped? and Pause.pause(fn -> step end), do: Process.put(:netsplit_stepped, true)
@@ -183,11 +188,14 @@ defmodule Netsplit.Race.Hooks do
 
   @doc "Pauses before a statement and before the end of a transaction, in the process that sends it."
   @spec database(module, atom, [term]) :: term
-  def database(holder, :handle, [pool, callback, parameters, _options] = arguments) do
+  def database(holder, :handle, [pool, callback, parameters, options] = arguments) do
+    SessionLocks.rotate_pool()
     sql = Pause.side() && statement(callback, parameters)
     held? = sql && Pause.pause(fn -> Transactions.add(describe(sql, parameters), pool) end)
     reply = Pause.under_way(:statements, fn -> apply(holder, :handle, arguments) end)
     Transactions.follow(holder, pool, callback, sql)
+    if sql, do: SessionLocks.note(sql, pool, options, reply)
+    if held?, do: Memory.note_reader()
 
     case Changes.sql(callback, parameters) do
       nil ->

@@ -5,6 +5,7 @@ defmodule Netsplit.Race.Operations do
   @type effect :: :read | :write | :message | :lock
   @type description :: %{
           optional(:tables) => [String.t()],
+          optional(:unlocks) => true,
           store: atom,
           effect: effect,
           label: String.t(),

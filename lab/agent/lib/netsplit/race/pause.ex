@@ -29,7 +29,7 @@ defmodule Netsplit.Race.Pause do
   def get(key, default \\ nil), do: lookup(@table, key, default)
 
   @doc "Computes a value once for each key. Every schedule repeats the same statements and frames."
-  @spec once(term, (() -> value)) :: value when value: term
+  @spec once(term, (-> value)) :: value when value: term
   def once(key, compute), do: with(nil <- get(key), do: tap(compute.(), &put(key, &1)))
 
   @doc "Starts a schedule. Labels of earlier schedules no longer count."
@@ -45,6 +45,11 @@ defmodule Netsplit.Race.Pause do
 
   @spec get_in_run(term, term) :: term
   def get_in_run(key, default \\ nil), do: lookup(__MODULE__.Run, key, default)
+
+  @doc "The entries of this schedule whose key is `{tag, key}`."
+  @spec all_in_run(atom) :: [{term, term}]
+  def all_in_run(tag),
+    do: for([key, value] <- :ets.match(__MODULE__.Run, {{tag, :"$1"}, :"$2"}), do: {key, value})
 
   @spec count(term, integer) :: integer
   def count(key, amount), do: :ets.update_counter(__MODULE__.Run, key, amount, {key, 0})
@@ -82,7 +87,7 @@ defmodule Netsplit.Race.Pause do
   Waits for the conductor, and returns whether it did. `describe` is only called if there is a pause.
   A process that is `:blocked` is released after each step of another, to try its lock again.
   """
-  @spec pause(:ready | :blocked, (() -> map)) :: boolean
+  @spec pause(:ready | :blocked, (-> map)) :: boolean
   def pause(state \\ :ready, describe) do
     side = side()
     conductor = get_in_run(:conductor)
@@ -126,7 +131,7 @@ defmodule Netsplit.Race.Pause do
   end
 
   @doc "Runs `fun` as work that is under way although the process waits: a statement or a sleep."
-  @spec under_way(:statements | :waits, (() -> result)) :: result when result: term
+  @spec under_way(:statements | :waits, (-> result)) :: result when result: term
   def under_way(counter, fun) do
     run = get_in_run(:run)
     counted? = side() != nil
@@ -155,7 +160,7 @@ defmodule Netsplit.Race.Pause do
   end
 
   @doc "Runs `fun` with one more frame on its stack, for code of the user that is data and leaves none."
-  @spec in_frame(map, (() -> result)) :: result when result: term
+  @spec in_frame(map, (-> result)) :: result when result: term
   def in_frame(frame, fun), do: below(Enum.dedup([frame | stack()]), fun)
 
   # On the stack, this function stands for `frames`.

@@ -40,7 +40,10 @@ defmodule Netsplit.Race.Statement do
       end
 
     tables = for {_, table} <- writes ++ reads, uniq: true, do: table
-    %{store: :sql, effect: effect, label: Enum.join(words, " "), target: nil, tables: tables}
+    label = Enum.join(words, " ")
+    step = %{store: :sql, effect: effect, label: label, target: nil, tables: tables}
+    unlocks? = Enum.any?(tokens, &String.contains?(&1, "pg_advisory_unlock"))
+    if unlocks?, do: Map.put(step, :unlocks, true), else: step
   end
 
   @doc "Adds the text of a read from its `FROM` on, which tells the columns that it filters on."

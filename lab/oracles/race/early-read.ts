@@ -1,0 +1,66 @@
+/** Judges a process that a transaction sets to work, and that reads the transaction's tables before the commit. */
+import type { History, Run, Step } from '../../history/race';
+import { changesOf } from './changes';
+import { differences, differingParts } from './differences';
+import { writesTo } from './durable';
+import { outcomesOf } from './outcome';
+import { createHider } from './secrets';
+import { isRead } from './weigh';
+
+export interface Reload {
+  readonly table: string;
+  readonly commit: Step;
+  /** The reader's last read of the table. */
+  readonly read: Step;
+  /** The first write to the table in the transaction. */
+  readonly write: Step;
+}
+
+/** For each committed table, the last read of it by each other process of the same call. */
+function reloadsIn(steps: readonly Step[]): readonly Reload[] {
+  return steps.flatMap((commit, index) => {
+    if (commit.label !== 'COMMIT') return [];
+    const own = steps.slice(0, index).filter(({ actor, transaction }) => actor === commit.actor && transaction === commit.transaction);
+    const inside = own.slice(own.map(({ label }) => label === 'COMMIT' || label === 'ROLLBACK').lastIndexOf(true) + 1);
+    const writes = inside.filter(({ store, effect }) => store === 'sql' && effect === 'write');
+    const helpers = steps.filter(({ side, actor, process }) => side === commit.side && actor !== commit.actor && process !== null);
+    return [...new Set(writes.flatMap(({ changed, tables }) => changed ?? tables ?? []))].flatMap((table) => {
+      const write = writes.find((step) => writesTo(step, table));
+      const lastReads = new Map(helpers.filter(isRead(table)).map((read) => [read.actor, read]));
+      return write ? [...lastReads.values()].map((read) => ({ table, commit, read, write })) : [];
+    });
+  });
+}
+
+/** Whether a reload followed a commit at which another process of the call was ready to run. */
+export function mayReadEarly(steps: readonly Step[]): boolean {
+  return reloadsIn(steps).some(
+    ({ commit, read }) =>
+      steps.indexOf(read) > steps.indexOf(commit) && commit.alternatives.some((actor) => actor.startsWith(`${commit.side}/`)),
+  );
+}
+
+/** A read between a write and its commit that its process does not repeat. */
+export function earlyReadOf({ steps }: Run): Reload | undefined {
+  return reloadsIn(steps).find(({ write, read, commit }) => steps.slice(steps.indexOf(write), steps.indexOf(commit)).includes(read));
+}
+
+/** The words of a term, sorted: a log of events that only arrived in another order holds nothing stale. */
+const contentOf = (text: string): string => (text.match(/[^\s,()[\]{}]+/g) ?? []).sort().join(' ');
+
+/** How the memory and the rows after `run` differ from those of the runs in `history`, in which the commit came first. */
+export function staleValuesOf(history: History, run: Run): readonly string[] {
+  const outcomes = outcomesOf(history);
+  const [actual, [expected]] = [outcomes.of(run), history.runs.map(outcomes.of)];
+  if (!expected || !outcomes.isStable) return [];
+  const hide = createHider([run, ...history.runs]);
+  const inMemory = actual.observed.flatMap((kept, node) => {
+    const fresh = expected.observed[node] ?? '';
+    if (contentOf(kept) === contentOf(fresh)) return [];
+    const [got, wanted] = differingParts(hide(kept), hide(fresh));
+    return [`in memory: ${got}; if the commit comes first: ${wanted}`];
+  });
+  const changes = changesOf(actual.tables, expected.tables, history.keys);
+  const inRows = differences({ actual, expected: { ...actual, tables: expected.tables }, changes, hide }, 'if the commit comes first');
+  return [...new Set(inMemory), ...(changes.length > 0 ? inRows : [])];
+}

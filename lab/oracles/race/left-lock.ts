@@ -1,0 +1,16 @@
+/** Judges a session lock that a run left on a pooled connection. */
+import type { LeftLock, Run, Side } from '../../history/race';
+import { sides } from './outcome';
+
+export interface LockLeak extends LeftLock {
+  /** The call that waits for the lock. */
+  readonly waiter: Side | undefined;
+}
+
+/** A lock that nobody waits for may be meant to stay, unless its call tried to release it. */
+export function lockLeakOf({ leftLocks = [], steps, answers }: Run): LockLeak | undefined {
+  const statementsOf = (side: Side) => steps.filter((step) => step.side === side && step.store === 'sql');
+  const waiter = sides.find((side) => 'timeout' in (answers[side] ?? {}) && statementsOf(side).at(-1)?.label.endsWith('advisory lock'));
+  const lock = leftLocks.find(({ side }) => waiter !== undefined || statementsOf(side).some(({ unlocks }) => unlocks));
+  return lock && { ...lock, waiter };
+}

@@ -1,0 +1,36 @@
+/** Runs one call with its commits delayed, to show a subscriber that reloads too early. A second call would hide that by notifying it again. */
+import type { Run } from '../history/race';
+import { earlyReadOf, mayReadEarly, type Reload, staleValuesOf } from '../oracles/race/early-read';
+import type { Stage } from './runner';
+
+export interface EarlyRead extends Reload {
+  readonly run: Run;
+  readonly differences: readonly string[];
+}
+
+/** How long each replay waits for timers. A subscriber that reloads again within a second passes. */
+const replayLingersMs = [0, 0, 1200];
+
+/** Tries the first call of `serial`. It runs nothing unless the steps show that a reload can overtake a commit. */
+export async function findEarlyRead(serial: Run, stage: Stage, beforeRun: () => void): Promise<EarlyRead | undefined> {
+  const order = serial.order === 'ab' ? 'a' : 'b';
+  if (!mayReadEarly(serial.steps.filter(({ side }) => side === order))) return undefined;
+  const alone = (commits: 'first' | 'last', lingerMs = 0) => {
+    beforeRun();
+    return stage.run({ nodes: serial.nodes, order, commits, lingerMs, restart: true, keepsMemory: false, localPauses: false });
+  };
+  const isStale = (run: Run, runs: readonly Run[]) =>
+    run.observed.length > 0 && earlyReadOf(run) !== undefined && staleValuesOf({ ...stage.history, runs }, run).length > 0;
+
+  const before = await alone('first');
+  const replays: Run[] = [];
+  for (const lingerMs of replayLingersMs) {
+    replays.push(await alone('last', lingerMs));
+    if (!replays.every((run) => isStale(run, [before]))) return undefined;
+  }
+  // A control run on each side of the replays shows the values that differ anyway, such as clock readings.
+  const runs = [before, await alone('first')];
+  const [run] = replays;
+  const reload = run && replays.every((replay) => isStale(replay, runs)) ? earlyReadOf(run) : undefined;
+  return run && reload && { ...reload, run, differences: staleValuesOf({ ...stage.history, runs }, run) };
+}

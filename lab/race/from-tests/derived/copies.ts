@@ -1,0 +1,78 @@
+/** A call, and the same call on a copy of a row that it names: the last two lines of an order, or another user with the same voucher. */
+import type { Candidate, Draft, RowsOf } from './candidate';
+import { copyRows } from './copy-rows';
+import { type Row, type Rows, renaming, stateOf } from './rows';
+import { cheapest, groupedBy, overlaps, type Sample } from './samples';
+
+const mostOfRequest = 2;
+const mostChildren = 10;
+
+/** `samples` are calls that succeeded. */
+export function copiesOf(samples: readonly Sample[], rowsOf: RowsOf): readonly Candidate[] {
+  const deciding = samples.filter(({ reads, writes, searches }) => overlaps(reads, writes) && (searches.size > 0 || reads.size > 1));
+  return groupedBy(deciding, ({ request }) => request).flatMap((own) => {
+    const found = own.flatMap((sample) => {
+      const rows = rowsOf(sample.call);
+      return rows.namedBy(sample.call).flatMap(({ row }, index) => {
+        const rank = rankOf(row, sample, rows);
+        if (rank === undefined) return [];
+        const key = `copy ${sample.request} ${row.table}`;
+        // The call that writes most has taken the branch for the last row.
+        const cost = peersOf(row, sample, rows).length - 100 * sample.writes.size;
+        return [{ key, kind: 'copy' as const, rank, cost, drafts: () => draftsOf(sample, index, rowsOf(sample.call)) }];
+      });
+    });
+    const best = groupedBy(found, ({ key }) => key).flatMap((group) => cheapest(group, ({ cost }) => cost) ?? []);
+    return best.sort((x, y) => x.rank - y.rank).slice(0, mostOfRequest);
+  });
+}
+
+/** The rows that a copy needs too, such as a user's wallet. A row that the call names or counts against a limit stays shared. */
+function belongingsOf(row: Row, { call, reads, writes, alters }: Sample, rows: Rows): readonly Row[] {
+  const named = rows.namedBy(call).map((reference) => reference.row);
+  const isNeeded = ({ table }: Row) => reads.has(table) && table !== row.table && (alters.has(table) || !writes.has(table));
+  return rows.childrenOf(row).filter((child) => isNeeded(child) && !named.includes(child));
+}
+
+/** Undefined if the two calls would share nothing, or would meet just as the call does with itself. */
+function rankOf(row: Row, sample: Sample, rows: Rows): number | undefined {
+  const { call, reads, writes, alters, searches, sets, locks } = sample;
+  const belongings = belongingsOf(row, sample, rows);
+  const named = rows.namedBy(call).map((reference) => reference.row);
+  // An owner or a tenant cannot be exchanged without the row that the call changes for it.
+  const isOwner = rows.childrenOf(row).some((child) => named.includes(child) && alters.has(child.table));
+  if (row.id === undefined || belongings.length > mostChildren || isOwner) return undefined;
+  const copied = new Set([row, ...belongings].map(({ table }) => table));
+  const hasContext = named.length > 1 || [row, ...belongings].some(({ parents }) => [...parents.values()].some((id) => id !== row.id));
+  if (alters.has(row.table) && searches.has(row.table) && (hasContext || sample.checks.some(({ counts }) => counts))) return 0;
+
+  const shared = [...writes].filter((table) => (copied.has(table) ? hasContext && searches.has(table) : reads.has(table)));
+  if (shared.length === 0 || !(hasContext || overlaps(new Set(shared), searches))) return undefined;
+  // A lock or a guard on the row, or a unique index on a reference to it, stops only a double submit.
+  if (overlaps(copied, alters) || locks) return 1;
+  const storesReference = [...writes].some((table) => !alters.has(table)) || [...sets].some((column) => /_(?:id|by)$/.test(column));
+  return storesReference && hasContext ? 2 : undefined;
+}
+
+/** The other rows that wait for the same change. Without them, the row and its copy are the last two. */
+function peersOf(row: Row, { call, alters, searches }: Sample, rows: Rows): readonly Row[] {
+  if (!alters.has(row.table) || !searches.has(row.table)) return [];
+  const named = rows.namedBy(call).map((reference) => reference.row);
+  const state = stateOf(row);
+  const isRelated = (other: Row) => [...row.parents].some(([column, id]) => other.parents.get(column) === id);
+  return rows.inTable(row.table).filter((other) => !named.includes(other) && isRelated(other) && stateOf(other) === state);
+}
+
+function draftsOf(sample: Sample, index: number, rows: Rows): readonly Draft[] {
+  const { call } = sample;
+  const references = rows.namedBy(call);
+  const row = references[index]?.row;
+  const copies = row && copyRows([row, ...belongingsOf(row, sample, rows)], rows, references, sample);
+  if (!row || !copies) return [];
+  const substitution = new Map(
+    [...copies].flatMap(([original, copy]) =>
+      [{ row: original }, ...references.filter((named) => named.row === original)].flatMap((named) => renaming(named, copy)),
+    ),
+  );
+  return [{ start: call, snapshot: rows.edited(peersOf(row, sample, rows), copies), a: { call }, b: { call, substitution } }];
+}
