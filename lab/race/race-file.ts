@@ -35,7 +35,7 @@ export function raceFileOf(
     ...(version > 1 && !isCrash ? ['  crashes false'] : []),
   ];
   const calls = isCrash ? [names.a] : [...new Set([names.a, names.b])];
-  const title = `${names.a} with ${isCrash ? 'a crash and a retry' : (calls[1] ?? 'itself')}`;
+  const title = `${names.a} with ${isCrash ? 'a crash and a retry' : (calls[1] ?? 'itself')}${scenario.derived === 'limit' ? ', one below a limit' : ''}`;
   const stem = fileStemOf(calls.map((call) => call.replace(/\/\d+$/, '')).join(' ')) || 'race';
   const sections = [
     `version ${version}`,

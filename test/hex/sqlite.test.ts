@@ -34,7 +34,7 @@ test('races and crashes are found from the tests, and a saved lost update passes
   const again = await run(root, ['race', ...saved(/\/shop_stock_take|_crash/)], 1);
   assert.deepEqual(places(again), places(found).slice(2), again.text);
   copyLayers(['sqlite-fixed'], root);
-  assert.deepEqual(statuses(await run(root, ['race', ...saved(/\/shop_stock_take/)], 0)), ['passed']);
+  assert.deepEqual(new Set(statuses(await run(root, ['race', ...saved(/\/shop_stock_take/)], 0))), new Set(['passed']));
 });
 
 test("the user's files", async (t) => {

@@ -24,6 +24,6 @@ test('every command of the tutorial prints what it shows, on Phoenix and Postgre
   // What the workflow runs: the saved files, after `mix format`.
   assert.match(
     succeeds('mix test && mix netsplit race && mix netsplit drill', project, { ...base, MIX_ARCHIVES }),
-    /The saved race passed[\s\S]*The drill passed/,
+    /All 2 saved races passed[\s\S]*The drill passed/,
   );
 });
