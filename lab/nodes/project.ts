@@ -16,7 +16,7 @@ import { cloneRepository, repositoryOf } from './repository';
 import type { Run } from './run';
 import type { Toolchain } from './toolchain';
 import { removeUnusedBuilds } from './unused';
-import { followUserBuild } from './user-build';
+import { followUserBuild, userBuildOf } from './user-build';
 import { type Vm, withoutSpinning } from './vm';
 
 export interface Application {
@@ -167,6 +167,7 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
   const repository = repositoryOf(root);
   const skipped = [...foreign, path.dirname(build), path.join(repository ?? root, '.git')];
   const mirror = new Mirror({ home, root, build, deps, whole, skipped, overlay: variant?.overlay, signal: run.signal });
+  const flags = [...(runsTests ? ['--then-test'] : []), ...(variant ? [] : [`--from=${userBuildOf(run, root, mixEnv)}`])];
   // Only Mix can tell where the dependencies are, so a first run may start again with more of them.
   for (let sources = mirror.sources; ; ) {
     await mirror.update(sources);
@@ -174,7 +175,7 @@ async function buildIn(run: Run, home: string, wanted: Build, runsTests: boolean
     const layout = { ...layoutOf(mirror, root, build, repository, foreign), ...variant?.layout };
     const location = { root, compiledIn: mirror.tree + root, mixEnv, toolchain, layout, build: mirror.tree + build };
     await followUserBuild(run, mirror, location, variant?.rebuilt);
-    const { needs, description, output, waiting } = await compile(run, location, mirror, runsTests)
+    const { needs, description, output, waiting } = await compile(run, location, mirror, flags)
       .then(async (result) => {
         if (result.description) await variant?.finish(mirror.tree);
         return result;
@@ -203,9 +204,9 @@ async function compile(
   run: Run,
   location: Location,
   mirror: Mirror,
-  runsTests: boolean,
+  flags: readonly string[],
 ): Promise<{ needs?: Sources; description?: Description; output: string; waiting?: Vm }> {
-  const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...(runsTests ? ['--then-test'] : [])]));
+  const mix = run.startVm('mix', mixCommand(run, location, ['netsplit.build', ...flags]));
   watchLeftOut(run, location.root, mix);
   const result: { needs?: Sources; description?: Description; waiting?: Vm } = {};
   mix.on(sourcesFound, (found) => {
@@ -226,10 +227,15 @@ async function compile(
       consolidated: inMirror(description.consolidated),
     };
   });
+  let announced: string | undefined;
   const reminder = setInterval(() => {
-    const applications = mix.output().match(/(?<=^==> )\w+/gm);
-    run.progress(`Still compiling ${applications?.at(-1) ?? 'the project'}`);
-  }, 20_000);
+    const application = mix
+      .output()
+      .match(/(?<=^==> )\w+/gm)
+      ?.at(-1);
+    if (application && application !== announced) run.progress(`Still compiling ${application}`);
+    announced = application;
+  }, 10_000);
   const waiting = new Promise((resolve) => mix.on(built, ({ waits }) => waits && resolve(waits)));
   await Promise.race([mix.exited, waiting]).finally(() => clearInterval(reminder));
   run.signal.throwIfAborted();

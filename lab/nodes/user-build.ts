@@ -19,10 +19,13 @@ interface Location {
 /** Other manifests hold absolute paths, and Mix deletes the files that they name. */
 const unportableManifest = /\/\.mix\/(?!compile\.(?:elixir|app|fetch|lock))[^/]+$/;
 
+export const userBuildOf = ({ env }: Run, root: string, mixEnv: string): string =>
+  resolved(path.resolve(root, env.MIX_BUILD_PATH ?? path.join(env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
+
 /**
  * Mix recompiles what it sees is stale. For the rest users delete or rebuild `_build`, so the lab's build of an application starts again whenever
  * theirs has. A fetched dependency starts from theirs, so that even the first run need not compile it, unless `rebuilt` has another
- * version of it.
+ * version of it. `Netsplit.UserBuild` does the same for the other applications.
  */
 export async function followUserBuild(
   run: Run,
@@ -30,7 +33,7 @@ export async function followUserBuild(
   { root, mixEnv, build }: Location,
   rebuilt?: ReadonlyMap<string, string>,
 ): Promise<void> {
-  const theirs = resolved(path.resolve(root, run.env.MIX_BUILD_PATH ?? path.join(run.env.MIX_BUILD_ROOT ?? '_build', mixEnv)));
+  const theirs = userBuildOf(run, root, mixEnv);
   const names = new Set([...[theirs, build].flatMap((directory) => entriesOf(path.join(directory, 'lib'))), ...(rebuilt?.keys() ?? [])]);
   const applications = [...names].map((name) => {
     const source = path.join(theirs, 'lib', name);

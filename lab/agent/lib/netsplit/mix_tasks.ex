@@ -2,6 +2,7 @@ defmodule Mix.Tasks.Netsplit.Build do
   @moduledoc """
   Runs `mix compile` and describes the project to the CLI. With `--then-test` it goes on to the
   tests, unless it has compiled something: that runs code, which may have started anything.
+  `--from=` names the user's build.
   """
   use Mix.Task
 
@@ -13,11 +14,15 @@ defmodule Mix.Tasks.Netsplit.Build do
     sources = %{deps: Mix.Project.deps_path(), paths: Enum.sort(Map.values(paths))}
     Netsplit.Control.pause(:sources, sources)
 
-    compiled? = not unchanged?(Mix.Task.run("compile", []))
     config = Mix.Project.config()
     own = Mix.Project.apps_paths() || %{config[:app] => "."}
     ebin = &Path.join([Mix.Project.build_path(), "lib", to_string(&1), "ebin"])
 
+    for "--from=" <> theirs <- arguments, {name, directory} <- Map.merge(paths, own) do
+      Netsplit.UserBuild.adopt("#{theirs}/lib/#{name}", Path.dirname(ebin.(name)), directory)
+    end
+
+    compiled? = not unchanged?(Mix.Task.run("compile", []))
     for name <- Map.keys(own) ++ Mix.Project.deps_apps(), do: list_modules(name, ebin.(name))
 
     describe = fn {name, path} ->

@@ -1,0 +1,179 @@
+defmodule Netsplit.UserBuild do
+  @moduledoc """
+  Starts the lab's build of an application from the user's, which it only reads.
+
+  Mix compiles a project again when its directory changes. So the paths in the modules and in the
+  manifest are changed to those of the mirror. A source whose code may depend on its directory in
+  any other way is marked as stale, and Mix compiles it with whatever else it finds stale.
+
+  Reads use `:prim_file`, because `Netsplit.Files` leads `File` into the mirror.
+  """
+
+  alias Netsplit.{Cache, Files}
+
+  @manifest ".mix/compile.elixir"
+  @reads_surroundings ~w(__DIR__ __ENV__.file File.cwd Path.expand Path.absname
+                         System.get_env System.fetch_env)
+
+  @doc "Does nothing if the lab has a build, or the user's is missing or not understood."
+  @spec adopt(Path.t(), Path.t(), Path.t()) :: term
+  def adopt(theirs, ours, directory) do
+    if not File.exists?(Path.join(ours, @manifest)) and adoptable?(theirs) do
+      try do
+        copy(theirs, ours, directory)
+      rescue
+        _ -> File.rm_rf!(ours)
+      end
+    end
+  end
+
+  # A checkpoint is left by a compilation that failed, and a real `priv` may hold a product such as
+  # a NIF. Beyond ASCII, a charlist does not have the bytes of its path.
+  defp adoptable?(theirs) do
+    %{mirror: mirror, roots: roots} = Files.layout()
+    manifests = list(Path.join(theirs, ".mix"))
+    others = list(theirs) -- ~w(.mix ebin consolidated)
+
+    "compile.elixir" in manifests and not Enum.any?(manifests, &(&1 =~ ~r/checkpoint|\.cp$/)) and
+      Enum.all?(others, &match?({:ok, _}, :prim_file.read_link(Path.join(theirs, &1)))) and
+      Enum.all?([mirror | roots], &List.ascii_printable?(String.to_charlist(&1)))
+  end
+
+  defp copy(theirs, ours, directory) do
+    [from, to] = for build <- [theirs, ours], do: &Path.join(build, &1)
+    stored = read!(from.(@manifest))
+    manifest = :erlang.binary_to_term(move(stored))
+    for name <- ~w(ebin .mix), do: File.mkdir_p!(to.(name))
+
+    sources =
+      mark_stale(elem(manifest, 2), fn source, modules ->
+        files = for module <- modules, do: "ebin/#{module}.beam"
+        beams = Enum.map(files, &move_module(from.(&1)))
+        stale? = nil in beams or reads_surroundings?(Path.expand(source, directory))
+        if not stale?, do: Enum.zip_with(files, beams, &File.write!(to.(&1), &2))
+        stale?
+      end)
+
+    # Mix checks the versions of Elixir and OTP in the first, and `compile_env` in the second.
+    [scm, app] = ["#{@manifest}_scm", "ebin/#{Path.basename(ours)}.app"]
+    for name <- [scm, app], do: File.write!(to.(name), read!(from.(name)))
+    File.touch!(to.(scm), modified(from.(scm)))
+    # Its paths are the user's, so Mix must write it again.
+    File.touch!(to.(app), {{2000, 1, 1}, {0, 0, 0}})
+
+    # Mix then compares the configuration and the locked versions with those of the manifest.
+    File.touch!(to.(".mix/compile.lock"))
+    # The user may have compiled meanwhile.
+    ^stored = read!(from.(@manifest))
+    Cache.write(to.(@manifest), :erlang.term_to_binary(put_elem(manifest, 2, sources)))
+    File.touch!(to.(@manifest), modified(from.(@manifest)))
+  end
+
+  # No file has the size -1. Older manifests have a list, with the path in each record.
+  defp mark_stale(%{} = sources, stale?),
+    do: Map.new(sources, fn {path, record} -> {path, mark_stale(record, path, 1, stale?)} end)
+
+  defp mark_stale(sources, stale?), do: Enum.map(sources, &mark_stale(&1, elem(&1, 1), 2, stale?))
+
+  defp mark_stale(record, path, size_at, stale?)
+       when elem(record, 0) == :source and is_integer(elem(record, size_at)) do
+    modules = elem(record, tuple_size(record) - 1)
+    if modules == [] or stale?.(path, modules), do: put_elem(record, size_at, -1), else: record
+  end
+
+  defp reads_surroundings?(file) do
+    case File.read(file) do
+      {:ok, text} -> String.contains?(text, @reads_surroundings)
+      {:error, _} -> true
+    end
+  end
+
+  defp move_module(file) do
+    with {:ok, beam} <- :prim_file.read_file(file),
+         {:ok, _, chunks} <- :beam_lib.all_chunks(beam),
+         %{~c"CInf" => info, ~c"Dbgi" => debug, ~c"Attr" => attributes} = all <- Map.new(chunks),
+         # It was compiled in this directory, with debug info.
+         true <- move(info) != info and not String.ends_with?(debug, "none"),
+         constants = [attributes, all[~c"StrT"] | literals(all[~c"LitT"])],
+         false <- Enum.any?(constants, &names_directory?/1),
+         {:ok, moved} <- :beam_lib.build_module(Enum.map(chunks, &move_chunk/1)) do
+      moved
+    else
+      _ -> nil
+    end
+  end
+
+  # A path may have climbed out of the project, so any in the same top-level directory counts.
+  # `Logger` and Ecto's queries name their source file, which is harmless.
+  defp names_directory?(bytes) do
+    tops = for root <- Files.layout().roots, do: Path.join(Enum.take(Path.split(root), 2))
+    rest = replace_paths(bytes, &if(Path.extname(&1) in ~w(.ex .eex .heex), do: "", else: &1))
+    String.contains?(rest, Files.layout().roots ++ Enum.map(tops, &(&1 <> "/")))
+  end
+
+  defp move_chunk({~c"LitT" = id, <<size::32, _::binary>> = chunk}) do
+    terms = for term <- literals(chunk), new = move(term), do: [<<byte_size(new)::32>>, new]
+    table = IO.iodata_to_binary([<<length(terms)::32>> | terms])
+
+    if size == 0,
+      do: {id, <<0::32>> <> table},
+      else: {id, <<byte_size(table)::32>> <> :zlib.compress(table)}
+  end
+
+  defp move_chunk({id, term}) when id in [~c"CInf", ~c"Dbgi", ~c"Attr"], do: {id, move(term)}
+  defp move_chunk(other), do: other
+
+  defp literals(nil), do: []
+
+  # Since OTP 28 the literals are not compressed, and their size is given as 0.
+  defp literals(<<size::32, stored::binary>>) do
+    <<_count::32, table::binary>> = if size == 0, do: stored, else: :zlib.uncompress(stored)
+    for <<length::32, term::binary-size(length) <- table>>, do: term
+  end
+
+  # A term is not decoded, so it gets exactly the bytes that the compiler would write in the mirror.
+  # The MD5 of a module depends on them, and a deploy drill compares that between versions.
+  defp move(<<131, 80, _size::32, compressed::binary>>) do
+    term = move(:zlib.uncompress(compressed))
+    <<131, 80, byte_size(term)::32>> <> :zlib.compress(term)
+  end
+
+  defp move(term), do: replace_paths(term, &(Files.layout().mirror <> &1))
+
+  # In the external term format, 109 starts a binary and 107 a charlist.
+  defp replace_paths(bytes, replace) do
+    %{roots: roots} = Files.layout()
+
+    {parts, done} =
+      for {at, _} <- :binary.matches(bytes, roots),
+          {tag, width} <- [{109, 4}, {107, 2}],
+          at > width and :binary.at(bytes, at - width - 1) == tag,
+          size = :binary.decode_unsigned(binary_part(bytes, at - width, width)),
+          at + size <= byte_size(bytes) and Files.within?(binary_part(bytes, at, size), roots),
+          reduce: {[], 0} do
+        {parts, done} ->
+          path = replace.(binary_part(bytes, at, size))
+          before = binary_part(bytes, done, at - width - done)
+          {[parts, before, <<byte_size(path)::size(width)-unit(8)>>, path], at + size}
+      end
+
+    IO.iodata_to_binary([parts, binary_part(bytes, done, byte_size(bytes) - done)])
+  end
+
+  defp read!(file) do
+    {:ok, bytes} = :prim_file.read_file(file)
+    bytes
+  end
+
+  defp modified(file) do
+    {:ok, info} = :prim_file.read_file_info(file, time: :posix)
+    File.Stat.from_record(info).mtime
+  end
+
+  defp list(directory) do
+    case :prim_file.list_dir(directory) do
+      {:ok, names} -> Enum.map(names, &to_string/1)
+      {:error, _} -> []
+    end
+  end
+end
