@@ -20,6 +20,7 @@ import { createFile } from './sqlite/file';
 type Refusal = { readonly repo?: string; readonly target: Target } | { readonly repo: string; readonly adapter: string };
 
 const describeRepos = request<{ applications: readonly string[] }, readonly Repo[]>('Netsplit.Database', 'repos');
+const missingLoader = request<MigrationPlan, string | null>('Netsplit.Database.Migrations', 'missing_loader');
 const migrate = request<MigrationPlan, Migrated>('Netsplit.Database.Migrations', 'run');
 const migrateOne = request<{ repo: string; prefix: string | null; file: string; text: string; up: boolean }, null>(
   'Netsplit.Database.Migrations',
@@ -170,9 +171,14 @@ async function migrateAll(run: Run, project: Project, keeper: Vm, groups: readon
     for (const repo of group.filter(({ readOnly }) => !readOnly)) {
       run.progress(`Migrating ${repo.name}`);
       const plan = planMigrations(repo, project.aliases, project.mixEnv, repo === group[0]);
+      const missing = plan.structure && (await keeper.call(missingLoader, plan));
+      const unloaded = `\`${missing}\` is not on the PATH, so the structure dump of ${repo.name} is not loaded`;
+      const needsLoader = missing && `${unloaded}, and its migrations alone do not build the database. Install \`${missing}\`.`;
       const migrated = await keeper
-        .call(migrate, plan)
-        .catch(explain((reason) => migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
+        .call(migrate, missing ? { ...plan, structure: null } : plan)
+        .catch(explain((reason) => needsLoader ?? migrationAdvice(repo.name, reason, project.mixEnv), 'withFrames'));
+      if (needsLoader && !migrated.found) throw new LabError(needsLoader);
+      if (missing) run.progress(`${unloaded}. Its tables come from the migrations alone.`);
       // A further Repo of a database needs no migrations of its own.
       if (migrated.found || !isMigrated) for (const note of migrationNotes(plan, migrated)) run.progress(note);
       isMigrated ||= migrated.found;

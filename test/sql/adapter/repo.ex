@@ -16,8 +16,9 @@ defmodule Ecto.Repo do
         config
       end
 
-      def get_dynamic_repo, do: Process.get(:dynamic_repo, __MODULE__)
-      def put_dynamic_repo(name), do: Process.put(:dynamic_repo, name) || __MODULE__
+      @default unquote(options[:default_dynamic_repo]) || __MODULE__
+      def get_dynamic_repo, do: Process.get({__MODULE__, :dynamic_repo}, @default)
+      def put_dynamic_repo(name), do: Process.put({__MODULE__, :dynamic_repo}, name) || @default
 
       # As in Ecto, a read-only repo lacks this function.
       if !unquote(options[:read_only]),

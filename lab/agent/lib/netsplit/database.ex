@@ -140,7 +140,12 @@ defmodule Netsplit.Database do
     # The Repo is linked to this process, and its exit must not end the request.
     Process.flag(:trap_exit, true)
 
-    case Ecto.Migrator.with_repo(repo, function, mode: :temporary) do
+    # With `default_dynamic_repo:`, its functions would address another Repo, which is not started.
+    former = repo.put_dynamic_repo(repo)
+    outcome = Ecto.Migrator.with_repo(repo, function, mode: :temporary)
+    repo.put_dynamic_repo(former)
+
+    case outcome do
       {:ok, result, _started} ->
         result
 

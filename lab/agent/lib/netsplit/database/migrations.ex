@@ -10,6 +10,18 @@ defmodule Netsplit.Database.Migrations do
           steps: [%{paths: [Path.t()], prefix: String.t() | nil}]
         }
 
+  @loaders %{Ecto.Adapters.Postgres => "psql", Ecto.Adapters.SQLite3 => "sqlite3"}
+
+  @doc "The program that `ecto.load` needs for the plan's dump, if it is not on the PATH."
+  @spec missing_loader(plan) :: String.t() | nil
+  def missing_loader(%{repo: name, priv: priv, structure: structure}) do
+    repo = Module.concat([name])
+    program = @loaders[repo.__adapter__()]
+
+    if structure && File.exists?(dump(repo, priv, structure)) && !System.find_executable(program),
+      do: program
+  end
+
   @spec run(plan) :: %{found: boolean, empty: [Path.t()], others: [Path.t()]}
   def run(%{repo: name, priv: priv, structure: structure, steps: steps}) do
     Netsplit.Database.MigrationCache.install()
@@ -55,10 +67,14 @@ defmodule Netsplit.Database.Migrations do
     end
   end
 
-  defp load(repo, priv, %{directory: directory, file: file}) do
+  defp dump(repo, priv, %{directory: directory, file: file}) do
+    path = repo.config()[:dump_path]
+    locate(file || (path && relative(directory, path)) || Path.join(priv, "structure.sql"))
+  end
+
+  defp load(repo, priv, structure) do
     config = repo.config()
-    configured = config[:dump_path] && relative(directory, config[:dump_path])
-    dump = locate(file || configured || Path.join(priv, "structure.sql"))
+    dump = dump(repo, priv, structure)
 
     File.exists?(dump) and
       case repo.__adapter__().structure_load(locate(priv), Keyword.put(config, :dump_path, dump)) do
