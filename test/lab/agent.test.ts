@@ -18,6 +18,11 @@ test('it is formatted and compiles without warnings', () => {
   succeeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'format', '--check-formatted'], { MIX_BUILD_PATH: build });
 });
 
+const ungated = (compiled: string, env = {}) =>
+  succeeds('elixir', ['-pa', path.join(compiled, 'lib/netsplit/ebin'), path.resolve('test/lab/ungated.exs')], env);
+
+test("the fence knows every function of OTP's sockets and files", () => assert.equal(ungated(build), '[]\n'));
+
 test('Dialyzer finds nothing', () => {
   succeeds('elixir', [path.resolve('test/lab/dialyze.exs'), path.join(build, 'lib/netsplit/ebin'), path.resolve('out/test/plt')]);
 });
@@ -25,4 +30,5 @@ test('Dialyzer finds nothing', () => {
 test('it compiles without warnings on a recent Elixir', { skip: skipRecent }, () => {
   const env = { PATH: recentPath, MIX_BUILD_PATH: temporaryDirectory() };
   assert.match(succeeds('mix', ['do', 'compile', '--warnings-as-errors', '+', 'run', '-e', 'IO.puts(System.version())'], env), /^1\.19\./m);
+  assert.equal(ungated(env.MIX_BUILD_PATH, env), '[]\n');
 });

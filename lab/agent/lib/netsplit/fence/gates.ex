@@ -16,7 +16,7 @@ defmodule Netsplit.Fence.Gates do
     {Programs, :erts_internal, ~w(open_port port_command)a},
     {Network, :inet_gethost_native, ~w(gethostbyname)a},
     {Network, :prim_inet, ~w(connect async_connect connectx sendto sendmsg send sendfile)a},
-    {Network, :prim_socket, ~w(connect sendto sendmsg send sendv sendfile)a},
+    {Network, :prim_socket, ~w(connect sendto sendmsg sendmmsg send sendv sendfile)a},
     {Disk, :prim_file, Disk.functions()}
   ]
 

@@ -19,13 +19,19 @@ defmodule Netsplit.Fence.Network do
   end
 
   def call(module, name, [socket | rest] = arguments) do
-    allowed? =
-      case destinations(module, name, rest) do
-        [] -> Fence.may_send?(socket)
-        addresses -> Enum.all?(addresses, &admit?(socket, name, &1))
-      end
+    if allowed?(module, name, socket, rest),
+      do: apply(module, name, arguments),
+      else: {:error, :eacces}
+  end
 
-    if allowed?, do: apply(module, name, arguments), else: {:error, :eacces}
+  defp allowed?(:prim_socket, :sendmmsg, socket, [messages | _]),
+    do: Enum.all?(messages, &allowed?(:prim_socket, :sendmsg, socket, [&1]))
+
+  defp allowed?(module, name, socket, arguments) do
+    case destinations(module, name, arguments) do
+      [] -> Fence.may_send?(socket)
+      addresses -> Enum.all?(addresses, &admit?(socket, name, &1))
+    end
   end
 
   @doc "What a connection to this server can be called."
