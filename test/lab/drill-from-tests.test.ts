@@ -7,6 +7,7 @@ import test from 'node:test';
 import { mixExs, stateOf, temporaryDirectory, writeProject } from '../support/lab';
 import { descendantsOf, untilEnded } from '../support/lab-cli';
 import { netsplit } from '../support/race';
+import { recentPath, skipRecent } from '../support/recent-elixir';
 import { twoNodesProject } from '../support/two-nodes-project';
 
 const [source = '', tests = ''] = ['shop.ex', 'shop_test.exs'].map((name) => readFileSync(`test/lab/two-nodes/${name}`, 'utf8'));
@@ -147,4 +148,26 @@ test('Ctrl-C between two tests keeps the findings so far, and ends both nodes', 
   assert.equal(status, 1, stdout);
   assert.match(stdout, /drill-state-on-one-node.*"stopped":"interrupted"/);
   await untilEnded(processes);
+});
+
+test('each set of parameters is judged, and regexes of the test work on the other node', { skip: skipRecent }, async () => {
+  const project = writeProject({
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
+    'lib/shop.ex': `defmodule Shop do
+      def start(_, _), do: :ets.new(:codes, [:named_table, :public]) && Supervisor.start_link([], strategy: :one_for_one)
+      def issue(code), do: :ets.insert(:codes, {code})
+      def known?(code, format), do: code =~ format and code =~ Application.get_env(:shop, :format) and :ets.member(:codes, code)
+    end`,
+    'test/test_helper.exs': 'ExUnit.start()',
+    'test/shop_test.exs': `defmodule ShopTest do
+      use ExUnit.Case, parameterize: [%{typed: "abc", known: true}, %{typed: "xyz", known: false}]
+      test "known", %{typed: typed, known: known} do
+        Application.put_env(:shop, :format, ~r/[a-z]/)
+        Shop.issue("abc")
+        assert Shop.known?(typed, ~r/.../) == known
+      end
+    end`,
+  });
+  const { stdout, stderr } = await netsplit(project, ['drill', '--from-tests'], { env: { PATH: recentPath } });
+  assert.match(stdout, /drill-state-on-one-node/, stdout + stderr);
 });

@@ -99,6 +99,7 @@ defmodule Netsplit.Replay do
   @doc "Sets a test's application environment on this node, and undoes that of the previous test."
   @spec put_environment([{atom, keyword}]) :: :ok
   def put_environment(changes) do
+    changes = Netsplit.Regexes.localize(changes)
     load_closures(changes)
 
     for {application, key, previous} <- :persistent_term.get(__MODULE__, []) do

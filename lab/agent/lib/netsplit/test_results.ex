@@ -2,6 +2,17 @@ defmodule Netsplit.TestResults do
   @moduledoc "An ExUnit formatter that sends the result of each test to the CLI."
   use GenServer
 
+  @doc "With `parameterize:`, each set of parameters makes a test of its own."
+  @spec id(map) :: String.t()
+  def id(%{parameters: parameters} = test) when map_size(parameters) > 0,
+    do: "#{inspect(test.module)} #{test.name} ##{position(test.module, parameters)}"
+
+  def id(test), do: "#{inspect(test.module)} #{test.name}"
+
+  # The text of the parameters may differ between VMs, or hide a difference.
+  defp position(module, parameters),
+    do: Enum.find_index(module.__ex_unit__(:config).parameterize, &(&1 === parameters))
+
   @impl true
   @spec init(term) :: {:ok, nil}
   def init(_options), do: {:ok, nil}
@@ -11,7 +22,7 @@ defmodule Netsplit.TestResults do
   def handle_cast({:test_finished, %{state: state, tags: tags} = test}, nil) do
     if state == nil or elem(state, 0) in [:failed, :invalid] do
       Netsplit.Control.emit(:test_finished, %{
-        id: "#{inspect(test.module)} #{test.name}",
+        id: id(test),
         path: Netsplit.Record.Modules.relative(tags.file),
         line: tags.line,
         passed: state == nil

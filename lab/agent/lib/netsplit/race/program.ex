@@ -123,7 +123,7 @@ defmodule Netsplit.Race.Program do
   end
 
   defp replay(%{module: module, function: function, arguments: file}) do
-    arguments = :erlang.binary_to_term(File.read!(file))
+    arguments = Netsplit.Regexes.localize(:erlang.binary_to_term(File.read!(file)))
 
     module =
       if module =~ ~r/^:/,

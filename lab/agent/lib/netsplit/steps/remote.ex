@@ -4,6 +4,7 @@ defmodule Netsplit.Steps.Remote do
   meanwhile, so a query of the deputy runs in the test's process, which owns the sandbox and the mocks.
   """
 
+  alias Netsplit.Regexes
   alias Netsplit.Steps.State
 
   @caller {__MODULE__, :caller}
@@ -37,7 +38,7 @@ defmodule Netsplit.Steps.Remote do
 
     try do
       value = function.()
-      fn -> value end
+      fn -> Regexes.localize(value) end
     catch
       kind, reason ->
         stack = __STACKTRACE__
@@ -87,7 +88,7 @@ defmodule Netsplit.Steps.Remote do
 
   defp put_dictionary(entries) do
     for {key, _} <- dictionary(), do: Process.delete(key)
-    for {key, value} <- entries, do: Process.put(key, value)
+    for {key, value} <- entries, do: Process.put(key, Regexes.localize(value))
   end
 
   defp deputy(node) do
@@ -129,6 +130,6 @@ defmodule Netsplit.Steps.Remote do
         receive do: ({:DOWN, ^monitor, _, _, _} -> exit(:shutdown))
       end)
 
-    run_in(parent, fn -> apply(module, function, arguments) end)
+    run_in(parent, fn -> apply(module, function, Regexes.localize(arguments)) end)
   end
 end

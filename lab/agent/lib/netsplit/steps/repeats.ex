@@ -31,7 +31,7 @@ defmodule Netsplit.Steps.Repeats do
   end
 
   defp answer(node, {module, function, arguments}) do
-    case Remote.on(node, fn -> apply(module, function, arguments) end) do
+    case Remote.on(node, fn -> apply(module, function, Netsplit.Regexes.localize(arguments)) end) do
       %{__struct__: Plug.Conn} = conn ->
         body = IO.iodata_to_binary(conn.resp_body || "")
         targets = for {"location", target} <- conn.resp_headers, do: target

@@ -82,7 +82,7 @@ defmodule Netsplit.Steps.Router do
     if step.kind == :mount or function == :subscribe,
       do: Journal.touch(Stores.of(:broadcast, module, function, []), :read)
 
-    run = fn -> Gate.call(module, function, arguments) end
+    run = fn -> Gate.call(module, function, Netsplit.Regexes.localize(arguments)) end
 
     try do
       if step.kind in [:mount, :event], do: run.(), else: Remote.on(node, run)

@@ -23,7 +23,7 @@ defmodule Netsplit.Steps.Settings do
   @spec restore() :: true
   def restore do
     changes = State.get(:kept_settings, []) ++ State.get({:test, :settings}, [])
-    State.on_both(fn -> Enum.each(changes, &put/1) end)
+    State.on_both(fn -> put_all(changes) end)
     mark()
   end
 
@@ -31,7 +31,7 @@ defmodule Netsplit.Steps.Settings do
   def synchronize do
     with [_ | _] = changes <- changes() do
       State.put({:test, :settings}, State.get({:test, :settings}, []) ++ changes)
-      State.on_other(fn -> Enum.each(changes, &put/1) end)
+      State.on_other(fn -> put_all(changes) end)
       mark()
     end
   end
@@ -59,6 +59,8 @@ defmodule Netsplit.Steps.Settings do
 
     Map.merge(Map.new(env ++ variables), Enum.group_by(handlers, &{:handler, &1.id}))
   end
+
+  defp put_all(changes), do: Enum.each(Netsplit.Regexes.localize(changes), &put/1)
 
   defp put({{:env, app, key}, {:ok, value}}), do: Application.put_env(app, key, value)
   defp put({{:env, app, key}, :error}), do: Application.delete_env(app, key)

@@ -6,7 +6,9 @@ defmodule Netsplit.Steps.Suite do
   alias Netsplit.Record.Modules
   alias Netsplit.Steps.{Journal, Program, Settings, State}
 
-  @compile {:no_warn_undefined, ExUnit}
+  @compile {:no_warn_undefined, [ExUnit, ExUnit.Server]}
+  # `ExUnit.Server.add_module/2` came with `parameterize:`, in Elixir 1.18.
+  @dialyzer {:no_missing_calls, run: 2}
 
   # A message from the other node takes longer than ExUnit's default allows on a busy machine.
   @receive_timeout 300
@@ -72,11 +74,13 @@ defmodule Netsplit.Steps.Suite do
     journal = Journal.close()
 
     if state == nil or elem(state, 0) in [:failed, :invalid] do
-      id = "#{inspect(test.module)} #{test.name}"
+      id = Netsplit.TestResults.id(test)
+      parameters = Map.get(test, :parameters, %{})
       name = String.replace_prefix(Atom.to_string(test.name), "test ", "")
+      name = if parameters == %{}, do: name, else: "#{name} with #{inspect(parameters)}"
       about = %{id: id, name: name, path: Modules.relative(tags.file), line: tags.line}
       run = Map.merge(journal, %{test: about, failure: failure(state, test.module)})
-      State.put_new({:known, id}, {test.module, test.name, File.cwd!()})
+      State.put_new({:known, id}, {test.module, test.name, parameters, File.cwd!()})
       if State.paired?(), do: State.put(:run, run), else: Control.emit(:test_ran, run)
     end
   end
@@ -103,7 +107,7 @@ defmodule Netsplit.Steps.Suite do
 
   @spec again(String.t(), map) :: map
   def again(id, placement) do
-    {module, name, directory} = State.get({:known, id})
+    {module, name, parameters, directory} = State.get({:known, id})
 
     State.put(:placement, placement)
     real = Netsplit.Files.real(directory)
@@ -119,8 +123,17 @@ defmodule Netsplit.Steps.Suite do
       assert_receive_timeout: max(State.get(:receive_timeout), placement.pauseMs)
     )
 
-    ExUnit.run([module])
+    run(module, parameters)
     List.last(State.take(:run)) || raise("ExUnit did not run #{id} again.")
+  end
+
+  defp run(module, parameters) when parameters == %{}, do: ExUnit.run([module])
+
+  # `only_test_ids` cannot select one set of parameters.
+  defp run(module, parameters) do
+    config = %{module.__ex_unit__(:config) | parameterize: [parameters]}
+    ExUnit.Server.add_module(module, config)
+    ExUnit.run()
   end
 
   @spec finish() :: nil
