@@ -2,9 +2,15 @@
 import { labRule } from '../../../core/lint/lab-rules';
 import { causeIds } from './known-names';
 
-export const reportingCommands = ['check', 'doctor', 'race', 'drill'] as const;
+/** No two kinds of run report the same rule. */
+export const runKinds = ['check', 'doctor', 'race', 'drill', 'drill --from-tests'] as const;
 
-export type ReportingCommand = (typeof reportingCommands)[number];
+export type RunKind = (typeof runKinds)[number];
+
+export type ReportingCommand = Exclude<RunKind, 'drill --from-tests'>;
+
+export const runKindOfRule = (id: string): RunKind =>
+  id === 'drill-state-on-one-node' || id === 'drill-state-lost-at-deploy' ? 'drill --from-tests' : commandOfRule(id);
 
 /** Retired and unknown ids belong to `check`. */
 export function commandOfRule(id: string): ReportingCommand {

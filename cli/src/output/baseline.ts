@@ -22,7 +22,7 @@ import { writeFile } from '../files/atomic-write';
 import { relativePath } from '../files/shown-paths';
 import { createFingerprints } from '../format/fingerprint';
 import { writing, writtenBy } from '../options/output-paths';
-import { commandOfRule, type ReportingCommand, reportingCommands } from '../options/rule-commands';
+import { commandOfRule, type RunKind, runKindOfRule, runKinds } from '../options/rule-commands';
 import type { Reporting } from './destinations';
 import { type Findings, findingsOf, severities } from './report';
 
@@ -83,16 +83,14 @@ export function writeBaseline(
   given: string,
   cwd: string,
   all: Findings,
-  command: ReportingCommand,
+  command: RunKind,
 ): { readonly written: number; readonly kept: number } {
   const file = placeOf(given, cwd);
   const own = entriesOf(all, file, cwd);
   const before = readBaseline(given, cwd);
   const existing = 'entries' in before ? [...before.entries.values()] : [];
   // Grouped by command, so that the file does not depend on which one ran last.
-  const findings = reportingCommands.flatMap((each) =>
-    each === command ? own : existing.filter(({ rule }) => commandOfRule(rule) === each),
-  );
+  const findings = runKinds.flatMap((each) => (each === command ? own : existing.filter(({ rule }) => runKindOfRule(rule) === each)));
   const text = `${JSON.stringify({ version: 1, findings }, null, 2)}\n`;
   writing(writtenBy['write-baseline'], file, cwd, (absolute) => writeFile(absolute, text, 'anything', cwd));
   return { written: own.length, kept: findings.length - own.length };

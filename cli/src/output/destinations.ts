@@ -7,12 +7,12 @@ import { writeFile } from '../files/atomic-write';
 import { type FormatName, formatNames } from '../format/formats';
 import { asFormat, choiceOf, type Parsed, refuseTogether } from '../options/arguments';
 import { checkOutputFiles, writing, writtenBy } from '../options/output-paths';
-import type { ReportingCommand } from '../options/rule-commands';
+import type { ReportingCommand, RunKind } from '../options/rule-commands';
 import type { Host } from '../terminal/host';
 import { severities } from './report';
 
 export interface Reporting {
-  readonly command: ReportingCommand;
+  readonly command: RunKind;
   readonly outputs: readonly { readonly format: FormatName; readonly path: string }[];
   readonly listsSuppressed: boolean;
   readonly baseline: string | undefined;
@@ -34,7 +34,7 @@ export function readReporting(parsed: Parsed, host: Host, command: ReportingComm
   });
   checkOutputFiles(parsed, host.cwd);
   return {
-    command,
+    command: command === 'drill' && parsed.has('from-tests') ? 'drill --from-tests' : command,
     outputs,
     listsSuppressed:
       choiceOf(parsed, 'sarif-suppressed', ['include', 'omit'], host.env.GITHUB_ACTIONS === 'true' ? 'omit' : 'include') === 'include',
