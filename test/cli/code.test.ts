@@ -1,7 +1,7 @@
 /** `netsplit decide --code`: the patch that it prints, and `--apply`. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import test from 'node:test';
 import { directory, netsplit, read } from './netsplit';
@@ -43,8 +43,11 @@ test('--apply writes nothing where a module of that name exists, or one file can
     ['test/support', /cannot be written/],
   ] as const) {
     const cwd = directory(t, { ...project, [file]: 'mine' });
+    const entries = () => readdirSync(cwd, { recursive: true }).sort();
+    const before = entries();
     const { status, stderr } = await netsplit([...args, '--apply'], { cwd });
     assert.equal(status, 2);
+    assert.deepEqual(entries(), before, 'no empty folder is left');
     assert.match(stderr, message);
     assert.deepEqual([...textsIn(cwd), read(cwd, file)], [...Object.values(project), 'mine']);
     assert.ok(!existsSync(path.join(cwd, 'lib/shop/inventory/raft.ex')));

@@ -1,6 +1,6 @@
 /** The code of a decision on the disk: files that are missing are created; edits to those that exist are printed as a patch, or applied. */
 
-import { mkdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { FILE_HEADERS_ONLY, formatPatch, structuredPatch } from 'diff';
 import { hasBom, isUtf16 } from '../../../core/text/encoding';
@@ -92,7 +92,11 @@ function patchOf({ before, text }: Change, name: string): string {
   return formatPatch(structuredPatch(`a/${name}`, `b/${name}`, before, text), FILE_HEADERS_ONLY);
 }
 
-/** When one file cannot be written, those before it are restored. */
+/** The outermost comes first. */
+const missingFolders = (folder: string): readonly string[] =>
+  existsSync(folder) || folder === path.dirname(folder) ? [] : [...missingFolders(path.dirname(folder)), folder];
+
+/** When one file cannot be written, those before it are restored, and the new folders are removed. */
 function writeAll(files: readonly (CodeFile | Change)[], root: string, { cwd }: Host): void {
   const undo: (() => void)[] = [];
   for (const file of files) {
@@ -100,11 +104,14 @@ function writeAll(files: readonly (CodeFile | Change)[], root: string, { cwd }: 
     const before = 'before' in file ? Buffer.from(file.before) : undefined;
     try {
       placeOf(target, cwd);
-      mkdirSync(path.dirname(target), { recursive: true });
+      for (const folder of missingFolders(path.dirname(target))) {
+        mkdirSync(folder);
+        undo.push(() => readdirSync(folder).length === 0 && rmdirSync(folder));
+      }
       if (!writeFile(target, file.text, before ?? 'nothing', cwd)) throw new Error(before ? 'it has changed' : 'the path already exists');
       undo.push(() => (before ? writeFile(target, before, 'anything', cwd) : rmSync(target)));
     } catch (error) {
-      for (const restore of undo) restore();
+      for (const restore of undo.reverse()) restore();
       throw new Failure(`\`${relativePath(cwd, target)}\` cannot be written: ${reasonOf(error)}.`);
     }
   }
