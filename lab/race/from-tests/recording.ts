@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import type { EffectKind } from '../../history/effects';
 import type { Place } from '../../history/place';
 import type { SkipReason } from '../scenario';
+import { Pack } from './pack';
 
 /** The start or the end of a transaction, or an effect. `after` is the number of the call's statements before it. */
 export type Moment =
@@ -92,22 +93,30 @@ export type RecordedEvent =
   | { readonly type: 'suite'; readonly total: number; readonly failures: number; readonly excluded: number; readonly skipped: number };
 
 export class Recording {
-  constructor(readonly directory: string) {}
+  readonly #pack: Pack;
+
+  constructor(readonly directory: string) {
+    this.#pack = new Pack(path.join(directory, 'data.pack'));
+  }
 
   get codeDirectory(): string {
     return path.join(this.directory, 'code');
   }
 
+  /** Packed content becomes a file when its path is first asked for. */
   file(name: string): string {
-    return path.join(this.directory, 'data', name);
+    const file = path.join(this.directory, 'data', name);
+    const packed = !existsSync(file) && this.#pack.read(name);
+    if (packed) writeFileSync(file, packed);
+    return file;
   }
 
   read(name: string): string {
-    return readFileSync(this.file(name), 'utf8');
+    return this.bytes(name).toString();
   }
 
   bytes(name: string): Buffer {
-    return readFileSync(this.file(name));
+    return this.#pack.read(name) ?? readFileSync(this.file(name));
   }
 
   /** Adds a file, named by its content as the agent's are, and returns the name. */

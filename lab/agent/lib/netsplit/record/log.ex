@@ -1,10 +1,11 @@
 defmodule Netsplit.Record.Log do
   @moduledoc """
   The recording on disk. `log.jsonl` has a line for each event. Snapshots, arguments and
-  environments are files in `data/`, named by their content, so that the log stays small.
+  environments are named by their content, so that the log stays small. They are appended to
+  `data.pack`, each after its MD5 and size: a suite has thousands, and only a few are replayed.
   """
 
-  @doc "Starts the process that owns the file and the table. It lives as long as the node."
+  @doc "Starts the process that owns the files and the table. It lives as long as the node."
   @spec start(Path.t()) :: :ok
   def start(directory) do
     for name <- ["data", "code"], do: File.mkdir_p!(Path.join(directory, name))
@@ -14,7 +15,8 @@ defmodule Netsplit.Record.Log do
         fn ->
           :ets.new(__MODULE__, [:named_table, :public])
           :ets.insert(__MODULE__, directory: directory, next_statement: 0)
-          File.open!(Path.join(directory, "log.jsonl"), [:append, :raw, :binary])
+          open = &File.open!(Path.join(directory, &1), [:append, :raw, :binary])
+          %{log: open.("log.jsonl"), pack: open.("data.pack")}
         end,
         name: __MODULE__
       )
@@ -25,7 +27,12 @@ defmodule Netsplit.Record.Log do
   @spec event(String.t(), map) :: :ok
   def event(type, fields) do
     line = [Netsplit.JSON.encode(Map.put(fields, :type, type)), ?\n]
-    Agent.get(__MODULE__, &IO.binwrite(&1, line), :infinity)
+    append(:log, line)
+  end
+
+  defp append(file, content) do
+    bytes = IO.iodata_to_binary(content)
+    :ok = Agent.get(__MODULE__, &:file.write(&1[file], bytes), :infinity)
   end
 
   @spec call(module, map) :: :ok
@@ -66,12 +73,16 @@ defmodule Netsplit.Record.Log do
     end
   end
 
-  @doc "Writes a file to `data/` and returns its name."
+  @doc "Adds content to `data.pack` and returns its name."
   @spec store(iodata) :: String.t()
   def store(content) do
-    name = Base.encode16(:erlang.md5(content), case: :lower)
-    if :ets.insert_new(__MODULE__, {{:file, name}}), do: write(["data", name], content)
-    name
+    md5 = :erlang.md5(content)
+
+    once({:stored, md5}, fn ->
+      append(:pack, [md5, <<IO.iodata_length(content)::32>>, content])
+    end)
+
+    Base.encode16(md5, case: :lower)
   end
 
   @spec write([String.t()], iodata, [:append]) :: :ok

@@ -181,11 +181,15 @@ defmodule Netsplit.Record.Writes do
   @spec place_in_test(pid) :: %{path: Path.t(), line: pos_integer} | nil
   def place_in_test(test) do
     with {_, stack} <- Process.info(test, :current_stacktrace) do
-      Enum.find_value(stack, fn {_, _, _, at} ->
+      Enum.find_value(stack, fn {module, _, _, at} ->
         file = to_string(at[:file])
 
-        if String.ends_with?(file, "_test.exs"),
-          do: %{path: Modules.relative(Path.expand(file)), line: at[:line]}
+        if String.ends_with?(file, "_test.exs") do
+          path =
+            Log.once({:test_file, module, file}, fn -> Modules.relative(Path.expand(file)) end)
+
+          %{path: path, line: at[:line]}
+        end
       end)
     end
   end
