@@ -86,7 +86,8 @@ export function committed(root: string): string {
 /** The copy has its `deps` and `_build`, and a repository of its own. */
 export function copyProject(directory: string, copy: string): void {
   rmSync(copy, { recursive: true, force: true });
-  const filter = (file: string) => path.relative(directory, file) !== '.git';
+  // These manifests have absolute paths, through which Mix would delete the original's modules.
+  const filter = (file: string) => path.relative(directory, file) !== '.git' && !file.endsWith('/.mix/compile.erlang');
   cpSync(directory, copy, { recursive: true, preserveTimestamps: true, verbatimSymlinks: true, filter });
   committed(copy);
 }

@@ -1,22 +1,25 @@
 // npm run bench:race [-- [FLAG…] [PROJECT [TEST_FILE…]]]: `netsplit race --from-tests`, after a change to one context and whole, as ratios to `mix test`.
 //   After the whole run it proves the fix of one finding, the first of three errors that has one, and gives that time as a ratio to the whole run.
 //   --change FILE[:LINE]   the context, or its function around that line (default: the writing module of median size)
-//   --compare CLI          also time the whole run of another build, such as a release's dist/cli.js, in each round
+//   --compare CLI          instead, compare with another build, such as a release's dist/cli.js: a first run, a second one, and --fix
 //   --only changed|whole   one of the two runs
-//   --rounds N             report the median of N rounds (default: 3)
+//   --rounds N             report the median of N rounds (default: 3, and 1 with --compare)
 //   --reuse                go on in the last copy of PROJECT, whose builds are warm, without a first run
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Environment } from '../../lab/nodes/child';
-import { labEnv, temporaryDirectory } from '../support/lab';
+import { labEnv } from '../support/lab';
 import { psql } from '../support/lab-database';
 import { startPostgres } from '../support/postgres';
+import { compareBuilds, type Stage, stages } from './race-compare';
 import { change, committed, copyProject, generatedProject, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { changed: 1.5, whole: 8, megabytes: 400, timePerScenario: 1.5, proof: 1, compared: 1.25 };
+const limits = { changed: 1.5, whole: 8, megabytes: 300, timePerScenario: 1.5, proof: 1 };
+/** Of the CPU time of the other build. */
+const comparedLimits: Record<Stage, number> = { first: 1.25, again: 1.25, fix: 1.25 };
 const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
 
 const { values, positionals } = parseArgs({
@@ -30,13 +33,10 @@ const { values, positionals } = parseArgs({
   },
 });
 const parts = (['changed', 'whole'] as const).filter((part) => (values.only ?? part) === part);
-const rounds = Number(values.rounds ?? 3);
+const rounds = Number(values.rounds ?? (values.compare ? 1 : 3));
 assert.ok(parts.length > 0, '--only takes `changed` or `whole`.');
 assert.ok(Number.isInteger(rounds) && rounds > 0, '--rounds takes a whole number.');
-assert.ok(
-  !values.compare || (existsSync(values.compare) && parts.includes('whole')),
-  '--compare takes a built cli.js, and needs the whole run.',
-);
+assert.ok(!values.compare || (existsSync(values.compare) && !values.only), '--compare takes a built cli.js, and no --only.');
 
 interface Report {
   readonly scenarios: readonly { readonly durationMs: number }[];
@@ -74,16 +74,12 @@ function limit(what: string, value: number, most: number): void {
 /** Prints a row for each part. Returns the time of a scenario in the whole run. */
 async function measure(name: string, cwd: string, files: readonly string[], env: Environment, isWarm: boolean, print: Print) {
   const changed = change(cwd, values.change);
-  const raceWith = async (build: string | undefined, own: Environment, more: readonly string[]) => {
-    const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, own, build);
+  const race = async (...more: readonly string[]) => {
+    const run = await timedNetsplit(['race', '--from-tests', '--format', 'json', ...more, ...files], cwd, env);
     assert.notEqual(run.stdout, '', run.stderr);
     const report: Report = JSON.parse(run.stdout);
     return { ...run, ...report };
   };
-  const race = (...more: readonly string[]) => raceWith(undefined, env, more);
-  // With a cache of its own, neither build makes that of the other stale.
-  const otherEnv = { ...env, XDG_CACHE_HOME: temporaryDirectory() };
-  const raceOther = (...more: readonly string[]) => raceWith(values.compare, otherEnv, more);
   const mixTest = async () => {
     const run = await timed('mix', ['test', '--seed', '0', ...files], cwd, env);
     assert.match(run.stdout, /Finished in/, run.stderr);
@@ -91,14 +87,11 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
   };
   if (!isWarm) await mixTest();
   for (const part of isWarm ? [] : parts) await race(...flags[part], '--time-budget', '1ms');
-  if (values.compare) await raceOther('--time-budget', '1ms');
 
   const measured = [];
-  const others = [];
   for (let round = 0; round < rounds; round++) {
     const plain = await mixTest();
     for (const part of parts) measured.push({ part, plain, run: await race(...flags[part]) });
-    if (values.compare) others.push(await raceOther());
   }
   let msEach = 0;
   for (const part of parts) {
@@ -127,14 +120,6 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
     limit(`${name}, MB of the CLI`, megabytes, limits.megabytes);
   }
   const whole = measured.filter(({ part }) => part === 'whole').map(({ run }) => run);
-  if (others[0]) {
-    const ratioOf = (key: 'seconds' | 'cpuSeconds', runs: typeof whole) =>
-      median(runs.map((other, round) => (whole[round]?.[key] ?? 0) / other[key]));
-    const [wall, cpu] = [ratioOf('seconds', others), ratioOf('cpuSeconds', others)];
-    const ratios = [wall, cpu].map((ratio) => `this build: ${ratio.toFixed(2)}×`);
-    print(row([name, 'whole, with the other build', 'all', others[0].scenarios.length, '', ...ratios, '', memoryOf(others)]));
-    limit(`${name}, whole run against the other build`, wall, limits.compared);
-  }
   let isProven = false;
   for (const { path: file, race: failure } of whole[0]?.findings.filter(({ severity }) => severity === 'error').slice(0, 3) ?? []) {
     const { edits = [], proofMs = 0, megabytes, vmMegabytes } = await race('--diff', '--finding', `${file}:${failure.line}`);
@@ -153,11 +138,28 @@ async function measure(name: string, cwd: string, files: readonly string[], env:
   return parts.includes('whole') ? msEach : 0;
 }
 
+const comparedColumns = ['Run: this build, the other', 'Scenarios', 'Edits', 'Wall, s', 'CPU, s', 'CLI, MB', 'Wall', 'CPU'];
+
+async function compare(other: string, cwd: string, files: readonly string[], env: Environment, print: Print): Promise<void> {
+  const measured = await compareBuilds(other, cwd, files, env, rounds);
+  const keys = ['scenarios', 'edits', 'seconds', 'cpuSeconds', 'megabytes'] as const;
+  for (const stage of stages) {
+    const of = (key: (typeof keys)[number], isOwn: boolean) =>
+      median(measured.filter((run) => run.stage === stage && run.isOwn === isOwn).map((run) => run[key]));
+    const [wall = 0, cpu = 0] = (['seconds', 'cpuSeconds'] as const).map((key) => of(key, true) / of(key, false));
+    const pairs = keys.map((key) => [true, false].map((isOwn) => Number(of(key, isOwn).toFixed(1))).join(', '));
+    print(row([stage, ...pairs, `${wall.toFixed(2)}×`, `${cpu.toFixed(2)}×`]));
+    limit(`${stage}, CPU against the other build`, cpu, comparedLimits[stage]);
+    limit(`${stage}, MB of the CLI`, of('megabytes', true), limits.megabytes);
+  }
+}
+
 /** Works in a copy. It runs the project's own `mix test` there, with its aliases and on its test database. */
 async function measureProject(directory: string, testFiles: readonly string[], print: Print): Promise<void> {
   const name = path.basename(path.resolve(directory));
   const copy = path.resolve('out/bench/race', name);
   if (!values.reuse) copyProject(path.resolve(directory), copy);
+  if (values.compare) return compare(values.compare, copy, testFiles, process.env, print);
   await measure(name, copy, testFiles, process.env, values.reuse ?? false, print);
 }
 
@@ -168,6 +170,7 @@ async function measureGenerated(print: Print): Promise<void> {
     psql(postgres, 'postgres', 'CREATE DATABASE shop_test');
     psql(postgres, 'shop_test', table);
     const env = { ...labEnv, ...postgres.env };
+    if (values.compare) return await compare(values.compare, committed(generatedProject(10)), [], env, print);
     const generated = (contexts: number) => measure(`${contexts} contexts`, committed(generatedProject(contexts)), [], env, false, print);
     const small = await generated(10);
     const large = await generated(40);
@@ -178,7 +181,8 @@ async function measureGenerated(print: Print): Promise<void> {
 }
 
 const [project, ...testFiles] = positionals;
-console.log(`${row(columns)}\n${row(columns.map(() => '---'))}`);
+const heads = values.compare ? comparedColumns : columns;
+console.log(`${row(heads)}\n${row(heads.map(() => '---'))}`);
 await (project ? measureProject(project, testFiles, console.log) : measureGenerated(console.log));
 for (const failure of failures) console.error(failure);
 process.exitCode = failures.length > 0 ? 1 : 0;
