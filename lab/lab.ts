@@ -33,6 +33,8 @@ export interface LabOptions {
   readonly cache: string;
   /** Receives the notice of what will run, then one line for each slow stage. */
   readonly progress?: ((message: string) => void) | undefined;
+  /** Receives how far a stage has come, often. */
+  readonly status?: ((text: string) => void) | undefined;
   /** Stops all processes; what is pending is rejected with the signal's reason. `close` must still be called. */
   readonly signal?: AbortSignal | undefined;
   /** `--database-host`: servers off this machine on which a scratch database may be created. */
@@ -53,6 +55,8 @@ export interface LabUse {
   readonly inGroups: boolean;
   /** `mixTest` may continue in the VM that has checked the build. The lab opens before its databases are ready: see `Lab.isolated`. */
   readonly runsTests?: boolean;
+  /** Follows the notice of what will run. */
+  readonly notice?: string | undefined;
 }
 
 export interface BootOptions {
@@ -101,6 +105,7 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
     : 'mail, HTTP calls and other stores are real';
   try {
     run.progress(`This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${outside}.`);
+    if (use.notice) run.progress(use.notice);
     const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
     noticeClusterSize(run, project);
     const newDatabases = (of: Project, initial?: Snapshot) => isolateDatabases(run, of, options.databaseHosts ?? [], use.inGroups, initial);

@@ -21,7 +21,13 @@ import { screen } from './screen';
 
 /** `node` boots the nodes if they are not up yet, and returns the first. `warmUp` prepares them meanwhile. Neither starts the application. */
 export interface Planner {
-  (context: { readonly lab: Lab; node(): Promise<LabNode>; warmUp(): void; progress(message: string): void }): Promise<Plan>;
+  (context: {
+    readonly lab: Lab;
+    node(): Promise<LabNode>;
+    warmUp(): void;
+    progress(message: string): void;
+    status?: LabOptions['status'];
+  }): Promise<Plan>;
   readonly runsTests?: boolean;
   /** A plan without scenarios, if that is known before the project is compiled. */
   withoutLab?(root: string): Plan | undefined;
@@ -53,7 +59,12 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   }
   if (options.toFix && mixEnvOf(options.env, 'test') !== 'test')
     throw new LabError(`a fix is proven with mix test, so it cannot use MIX_ENV=${options.env.MIX_ENV}. Unset MIX_ENV.`);
-  const lab = await openLab(options, { mixEnv: 'test', inGroups: false, runsTests: planner.runsTests ?? false });
+  const lab = await openLab(options, {
+    mixEnv: 'test',
+    inGroups: false,
+    runsTests: planner.runsTests ?? false,
+    notice: budgetNotice(planner, options),
+  });
   try {
     let booting: Promise<Runner> | undefined;
     const boot = () => (booting ??= Runner.boot(lab));
@@ -66,7 +77,13 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       // Its error counts only if there are scenarios.
       warming.catch(() => {});
     };
-    const planned = await planner({ lab, warmUp, progress: options.progress ?? (() => {}), node: async () => (await boot()).nodes[0] });
+    const planned = await planner({
+      lab,
+      warmUp,
+      status: options.status,
+      progress: options.progress ?? (() => {}),
+      node: async () => (await boot()).nodes[0],
+    });
     const plan = options.crashes === false ? withoutCrashes(planned) : planned;
     let scenarios: readonly Scenario[] = plan.scenarios
       .filter(({ id }) => isInShard(id, options.shard))
@@ -120,6 +137,14 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   } finally {
     await lab.close();
   }
+}
+
+function budgetNotice({ runsTests }: Planner, { budgetMs, toFix }: RaceOptions): string | undefined {
+  if (budgetMs === undefined) return undefined;
+  const before = runsTests
+    ? 'Compiling and recording the tests come first and have no limit; trying further pairs adds up to a quarter of the budget.'
+    : 'Compiling and starting the nodes come first and have no limit.';
+  return `--time-budget covers only the races. ${before}${toFix ? ' Proving edits gets the same time again.' : ''}`;
 }
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */

@@ -4,10 +4,12 @@
  */
 import { counted } from '../../core/text/words';
 import type { History, Run, Side } from '../history/race';
+import type { LabOptions } from '../lab';
 import { changesOf, isValueChange, writtenIn } from '../oracles/race/changes';
 import { outcomesOf, sides } from '../oracles/race/outcome';
 import { defaultLimits } from './examine';
 import type { Lanes } from './lanes';
+import type { RunOptions } from './run-scenarios';
 import { type Runner, ScenarioError } from './runner';
 import type { Scenario } from './scenario';
 import { Trials } from './trials';
@@ -25,12 +27,13 @@ const repeatMs = 3000;
 export async function screen(
   all: readonly Scenario[],
   lanes: Lanes<Runner>,
-  { signal, budgetMs = Number.POSITIVE_INFINITY }: { readonly signal?: AbortSignal | undefined; readonly budgetMs?: number | undefined },
+  { signal, budgetMs = Number.POSITIVE_INFINITY, status }: RunOptions & Pick<LabOptions, 'status'>,
 ): Promise<Screened> {
   const start = performance.now();
   const derived = all.filter((scenario) => scenario.derived);
   const verdicts = await lanes.map(derived, async (scenario, runner) => {
     if (signal?.aborted || performance.now() - start > budgetMs * shareOfBudget) return undefined;
+    status?.(`Trying pairs that no test makes: ${derived.indexOf(scenario) + 1} of ${derived.length}`);
     try {
       return scenario.repeats ? await belowLimit(scenario, scenario.repeats, runner) : (await isContested(scenario, runner)) && scenario;
     } catch (error) {

@@ -84,6 +84,27 @@ test('the columns of a failure never overlap: in a narrow terminal the places ge
     ]);
 });
 
+test('a long stage is repeated in a log, with how far it has come, until the run ends', (t) => {
+  let now = 0;
+  t.mock.method(performance, 'now', () => now);
+  t.mock.timers.enable();
+  const pass = (ms: number) => {
+    now += ms;
+    t.mock.timers.tick(ms);
+  };
+  const lines: string[] = [];
+  const progress = shownProgress({ note: (text: string) => lines.push(text) } as never, raceNarration(), false);
+  progress.message('Recording');
+  progress.message('A notice.');
+  pass(15_000);
+  progress.status('Recording: 7 tests');
+  pass(5000);
+  pass(45_000);
+  progress.clear();
+  pass(60_000);
+  assert.deepEqual(lines, ['Recording', 'A notice.', 'Recording (0:15 elapsed)', 'Recording: 7 tests (1:05 elapsed)']);
+});
+
 test('progress has an estimate: on a terminal in one line, in a log now and then, and not with --no-progress', (t) => {
   let now = 0;
   t.mock.method(performance, 'now', () => now);
@@ -96,6 +117,7 @@ test('progress has an estimate: on a terminal in one line, in a log now and then
       now += 10_000;
       progress.event({ type: 'progress', finished, total: 9, schedules: 4, remainingMs });
     }
+    t.after(progress.clear);
     return lines;
   };
   const [first, second] = ['Scenario 1 of 9, about 5 min left, 4 runs', 'Scenario 2 of 9, about 20 s left, 4 runs'];

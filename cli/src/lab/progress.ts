@@ -24,8 +24,10 @@ export interface Narration<Event extends LabEvent> {
 export interface Progress<Event> {
   /** The notice of what will run, or a slow stage. */
   message(text: string): void;
+  /** How far the stage has come. It may change many times a second. */
+  status(text: string): void;
   event(event: Event): void;
-  /** Removes the status line. */
+  /** Ends the progress, and removes the status line. */
   clear(): void;
 }
 
@@ -43,11 +45,48 @@ function throttle(intervalMs: number): () => boolean {
   };
 }
 
+/** Shows the latest stage, with the time since the start, whenever nothing has been shown for `intervalMs`. */
+class Heartbeat {
+  stage = 'Starting';
+  readonly #start = performance.now();
+  #shownAt = this.#start;
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(
+    private readonly intervalMs: number,
+    show: (text: string) => void,
+  ) {
+    this.#timer = setInterval(() => {
+      if (!this.isDue) return;
+      const seconds = Math.floor((performance.now() - this.#start) / 1000);
+      show(`${this.stage} (${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')} elapsed)`);
+      this.noteShown();
+    }, 1000).unref();
+  }
+
+  get isDue(): boolean {
+    return performance.now() - this.#shownAt >= this.intervalMs;
+  }
+
+  /** A message that ends in a period is a notice, and any other names a stage. */
+  noteShown(message?: string): void {
+    this.#shownAt = performance.now();
+    if (message && !message.endsWith('.')) this.stage = message;
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+}
+
 export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequent, json }: Narration<Event>): Progress<Event> {
   const isDue = throttle(isFrequent ? 250 : 0);
   let shown: Shown = (file) => file;
+  const message = (text: string) => writeEvent(host, { type: 'message', text });
+  const isStatusDue = throttle(5000);
   return {
-    message: (text) => writeEvent(host, { type: 'message', text }),
+    message,
+    status: (text) => isStatusDue() && message(text),
     event(event) {
       const { type } = event;
       if (event.type === 'planned') shown = shownFrom(host.cwd, event.root);
@@ -60,13 +99,21 @@ export function streamedProgress<Event extends LabEvent>(host: Host, { isFrequen
 /** The first message, which says what will run, is shown even if `isQuiet`. */
 export function shownProgress<Event extends LabEvent>(host: Host, narration: Narration<Event>, isQuiet: boolean): Progress<Event> {
   const { statusLine, note } = host;
+  const show = (text: string) => (statusLine ? statusLine.show(text) : note(oneLine(text)));
   // CI systems stop a job that is silent for long.
-  const isDue = throttle(15_000);
+  const heartbeat = new Heartbeat(statusLine ? 900 : 15_000, (text) => isQuiet || show(text));
   let messages = 0;
   return {
-    clear: () => statusLine?.erase(),
+    clear() {
+      heartbeat.stop();
+      statusLine?.erase();
+    },
     message(text) {
       if (messages++ === 0 || !isQuiet) note(text);
+      heartbeat.noteShown(text);
+    },
+    status(text) {
+      heartbeat.stage = text;
     },
     event(event) {
       const details = narration.status(event);
@@ -79,8 +126,10 @@ export function shownProgress<Event extends LabEvent>(host: Host, narration: Nar
         ...(remainingMs >= 1000 ? [`about ${left} left`] : []),
         ...details,
       ];
-      if (statusLine) statusLine.show(parts.join(', '));
-      else if (isDue()) note(oneLine(parts.join(', ')));
+      heartbeat.stage = parts.join(', ');
+      if (!statusLine && !heartbeat.isDue) return;
+      show(heartbeat.stage);
+      heartbeat.noteShown();
     },
   };
 }

@@ -32,6 +32,7 @@ export async function runInLab<Event extends LabEvent, Result>(
       copies: parsed.values('copy').map((file) => path.resolve(host.cwd, file)),
       signal: controller.signal,
       progress: progress.message,
+      status: progress.status,
       onEvent: progress.event,
     });
   } finally {

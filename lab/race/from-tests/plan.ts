@@ -1,10 +1,11 @@
 /** `netsplit race --from-tests`: records the project's tests under `mix test`, and makes scenarios of their calls. Start here. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
+import { counted } from '../../../core/text/words';
 import type { Columns, Database, Scratch, Snapshot } from '../../database/database';
 import { excerpt, LabError } from '../../error';
 import type { Lab } from '../../lab';
-import { type NoArgument, request } from '../../nodes/protocol';
+import { event, type NoArgument, request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
 import { watchChanges } from '../changes';
 import { readCode } from '../own-code';
@@ -25,6 +26,8 @@ const start = request<{ directory: string; scratches: readonly Scratch[]; maxSna
   'Netsplit.Record',
   'start',
 );
+const reportTests = request('Netsplit.Record.Progress', 'start');
+const testRecorded = event<null>('test_recorded');
 const finish = request<NoArgument, Finished>('Netsplit.Record', 'finish');
 
 /** The rows are read before each writing call, and restored before each schedule. */
@@ -41,7 +44,7 @@ export function planFromTests(
   findWarned: () => Promise<readonly string[]> = async () => [],
 ): Planner {
   const files = testFiles.map((argument) => resolveTestFile(argument, cwd));
-  const plan: Planner = async ({ lab, warmUp, progress }) => {
+  const plan: Planner = async ({ lab, warmUp, progress, status }) => {
     const { root, mixEnv } = lab.project;
     if (mixEnv !== 'test') throw new LabError(`--from-tests runs mix test, so it cannot use MIX_ENV=${mixEnv}. Unset MIX_ENV.`);
     const recording = new Recording(path.join(lab.directory, 'recording'));
@@ -49,6 +52,8 @@ export function planFromTests(
     let narrowed: ChangeSelection | undefined;
     const warned = findWarned();
     const recorded = await record(lab, recording, progress, async (vm) => {
+      let tests = 0;
+      vm.on(testRecorded, () => status?.(`Recording the calls of mix test: ${counted(++tests, 'test')} so far`));
       narrowed = changes && (await ChangeSelection.of(vm, changes, lab.project, args));
       if (narrowed?.args.length === 0) return undefined;
       warmUp();
@@ -70,6 +75,7 @@ export function planFromTests(
       throw new LabError(
         `no test calls a function of the application that changes rows, and ${selection.failedTests} failed. Fix them, or choose other tests.${excerpt(output)}`,
       );
+    status?.('Choosing the calls to race');
     const stateOf = (call: CallEvent, rows = snapshotOf(call, recording)) =>
       recordedState(call, rows, recording, database.initial, columns);
     const isText = (call: CallEvent, text: string) => isStoredAsText(text, snapshotOf(call, recording), columns);
@@ -135,6 +141,7 @@ async function record(
       began = performance.now();
       columns = await database.columns();
       unrecorded = await vm.call(start, { directory, scratches: database.scratches, maxSnapshotBytes });
+      await vm.call(reportTests, {});
     },
     afterTests: async (vm) => {
       finished = await vm.call(finish, {});
