@@ -52,6 +52,17 @@ const comment = '# netsplit:disable-for-next-line drill-state-on-one-node -- sti
 const commented = (t: TestContext, file: keyof typeof files, code: string, more = {}) =>
   directory(t, { ...files, [file]: files[file].replace(code, comment + code), ...more });
 
+test('each kind of drill replaces only its own entries of a baseline', async (t) => {
+  const root = directory(t, files);
+  const flags = ['--write-baseline', 'known.json'];
+  await report(root, { failures: [codes] }, ...flags);
+  const nothing = { root, failures: [], stores: [passed], tests, notes: [] };
+  await inProcess(labCommand({ ...drill, name: 'drill', run: (...given) => reportTestDrill(nothing, ...given) }), flags, root);
+  assert.match(read(root, 'known.json'), /drill-state-on-one-node/);
+  await report(root, nothing, ...flags);
+  assert.doesNotMatch(read(root, 'known.json'), /drill-state-on-one-node/);
+});
+
 test('a failure has its steps by node, its remedy, a line for each store, the verdict and the next command', async (t) => {
   const { status, stdout } = await report(directory(t, files), { failures: [codes], stores: [passed] });
   assert.equal(status, 1);

@@ -30,7 +30,7 @@ const notes = ['CREATE TABLE IF NOT EXISTS notes (text text)', "INSERT INTO note
 const root = writeProject({
   ...ectoFiles,
   'mix.exs': mixExs('shop', {
-    project: `${ectoDependency}, aliases: [test: [fn _ -> raise "the alias ran" end, "test"]]`,
+    project: `${ectoDependency}, aliases: [test: [fn _ -> raise "the alias ran" end, "test"], restore: ["ecto.load"]]`,
     application: 'mod: {Shop, []}',
   }),
   'config/config.exs': `import Config
@@ -38,11 +38,17 @@ const root = writeProject({
     config :shop, Shop.Repo, database: "plain", pool_size: 3
     config :shop, Shop.Url, database: "plain", url: "${url('by_url')}"
     config :shop, Shop.Unlisted, database: "unlisted"
-    config :shop, Shop.Replica, database: "plain", username: "reader"`,
-  'config/runtime.exs': 'import Config\nconfig :shop, Shop.Variable, url: System.fetch_env!("DATABASE_URL")',
+    config :shop, Shop.Replica, database: "plain", username: "reader"
+    config :shop, Shop.Standby, database: "plain"`,
+  'config/runtime.exs': `import Config
+    config :shop, Shop.Variable, url: System.fetch_env!("DATABASE_URL")
+    # Hides psql.
+    System.put_env("PATH", System.fetch_env!("BINDIR"))`,
+  'priv/repo/structure.sql': 'SELECT 1;',
   'lib/repos.ex': [
     ...writers.map((name) => repo(name, name === 'Init' ? `def init(_, config), do: {:ok, [url: "${url('by_init')}"] ++ config}` : '')),
     repo('Replica', '', ', read_only: true'),
+    repo('Standby', '', ', read_only: true, default_dynamic_repo: Shop.Repo'),
   ].join(''),
   'lib/shop.ex': `defmodule Shop do
     @writers [${writers.map((name) => `Shop.${name}`).join(', ')}]
@@ -95,8 +101,12 @@ test('scratch databases', async (t) => {
     for (const name of writers) assert.deepEqual(await notesOf(name), ['boot', 'boot', 'migration'], name);
   });
 
+  await t.test('without psql, the dump is left out with a notice', () => {
+    assert.match(progress.join('\n'), /`psql` is not on the PATH, so the structure dump of Shop\.Repo is not loaded/);
+  });
+
   await t.test('a replica and a connection without a Repo share the scratch database of their primary', async () => {
-    assert.deepEqual(main.repos, ['Shop.Repo', 'Shop.Replica']);
+    assert.deepEqual(main.repos, ['Shop.Repo', 'Shop.Replica', 'Shop.Standby']);
     assert.equal(await b.eval('Shop.Replica.query!("SELECT count(*) FROM notes").rows'), '[[3]]');
     const direct = '{:ok, pool} = Postgrex.start_link(database: "plain"); Postgrex.query!(pool, "SELECT current_database()", []).rows';
     assert.equal(await b.eval(direct), `[["${main.name}"]]`);
