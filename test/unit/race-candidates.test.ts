@@ -1,0 +1,59 @@
+/** How the command line finds the edits of a race in a project on disk, and what it advises after their proofs. */
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import test from 'node:test';
+import { openEdited } from '../../cli/src/race/candidates';
+import { remedyFor, reviseRemedy } from '../../cli/src/race/remedy';
+import { suggestedAt } from '../../core/cures/suggested';
+import type { RaceFailure } from '../../lab/race/result';
+import { candidatesIn, type Race, staged } from '../support/cures';
+
+const counter = `defmodule Counts do
+  def start, do: :ets.new(:counts, [:named_table, :public])
+
+  def bump(key) do
+    [{_, count}] = :ets.lookup(:counts, key)
+    :ets.insert(:counts, {key, count + 1})
+    :ok
+  end
+end
+`;
+
+test('the fix of a rule is a candidate, also in a linked file', async (t) => {
+  const root = mkdtempSync(path.join(tmpdir(), 'netsplit-linked-'));
+  t.after(() => rmSync(root, { recursive: true }));
+  for (const folder of ['lib', 'common']) mkdirSync(path.join(root, folder));
+  writeFileSync(path.join(root, 'mix.exs'), 'defmodule Shop.MixProject do\n  def project, do: [app: :shop]\nend\n');
+  writeFileSync(path.join(root, 'common/counts.ex'), counter);
+  symlinkSync('../common/counts.ex', path.join(root, 'lib/counts.ex'));
+  const opened = (await openEdited(root, new Map(), false, ['lib/counts.ex'])) ?? assert.fail('no project');
+  const { linted, context } = await opened.lint('lib/counts.ex');
+  const file = suggestedAt(linted, [5, 6], context)[0]?.files[0];
+  assert.equal(file?.path, 'lib/counts.ex');
+  assert.match(file.after, /update_counter/);
+});
+
+test('the remedy under a failure drops each edit that its proof rejects', () => {
+  const steps = [
+    { does: 'read', at: ['Repo.get_by'], where: 't."user_id" = $1', isBlamed: true },
+    { does: 'insert', at: ['Repo.insert'] },
+  ] as const;
+  const race: Race = {
+    code: `
+      def cart(id) do
+        Repo.get_by(Order, user_id: id) ||
+          Repo.insert!(%Order{user_id: id})
+      end`,
+    calls: [{ name: 'Shop.cart/1', steps }],
+    orders: { twins: { columns: ['user_id'], earlier: [] } },
+  };
+  const built = candidatesIn(race);
+  const remedies = [0, 1, 2].map((count) => {
+    const failure = { rule: 'race-not-serializable', evidence: staged(race).failures[0] } as unknown as RaceFailure;
+    reviseRemedy([failure], built, { status: 'unproven', tried: built.slice(0, count).map(({ title }) => ({ title, reason: '' })) });
+    return remedyFor(failure)?.match(/unique index|FOR UPDATE/g);
+  });
+  assert.deepEqual(remedies, [['unique index', 'FOR UPDATE'], ['FOR UPDATE'], null]);
+});
