@@ -1,7 +1,7 @@
 /** Copies of the IR in which some expressions are replaced. Offsets stay those of the written text. */
 
 import { factsOf } from './extract';
-import { addToGroup, type FileFacts, type FunctionClause, type FunctionDef, groupBy, type ModuleDef, onceFor, type Part } from './facts';
+import { addToGroup, type FileFacts, type FunctionClause, type FunctionDef, type ModuleDef, type Part } from './facts';
 import type { Call, Capture, Expr, Receive } from './ir';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -116,13 +116,3 @@ export function rewritten(
     tooDeepAt,
   });
 }
-
-/** The inlined copies of an expression in a wrapper, or else the expression itself. */
-export function copiesOf(file: FileFacts, e: Expr): readonly Expr[] {
-  const copies = byOrigin(file)
-    .get(e.range.start)
-    ?.filter(({ kind, range }) => kind === e.kind && range.origin?.end === e.range.end);
-  return copies?.length ? copies : [e];
-}
-
-const byOrigin = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.origin?.start));

@@ -1,5 +1,6 @@
 /** Puts the code of a wrapper in the place of a call. */
 
+import { type FileFacts, groupBy, onceFor } from '../../elixir/facts';
 import { type Call, children, descendants, type Expr, onlyClauseOf } from '../../elixir/ir';
 import { type Emit, withParts } from '../../elixir/rewrite';
 import { step } from '../../elixir/step-budget';
@@ -82,3 +83,13 @@ export function canMove(argument: Expr, name: string, body: Expr): boolean {
   const isDeferred = parts.some((e) => /^(?:fn|for|clause)$/.test(e.kind) && [...descendants(e)].some(isUse));
   return parts.filter(isUse).length === 1 && (argument.kind === 'fn' || !isDeferred);
 }
+
+/** The inlined copies of an expression in a wrapper, or else the expression itself. */
+export function copiesOf(file: FileFacts, e: Expr): readonly Expr[] {
+  const copies = byOrigin(file)
+    .get(e.range.start)
+    ?.filter(({ kind, range }) => kind === e.kind && range.origin?.end === e.range.end);
+  return copies?.length ? copies : [e];
+}
+
+const byOrigin = onceFor((file: FileFacts) => groupBy(file.exprs, ({ range }) => range.origin?.start));

@@ -1,5 +1,6 @@
 import { namedValuesIn } from '../../analysis/nodes/quorum';
 import { runsOnMessage } from '../../analysis/nodes/visible-nodes';
+import { copiesOf } from '../../analysis/solver/inline';
 import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf, usesOf } from '../../analysis/values/bindings';
 import { conditionsOf } from '../../analysis/values/control-dependence';
@@ -8,7 +9,6 @@ import { wordsIn } from '../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { ancestorsOf, exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, onceFor } from '../../elixir/facts';
 import { type Binary, bothOrders, conditionOf, type Expr } from '../../elixir/ir';
-import { copiesOf } from '../../elixir/rewrite';
 import { nodeLists } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
