@@ -20,7 +20,7 @@ export interface Site {
 /** `acting` may write or wait, also in a callee. `aborting` may fail although the code goes on. `slow` may outlast the Repo's timeout. */
 export type Enclosed = Readonly<Record<'acting' | 'aborting' | 'slow', readonly Site[]>>;
 
-const waiting = /^(?:Task|Agent|GenServer|File|Port|:gen_\w+|:global|:e?rpc|:poolboy)\.|\.(?:sleep|cmd|shell|apply|hash_pwd_salt)$/;
+const waiting = /^(?:Task|Agent|GenServer|File|Port|:gen_\w+|:global|:e?rpc|:poolboy)\.|\.(?:receive|sleep|cmd|shell|apply|hash_pwd_salt)$/;
 const leaving = /^(?:sends|sends mail|asks another system|tells all nodes|clears cache|another process|calls a server)$/;
 /** A dependency that has no entry in `libraries`, such as PaperTrail, is out of sight. Only the function's name is left. */
 const writing = /^(?!Map|List|Keyword|Kernel|undefined|Ecto\.(?:Changeset|Query)|:ets).*\.(?:insert|update|delete|create|destroy|query)/;

@@ -30,7 +30,15 @@ test('each call on the way to a write or a wait gets a probe, and reads and comp
   );
   assert.equal(probed('h(:a)', 'def h(:a), do: Process.sleep(1)\ndef h(:b), do: Repo.delete_all(Order)'), 'Process.sleep h');
   assert.equal(probed('GenServer.call(x, :a)', 'def handle_call(:a, _, s), do: s && Repo.insert!(s)'), 'GenServer.call Repo.insert!');
-  for (const wait of ['Task.await(x)', 'Req.get!(x)', 'x.run(1)', 'x.(1)', 'receive do: (_ -> 1)', 'System.cmd(x, [])'])
+  for (const wait of [
+    'Task.await(x)',
+    'Req.get!(x)',
+    'x.run(1)',
+    'x.(1)',
+    'receive do: (_ -> 1)',
+    'receive do\n_ -> 1\nend',
+    'System.cmd(x, [])',
+  ])
     assert.match(timeoutCaveats(enclosure(wait)).join(), /shop\.ex:6 .*15 s/, wait);
   assert.deepEqual(timeoutCaveats(enclosure('Repo.update(x)')), []);
 });
