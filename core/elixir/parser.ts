@@ -26,7 +26,12 @@ type Change = ReturnType<typeof changeBetween>;
 /** Characters at the end of a text that are always parsed anew: a missing `end` shows there. */
 const tailLength = 200;
 
-const trailingComma = /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*)?\})/g;
+/** Separators that Elixir accepts and the grammar does not: in `%{map | key: 1,}`, a `;` before `end`, a line break after `fn (`. */
+const surplusSeparators = [
+  /,(?<![\s?{,],)(?=\s*(?:#.*\r?\n\s*)?\})/g,
+  /;(?<!\W\?;|[;\\];)(?=[ \t]*[#\r\n])(?=\s*(?:#.*\r?\n\s*){0,20}(?:end|else|rescue|catch|after)\b)/g,
+  /(?<=\()(?<=^(?:[^#\n]{0,200}\bfn)?[ \t]{0,80}\()\s+/gm,
+];
 
 let loading: Promise<ElixirParser> | undefined;
 
@@ -101,8 +106,8 @@ async function load(): Promise<ElixirParser> {
     // The grammar knows no byte order mark; a space keeps every offset.
     const text = given.charCodeAt(0) === 0xfeff ? ` ${given.slice(1)}` : given;
     const syntax = packAsWritten(text);
-    // Nor does it know the trailing comma of `%{map | key: 1,}`, which Elixir accepts.
-    const without = syntax.broken ? text.replace(trailingComma, ' ') : text;
+    if (!syntax.broken) return syntax;
+    const without = surplusSeparators.reduce((rest, separator) => rest.replace(separator, ({ length }) => ' '.repeat(length)), text);
     const retried = without === text ? syntax : packAsWritten(without);
     return retried.broken ? syntax : retried;
   }

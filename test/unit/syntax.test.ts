@@ -75,3 +75,15 @@ test('the kinds that lowering tells apart are in the grammar', () => {
     [],
   );
 });
+
+test('separators that Elixir accepts are no syntax errors', () => {
+  const accepted = [
+    'fn x ->\n  a\n  b;\nend',
+    'fn x ->\r\n  ok?; # why\r\n  # not\r\nend',
+    'case a do\n  1 -> b;\n  2 -> c;\nend\nif a do\n  ?;\nend',
+    'fn (\n  a,\n  b\n) when a > b ->\n  1\nend',
+    'fn\n  (\n    a,\n    b\n  )\n  when a > b -> 1\n  # fn (\nend',
+  ];
+  for (const text of accepted) assert.equal(read(text).broken, false, text);
+  for (const text of ['fn x ->\n  [b;\nend', 'f(a;\n)']) assert.equal(read(text).broken, true, text);
+});
