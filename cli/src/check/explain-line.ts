@@ -18,6 +18,8 @@ import { relativePath } from '../files/shown-paths';
 import { placeOfRelated } from '../lint/collect-results';
 import type { Target } from '../lint/find-targets';
 import { type LintRequest, lintTargets } from '../lint/lint-targets';
+import { documentOf, lineRange } from '../output/report';
+import { nearMissesAt } from './near-misses';
 
 /** `lib/a.ex:12` as a path and a line. */
 export function readLine(value: string, flag = '--why'): { readonly file: string; readonly line: number } {
@@ -42,12 +44,8 @@ export async function explainLine(request: LintRequest, line: number, note: (mes
   return said;
 }
 
-function explain(
-  target: Target,
-  line: number,
-  { text, result, project, facts }: Linted,
-  { cwd, disk, rules, workspace }: LintRequest,
-): string {
+function explain(target: Target, line: number, linted: Linted, { cwd, disk, rules, workspace, lowered = [] }: LintRequest): string {
+  const { text, result, project, facts } = linted;
   const starts = lineStarts(text);
   const isHere = ({ range }: { readonly range: Range }): boolean => lineAt(starts, range.start) + 1 === line;
   const place = (one: Pick<Related, 'path' | 'range'>): string => {
@@ -71,7 +69,18 @@ function explain(
       `${rule.id}: not reported. The message would be: ${message}`,
       `  ${by.place ? `${place(by.place)}: ` : ''}${by.message}`,
     ]);
-  const all = [...found, ...off, ...settled];
+  const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
+  const explained = new Set([...result.findings, ...result.suppressed, ...result.settled].filter(isHere).map(({ rule }) => rule));
+  const silent = rules.filter((rule) => !explained.has(rule));
+  const inquiry = { linted, line: lineRange(documentOf(text), line), rules: silent, ran: looked, parsed: [...lowered] };
+  const near = line > starts.length ? [] : nearMissesAt(inquiry);
+  const misses = near
+    .filter(({ finding }) => finding || explained.size === 0)
+    .flatMap(({ rule, finding, reason, place: at }) => [
+      `${rule.id}: not reported.${finding ? ` The message would be: ${finding.message}` : ''}`,
+      `  ${at ? `${place(at)}: ` : ''}${reason}`,
+    ]);
+  const all = [...found, ...off, ...settled, ...misses];
   const file = facts();
   const here = file.exprs.filter(isHere);
   const [site] = here.flatMap((e) => (e.kind === 'call' && callSiteOf(file, e)) || []);
@@ -89,13 +98,14 @@ function explain(
   if (entries.length > mostShown) runners.push(`And ${entries.length - mostShown} more.`);
   const lessons = here.flatMap((e) => lessonAt(file, (e.kind === 'call' ? e.callee : e.range).start, project)?.text ?? []);
   const hovers = [...new Set(lessons)].map((lesson) => `Hover: ${lesson.replace(/\n+/g, '\n  ')}`);
-  if (all.length > 0) return [...all, ...hovers, ...runners].join('\n');
-  const looked = createLinter(rules, workspace).candidates(target.settings, text, project);
+  if (explained.size > 0 || (near.length > 0 && looked.length === 0) || near.some(({ finding }) => finding))
+    return [...all, ...hovers, ...runners].join('\n');
   return [
     looked.length === 0
       ? 'No rule checks this file: it contains none of the keywords that trigger a rule.'
       : 'No findings on this line. These rules checked the file:',
     ...looked.map(({ id }) => `  ${id}`),
+    ...misses,
     ...hovers,
     ...runners,
   ].join('\n');

@@ -52,8 +52,9 @@ async function run(parsed: Parsed, host: Host): Promise<ExitStatus> {
   const since = options.changedSince;
   const past = since === undefined ? undefined : timings.measure('find changes', () => readPast(since, host.cwd, paths));
   const threads = createThreads(path.join(host.bundles, 'parser-thread.js'), parsed.has('timings') ? 1 : options.jobs);
-  // A cache serves one state of a project, and fixes make many.
-  const cache = parsed.has('no-cache') || options.fixing !== 'none' ? undefined : openCache(openCacheFiles(host), host.cwd);
+  // A cache serves one state of a project, and fixes make many. `--why` needs to see which files are parsed.
+  const cache =
+    parsed.has('no-cache') || parsed.has('why') || options.fixing !== 'none' ? undefined : openCache(openCacheFiles(host), host.cwd);
   const run = await openWorkspace(host.cwd, paths, { configuration, timings, past, threads, cache });
   const { workspace, disk } = run;
   const suggesting = [options, ...options.outputs].some(({ format }) => ['pretty', 'json', 'jsonl'].includes(format));

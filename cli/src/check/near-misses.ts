@@ -1,0 +1,156 @@
+/**
+ * Finds what stopped each rule that came close to a line. Rules need no code for this: each is run again with one condition lifted,
+ * or with one piece of the code removed, until it has a finding there.
+ */
+
+import { depth } from '../../../core/analysis/calls/call-graph';
+import { isBeside, roleOf } from '../../../core/analysis/sources/file-role';
+import { type FileFacts, functionsIn } from '../../../core/elixir/facts';
+import { isEnabled, type LintFinding, type LintOptions, lint } from '../../../core/lint/linter';
+import { createPrefilter } from '../../../core/lint/prefilter';
+import type { Finding, Related, Rule, Unparsed } from '../../../core/lint/rule';
+import { asDeclared } from '../../../core/project/evidence';
+import { contains, overlaps, type Range } from '../../../core/text/positions';
+import { counted } from '../../../core/text/words';
+import type { Linted } from '../../../core/workspace/linting';
+import { blanked, removableParts } from './removable-parts';
+
+export interface NearMiss {
+  readonly rule: Rule;
+  /** The finding that the rule would report. Absent if no trial produced one. */
+  readonly finding?: Finding;
+  readonly reason: string;
+  readonly place?: Pick<Related, 'path' | 'range'> | undefined;
+}
+
+export interface Inquiry {
+  readonly linted: Linted;
+  readonly line: Range;
+  /** The rules whose result on the line is not explained yet. */
+  readonly rules: readonly Rule[];
+  /** The rules that passed the prefilter and ran on the file. */
+  readonly ran: readonly Rule[];
+  /** The files that the analysis parsed, the latest last. */
+  readonly parsed: readonly string[];
+}
+
+/** A change to the project, and what it means if a rule reports the line after it. */
+interface Trial extends Pick<NearMiss, 'reason' | 'place'> {
+  readonly texts: ReadonlyMap<string, string>;
+  /** The path under which the file is linted, if not its own. */
+  readonly path?: string;
+}
+
+/** Each trial analyses the project again, so their number is limited. */
+const [maxParts, maxFiles] = [30, 10];
+
+export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
+  const { linted, line, ran } = inquiry;
+  if (linted.settings.subject !== 'elixir') return [];
+  const file = linted.facts();
+  const rules = inquiry.rules.filter((rule) => !rule.last);
+  const scope = scopeOf(file, line);
+  const misses = rules.flatMap((rule) => stoppedByLinter(inquiry, rule, scope) ?? []);
+  const isOpen = (rule: Rule): boolean => isEnabled(rule, linted.settings) && misses.every((miss) => miss.rule !== rule);
+  const close = createPrefilter(rules)(file.text.slice(scope.start, scope.end));
+  const tried = rules.filter((rule) => ran.includes(rule) || close.includes(rule));
+  for (const trial of trialsFor(inquiry, scope)) {
+    if (!tried.some(isOpen)) break;
+    for (const finding of findingsAfter(trial, linted, tried.filter(isOpen))) {
+      if (touches(finding, scope) && isOpen(finding.rule))
+        misses.push({ rule: finding.rule, finding, reason: trial.reason, place: trial.place });
+    }
+  }
+  if (misses.some(({ rule, finding }) => finding && isEnabled(rule, linted.settings))) return misses;
+  const unmatched = close.filter(isOpen).map((rule) => ({
+    rule,
+    reason: `${ran.includes(rule) ? 'It ran, and found no evidence here.' : whySkipped(rule, linted)} It looks for: ${rule.summary}`,
+  }));
+  return [...misses, ...unmatched];
+}
+
+/** Names the part of a rule's triggers that the file does not meet. */
+function whySkipped(rule: Rule, { text, project }: Linted): string {
+  if (!project || createPrefilter([rule])(text).length === 0) return 'The file lacks the keywords that trigger it.';
+  let hops: number | undefined;
+  const reaches: Unparsed['reaches'] = (_, limits) => {
+    hops = limits?.hops ?? depth;
+    return true;
+  };
+  return rule.triggers.when?.({ text, reaches }, project) && hops !== undefined
+    ? `No function of this file reaches the operations that it needs within ${counted(hops, 'call')}.`
+    : `The file or the project does not meet its precondition: see \`netsplit explain ${rule.id}\`.`;
+}
+
+/** The function clause around a line, else the widest call that overlaps it, such as a `config`. */
+function scopeOf(file: FileFacts, line: Range): Range {
+  const clauses = functionsIn(file).flatMap((def) => def.clauses.map(({ clause }) => clause.range));
+  const calls = file.exprs.flatMap(({ kind, range }) => (kind === 'call' ? range : [])).sort((a, b) => a.start - b.start);
+  return [...clauses, ...calls].find((range) => overlaps(range, line)) ?? line;
+}
+
+function touches({ range, alsoAt = range, related = [] }: Finding, at: Range): boolean {
+  return [range, alsoAt, ...related.flatMap((place) => (place.path ? [] : place.range))].some((each) => overlaps(each, at));
+}
+
+/** Runs a rule alone, enabled, in the strict profile and past its triggers, and names the one of these that made the difference. */
+function stoppedByLinter({ linted, line, ran }: Inquiry, rule: Rule, scope: Range): NearMiss | undefined {
+  const { settings, result, gate } = linted;
+  const failure = result.failures.find((each) => each.rule === rule);
+  if (failure) return { rule, reason: `The rule did not finish on this file: ${String(failure.error)}` };
+  const nearest = <Found extends Finding & { readonly rule: Rule }>(all: readonly Found[]): Found | undefined =>
+    [line, scope].flatMap((at) => all.filter((each) => each.rule === rule && touches(each, at)))[0];
+  const elsewhere = nearest([...result.findings, ...result.suppressed]);
+  if (elsewhere) return { rule, reason: 'Its finding is here.', place: { range: elsewhere.range } };
+
+  const alone = lint(linted.facts(), { ...gate.options, rules: [rule], levelOf: ({ severity }) => severity, strict: true });
+  const [finding, settled] = [nearest(alone.findings), nearest(alone.settled)];
+  if (!finding) {
+    if (!settled || !isEnabled(rule, settings)) return undefined;
+    return { rule, finding: settled, reason: settled.by.message ?? 'The project rules it out.', place: settled.by.place };
+  }
+  const because = (reason: string, place?: NearMiss['place']): NearMiss => ({ rule, finding, reason, place });
+  if (!isEnabled(rule, settings) && settings.isConfigured(rule)) return because('The configuration turns the rule off.');
+  if (!settings.strict && (finding.strict || (rule.strict && !settings.isConfigured(rule))) && roleOf(settings.path) !== 'test')
+    return because('Only the strict profile reports it: pass `--strict`.');
+  if (!isEnabled(rule, settings)) return because(`By its path this file is a ${roleOf(settings.path)}, where the rule is off.`);
+  if (!ran.includes(rule)) return because(whySkipped(rule, linted));
+  const others = [...result.findings, ...result.suppressed].filter((other) => touches(other, scope));
+  const winner = others.find((other) => rule.yieldsTo?.includes(other.rule.id)) ?? others.find((other) => touches(other, finding.range));
+  return winner && because(`It yields to ${winner.rule.id}, which covers the same defect.`, { range: winner.range });
+}
+
+function* trialsFor({ linted, line, parsed }: Inquiry, scope: Range): Iterable<Trial> {
+  const file = linted.facts();
+  if (isBeside(file.path)) {
+    const path = 'lib/netsplit_why.ex';
+    const reason = `By its path this file is a ${roleOf(file.path)}. The same code would be reported in \`lib\`.`;
+    yield {
+      path,
+      texts: new Map([
+        [file.path, ''],
+        [path, file.text],
+      ]),
+      reason,
+    };
+  }
+  const parts = removableParts(file, line).filter((range) => !contains(range, scope));
+  for (const range of parts.slice(0, maxParts)) {
+    const [first = '', ...more] = file.text.slice(range.start, range.end).split(/\r?\n/);
+    const reason = `It would be reported without \`${first.slice(0, 80)}${more.length > 0 || first.length > 80 ? ' …' : ''}\`.`;
+    yield { texts: new Map([[file.path, blanked(file.text, range)]]), reason, place: { range } };
+  }
+  const others = [...new Set(parsed)].filter((path) => path !== file.path && !path.endsWith('mix.exs') && linted.project?.sources.at(path));
+  for (const path of others.slice(-maxFiles)) {
+    const place = { path, range: { start: 0, end: 0 } };
+    yield { texts: new Map([[path, '']]), reason: 'It would be reported without the code in this file.', place };
+  }
+}
+
+function findingsAfter(trial: Trial, { settings, gate, project: real, facts }: Linted, rules: readonly Rule[]): readonly LintFinding[] {
+  const { texts, path = settings.path } = trial;
+  const project = real && asDeclared(real.supposing(texts), settings.cluster);
+  const file = (project?.sources ?? gate.sources).of(path, texts.get(path) ?? facts().text).facts();
+  const options: LintOptions = { ...gate.options, rules, context: { ...gate.options.context, ...(project && { project }) } };
+  return file.broken ? [] : lint(file, options).findings;
+}

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { directory, mix, netsplit } from './netsplit';
+
+const inModule = (body: string): string => `defmodule Shop do\n  def run(id) do\n    ${body}\n  end\nend\n`;
+const effect = inModule('Shop.Repo.transaction(fn ->\n Shop.Repo.insert!(id)\n Req.post!("/pay")\n end)');
+
+const cases: readonly [title: string, files: Record<string, string>, line: string, reason: RegExp][] = [
+  [
+    'the option that satisfies a rule',
+    { 'lib/a.ex': inModule('Horde.Registry.start_link(name: id, keys: :unique, members: :auto)') },
+    'lib/a.ex:3',
+    /horde-members-missing: not reported\. .*\n {2}lib\/a\.ex:3: It would be reported without `members: :auto`/,
+  ],
+  [
+    'a rule that is turned off',
+    { 'lib/a.ex': effect, '.netsplit.json': '{"rules": {"effect-in-transaction": "off"}}' },
+    'lib/a.ex:5',
+    /effect-in-transaction: not reported\. .*\n {2}The configuration turns the rule off/,
+  ],
+  [
+    'the line that has the finding',
+    { 'lib/a.ex': effect },
+    'lib/a.ex:3',
+    /effect-in-transaction: .*\n {2}lib\/a\.ex:5: Its finding is here/,
+  ],
+  [
+    'the role of the file',
+    { 'test/a_test.exs': effect },
+    'test/a_test.exs:5',
+    /effect-in-transaction: .*\n {2}By its path this file is a test/,
+  ],
+  [
+    'an unmet trigger',
+    { 'lib/a.ex': effect.replace('Req.post!', 'inspect') },
+    'lib/a.ex:5',
+    /effect-in-transaction: .*\n {2}No function of this file reaches/,
+  ],
+  ['the profile', { 'lib/a.ex': inModule('Node.spawn(id, Shop, :go, [])\n :ok') }, 'lib/a.ex:3', /Only the strict profile reports it/],
+];
+
+for (const [title, files, line, reason] of cases) {
+  test(`--why names ${title}`, async (t) => {
+    const { stdout } = await netsplit(['check', '--why', line], { cwd: directory(t, { 'mix.exs': mix, ...files }) });
+    assert.match(stdout, reason);
+  });
+}
