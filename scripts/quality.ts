@@ -1,67 +1,109 @@
-// npm run quality -- DIR: lints the repositories of the newest round in DIR/owner__name, counts the labels of their errors and warnings, and names those without one.
-// It also counts those that have an edit, and fails if the gate refuses the first edit of any finding.
-import { existsSync, readdirSync } from 'node:fs';
+// npm run quality -- DIR: lints the labelled repositories and the planted bugs, and compares the result with test/corpus/score.tsv.
+import { once } from 'node:events';
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { lintPaths } from '../cli/src/lint/lint-paths';
-import { openWorkspace } from '../cli/src/lint/open-workspace';
-import { findingsOf, foldedByCause, regionOf, suggestionsOf } from '../cli/src/output/report';
-import { placesOf } from '../core/lint/causes';
+import { parseArgs } from 'node:util';
+import { parentPort, Worker } from 'node:worker_threads';
 import { counted } from '../core/text/words';
-import { type Row, strictest, table, verdicts } from './generated/corpus';
+import { corpusFolder } from './generated/corpus';
+import { compare } from './quality/compare';
+import { measure } from './quality/measure';
+import { type Entry, type Repository, readRepositories, readScore, writeScore } from './quality/tables';
 
-const checkoutOf = (folder: string, { repository = '' }: Row): string => path.join(folder, repository.replace('/', '__'));
+const usage = `Usage: npm run quality -- DIR [--only PATTERN] [--verbose] [--update] [--tables FOLDER]
+
+DIR holds the repositories as owner__name.
+  --only     measures the repositories whose name, planted bug, labelled rule or table matches this regular expression
+  --verbose  also lists each right finding and planted bug that is not reported, and each wrong finding that is
+  --update   accepts the result: rewrites the measured repositories' rows of score.tsv
+  --tables   uses another folder than test/corpus`;
+
+const workers = 2;
+
+const checkoutOf = (folder: string, { name }: Repository): string => path.resolve(folder, name.replace('/', '__'));
 
 /** A fetch that failed leaves a folder with nothing but `.git`. */
 const hasFiles = (checkout: string): boolean => existsSync(checkout) && readdirSync(checkout).some((name) => name !== '.git');
 
-function fetchCommand(folder: string, row: Row): string {
-  const checkout = `'${checkoutOf(folder, row).replaceAll("'", "'\\''")}'`;
-  const fetch = `fetch --depth 1 https://github.com/${row.repository} ${row.commit}`;
+function fetchCommand(folder: string, repository: Repository): string {
+  const checkout = `'${checkoutOf(folder, repository).replaceAll("'", "'\\''")}'`;
+  const fetch = `fetch --depth 1 https://github.com/${repository.name} ${repository.commit}`;
   return `git init -q ${checkout} && git -C ${checkout} ${fetch} && git -C ${checkout} checkout -q FETCH_HEAD`;
 }
 
-async function measure(folder: string): Promise<void> {
-  const all = table('repositories.tsv');
-  const newest = all.filter(({ round }) => round === all.at(-1)?.round);
-  const missing = newest.filter((row) => !hasFiles(checkoutOf(folder, row)));
-  if (missing.length === 0) return compare(folder, newest);
-  console.error(`Nothing was measured: ${missing.length} of ${newest.length} repositories are missing. Fetch them and run this again:\n`);
-  for (const row of missing) console.error(fetchCommand(folder, row));
-  process.exitCode = 1;
-}
-
-async function compare(folder: string, repositories: readonly Row[]): Promise<void> {
-  const judged = new Map(table('verdicts.tsv').map((one) => [[one.repository, one.path, one.line, one.rule].join('\t'), strictest(one)]));
-  const labels: (string | undefined)[] = [];
-  let [withEdit, firstRefused] = [0, 0];
-  for (const row of repositories) {
-    const cwd = checkoutOf(folder, row);
-    const { before } = await lintPaths([cwd], { suggesting: true }, { cwd, note: () => {} }, await openWorkspace(cwd, [cwd]));
-    for (const { path: file, finding } of findingsOf(foldedByCause(before))) {
-      const key = [row.repository, file, regionOf(before, file, finding.range).start.line, finding.rule.id].join('\t');
-      const places = placesOf(finding);
-      for (const { title, reason, isFirst } of places.flatMap(({ refusals = [] }) => refusals)) {
-        console.log(`refused: ${key}\t"${title}" ${reason}`);
-        firstRefused += Number(isFirst);
-      }
-      if (finding.severity !== 'error' && finding.severity !== 'warning') continue;
-      labels.push(judged.get(key));
-      withEdit += Number(places.some((one) => one.fix || suggestionsOf(one).length > 0));
-      if (!judged.has(key)) console.log(`not judged: ${key}\t${finding.message}`);
-    }
+function readOptions() {
+  try {
+    const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+    const { values, positionals } = parseArgs({
+      options: { only: text, tables: text, update: flag, verbose: flag },
+      allowPositionals: true,
+    });
+    const [folder] = positionals;
+    if (!folder || positionals.length > 1) throw new Error('Name one directory.');
+    return { ...values, folder, tables: values.tables ?? corpusFolder, only: new RegExp(values.only ?? '') };
+  } catch (error) {
+    console.error(`${(error as Error).message}\n\n${usage}`);
+    return process.exit(2);
   }
-  const counts = verdicts.map((verdict) => `${labels.filter((label) => label === verdict).length} ${verdict}`);
-  console.log(`${labels.length} errors and warnings: ${counts.join(', ')}`);
-  console.log(`${withEdit} of them have an edit (${((100 * withEdit) / (labels.length || 1)).toFixed(1)}%).`);
-  console.log(`The gate refused ${counted(firstRefused, 'first edit')}.`);
-  if (firstRefused > 0) process.exitCode = 1;
 }
 
-const [folder] = process.argv.slice(2);
-if (folder) await measure(path.resolve(folder));
-else {
-  console.error(
-    'Usage: npm run quality -- DIR\n\nDIR holds the repositories of the newest round of test/corpus/repositories.tsv as owner__name.',
-  );
-  process.exitCode = 2;
+/** Returns the entries by repository. A repository that cannot be measured is named on stderr and left out. */
+async function measureAll(folder: string, repositories: readonly Repository[]): Promise<ReadonlyMap<string, readonly Entry[]>> {
+  const measured = new Map<string, readonly Entry[]>();
+  // Planted bugs multiply a repository's time, so those start first and the workers end together.
+  const queue = [...repositories].sort((a, b) => a.plants.length - b.plants.length);
+  async function work(): Promise<void> {
+    let worker: Worker | undefined;
+    for (let next = queue.pop(); next; next = queue.pop()) {
+      worker ??= new Worker(new URL(import.meta.url));
+      worker.postMessage([realpathSync(checkoutOf(folder, next)), next]);
+      try {
+        const [entries] = await once(worker, 'message');
+        measured.set(next.name, entries);
+        if (measured.size % 20 === 0) console.error(`${measured.size} of ${repositories.length} repositories`);
+      } catch (error) {
+        console.error(`not measured: ${next.name}: ${(error as Error).message}`);
+        worker = undefined;
+      }
+    }
+    await worker?.terminate();
+  }
+  await Promise.all(Array.from({ length: workers }, work));
+  return measured;
 }
+
+/** Returns the exit status. */
+async function main(): Promise<number> {
+  const { folder, tables, only, update, verbose } = readOptions();
+  const score = readScore(tables);
+  const chosen = readRepositories(tables).filter(({ name, labels, plants }) =>
+    [name, ...labels.flatMap(({ rule, table }) => [rule, table]), ...plants.map(({ id = '' }) => id)].some((word) => only.test(word)),
+  );
+  if (chosen.length === 0) {
+    console.error(`No repository in ${tables} matches ${only}.`);
+    return 2;
+  }
+  const present = chosen.filter((each) => hasFiles(checkoutOf(folder, each)));
+  const absent = chosen.filter((each) => !present.includes(each));
+  const needed = absent.filter(({ name, plants }) => plants.length > 0 || score.some(({ repository }) => repository === name));
+  if (needed.length > 0 || present.length === 0) {
+    console.error('Nothing was measured: repositories are missing. Fetch them and run this again, or pass `--only`:\n');
+    for (const repository of needed.length > 0 ? needed : absent) console.error(fetchCommand(folder, repository));
+    return 1;
+  }
+
+  const measured = await measureAll(folder, present);
+  const entries = [...measured.values()].flat();
+  const labels = present.flatMap((each) => each.labels);
+  const { regressions, newWarnings, disagreements, summary } = compare(entries, score, labels);
+  console.log([...(verbose ? disagreements : []), ...newWarnings, ...regressions, ...summary].join('\n'));
+  const skipped = absent.flatMap((each) => each.labels).length;
+  if (skipped > 0) console.log(`Skipped ${counted(skipped, 'label')} in repositories that are neither checked out nor in the score.`);
+  if (update) writeScore(tables, [...score.filter(({ repository }) => !measured.has(repository)), ...entries]);
+  const counts = `${counted(regressions.length, 'regression')}, ${counted(newWarnings.length, 'new warning')}`;
+  console.log(`${counts} in ${measured.size} of ${present.length} repositories.${update ? ' The score is updated.' : ''}`);
+  return measured.size < present.length || (regressions.length > 0 && !update) ? 1 : 0;
+}
+
+if (parentPort) parentPort.on('message', async (job: Parameters<typeof measure>) => parentPort?.postMessage(await measure(...job)));
+else process.exitCode = await main();

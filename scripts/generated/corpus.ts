@@ -5,11 +5,13 @@ import { root } from '../root';
 
 export type Row = Readonly<Record<string, string | undefined>>;
 
+export const corpusFolder = path.join(root, 'test/corpus');
+
 /** The lines of a table as objects, with the names of its first line as keys. */
-export function table(name: string): readonly Row[] {
-  const [head = '', ...lines] = readFileSync(path.join(root, 'test/corpus', name), 'utf8')
-    .replace(/\n$/, '')
-    .split('\n');
+export function table(name: string, folder = corpusFolder): readonly Row[] {
+  const [head = '', ...lines] = readFileSync(path.join(folder, name), 'utf8')
+    .replace(/^\uFEFF|\r?\n$/g, '')
+    .split(/\r?\n/);
   const keys = head.split('\t');
   return lines.map((line) => Object.fromEntries(line.split('\t').map((cell, at) => [keys[at], cell])));
 }

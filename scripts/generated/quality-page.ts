@@ -5,7 +5,7 @@ import { root } from '../root';
 import { type Row, strictest, table, verdicts } from './corpus';
 
 export function qualityPage(): string {
-  const newest = table('repositories.tsv').at(-1)?.round;
+  const newest = table('verdicts.tsv').at(-1)?.round;
   const current = (name: string) => table(name).filter(({ round }) => round === newest);
   const [repositories, findings] = [current('repositories.tsv'), current('verdicts.tsv')];
   const lines = sum(repositories.map((one) => Number(one.lines)));

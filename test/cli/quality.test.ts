@@ -1,22 +1,66 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import test from 'node:test';
-import { directory, mix } from './netsplit';
+import { directory, mix, write } from './netsplit';
+
+const rule = 'quorum-half-is-not-majority';
+const sound = 'defmodule Vote do\n  def majority?(votes, members),\n    do: length(votes) > div(length(members), 2)\nend\n';
+const faulty = sound.replace('>', '>=');
+const tsv = (...rows: string[]): string => `${rows.join('\n').replaceAll('|', '\t')}\n`;
+const plant = (edits: string): string =>
+  tsv(
+    'id|repository|commit|path|sha256|edits|rules',
+    `half|a/b|c0ffee|lib/plant.ex|${createHash('sha256').update(sound).digest('hex').slice(0, 16)}|${edits}|${rule}`,
+  );
+
+function quality(folder: string, ...flags: string[]) {
+  return spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/quality.ts', folder, '--tables', folder, ...flags], { encoding: 'utf8' });
+}
 
 test('`npm run quality` fails without its repositories, and says how to fetch them', (t) => {
-  const all = readFileSync('test/corpus/repositories.tsv', 'utf8')
-    .trim()
-    .split('\n')
-    .map((line) => line.split('\t'));
-  const newest = all.filter(([round]) => round === all.at(-1)?.[0]);
-  const [present, empty] = newest.map(([, repository = '']) => repository.replace('/', '__'));
-  const folder = directory(t, { [`${present}/mix.exs`]: mix, [`${empty}/.git/HEAD`]: '' });
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/run.mjs', 'scripts/quality.ts', folder], { encoding: 'utf8' });
+  const { status, stdout, stderr } = quality(directory(t, { 'planted.tsv': plant(''), 'a__b/.git/HEAD': '' }));
   assert.deepEqual([status, stdout], [1, '']);
-  assert.match(stderr, new RegExp(`^Nothing was measured: ${newest.length - 1} of ${newest.length} repositories are missing`));
-  assert.deepEqual(
-    [...stderr.matchAll(/fetch --depth 1 https:\/\/github\.com\/(\S+) (\w+)/g)].map(([, ...fetched]) => fetched),
-    newest.slice(1).map(([, repository, commit]) => [repository, commit]),
-  );
+  assert.match(stderr, /^Nothing was measured.*fetch --depth 1 https:\/\/github\.com\/a\/b c0ffee/s);
+});
+
+test('`npm run quality` records a score, and fails on each kind of regression', (t) => {
+  const folder = directory(t, {
+    'planted.tsv': plant('3:23-3:24 >='),
+    'verdicts.tsv': tsv('repository|path|line|rule|first', `a/b|lib/right.ex|3|${rule}|right`, `a/b|lib/wrong.ex|3|${rule}|wrong`),
+    'a__b/mix.exs': mix,
+    'a__b/lib/plant.ex': sound,
+    'a__b/lib/right.ex': faulty.replace('Vote', 'Right'),
+  });
+  const read = (name: string): string => readFileSync(path.join(folder, name), 'utf8');
+  const first = quality(folder, '--update');
+  assert.equal(first.status, 0, first.stderr);
+  assert.match(first.stdout, /right 1 of 1 .* wrong 0 of 1 .*\n {2}planted\.tsv: 1 of 1/);
+  assert.equal(read('a__b/lib/plant.ex'), sound);
+  const score = read('score.tsv');
+
+  write(folder, {
+    'planted.tsv': plant('3:23-3:24 >'),
+    'a__b/lib/right.ex': '',
+    'a__b/lib/wrong.ex': faulty.replace('Vote', 'Wrong'),
+    'a__b/lib/new.ex': faulty.replace('Vote', 'New'),
+  });
+  const { status, stdout } = quality(folder, '--verbose');
+  assert.deepEqual(stdout.match(/^.*: a\/b \S+/gm), [
+    'planted, not found: a/b half',
+    'right, not reported: a/b lib/right.ex:3',
+    'wrong, reported: a/b lib/wrong.ex:3',
+    'new warning: a/b lib/new.ex:3',
+    'planted bug lost: a/b half',
+    'right finding lost: a/b lib/right.ex:3',
+    'wrong finding returned: a/b lib/wrong.ex:3',
+  ]);
+  assert.equal(status, 1);
+
+  write(folder, { 'a__b/lib/plant.ex': `\n${sound}` });
+  const moved = quality(folder, '--update');
+  assert.match(moved.stderr, /^not measured: a\/b: half: lib\/plant\.ex has the hash/);
+  assert.deepEqual([moved.status, read('score.tsv')], [1, score]);
 });
