@@ -5,19 +5,19 @@ import { usesOfPattern } from '../analysis/values/bindings';
 import { conditionsAt } from '../analysis/values/control-dependence';
 import { calledFunction, dependenciesOf, exprsRunBy, localCallsOf, resultsOfFunction } from '../analysis/values/data-flow';
 import { ancestorsOf, exprsAt, type FileFacts, functionClauseOf, stepsUpFrom } from '../elixir/facts';
-import type { Call, Expr } from '../elixir/ir';
+import { atomOrTagOf, type Call, type Expr, stringValue } from '../elixir/ir';
 import { childrenIn } from './children';
 import type { ChildPlace, ProjectFacts } from './project';
 
-/** `build`: the condition is settled when the release is built, so its nodes agree. `node`: it may hold on one node only. */
-export type StartCondition = 'build' | 'node';
+/** `build`: all nodes of a release agree on the condition. `node`: it may hold on one node only. `role`: it also names a master. */
+export type StartCondition = 'build' | 'node' | 'role';
 
 /** What decides whether the child, or a supervisor above it, is started; undefined where nothing does. */
 export function startConditionOf(project: ProjectFacts, place: ChildPlace, hops = 3): StartCondition | undefined {
   const own = project.code.gatherIn(place.path, conditionalChildren).find(({ start }) => start === place.range.start);
-  if (own && (own.readsMore || own.settings.some((key) => isSetAtBoot(project, key)))) return 'node';
+  if (own && (own.readsMore || own.settings.some((key) => isSetAtBoot(project, key)))) return own.namesRole ? 'role' : 'node';
   const above = (hops > 0 ? (project.children.get(place.supervisor ?? '') ?? []) : []).map((at) => startConditionOf(project, at, hops - 1));
-  if (above.length > 0 && above.every((condition) => condition === 'node')) return 'node';
+  if (above.length > 0 && above.every((condition) => condition && condition !== 'build')) return above[0];
   return own || (above.length > 0 && !above.includes(undefined)) ? 'build' : undefined;
 }
 
@@ -34,6 +34,7 @@ const conditionalChildren = (file: FileFacts) =>
     const keys = calls.flatMap(({ module, name, args }) => (module === 'Application' && !/^compile/.test(name) ? args.slice(1, 2) : []));
     return {
       start: range.start,
+      namesRole: inputs.some((e) => /^(?:master|primary|leader)$/.test(atomOrTagOf(e) ?? stringValue(e) ?? '')),
       settings: keys.flatMap((key) => (key.kind === 'atom' ? key.value : key.kind === 'alias' ? key.name : [])),
       readsMore: calls.some(
         ({ module = '', name }) => name === 'node' || !/^(?:Application|Mix|Code|Kernel|Keyword|Map|Enum)$/.test(module),

@@ -3,6 +3,7 @@
 import type { Code } from '../analysis/summaries/project-code';
 import { parameterOf } from '../analysis/values/bindings';
 import { definitionOf, resultsOf } from '../analysis/values/data-flow';
+import { constantOf } from '../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
 import { type Call, type Expr, keywordValue, tupleItems } from '../elixir/ir';
 import { functionsThat, takesOver } from '../libraries/functions';
@@ -18,6 +19,8 @@ export interface StartedChild extends Place {
   readonly restart?: string;
   /** The function that starts it: `Module.function`. */
   readonly by: string;
+  /** The name that `start_child` is given, if it is a constant. */
+  readonly supervisor?: string | undefined;
   /** Whether its supervisor starts it again on another node. */
   readonly isTakenOver: boolean;
 }
@@ -26,11 +29,11 @@ const starts = functionsThat('starts child').map((name) => `${name}/2`);
 
 /** What is started on demand. */
 export const startedOnDemand = onceFor((code: Code): readonly StartedChild[] =>
-  code.gather(['start_child'], startsIn).flatMap(({ by, isTakenOver, children, parameter }) => {
-    if (parameter === undefined) return children.map((child) => ({ ...child, isTakenOver }));
+  code.gather(['start_child'], startsIn).flatMap(({ by, children, parameter, ...under }) => {
+    if (parameter === undefined) return children.map((child) => ({ ...child, ...under }));
     // A function of a supervisor of the project's own, which is given the specification.
     const passed = code.gatherCalling(by, passedChildrenIn).filter(({ to, at, child }) => to === by && at === parameter && child.by !== by);
-    return passed.map(({ child }) => ({ ...child, isTakenOver }));
+    return passed.map(({ child }) => ({ ...child, ...under }));
   }),
 );
 
@@ -41,6 +44,7 @@ const startsIn = (file: FileFacts) =>
     return {
       by: functionAround(file, call),
       isTakenOver: takesOver(call.module ?? ''),
+      supervisor: constantOf(file, call.args[0]),
       children,
       parameter: parameterOf(file, spec),
     };
@@ -62,7 +66,7 @@ function childAt(file: FileFacts, call: Call, spec: Expr): readonly Omit<Started
 const functionAround = (file: FileFacts, e: Expr): string => `${moduleOf(file, e)?.name}.${functionClauseOf(file, e)?.def.name}`;
 
 /** What a child specification starts: `Module`, `{Module, argument}`, a map, or one that is made of another. */
-function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
+export function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
   if (spec.kind === 'alias') return { module: spec.name };
   if (spec.kind === 'tuple') {
     const [module, argument] = tupleItems(spec, 2);

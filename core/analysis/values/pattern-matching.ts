@@ -1,7 +1,7 @@
 /** Whether a pattern or a clause matches a value of which only the shape is known. */
 
 import type { FunctionClause, FunctionDef } from '../../elixir/facts';
-import { type Clause, type Expr, stringValue, tagOf, tupleItems } from '../../elixir/ir';
+import { type Clause, type Expr, stringValue, tagOf, tupleItems, type Variable } from '../../elixir/ir';
 
 /** A value or a pattern as plain data: an atom without its colon, a tuple, or another term. Undefined may be anything. */
 export type Shape = string | undefined | readonly Shape[] | Term;
@@ -13,6 +13,8 @@ interface Term {
   readonly name?: string | undefined;
   readonly fields?: Readonly<Record<string, Shape>>;
 }
+
+export const emptyList: Shape = { kind: 'other', name: '[]' };
 
 export const isTuple = (shape: Shape): shape is readonly Shape[] => Array.isArray(shape);
 
@@ -34,10 +36,12 @@ export function shapeOfPattern(e: Expr | undefined, resolve?: (attribute: Expr) 
     }
     case 'string':
       return { kind: 'string', name: stringValue(e) };
+    case 'list':
+      return e.items.length === 0 ? emptyList : { kind: 'other', name: '[_ | _]' };
     case 'binary':
       return e.operator === '<>' ? { kind: 'string' } : undefined;
     default:
-      return e && /^(?:list|charlist|integer|float|bitstring|alias)$/.test(e.kind) ? { kind: 'other' } : undefined;
+      return e && /^(?:charlist|integer|float|bitstring|alias)$/.test(e.kind) ? { kind: 'other' } : undefined;
   }
 }
 
@@ -62,15 +66,16 @@ export function clauseMatches(
 ): boolean | undefined {
   if (!pattern) return undefined;
   const shape = shapeOf(pattern);
-  if (!overlap(shape, value) || (guard && fails(guard, new Map(variablesOf(pattern, value))))) return false;
+  if (!overlap(shape, value) || (guard && fails(guard, new Map(variablesOf(pattern, value).map(([{ name }, part]) => [name, part])))))
+    return false;
   return (
     (!guard && (wholePatterns(pattern).every(({ kind }) => kind === 'variable') || (shape !== undefined && shape === value))) || undefined
   );
 }
 
-function variablesOf(pattern: Expr, value: Shape): readonly (readonly [string, Shape])[] {
+export function variablesOf(pattern: Expr, value: Shape): readonly (readonly [Variable, Shape])[] {
   if (pattern.kind === 'match') return [...variablesOf(pattern.pattern, value), ...variablesOf(pattern.value, value)];
-  if (pattern.kind === 'variable') return [[pattern.name, value]];
+  if (pattern.kind === 'variable') return [[pattern, value]];
   return isTuple(value) ? tupleItems(pattern).flatMap((item, at) => variablesOf(item, value[at])) : [];
 }
 

@@ -142,7 +142,7 @@ export const patternsMatching = (file: FileFacts, e: Expr): readonly Expr[] =>
   usesOfValue(file, e).flatMap((use) => (use.kind === 'matched' ? use.patterns : []));
 
 /** What is done with the value right there, or the places where it is next. */
-function useOf(file: FileFacts, e: Expr): Use | Expr[] {
+export function useOf(file: FileFacts, e: Expr): Use | Expr[] {
   const parent = parentOf(file, e);
   if (!parent) return { kind: 'returned' };
   switch (parent.kind) {

@@ -1,11 +1,14 @@
 /** Names that processes take in the whole cluster: who registers them, and who looks them up. */
 
-import { type Callee, calleeOf, described, perFunction, perModule } from '../../analysis/summaries/descriptions';
+import { defineFlow } from '../../analysis/solver/flow';
+import { described, perModule } from '../../analysis/summaries/descriptions';
 import type { Code } from '../../analysis/summaries/project-code';
 import { callBehind } from '../../analysis/values/bindings';
 import { containedIn } from '../../analysis/values/contained-values';
-import { definitionOf, resultsOfFunction } from '../../analysis/values/data-flow';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
+import { type Flow, parameterAt } from '../../analysis/values/flow/backward';
+import { each } from '../../analysis/values/flow/parts';
 import { namesProcess } from '../../analysis/values/name-words';
 import { comesOnlyFrom, mayComeFrom, originsOf } from '../../analysis/values/origins';
 import { optionDefault } from '../../analysis/values/process-state';
@@ -42,36 +45,41 @@ export interface ClusterName {
   readonly term: Expr;
   readonly at: Expr;
   readonly made?: MadeName;
+  /** Another branch gives the process a local name. */
+  readonly isConditional?: boolean;
 }
 
-/** A name that is the only answer of a function, with the place of its tuple. */
+/** A name that another file makes, with the place of its tuple. */
 interface MadeName extends Place {
   readonly registry: string;
   readonly shared: ReturnType<typeof isSharedName>;
   readonly isOfThisNode: boolean;
 }
 
-/**
- * The name of a process in the whole cluster that the expression is, also through a variable, attribute or function of the module; with the
- * project also through a function of another file.
- */
-export function clusterNameOf(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
-  const at = definitionOf(file, e);
-  if (at.kind === 'tuple') return writtenName(at);
-  const otherwise = optionDefault(at);
-  if (otherwise) return clusterNameOf(file, otherwise, project);
-  const made = project && at.kind === 'call' ? described(file, project.code, calleeOf(at), madeNamesIn) : undefined;
-  return made && { registry: made.registry, term: at, at, made };
+/** The name of a process in the whole cluster that the expression is, also through a variable, attribute or function of the module. */
+export function clusterNameOf(file: FileFacts, e: Expr): ClusterName | undefined {
+  const at = definitionOf(file, optionDefault(definitionOf(file, e)) ?? e);
+  return at.kind === 'tuple' ? writtenName(at) : undefined;
 }
 
-const madeNamesIn = (file: FileFacts) =>
-  perFunction(file, (def): MadeName | undefined => {
-    const [result, ...more] = resultsOfFunction(def);
-    const made = result && more.length === 0 && clusterNameOf(file, result);
-    if (!made) return undefined;
-    const { registry, term, at } = made;
-    return { path: file.path, range: at.range, registry, shared: isSharedName(file, term), isOfThisNode: isOfThisNode(file, made) };
-  });
+const names: Flow<Omit<MadeName, keyof Place>> = {
+  from(file, e, path) {
+    const name = e.kind === 'tuple' && path.length === 0 && writtenName(e);
+    return name && { registry: name.registry, shared: isSharedName(file, name.term), isOfThisNode: isOfThisNode(file, name) };
+  },
+  besides: (_file, e, path) => each([optionDefault(e)], path),
+};
+const ownNames = defineFlow('own process names', { ...names, crosses: ['result'], stopAt: (file, e) => !!parameterAt(file, e) });
+const givenNames = defineFlow('given process names', { ...names, crosses: ['result', 'caller', 'argument'] });
+
+/** The cluster-wide name that the expression may be, through branches and other files; not one that a caller passes. */
+export function nameBehind(file: FileFacts, e: Expr, project?: ProjectFacts): ClusterName | undefined {
+  const { sources, ends } = ownNames.into(file, e, project?.code);
+  if (!sources[0]) return undefined;
+  const { expr, exit, found, at } = sources[0];
+  const name = expr?.kind === 'tuple' ? writtenName(expr) : { registry: found.registry, term: exit, at: exit, made: { ...found, ...at } };
+  return name && { ...name, isConditional: ends.has('literal') };
+}
 
 /** Whether the name holds something that no other node has. */
 export function isOfThisNode(file: FileFacts, { term, made }: ClusterName): boolean {
@@ -97,7 +105,7 @@ const starters = [
 /** The name that a call like `GenServer.start_link(module, argument, name: …)` gives its process, where it is one of the whole cluster. */
 export function nameOfStart(file: FileFacts, call: Call, project?: ProjectFacts): ClusterName | undefined {
   const name = nameGivenBy(file, call);
-  return name && clusterNameOf(file, name, project);
+  return name && nameBehind(file, name, project);
 }
 
 function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
@@ -109,18 +117,16 @@ function nameGivenBy(file: FileFacts, call: Call): Expr | undefined {
 }
 
 /** Where the name is written that `start_link` of a module gives its process in the whole cluster. */
-export function placeOfClusterName(file: FileFacts, code: Code, module: string): Place | undefined {
-  const names = described(file, code, module, startNamesIn) ?? [];
-  return names.flatMap((name) => ('range' in name ? name : (described(file, code, name, madeNamesIn) ?? [])))[0];
+export function placeOfClusterName(file: FileFacts, code: Code, module: string): MadeName | undefined {
+  const [name] = (described(file, code, module, startNamesIn) ?? []).flatMap(({ path, id }) => ownNames.at(code, path, id));
+  return name && { ...name.found, ...name.at };
 }
 
 const startNamesIn = (file: FileFacts) =>
   perModule(file, (module) =>
-    callsIn(file, module).flatMap((call): readonly (Place | Callee)[] => {
+    callsIn(file, module).flatMap((call) => {
       const given = functionClauseOf(file, call)?.def.name === 'start_link' && moduleOf(file, call) === module && nameGivenBy(file, call);
-      if (!given) return [];
-      const [name, maker] = [clusterNameOf(file, given), definitionOf(file, given)];
-      return name ? [{ path: file.path, range: name.at.range }] : maker.kind === 'call' ? [calleeOf(maker)] : [];
+      return given ? { path: file.path, id: given.id } : [];
     }),
   );
 
@@ -140,7 +146,7 @@ export function namedStartsIn(file: FileFacts, project?: ProjectFacts): readonly
   for (const call of [...file.calls.values()].flat()) {
     const clause = /^start/.test(call.name) ? functionClauseOf(file, call) : undefined;
     const name = clause?.def.name === 'start_link' ? nameOfStart(file, call, project) : undefined;
-    const taken = clause && name && answerWhenTaken(file, clause, call);
+    const taken = clause && name && answerWhenTaken(file, call);
     if (clause && name) found.push({ clause, call, name, ...(taken && { taken }) });
   }
   return found.sort((a, b) => a.call.range.start - b.call.range.start);
@@ -219,6 +225,9 @@ function findOwnRegistration(file: FileFacts, module: ModuleDef, project: Projec
     if (moduleOf(file, call) !== module || !call.args.slice(0, 2).some((arg) => isAlias(arg, module.name))) continue;
     const name = nameOfStart(file, call, project);
     if (name) return { registry: name.registry, at: name.at };
+    const options = /^start(?:_link)?$/.test(call.name) ? call.args[2] : undefined;
+    const given = options && givenNames.into(file, options, project?.code, ['.name']).sources[0];
+    if (given) return { registry: given.found.registry, at: options };
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
+import { outcomesOf, timedOut } from '../../analysis/solver/outcomes';
 import { usesOfPattern } from '../../analysis/values/bindings';
-import { mayMatch } from '../../analysis/values/pattern-matching';
 import { type Use, usesOfValue } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Call, type Expr, isUnderscored, tagOf, tupleItems } from '../../elixir/ir';
@@ -87,7 +87,7 @@ function takesPart(by: Expr): boolean {
 
 function missesTimeout(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Finding | undefined {
   if (!use.clauses || call.name.endsWith('query') || call.name === 'members') return undefined;
-  if (use.patterns.some((pattern) => mayMatch(pattern, ['timeout', undefined]))) return undefined;
+  if (!outcomesOf(file, call, timedOut).some(({ kind, by }) => kind === 'unmatched' && by === use.at)) return undefined;
   return {
     range: call.callee,
     severity: 'info',

@@ -1,10 +1,10 @@
+import { outcomesOf, timedOut } from '../../analysis/solver/outcomes';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { everything } from '../../analysis/values/flow/parts';
 import { originsOf } from '../../analysis/values/origins';
-import { branchesFor } from '../../analysis/values/result-branches';
 import { callsTo, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, tagOf, tupleItems } from '../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 import { unknownOutcomeSuggestions } from './edits/ra-timeout';
@@ -25,7 +25,8 @@ export default {
       const [command] = [...commands.filter((each) => !namesId(each)), ...commands, ...all];
       if (!command) continue;
       const id = idIn(file, command);
-      for (const clause of branchesFor(file, call).filter(({ pattern }) => tagOf(pattern) === 'timeout')) {
+      for (const { kind, branch: clause } of outcomesOf(file, call, timedOut)) {
+        if (kind !== 'named' || !clause || clause.body.kind === 'match') continue;
         const { pattern } = clause;
         const retried = sendsAgain(file, clause.body, call);
         const results = resultsOf(clause.body).filter((result) => isFailure(result) || (retried && sendsAgain(file, result, call)));

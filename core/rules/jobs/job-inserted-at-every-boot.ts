@@ -48,5 +48,7 @@ function mayBeThereTwice(job: Expr, { code }: ProjectFacts): boolean {
 function runsOnEachNode({ module, behaviour }: Summary, project: ProjectFacts): boolean {
   if (behaviour === 'Application' || behaviour === 'Supervisor') return true;
   const places = project.children.get(module) ?? [];
-  return places.length > 0 && places.every((place) => !isOnOneNode(project, place) && startConditionOf(project, place) !== 'node');
+  return (
+    places.length > 0 && places.every((place) => !isOnOneNode(project, place) && (startConditionOf(project, place) ?? 'build') === 'build')
+  );
 }

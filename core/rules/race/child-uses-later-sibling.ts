@@ -2,12 +2,17 @@ import { type CallSite, calleesOf, callSitesInFunction, libraryOf, placeOf } fro
 import { someWayTo } from '../../analysis/solver/ways';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
+import { described, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import type { Step } from '../../analysis/summaries/summary';
+import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
+import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
 import { exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
+import { calledName, isAlias, tupleItems } from '../../elixir/ir';
 import { suggestFix } from '../../lint/edits/code';
-import type { Rule, Suggestion } from '../../lint/rule';
+import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
+import { restartIn, startedOnDemand } from '../../project/on-demand';
 import { isAtStart } from '../../project/usage/startup';
 import { contains, type Range } from '../../text/positions';
 import { looksFirst } from './analysis/endpoints';
@@ -28,6 +33,7 @@ export default {
     const code = codeAround(file, context.project);
     const beginnings = new Map<string, readonly Use[]>();
     for (const children of listsOf(file)) {
+      yield* registriesStoppedFirst(code, file, children);
       const owners = new Map<string, number>();
       for (const [at, { module }] of children.entries()) for (const name of [module, ...namedTablesOf(code, module)]) owners.set(name, at);
       for (const [at, { module, range }] of children.entries()) {
@@ -51,6 +57,37 @@ export default {
     }
   },
 } satisfies Rule;
+
+/** Children stop in reverse order, and a `Registry` is linked to the processes that it registers. */
+function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly Child[]): Iterable<Finding> {
+  const nameOf = ({ module, range }: Child): string =>
+    constantOf(file, optionsIn(file, tupleItems(exprsAt(file, range).at(-1))[1]).get('name')) ?? module;
+  for (const [at, registry] of children.entries()) {
+    for (const child of registry.module === 'Registry' ? children.slice(0, at) : []) {
+      const started = startedOnDemand(code).filter(({ supervisor, restart }) => supervisor === nameOf(child) && restart !== 'temporary');
+      const joined = [child, ...started].flatMap(({ module }) => described(file, code, module, registriesJoinedIn) ?? []);
+      const use = joined.find(({ name }) => name === nameOf(registry));
+      if (!use || !listAround(file, [child.range, registry.range])) continue;
+      yield {
+        range: child.range,
+        message: `Child order race: \`${lastPart(nameOf(registry))}\` starts later and stops earlier than the processes that register in it. Move this child after it in the list.`,
+        related: [{ message: 'A process registers here.', path: use.path, range: use.range }],
+        suggestions: () => (children[at - 1] === child ? startAfter(file, child.range, registry.range) : []),
+      };
+    }
+  }
+}
+
+/** The registries in which a module's process registers each time that it is restarted. */
+const registriesJoinedIn = (file: FileFacts) =>
+  perModule(file, ({ functions, uses }) => {
+    if (uses.some(({ options }) => restartIn(options).restart === 'temporary')) return [];
+    return exprsRunBy(file, functions.filter(({ name }) => name === 'init' || name === 'start_link').flatMap(bodiesOf)).flatMap((e) => {
+      const [, via, key] = tupleItems(e, 3);
+      const [name] = e.kind === 'call' && calledName(e) === 'Registry.register' ? e.args : isAlias(via, 'Registry') ? tupleItems(key) : [];
+      return name ? { name: constantOf(file, name), path: file.path, range: e.range } : [];
+    });
+  });
 
 function startAfter(file: FileFacts, child: Range, other: Range): readonly Suggestion[] {
   const list = listAround(file, [child, other]);

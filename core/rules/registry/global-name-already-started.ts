@@ -1,18 +1,33 @@
+import { defineFlow } from '../../analysis/solver/flow';
+import { alreadyStarted, fatesOf } from '../../analysis/solver/outcomes';
 import { described } from '../../analysis/summaries/descriptions';
+import { codeAround } from '../../analysis/summaries/project-code';
+import { definitionOf } from '../../analysis/values/data-flow';
 import { optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { atomsIn, type FileFacts, moduleOf } from '../../elixir/facts';
-import { isGuarded, registries, wordsFor } from '../../libraries/functions';
+import { everything } from '../../analysis/values/flow/parts';
+import { type FileFacts, functionClauseOf, moduleOf } from '../../elixir/facts';
+import { doesAny, isGuarded, registries, wordsFor } from '../../libraries/functions';
 import { placedIn, suggestTemplate } from '../../lint/edits/code';
 import type { Context, Finding, Related, Rule } from '../../lint/rule';
 import { type StartCondition, startConditionOf } from '../../project/child-conditions';
 import { isUnreachable, runsAlone, runsSeveral } from '../../project/evidence';
 import { isOnlyNodeOfItsName } from '../../project/node-names';
-import type { StartedChild } from '../../project/on-demand';
+import { childOf, type StartedChild, startedOnDemand } from '../../project/on-demand';
+import { exclusionOf } from '../../project/production';
 import type { ProjectFacts } from '../../project/project';
 import type { TakenAnswer } from '../../project/usage/already-started';
-import { clusterNameOf, isOfThisNode, isSharedClusterName, type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
+import {
+  isOfThisNode,
+  isSharedClusterName,
+  type NamedStart,
+  nameBehind,
+  namedStartsIn,
+  nameOfStart,
+  placeOfClusterName,
+} from '../../project/usage/cluster-names';
+import { missedLookupsIn } from './analysis/missed-lookups';
 import { restartOf } from './analysis/restarted-children';
-import { givenTheSameIn, onDemand, serversIn, singletonsBeside, staticChildren } from './analysis/supervised-starts';
+import { givenTheSameIn, onDemand, serversIn, singletonsBeside, staticChildren, templatesIn } from './analysis/supervised-starts';
 import { standbyIn, standbySuggestions } from './edits/standby';
 
 export default {
@@ -24,15 +39,16 @@ export default {
   onlyInCluster: true,
   hasSuggestions: true,
   triggers: {
-    words: [...wordsFor(registries), 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name'],
+    words: [...wordsFor(registries), 'via', 'via_tuple', 'via_name', 'global_name', 'cluster_name', 'start_child'],
     pattern: /\bstart(?:_link|_monitor|_child|\()|child_spec|Supervisor/,
   },
 
   *check(file, context) {
     for (const start of namedStartsIn(file, context.project)) {
-      const finding = start.taken ? judged(file, start, start.taken, context) : undefined;
-      if (finding) yield finding;
+      const finding = start.taken && start.taken.kind !== 'ignore' ? judged(file, start, start.taken, context) : undefined;
+      if (finding) yield { ...finding, ...(start.name.isConditional && { severity: 'info' }) };
     }
+    yield* assertedStarts(file, context);
     if (context.project) yield* namedChildren(file, context.project);
   },
 } satisfies Rule;
@@ -55,6 +71,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   ];
   const standby = () => standbySuggestions(file, start.clause.def.module, start.call, taken.at, singletonsBeside(file, children, project));
   const condition = project && everywhere && startConditionOf(project, everywhere);
+  let silencedBy = excuseOf(file, start, project);
   if (everywhere) related.push({ message: startedHere(condition), range: everywhere.range, path: everywhere.path });
   else {
     if (isGuarded(start.name.registry)) return undefined;
@@ -66,6 +83,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
         ...dies(taken, started, start.name.registry),
         designKind: 'entity',
         related,
+        silencedBy,
       };
     }
     // Under a wrapper that starts it on one node.
@@ -81,8 +99,12 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
         suggestions: () => (isSupervised ? standby() : []),
       };
     }
-    const isHandledElsewhere = project?.code.names('already_started') && project.code.isNamedElsewhere(module);
-    if (shared !== 'same' || isHandledElsewhere || atomsIn(start.clause.def.module, file).has('already_started')) return undefined;
+    if (shared !== 'same') return undefined;
+    const code = codeAround(file, project);
+    const starts = startedOnDemand(code).filter((child) => child.module === module);
+    const fates = [start.call, ...starts].flatMap((call) => fatesOf(code, file, call, alreadyStarted));
+    const handler = fates.find(({ kind }) => kind === 'named');
+    if (handler) silencedBy = { ...handler, message: 'This clause takes `:already_started` from this start.' };
   }
   const isPlain = taken.kind === 'error' && (everywhere !== undefined || restartOf(start.clause.def.module) !== 'temporary');
   // What names the module without listing it as a child may start it on one node.
@@ -90,7 +112,7 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
   const severity = weightOf(isPlain && !isStartedUnseen ? start.name.registry : undefined, everywhere !== undefined, project, condition);
   // Other callers of `start_link` would take the task for the process.
   const suggestions = () => (everywhere || !project?.code.mayCall(`${module}.start_link`) ? standby() : []);
-  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions };
+  if (taken.kind === 'foreign') return { range: taken.at.range, severity, message: foreign, related, suggestions, silencedBy };
   return {
     range: taken.at === start.call ? start.call.callee : taken.at.range,
     severity,
@@ -98,7 +120,43 @@ function judged(file: FileFacts, start: NamedStart, taken: TakenAnswer, { projec
       'Global name conflict: on a second node, `{:already_started, pid}` fails the supervisor. In that case start a standby that monitors `pid` and takes over.',
     related,
     suggestions,
+    silencedBy,
+    strict: condition === 'role',
   };
+}
+
+function excuseOf(file: FileFacts, { clause, name }: NamedStart, project: ProjectFacts | undefined): Related | undefined {
+  if (!project) return undefined;
+  const children = staticChildren(project, clause.def.module.name);
+  if (children[0] && children.every(({ path, range }) => project.code.gatherIn(path, templatesIn).includes(range.start)))
+    return { ...children[0], message: 'A `:simple_one_for_one` supervisor starts no child at boot.' };
+  const unused = name.isConditional && exclusionOf(project.code, project, name.made ?? { path: file.path, range: name.at.range });
+  return unused ? { ...unused, message: 'Production does not take the branch with the cluster-wide name.' } : undefined;
+}
+
+const nameInputs = defineFlow('inputs of a process name', { crosses: ['result', 'caller', 'argument'] });
+
+/** Starts outside `start_link` whose caller crashes if the name is taken. Those after a lookup are left to `registry-check-then-act`. */
+function* assertedStarts(file: FileFacts, { project }: Context): Iterable<Finding> {
+  const code = codeAround(file, project);
+  for (const call of [...file.calls.values()].flat()) {
+    if (!/^start/.test(call.name) || (functionClauseOf(file, call)?.def.name ?? 'start_link') === 'start_link') continue;
+    const spec = doesAny(call, 'starts child') ? call.args[1] : undefined;
+    const child = spec && childOf(file, definitionOf(file, spec))?.module;
+    const isRefused = child && placeOfClusterName(file, code, child)?.shared && described(file, code, child, serversIn)?.failsIfTaken;
+    const name = isRefused ? spec : nameOfStart(file, call, project)?.term;
+    const fates = name ? fatesOf(code, file, call, alreadyStarted) : [];
+    const crash = fates.find(({ kind }) => kind === 'unmatched');
+    if (!name || !crash || missedLookupsIn(file, code).some(({ calls }) => calls.has(call))) continue;
+    const isComputed = nameInputs.into(file, name, code, [everything]).ends.has('call');
+    yield {
+      range: call.callee,
+      severity: 'info',
+      message: 'Global name conflict: if any node runs this process, no clause matches `{:error, {:already_started, pid}}`. Use that pid.',
+      related: [{ message: 'The caller crashes on this result.', path: crash.path, range: crash.range }],
+      silencedBy: isComputed ? { message: 'The name may be generated for each start.', range: name.range } : undefined,
+    };
+  }
 }
 
 /** A name of `:global` is taken on every second node. The other registries may have no members, so there the deployment has to show one. */
@@ -108,13 +166,13 @@ function weightOf(
   project: ProjectFacts | undefined,
   condition: StartCondition | undefined,
 ): 'warning' | 'info' {
-  if (condition === 'node') return 'info';
+  if (condition === 'node' || condition === 'role') return 'info';
   if (isChild && project && runsSeveral(project)) return 'warning';
   return registry === ':global' && !(project && (runsAlone(project) || isOnlyNodeOfItsName(project))) ? 'warning' : 'info';
 }
 
 function startedHere(condition: StartCondition | undefined): string {
-  if (condition === 'node') return 'It is started here, under a condition that may hold on one node only.';
+  if (condition === 'node' || condition === 'role') return 'It is started here, under a condition that may hold on one node only.';
   return condition ? 'It is started here, under a condition that is the same on all nodes.' : 'Every node starts it here.';
 }
 
@@ -137,7 +195,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
     const [module, options] = e.items;
     if (module?.kind !== 'alias' || options?.kind !== 'list') continue;
     const value = optionsIn(file, options).get('name');
-    const name = value && clusterNameOf(file, value, project);
+    const name = value && nameBehind(file, value, project);
     const shared = name && isSharedClusterName(file, name);
     if (!shared || !described(file, project.code, module.name, serversIn)?.passesName) continue;
     const child = staticChildren(project, module.name).find((p) => p.path === file.path && p.range.start === e.range.start);
@@ -154,7 +212,7 @@ function* namedChildren(file: FileFacts, project: ProjectFacts): Iterable<Findin
       range: value.range,
       // Where no second node can join, one note says it for the whole list.
       ...((runsAlone(project) || isUnreachable(project)) && { cause: `children of ${moduleOf(file, e)?.name}` }),
-      severity: weightOf(name.registry, true, project, startConditionOf(project, child)),
+      severity: name.isConditional ? 'info' : weightOf(name.registry, true, project, startConditionOf(project, child)),
       suggestions: () => (standby ? suggestTemplate(standby, ...edits) : []),
       message:
         'Global name conflict: on a second node this child fails with `:already_started`, and so does its supervisor. Make `start_link` monitor the pid and take over.',

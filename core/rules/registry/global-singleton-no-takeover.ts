@@ -1,11 +1,9 @@
 import { takesMessage } from '../../analysis/processes/received-messages';
-import { branchesFor } from '../../analysis/values/result-branches';
 import { type FileFacts, type ModuleDef, onceFor, ownCallsTo } from '../../elixir/facts';
-import { descendants, type Expr, isAtom, statementsOf } from '../../elixir/ir';
 import { takesOver } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
 import { isOnOneNode } from '../../project/single';
-import { type NamedStart, namedStartsIn } from '../../project/usage/cluster-names';
+import { namedStartsIn } from '../../project/usage/cluster-names';
 import { isRestartedElsewhere } from './analysis/restarted-children';
 import { standbySuggestions } from './edits/standby';
 
@@ -21,7 +19,7 @@ export default {
 
   *check(file, { project }) {
     for (const start of namedStartsIn(file)) {
-      const ignored = takesOver(start.name.registry) ? undefined : ignoring(file, start);
+      const ignored = start.taken?.kind === 'ignore' && !takesOver(start.name.registry) && start.taken.at;
       if (!ignored || watches(start.clause.def.module, file)) continue;
       const module = start.clause.def.module.name;
       if (project && isRestartedElsewhere(project, module)) continue;
@@ -41,13 +39,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** What the clause for `{:error, {:already_started, _}}` answers, where it is `:ignore`. */
-function ignoring(file: FileFacts, { call }: NamedStart): Expr | undefined {
-  const body = branchesFor(file, call).find(({ pattern }) => [...descendants(pattern)].some((e) => isAtom(e, 'already_started')))?.body;
-  const last = body && statementsOf(body).at(-1);
-  return isAtom(last, 'ignore') ? last : undefined;
-}
 
 const watches = onceFor((module: ModuleDef, file: FileFacts): boolean => {
   if (['DOWN', 'nodedown', 'EXIT'].some((tag) => [2, 3, 5].some((size) => takesMessage(file, module, tag, size)))) return true;

@@ -13,7 +13,7 @@ export default {
   category: 'partition-tolerance',
   designKind: 'entity',
   severity: 'warning',
-  triggers: { words: ['trap_exit'], pattern: /\bHorde\b|\bvia(?:_\w+)?\(/ },
+  triggers: { words: ['trap_exit'], when: ({ text }, { code }) => text.includes('Horde') || code.mentions('Horde') },
 
   *check(file, { project }) {
     for (const module of file.modules) {

@@ -22,6 +22,7 @@ import {
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, tagOf, tupleItems } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
+import { childOf } from '../../project/on-demand';
 
 export default {
   id: 'call-to-closing-process',
@@ -73,11 +74,9 @@ const isStart = (e: Expr): e is Call =>
   (doesAny(e, 'starts child') || /^(?:(?:Dynamic)?Supervisor\.start_child|GenServer\.start(?:_link)?)$/.test(calledName(e)));
 
 /** The module that a call starts; empty where it does not say. */
-function childOf(file: FileFacts, call: Call): string {
+function moduleStartedBy(file: FileFacts, call: Call): string {
   const child = call.args[call.name === 'start_child' ? 1 : 0];
-  const made = child && definitionOf(file, child);
-  const module = made?.kind === 'tuple' ? made.items[0] : made;
-  return module?.kind === 'alias' ? module.name : '';
+  return (child && childOf(file, definitionOf(file, child))?.module) ?? '';
 }
 
 /** Whether the function of a start also takes a process that is running already: it looks the name up, or matches `:already_started`. */
@@ -90,7 +89,7 @@ function reuses(file: FileFacts, start: Call): boolean {
 
 const started = defineFlow<string>('processes that are found or started', {
   crosses: ['result', 'caller', 'argument'],
-  from: (file, e, path) => path.length > 0 && isStart(e) && reuses(file, e) && childOf(file, e),
+  from: (file, e, path) => path.length > 0 && isStart(e) && reuses(file, e) && moduleStartedBy(file, e),
 });
 
 /** `ensure_started(id)` before a call by name. */
@@ -98,7 +97,7 @@ function startBefore(file: FileFacts, call: Call, target: Expr) {
   const clause = functionClauseOf(file, call);
   if (!clause || !/^(?:via|global)$/.test(tagOf(definitionOf(file, target)) ?? '')) return undefined;
   const start = startsIn(clause, file).find(({ calls }) => calls.some((other) => precedes(file, other, call)))?.start;
-  return start && { found: childOf(file, start), at: { path: file.path, range: start.callee } };
+  return start && { found: moduleStartedBy(file, start), at: { path: file.path, range: start.callee } };
 }
 
 /** The starts that a clause leads to, each with the equal calls that do. */

@@ -1,11 +1,13 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
+import { badrpc, fatesOf, type Outcome, outcomesOf } from '../../analysis/solver/outcomes';
+import { codeAround } from '../../analysis/summaries/project-code';
 import { usesOfPattern } from '../../analysis/values/bindings';
-import { mayMatch, namesTag } from '../../analysis/values/pattern-matching';
-import { isTruthTest, type Use, usesOfValue } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, type Expr, isUnderscored, tupleItems } from '../../elixir/ir';
+import { resultsOf } from '../../analysis/values/data-flow';
+import { isResultUsed, isTruthTest } from '../../analysis/values/result-branches';
+import { callsTo, type FileFacts, firstFound, functionClauseOf, parentOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, isUnderscored, tupleItems } from '../../elixir/ir';
 import { functionsWhere } from '../../libraries/functions';
-import type { Finding, Rule } from '../../lint/rule';
+import type { Context, Finding, Rule } from '../../lint/rule';
 import { isLocal, isWrapper } from '../../project/usage/remote';
 import { misuseOf, namesBadrpc } from './analysis/collected-results';
 import {
@@ -20,7 +22,7 @@ import {
 const calls = functionsWhere(({ badrpc }) => badrpc);
 const triggers = [...calls, ':rpc.multicall'];
 /** Looking at the answer before using it, or handing it to something that will. */
-const looks = /^(?:is_\w+|inspect|match\?|to_string|then|tap|elem|send|reply)$/;
+const looks = /^(?:is_\w+|match\?|to_string|then|tap|elem|send|reply)$/;
 
 export default {
   id: 'rpc-badrpc-unhandled',
@@ -32,31 +34,22 @@ export default {
 
   *check(file, context) {
     for (const call of callsTo(file, calls)) {
-      if (isLocal(file, call) || isWrapper(file, call, context) || runnersOf(file, call).includes('rescue')) continue;
-      const uses = usesOfValue(file, call);
-      if (uses.some((use) => looksAt(use))) continue;
-      if (isTruthTest(file, call)) {
-        yield takenForTrue(file, call);
-        continue;
-      }
-      if (uses.every((use) => use.kind === 'returned' || (use.kind === 'operand' && use.by.kind === 'for' && use.by.body === use.at))) {
-        yield* misusedLater(file, call);
-        continue;
-      }
-      for (const use of uses) {
-        const finding = unhandled(call, use);
-        if (finding) {
-          const branching = use.kind === 'matched' && use.at.kind === 'case' ? use.at : undefined;
-          yield {
-            ...finding,
-            suggestions: () =>
-              branching
-                ? badrpcClauseSuggestions(file, call, branching, context.project)
-                : checkedCallSuggestions(file, call, context.project),
-          };
-          break;
-        }
-      }
+      if (isLocal(file, call) || isWrapper(file, call, context)) continue;
+      const outcomes = outcomesOf(file, call, badrpc);
+      const finding = isTruthTest(file, call)
+        ? takenForTrue(file, call)
+        : (firstFound(outcomes, (outcome) => unhandled(file, call, outcome, context)) ?? misusedLater(file, call, outcomes));
+      if (!finding) continue;
+      const branching = outcomes[0]?.by;
+      const check = runnersOf(file, call).includes('rescue') ? call : outcomes.find(looksAt)?.by;
+      yield {
+        suggestions: () =>
+          branching?.kind === 'case'
+            ? badrpcClauseSuggestions(file, call, branching, context.project)
+            : checkedCallSuggestions(file, call, context.project),
+        ...finding,
+        ...(check && { silencedBy: { message: 'The result is checked here, or the error is rescued.', range: check.range } }),
+      };
     }
     for (const call of callsTo(file, [':rpc.multicall'])) {
       const use = resultUse(file, call);
@@ -74,15 +67,16 @@ export default {
 } satisfies Rule;
 
 /** The result is misused further on: as an element of a collection, or by a caller in the file. */
-function misusedLater(file: FileFacts, call: Call): readonly Finding[] {
-  const misuse = misuseOf(file, call, takesApart);
-  if (!misuse) return [];
+function misusedLater(file: FileFacts, call: Call, [first]: readonly Outcome[]): Finding | undefined {
+  const holders = first?.by.kind === 'case' ? usesOfPattern(file, first.branch?.pattern) : [call];
+  const misuse = misuseOf(file, holders, takesApart);
+  if (!misuse) return undefined;
   const { effect, by } = misuse;
   const related = [{ message: 'The result is used as a value here.', range: by.kind === 'call' ? by.callee : by.range }];
-  if (effect === 'is truthy') return [{ ...takenForTrue(file, call), related }];
+  if (effect === 'is truthy') return { ...takenForTrue(file, call), related };
   const outcome = effect === 'raises' ? 'and a later use of it raises' : 'which `Enum.max` ranks above any number';
   const suggestions = () => skippedFailureSuggestions(file, call, misuse);
-  return [{ range: call.range, message: `${failed}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions }];
+  return { range: call.range, message: `${failed}, ${outcome}. Handle it first.`, severity: 'info', related, suggestions };
 }
 
 const takenForTrue = (file: FileFacts, call: Call): Finding => ({
@@ -115,39 +109,43 @@ function resultUse(file: FileFacts, call: Call): Expr | undefined {
 }
 
 /** One use that looks for the failure guards the others. */
-function looksAt(use: Use): boolean {
-  if (use.kind === 'matched') {
-    const open = use.clauses !== undefined && use.patterns.some((p) => mayMatch(p, ['badrpc', undefined]));
-    return open || use.patterns.some((p) => namesTag(p, 'badrpc'));
-  }
-  if (use.kind !== 'operand') return false;
-  if (use.by.kind === 'call' && use.by.name === 'send' && use.by.args[0] === use.at) return false;
-  if (use.by.kind === 'call') return looks.test(use.by.name);
-  return use.by.kind === 'binary' && /^(?:[=!]=|===|!==|in|not in)$/.test(use.by.operator);
+function looksAt({ kind, by, at, shape }: Outcome): boolean {
+  if (kind !== 'operand' || shape !== badrpc.shape) return kind === 'named';
+  if (by.kind === 'call') return looks.test(by.name) && !(by.name === 'send' && by.args[0] === at);
+  return by.kind === 'binary' && /^(?:[=!]=|===|!==|in|not in)$/.test(by.operator);
+}
+
+const isSuccess = (e: Expr | undefined): boolean => /^(?:ok|true)$/.test(atomOrTagOf(e) ?? '');
+
+/** `{:ok, result}`, or `_ -> :ok` in a `case` that has no other clause for success. */
+function reportsSuccess(file: FileFacts, { by, branch }: Outcome): boolean {
+  if (by.kind !== 'case' || !branch) return by.kind === 'tuple' && isSuccess(by);
+  const others = by.clauses.filter(({ body }) => body !== branch.body).flatMap(({ patterns, body }) => [...patterns, ...resultsOf(body)]);
+  return resultsOf(branch.body).every(isSuccess) && !others.some(isSuccess) && isResultUsed(file, by);
 }
 
 /** What crashes is only information: it is loud, and the next call may be answered. */
-function unhandled(call: Call, use: Use): Finding | undefined {
+function unhandled(file: FileFacts, call: Call, outcome: Outcome, { project }: Context): Finding | undefined {
+  const { kind, at, by, shape, branch } = outcome;
+  if (shape !== badrpc.shape || kind === 'named') return undefined;
   const severity = 'info' as const;
   const source = { message: 'The result comes from this call.', range: call.callee };
-  if (use.kind === 'matched') {
-    const blind = use.clauses ? undefined : use.patterns.find(takesReasonForValue);
-    if (blind) return { range: blind.range, message: blindMatch, related: [source] };
-    if (use.patterns.some((p) => mayMatch(p, ['badrpc', undefined]))) return undefined;
-    if (use.clauses)
-      return { range: call.range, severity, message: `${failed}, which matches no clause and crashes the caller. Add a clause.` };
-    if (use.at.kind !== 'match') return undefined;
-    return { range: call.range, severity, message: `${failed}, and this match crashes. Handle it unless the crash is intended.` };
+  const atCall = (rest: string): Finding => ({ range: call.range, severity, message: `${failed}, ${rest}` });
+  if (kind === 'unmatched' && by.kind === 'match') return atCall('and this match crashes. Handle it unless the crash is intended.');
+  if (kind === 'unmatched') return atCall('which matches no clause and crashes the caller. Add a clause.');
+  if (branch && 'pattern' in by && takesReasonForValue(by.pattern))
+    return { range: by.pattern.range, message: blindMatch, related: [source] };
+  if (reportsSuccess(file, outcome)) {
+    const handler = fatesOf(codeAround(file, project), file, call, badrpc).find((fate) => fate.kind === 'named');
+    const silencedBy = handler && { ...handler, message: 'A caller takes `:badrpc` in this clause.' };
+    return { ...atCall('which is passed on as a success. Match on it first.'), silencedBy };
   }
-  if (use.kind !== 'operand') return undefined;
-  const { by } = use;
+  if (kind !== 'operand' || functionClauseOf(file, at) !== functionClauseOf(file, call)) return undefined;
+  const isCollected = by.kind === 'for' && !by.steps.includes(at);
+  if (isCollected || !(by.kind === 'call' ? iterates(by) : hasOperands(by))) return undefined;
   const message = `${failed}, which is used here as a valid result. Match on it first.`;
-  const related = use.at !== call && call.range.start < use.at.range.start ? [source] : [];
-  if (hasOperands(by)) return { range: use.at.range, severity, message, related };
-  if (by.kind !== 'call' || !iterates(by)) return undefined;
-  return by.piped && by.args[0] === use.at
-    ? { range: by.callee, severity, message, related: [source] }
-    : { range: use.at.range, severity, message, related };
+  if (by.kind === 'call' && by.piped && by.args[0] === at) return { range: by.callee, severity, message, related: [source] };
+  return { range: at.range, severity, message, related: call.range.start < at.range.start ? [source] : [] };
 }
 
 const failed = 'Unhandled RPC failure: if the node is down or the call fails, the result is `{:badrpc, reason}`';

@@ -1,7 +1,7 @@
 import { runnersOf } from '../../analysis/calls/call-graph';
 import { boundOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { bindingOf } from '../../analysis/values/bindings';
+import { bindingOf, usesVariableBoundIn } from '../../analysis/values/bindings';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { namesTag } from '../../analysis/values/pattern-matching';
 import { patternsMatching } from '../../analysis/values/result-branches';
@@ -34,7 +34,8 @@ export default {
       const silencedBy = taskPerItem(file, call, loop) ?? boundOf(codeAround(file, project), file, call);
       if (!silencedBy) reported.add(loop);
       const raises = !libraryFunctionOf(call)?.badrpc && !runnersOf(file, call).includes(call.module === 'GenServer' ? 'catch' : 'rescue');
-      const instead = call.module === 'GenServer' ? '`GenServer.multi_call/4`' : '`:erpc.multicall/5`';
+      const differs = call.args.slice(1).some((arg) => usesVariableBoundIn(file, arg, loop.range));
+      const instead = differs ? '`Task.async_stream/3`' : call.module === 'GenServer' ? '`GenServer.multi_call/4`' : '`:erpc.multicall/5`';
       yield {
         range: call.callee,
         message: `Sequential remote calls in a loop: a node that hangs delays the rest${raises ? ', and one that is down aborts the loop' : ''}. Use ${instead}.`,

@@ -3,14 +3,15 @@
 import { roleOf } from '../../../analysis/sources/file-role';
 import { described, perModule } from '../../../analysis/summaries/descriptions';
 import { codeAround } from '../../../analysis/summaries/project-code';
-import { calledFunction, definitionOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { optionsIn } from '../../../analysis/values/evaluation/evaluate';
-import { atomsIn, callsIn, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
+import { calledFunction, definitionOf, ingredientsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
+import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evaluate';
+import { atomsIn, callsIn, callsTo, exprsAt, type FileFacts, findFunction, functionClauseOf, type ModuleDef } from '../../../elixir/facts';
 import { type Call, isAtom } from '../../../elixir/ir';
 import { singletons } from '../../../libraries/functions';
-import { childrenIn } from '../../../project/children';
+import { childrenIn, supervising } from '../../../project/children';
 import { type StartedChild, startedOnDemand } from '../../../project/on-demand';
 import type { ChildPlace, ProjectFacts } from '../../../project/project';
+import { answerWhenTaken } from '../../../project/usage/already-started';
 import { isSharedName, lookupOf, placeOfClusterName } from '../../../project/usage/cluster-names';
 import { contains, type Range } from '../../../text/positions';
 import { restartOf } from './restarted-children';
@@ -27,6 +28,12 @@ function isWrapped(project: ProjectFacts, place: ChildPlace, hops = 3): boolean 
   const above = place.supervisor && hops > 0 ? (project.children.get(place.supervisor) ?? []) : [];
   return above.length > 0 && above.every((each) => isWrapped(project, each, hops - 1));
 }
+
+/** Where a child is only the template of a `:simple_one_for_one` supervisor, which starts none at boot. */
+export const templatesIn = (file: FileFacts): readonly number[] =>
+  callsTo(file, supervising)
+    .filter(({ args }) => constantOf(file, optionsIn(file, args[1]).get('strategy')) === ':simple_one_for_one')
+    .flatMap(({ args: [children] }) => (children ? ingredientsOf(file, children).map(({ range }) => range.start) : []));
 
 /** Where children are listed with an argument that is the same on every node. */
 export const givenTheSameIn = (file: FileFacts) =>
@@ -68,6 +75,7 @@ export const serversIn = (file: FileFacts) =>
     restart: restartOf(module),
     trapsExits: atomsIn(module, file).has('trap_exit'),
     takesConflict: atomsIn(module, file).has('name_conflict'),
+    failsIfTaken: callsIn(file, module).some((call) => call.name === 'start_link' && answerWhenTaken(file, call)?.kind === 'error'),
     passesName: startsWithGivenName(file, module).length > 0,
   }));
 

@@ -1,5 +1,6 @@
 /** What `start_link` of a cluster-wide singleton returns when another node has the name. */
 
+import { alreadyStarted } from '../../../analysis/solver/outcomes';
 import { perModule } from '../../../analysis/summaries/descriptions';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
 import { ancestorsOf, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
@@ -49,7 +50,9 @@ export function standbySuggestions(file: FileFacts, module: ModuleDef, start: Ca
 function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: string) => string): Edits {
   const added = `{:error, {:already_started, pid}} -> ${codeFor('pid')}`;
   if (result === start) return [aroundStart(file, start, added)];
-  const clause = [...ancestorsOf(file, result)].find((e): e is Clause => e.kind === 'clause' && mayMatch(e.patterns[0], taken));
+  const clause = [...ancestorsOf(file, result)].find(
+    (e): e is Clause => e.kind === 'clause' && mayMatch(e.patterns[0], alreadyStarted.shape),
+  );
   const holder = clause && parentOf(file, clause);
   if (!clause || !holder) return [undefined];
   const pid = [...descendants(clause.patterns[0] ?? clause)].flatMap((e) =>
@@ -67,11 +70,11 @@ function whenTaken(file: FileFacts, start: Call, result: Expr, codeFor: (pid: st
   return [...renamed, ...links.map((link) => removeStatement(file, link)), replace(result.range, codeFor(name))];
 }
 
-const taken = ['error', ['already_started', undefined]];
-
-/** The start is returned as it is, or its success is matched by `=` or `with`. */
+/** The start is returned as it is, or its success is matched by `case`, `=` or `with`. */
 function aroundStart(file: FileFacts, start: Call, clause: string): TextEdit | undefined {
   const parent = parentOf(file, start);
+  if (parent?.kind === 'case') return addCaseClause(file, parent, clause);
+  if (parent?.kind === 'match' && parent.pattern.kind === 'variable') return undefined;
   if (parent?.kind !== 'match' && parent?.kind !== 'arrow')
     return replaceCode(file, start.range, caseOn(file, start, [clause, 'other -> other']));
   const whole = parentOf(file, parent);

@@ -1,7 +1,7 @@
 /** Follows the result of a remote call through lists, tuples, accumulators and the functions of its file, to a use that takes it for a value. */
 
 import { type Holder, traceForward, type Use } from '../../../analysis/values/flow/forward';
-import type { Part as Held, Selectors } from '../../../analysis/values/flow/parts';
+import { each, type Part as Held, type Selectors } from '../../../analysis/values/flow/parts';
 import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, onceFor, type Part, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, isEnumeration } from '../../../elixir/ir';
 
@@ -19,7 +19,7 @@ const adding = /^(?:Enum\.(?:sum|product|concat|join)|:lists\.(?:sum|append))$/;
 export const namesBadrpc = onceFor((about: Part | FileFacts, file: FileFacts) => exprsIn(file, about).some((e) => isAtom(e, 'badrpc')));
 
 /** `takesApart` says whether an expression raises for a tuple as its operand. Any use that is not known may tell a failure from a result. */
-export function misuseOf(file: FileFacts, call: Call, takesApart: (by: Expr) => boolean): Misuse | undefined {
+export function misuseOf(file: FileFacts, results: readonly Expr[], takesApart: (by: Expr) => boolean): Misuse | undefined {
   const isChecking = (e: Expr) => namesBadrpc(functionClauseOf(file, e) ?? file, file);
   const to = (_: FileFacts, use: Use): Misuse['effect'] | readonly Held[] | undefined => {
     const { kind, by, path } = use;
@@ -33,7 +33,7 @@ export function misuseOf(file: FileFacts, call: Call, takesApart: (by: Expr) => 
     isChecking(by) ||
     (by.kind === 'call' &&
       (effectOf(file, by, path) !== undefined || (path[0] === 'item' && testing.test(calledName(by)) && by.args.length > 1)));
-  const { sinks, open, isCut } = traceForward(file, { stopAt, to }, [[call, []]]);
+  const { sinks, open, isCut } = traceForward(file, { stopAt, to }, each(results, []));
   const misuse = open.length > 0 || isCut ? undefined : sinks.find(({ at }) => !isRescued(file, at.by));
   return misuse && { effect: misuse.found, by: misuse.at.by, over: lastCollection(file, misuse.at) };
 }

@@ -2,7 +2,7 @@
 
 import { runnersOf } from '../../../analysis/calls/call-graph';
 import { resultsOf } from '../../../analysis/values/data-flow';
-import { mayMatch } from '../../../analysis/values/pattern-matching';
+import { clauseMatches, mayMatch } from '../../../analysis/values/pattern-matching';
 import { statementOf, statementsAfter, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Case, calledName, type Expr, hasPart, tupleItems } from '../../../elixir/ir';
@@ -48,7 +48,8 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
   const own = failureIn(file, branching, reason, project) ?? (isLast ? skippedNodeOf(file, call, branching, reason, project) : undefined);
   const code = own && !own.caveat ? undefined : constantResultOf(file, miss);
   const failure = code ? { code: tabStop(code), edits: [], caveat: 'A node that is down then looks like a miss.' } : own;
-  return handling(file, call, failure, (clause) => addCaseClause(file, branching, clause));
+  const open = branching.clauses.findIndex((clause) => clauseMatches(clause, ['badrpc', undefined]) !== false);
+  return handling(file, call, failure, (clause) => addCaseClause(file, branching, clause, open < 0 ? undefined : open));
 }
 
 /** For a result that is used without a `case`: the rest of the block runs only after a success. */

@@ -1,0 +1,55 @@
+/** Lookups of a process, also behind a function of the project, and the calls that run when they find none. */
+
+import { type Outcome, outcomesOf } from '../../../analysis/solver/outcomes';
+import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
+import { notFoundBranches } from '../../../analysis/values/not-found-branches';
+import { emptyList, type Shape, shapeOfPattern } from '../../../analysis/values/pattern-matching';
+import { isCompared, takesError } from '../../../analysis/values/result-branches';
+import { callsTo, type FileFacts } from '../../../elixir/facts';
+import { type Call, calledName, callsBelow, type Expr } from '../../../elixir/ir';
+import { lookupOf, lookups } from '../../../project/usage/cluster-names';
+
+export const allLookups = [...lookups, 'Registry.lookup/2'];
+
+export const isLookup = (e: Expr): boolean => allLookups.some((name) => name.split('/')[0] === calledName(e));
+
+/** `registry` is undefined for that of one node. `shape` is the result when no process is found. */
+function missOf(file: FileFacts, call: Call): { readonly registry: string | undefined; readonly shape: Shape } {
+  const { registry, absent = 'empty' } = lookupOf(file, call) ?? {};
+  return { registry, shape: absent === 'empty' ? emptyList : absent };
+}
+
+/** The branches that run, and the outcomes. A literal that a branch makes of the miss, such as `:error`, is followed in turn. */
+function onMiss(file: FileFacts, call: Call, shape: Shape) {
+  const absent = (['undefined', 'nil', 'false'] as const).find((atom) => atom === shape) ?? 'empty';
+  const bodyOf = ({ branch, by, shape }: Outcome) =>
+    branch?.body ?? ((by.kind === 'if' && (shape === 'false' || shape === 'nil') && by.alternative) || []);
+  const first = outcomesOf(file, call, { shape });
+  const branches = [...notFoundBranches(file, { call, absent }), ...first.flatMap(bodyOf)];
+  const literals = branches.flatMap(resultsOf).filter((e) => e.kind === 'atom' || takesError(e));
+  const next = literals.flatMap((e) => outcomesOf(file, e, { shape: shapeOfPattern(e) }));
+  return { branches: [...branches, ...next.flatMap(bodyOf)], outcomes: [...first, ...next] };
+}
+
+/** What a function returns when its lookup finds nothing. */
+const missesIn = (file: FileFacts) =>
+  perFunction(file, ({ clauses }) => {
+    const [call] = clauses.flatMap((clause) => callsTo(file, allLookups, clause));
+    if (!call) return undefined;
+    const { registry, shape } = missOf(file, call);
+    const returned = onMiss(file, call, shape).outcomes.find(({ kind }) => kind === 'returned')?.shape;
+    return returned === undefined ? undefined : { registry, shape: returned };
+  });
+
+/** `calls` has those of the branches first, and then those of the file's functions that they call. */
+export const missedLookupsIn = (file: FileFacts, code: Code) =>
+  [...file.calls.values()].flat().flatMap((call) => {
+    const isHelper = isCompared(file, call) && code.mayReach(calledName(call), /lookup|whereis/, 0);
+    const miss = isLookup(call) ? missOf(file, call) : isHelper && described(file, code, calleeOf(call), missesIn);
+    if (!miss) return [];
+    const { branches } = onMiss(file, call, miss.shape);
+    const calls = new Set([...branches.flatMap(callsBelow), ...exprsRunBy(file, branches).filter((e) => e.kind === 'call')]);
+    return { call, registry: miss.registry, branches, calls };
+  });
