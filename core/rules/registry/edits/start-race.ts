@@ -43,7 +43,7 @@ function acceptAlreadyStarted(file: FileFacts, race: Race): readonly Suggestion[
   const offer = setsUpProcess(file, race, following) ? suggestToLab : suggestFix;
   const taken = (name: string) => `{:error, {:already_started, ${name}}}`;
   if (parent.kind === 'case' && success)
-    return offer(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd()));
+    return offer(title, addCaseClause(file, parent, codeOf(file, success.range, [replace(pattern.range, taken(pid.name))]).trimEnd(), 1));
   if (statementOf(file, parent) !== parent) return [];
   const [after, rest] = [statementsAfter(file, parent), restOfBlock(file, parent)];
   const both = (body: string, name = pid.name) => caseOn(file, start, [clauseOf(`{:ok, ${name}}`, body), clauseOf(taken(name), body)]);
