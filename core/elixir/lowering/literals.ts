@@ -104,7 +104,24 @@ function unescaped(sequence: string): string {
   return sequence.length === 2 ? (known[letter] ?? letter) : sequence;
 }
 
+/** Lowers `~w(DEL lock:#{key})` like `["DEL", "lock:#{key}"]`. Each word has the range of the sigil. */
+function wordList(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+  const items: Expr[] = [];
+  const parts: (string | Expr)[] = [];
+  const pieces = node.kids
+    .slice(1)
+    .flatMap<SyntaxNode | string>((kid) => (kid.kind === 'interpolation' ? kid : (ir.source(kid).match(/\s+|\S+/g) ?? [])));
+  for (const piece of [...pieces, ' ']) {
+    if (typeof piece !== 'string') parts.push(ir.block(piece.kids, rangeOf(piece), scope));
+    else if (piece.trim()) parts.push(piece);
+    else if (parts.length > 0) items.push(ir.add({ kind: 'string', parts: parts.splice(0), range, id: ir.exprs.length }));
+  }
+  return ir.add({ kind: 'list', items, range, id: ir.exprs.length });
+}
+
 export function sigil(ir: IrBuilder, node: SyntaxNode, range: Range, scope: Scope): Expr {
+  // A sigil that begins with an interpolation, as `~w(#{hosts})` does, is there to split it.
+  if (/^~w[^\w#]+\w/.test(ir.source(node)) && node.kids.at(-1)?.kind !== 'sigil_modifiers') return wordList(ir, node, range, scope);
   let name = '';
   let modifiers = '';
   let body = '';

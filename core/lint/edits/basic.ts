@@ -28,11 +28,14 @@ function closesOnOwnLine(file: FileFacts, call: Call, last: Expr): boolean {
 /** Another item at the end of a list that is not empty: on a line of its own where the list closes on one. */
 export function appendItem(file: FileFacts, list: List, item: string): TextEdit | undefined {
   const last = list.items.at(-1);
-  if (!last || list.tail) return undefined;
+  if (!last || list.tail || isSigil(file, list)) return undefined;
   const closesOnOwn = /^,?\s*\n/.test(file.text.slice(last.range.end, list.range.end)) || isOnePerLine(file, list);
   const separator = closesOnOwn ? `,${lineEnding(file.text)}${indentationAt(file.text, last.range.start)}` : ', ';
   return insertAt(last.range.end, separator + item);
 }
+
+/** The words of `~w(…)` are no code of their own, so an edit can neither copy nor extend them. */
+export const isSigil = ({ text }: FileFacts, { range }: Expr): boolean => text[range.start] === '~';
 
 /** A keyword list without brackets that the formatter has broken. */
 function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {

@@ -53,12 +53,16 @@ export function expires(file: FileFacts, command: RedisCommand): boolean | undef
   const pipeline = parentOf(file, command.list);
   const others = pipeline?.kind === 'list' ? pipeline.items.flatMap(commandOf) : [];
   if (others.some((c) => /EXPIRE/.test(c.verb) && isSameKey(file, c.key, command.key))) return true;
-  return command.list.tail || options.some((e) => e.kind !== 'string' && e.kind !== 'integer') ? undefined : false;
+  return command.list.tail || options.some((e) => optionOf(e) === undefined && e.kind !== 'integer') ? undefined : false;
 }
 
 /** Whether two commands name the same key, also where they stand in different functions. */
 export function isSameKey(file: FileFacts, a: Expr, b: Expr): boolean {
-  return sameValue(file, a, b) || file.text.slice(a.range.start, a.range.end) === file.text.slice(b.range.start, b.range.end);
+  const spelled = (e: Expr | string): string => {
+    if (typeof e === 'string') return e;
+    return e.kind === 'string' ? e.parts.map(spelled).join('') : `#{${file.text.slice(e.range.start, e.range.end)}}`;
+  };
+  return sameValue(file, a, b) || spelled(a) === spelled(b);
 }
 
 const optionOf = (e: Expr): string | undefined => stringValue(e)?.toUpperCase();

@@ -3,7 +3,7 @@
 import { statementOf, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf, textOf } from '../../../elixir/facts';
 import { descendants, type Expr, isUnderscored, isVariable } from '../../../elixir/ir';
-import { appendItem, replace } from '../../../lint/edits/basic';
+import { appendItem, isSigil, replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, replaceCode, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { type OpenValue, openValue } from '../../../lint/edits/settings';
@@ -64,7 +64,7 @@ export function setOnceSuggestions(file: FileFacts, write: RedisCommand, project
 /** None without a token to compare: every holder stores the same value, or the releasing function is not given it. */
 export function compareAndDeleteSuggestions(file: FileFacts, release: RedisCommand, lock: RedisCommand): readonly Suggestion[] {
   const [[token], own, call] = [lock.rest, functionClauseOf(file, release.list), parentOf(file, release.list)];
-  if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0) return [];
+  if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0 || isSigil(file, release.list)) return [];
   const isInScope =
     own === functionClauseOf(file, lock.list) ||
     own.clause.patterns.some((p) => [...descendants(p)].some((e) => isVariable(e, token.name)));

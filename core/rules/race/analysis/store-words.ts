@@ -7,7 +7,7 @@ import { overwriting } from './stores';
 /** A write to a library's store, or as a message, a remote call or a Redis command. */
 const writesKnownStore = new RegExp(
   [
-    String.raw`[{,]\s*:(?:${writeVerbs})(?:_\w+)?!?,\s*[^:\s]|\{:(?:${writeVerbs}), :|Agent\.(?:update|cast)|"(?:H?SET|SETEX|h?set|setex)"`,
+    String.raw`[{,]\s*:(?:${writeVerbs})(?:_\w+)?!?,\s*[^:\s]|\{:(?:${writeVerbs}), :|Agent\.(?:update|cast)|"(?:H?SET|SETEX|h?set|setex)"|~w.(?:H?SET|h?set)`,
     ...overwriting.map((name) => name.split('.').slice(-2).join('\\.')),
   ].join('|'),
 );

@@ -8,7 +8,7 @@ import { isStatement, statementOf } from '../../../analysis/values/result-branch
 import { asOperand } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
 import { callsBelow, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
-import { replace } from '../../../lint/edits/basic';
+import { isSigil, replace } from '../../../lint/edits/basic';
 import { codeOf, elixir, losesComment, removeWithSpaceAfter, replaceCode, spanOf } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import type { Section } from '../../../lint/edits/sections';
@@ -26,7 +26,8 @@ export function redisSuggestion(code: Code, file: FileFacts, update: LostUpdate,
   const list = call.args.find(({ kind }) => kind === 'list');
   const [, key = '', ...rest] = words.map(({ range }) => codeOf(file, range));
   // A condition changes the reply.
-  if (!list || !verb || call.name.startsWith('noreply') || rest.some((word) => /^"(?:NX|XX|GET)"$/i.test(word))) return undefined;
+  if (!list || isSigil(file, list) || !verb || call.name.startsWith('noreply') || rest.some((word) => /^"(?:NX|XX|GET)"$/i.test(word)))
+    return undefined;
   const send = (items: readonly string[]): string => codeOf(file, call.range, [replace(list.range, `[${items.join(', ')}]`)]);
   const place = verb === 'HSET' ? [key, rest[0] ?? ''] : [key];
   const [option, seconds, more] = verb === 'SETEX' ? ['"EX"', rest[0]] : rest.slice(place.length);
