@@ -21,7 +21,8 @@ import {
   stepsIn,
 } from '../calls/call-graph';
 import { lifetimeOf } from '../processes/entry-points';
-import { clauseOf, inProject, sitesLeadingTo, someWay, someWayTo } from '../solver/ways';
+import { instancesOf } from '../processes/instances';
+import { clauseOf, inProject, onEveryWayTo, sitesLeadingTo, someWay, someWayTo } from '../solver/ways';
 import { lastPart } from '../sources/project-sources';
 import { defineCallIndex } from '../summaries/call-index';
 import { type Code, onceForName, onceForSummary } from '../summaries/project-code';
@@ -336,6 +337,23 @@ function writesIn(code: Code, fn: Summary): readonly Write[] {
   });
 }
 
+/** The timer on which every node runs this eviction. Keys that come from the database do not count: only the first node finds those rows. */
+function sweepTimerOf(code: Code, change: CallSite): CallSite | undefined {
+  const sources = stepAt(change).args.flatMap((term) => sourcesOf(code, change, term));
+  if (sources.some(({ calls }) => does(code, { calls }, rowsRead) || does(code, { calls }, rowsWritten))) return undefined;
+  return onEveryWayTo(code, change, (site) => {
+    const { behaviour, name, module, heads } = site.function;
+    if (behaviour !== 'GenServer') return undefined;
+    const message = heads[stepAt(site).clause]?.[0];
+    // A message with a payload is about one entry, and is scheduled on one node.
+    const repeats = (step: Step): boolean =>
+      libraryOf(code, step)?.does === 'repeats' && step.args.some(({ constant, size }) => constant === message && !size);
+    return (
+      (name === 'init' || (message !== undefined && stepsIn(code, module).some(repeats))) && instancesOf(code, module)?.per !== 'cluster'
+    );
+  });
+}
+
 /** Whether no row is written where the cache is changed: in the same function, or in one that gets there. */
 export function changesAlone(code: Code, name: string, change: CallSite): Answer {
   const { touches, readers, loaders, refills, fillers } = contentsOf(code, name);
@@ -351,6 +369,8 @@ export function changesAlone(code: Code, name: string, change: CallSite): Answer
   const isRefill = ({ function: fn }: CallSite): boolean => fills && (readers.has(fn) || loaders.has(fn));
   const site = someWayTo(code, change, (each) => (isRefill(each) ? false : writeBeside(each) !== undefined || undefined), 2);
   const at = site && writeBeside(site);
+  const timer = at && !fills ? sweepTimerOf(code, change) : undefined;
+  if (timer) return { holds: true, because: 'Every node prunes its own copy on this timer.', at: timer };
   return at
     ? { holds: false, shows: 'The row is written here.', at }
     : { holds: true, because: 'The code that changes it writes no database row.' };
