@@ -70,6 +70,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
     ...(isMild || named || isNamedOwn(race.key) || (everyNode && mayAskWhoLeads(code, everyNode))
       ? { severity: 'info' }
       : isGrave && { severity: 'warning' }),
+    defect: `race ${(read ?? write).callee.start}`,
     ...(everyNode && { onlyInCluster: true }),
     ...(related.length > 0 && { related }),
     ...(unless.length > 0 && { unless }),

@@ -11,13 +11,28 @@ interface OtherPlace extends Related {
 
 const gravestFirst: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
+const weightOf = ({ severity }: LintFinding): number => gravestFirst.indexOf(severity);
+
+/** Keeps one rule's findings for each defect: the gravest, or else the one with a fix. A defect that any rule has `suppressed` is dropped. */
+export function onePerDefect(findings: readonly LintFinding[], suppressed: readonly LintFinding[]): readonly LintFinding[] {
+  const bestFirst = [...findings].sort((a, b) => weightOf(a) - weightOf(b) || Number(!a.fix) - Number(!b.fix));
+  const groups = groupBy([...suppressed, ...bestFirst], ({ defect }) => defect);
+  return findings.flatMap((finding) => {
+    const same = finding.defect === undefined ? [] : (groups.get(finding.defect) ?? []);
+    const duplicates = same.flatMap(({ rule: { id }, range, alsoAt }) =>
+      id === finding.rule.id ? [] : { rule: { id }, range, ...(alsoAt && { alsoAt }) },
+    );
+    if (duplicates.length === 0) return finding;
+    return same[0]?.rule === finding.rule ? { ...finding, duplicates } : [];
+  });
+}
+
 const causeOf = ({ rule, cause }: LintFinding): string | undefined => (cause === undefined ? undefined : `${rule.id} ${cause}`);
 
 export const hasSameCause = (a: LintFinding, b: LintFinding): boolean => a.cause !== undefined && causeOf(a) === causeOf(b);
 
 /** The findings of one file, with one for each cause: the first of the gravest, which has the others as related places. */
 export function folded(findings: readonly LintFinding[]): readonly LintFinding[] {
-  const weightOf = ({ severity }: LintFinding): number => gravestFirst.indexOf(severity);
   const groups = groupBy(
     [...findings].sort((a, b) => weightOf(a) - weightOf(b)),
     causeOf,

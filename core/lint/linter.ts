@@ -8,6 +8,7 @@ import type { ProjectFacts } from '../project/project';
 import { nearest } from '../text/nearest';
 import { contains, overlaps, type Range } from '../text/positions';
 import { type CheckOptions, checkerOf } from './behind-wrappers';
+import { onePerDefect } from './causes';
 import type { Level } from './configuration';
 import { makesLineTooLong } from './edits/basic';
 import { withoutOrphans } from './edits/orphans';
@@ -22,9 +23,14 @@ import { type Directive, type NamedRule, parseDirectives } from './suppression';
 /** A finding with the rule that made it and the severity that it has here. */
 export interface LintFinding extends Weighed {
   readonly rule: Rule;
+  /** The findings of other rules for the same defect, which a baseline may hold. */
+  readonly duplicates?: readonly Reported[];
   /** Its edits that the gate has refused, once they were asked for. `isFirst`: it would have been the first in the menu. */
   readonly refusals?: readonly (Refusal & { readonly isFirst: boolean })[];
 }
+
+/** The part of a finding by which a baseline knows it. */
+export type Reported = Pick<Finding, 'range' | 'alsoAt' | 'formerRule'> & { readonly rule: Pick<Rule, 'id'> };
 
 export interface LintResult {
   /** In the order of the text. */
@@ -244,7 +250,7 @@ function judged(
     const suppressions = outcomes(directives, options.rules, used, decided);
     for (const rule of options.rules) if (rule.last) run(rule, { ...options.context, suppressions });
   }
-  return { findings: findings.sort(byPlace), suppressed: suppressed.sort(byPlace), failures, settled };
+  return { findings: onePerDefect(findings.sort(byPlace), suppressed), suppressed: suppressed.sort(byPlace), failures, settled };
 }
 
 /** A rule that asked for a project that is not there could not see all: `missed` tells. */

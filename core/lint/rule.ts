@@ -154,6 +154,8 @@ export interface Finding {
   readonly store?: string;
   /** Findings of a rule with the same cause in one file are shown as one. The others are its related places, and keep their edits. */
   readonly cause?: string;
+  /** Findings of different rules in a file with the same `defect` are one. A comment or baseline for any of them silences it. */
+  readonly defect?: string;
   /** The retired rule that used to report this finding. Settings, comments and baselines with that id apply to it. */
   readonly formerRule?: string;
   /** Inlined code has two places: the call and the wrapper. This is the one not shown. Comments and baselines may refer to either. */

@@ -1,6 +1,6 @@
 /** Baselines: the file format, and which findings of a text an entry stands for. The editor and the commands share both. */
 import { groupBy } from '../elixir/facts';
-import type { LintFinding } from '../lint/linter';
+import type { LintFinding, Reported } from '../lint/linter';
 import { checksum } from '../text/checksum';
 import type { Range } from '../text/positions';
 import { sha256 } from '../text/sha256';
@@ -81,16 +81,29 @@ export function lineHashOf(text: string, { start }: Range): string {
   return checksum(`${before}${after}`.replace(/\s/g, ''));
 }
 
-/** The findings that the baseline has, each with its entry. `findings` are all those of the file, in the order of its text. */
+/** The findings and duplicates that the baseline has, each with its entry. `findings` are all those of the file, in the order of its text. */
 export function matchBaseline(
   baseline: Baseline,
   file: string,
   text: string,
   findings: readonly LintFinding[],
-): ReadonlyMap<LintFinding, BaselineEntry> {
+): ReadonlyMap<Reported, BaselineEntry> {
   const path = entryPathOf(baseline.file, file);
+  const all = findings.flatMap((finding) => [finding, ...(finding.duplicates ?? [])]).sort((a, b) => a.range.start - b.range.start);
+  // Fingerprints count equal findings, and only older baselines counted the duplicates.
+  const matches = new Map(
+    (all.length > findings.length ? [findings, all] : [findings]).flatMap((each) => [...entriesFor(baseline, path, text, each)]),
+  );
+  for (const finding of findings) {
+    const [entry] = [finding, ...(finding.duplicates ?? [])].flatMap((each) => matches.get(each) ?? []);
+    if (entry) matches.set(finding, entry);
+  }
+  return matches;
+}
+
+function entriesFor(baseline: Baseline, path: string, text: string, findings: readonly Reported[]): ReadonlyMap<Reported, BaselineEntry> {
   const fingerprintOf = createFingerprinter();
-  const matches = new Map<LintFinding, BaselineEntry>();
+  const matches = new Map<Reported, BaselineEntry>();
   for (const finding of findings) {
     const [current, former] = [finding.rule.id, finding.formerRule].map((id) =>
       id === undefined ? undefined : baseline.entries.get(fingerprintOf(id, path, text, finding.range)),
@@ -114,14 +127,14 @@ export function matchBaseline(
  * reported. Each entry goes to a finding whose line is unchanged, if there is one.
  */
 function reassignByLine(
-  equals: readonly LintFinding[],
-  matches: ReadonlyMap<LintFinding, BaselineEntry>,
+  equals: readonly Reported[],
+  matches: ReadonlyMap<Reported, BaselineEntry>,
   text: string,
-): ReadonlyMap<LintFinding, BaselineEntry> {
+): ReadonlyMap<Reported, BaselineEntry> {
   const matched = equals.filter((finding) => matches.has(finding));
   const entries = matched.flatMap((finding) => matches.get(finding) ?? []);
   const candidates = groupBy([...new Set([...matched, ...equals])], ({ range }) => lineHashOf(text, range));
-  const assigned = new Map<LintFinding, BaselineEntry>();
+  const assigned = new Map<Reported, BaselineEntry>();
   const left: BaselineEntry[] = [];
   for (const [hash, ofLine] of groupBy(entries, ({ lineHash }) => lineHash ?? '')) {
     for (const [index, entry] of ofLine.entries()) {

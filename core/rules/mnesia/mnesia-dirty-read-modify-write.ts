@@ -15,7 +15,6 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
-  yieldsTo: ['kv-get-then-put'],
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {

@@ -9,5 +9,8 @@ export function hideBaseline(linted: Linted): Linted {
   if (!baseline || 'problem' in baseline) return linted;
   const known = matchBaseline(baseline, settings.file, text, result.findings);
   const findings = result.findings.filter((finding) => !known.has(finding));
-  return { ...linted, result: { ...result, findings, suppressed: [...result.suppressed, ...known.keys()] } };
+  return {
+    ...linted,
+    result: { ...result, findings, suppressed: [...result.suppressed, ...result.findings.filter((finding) => known.has(finding))] },
+  };
 }
