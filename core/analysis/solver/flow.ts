@@ -43,8 +43,8 @@ export interface Answer<Found> {
 }
 
 export interface ProjectFlow<Found> {
-  /** Traces the part `path` of `e`; without `code`, within the file. */
-  into(file: FileFacts, e: Expr, code?: Code, path?: Selectors): Answer<Found>;
+  /** Traces the part `path` of `e`; without `code`, within the file. `from` replaces the flow's sources in this file, and may be a closure. */
+  into(file: FileFacts, e: Expr, code?: Code, path?: Selectors, from?: Flow<Found>['from']): Answer<Found>;
   /** The same of an expression in any file, by the id that a `find` returned. */
   at(code: Code, file: string, id: number, path?: Selectors): readonly Omit<Source<Found>, 'expr' | 'exit'>[];
 }
@@ -79,18 +79,19 @@ const callLimit = 3;
 
 /** The name tells flows apart in the cache, so define each once, at the top level. */
 export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<Found> {
-  function legsIn(file: FileFacts, [port, path]: Question): readonly Leg<Found>[] {
+  function legsIn(file: FileFacts, [port, path]: Question, local = flow): readonly Leg<Found>[] {
     if (port.kind === 'expression') return [legOf(file, flow, each([file.byId[port.id]], path), [])];
     const call = port.kind === 'resumed' ? file.byId[port.call] : undefined;
     const [parts, frames] =
       port.kind === 'resumed'
         ? [each([call?.kind === 'call' ? call.args[port.index] : undefined], path), port.frames]
         : partsAt(file, port, path);
-    return parts.length > 0 ? [legOf(file, flow, parts, frames)] : [];
+    return parts.length > 0 ? [legOf(file, local, parts, frames)] : [];
   }
 
-  function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = []): Answer<Found> {
-    const { sources, ...answer } = follow([legOf(file, flow, [[e, path]], [])], code, file);
+  function into(file: FileFacts, e: Expr, code?: Code, path: Selectors = [], from?: Flow<Found>['from']): Answer<Found> {
+    const local = from ? { ...flow, from } : flow;
+    const { sources, ...answer } = follow([legOf(file, local, [[e, path]], [])], code, file, local);
     return { ...answer, sources: sources.map((source) => ({ ...source, exit: source.exit ?? e })) };
   }
 
@@ -98,7 +99,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
     return follow(code.gatherIn(file, findNamed<Question>(name, [{ kind: 'expression', id }, path], legsIn)) as Leg<Found>[], code).sources;
   }
 
-  function follow(first: readonly Leg<Found>[], code: Code | undefined, file?: FileFacts) {
+  function follow(first: readonly Leg<Found>[], code: Code | undefined, file?: FileFacts, local = flow) {
     const ways = first.map((leg): Way<Found> => ({ leg, before: [], exit: undefined, callers: [] }));
     const [sources, ends, asked] = [
       new Map<string, Omit<Source<Found>, 'exit'> & Pick<Way<Found>, 'exit'>>(),
@@ -128,7 +129,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
         const key = JSON.stringify([question, caller?.file, next]);
         if (asked.has(key)) continue;
         asked.add(key);
-        const own = file && (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question) : [];
+        const own = file && (caller ? caller.file === file.path : leg.file !== file.path) ? legsIn(file, question, local) : [];
         const find = findNamed(name, question, legsIn);
         const others = !caller ? gatherFor(code, port, find) : caller.file === file?.path ? [] : code.gatherIn(caller.file, find);
         const legs = [...own, ...(others as Leg<Found>[]).filter((other) => other.file !== leg.file && other.file !== file?.path)];

@@ -113,8 +113,11 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   const steps = code.functionsNamed(`${call.module}.${call.name}`).flatMap((callee) => callee.steps);
   if (!isSum && steps.some(({ calls }) => /^(?:Application\.put|:application\.set)_env$/.test(calls))) return false;
   const read = reading.named ?? reading.call;
-  if (!readsStore(code, { calls: `${reading.isWrapped ? read.module : module}.${read.name}`, arity: read.args.length })) return false;
+  const getter = { calls: `${reading.isWrapped ? read.module : module}.${read.name}`, arity: read.args.length };
+  if (!readsStore(code, getter)) return false;
   const [first] = place;
+  const isUnseen = [...backingOf(code, getter)].every((kind) => kind === 'unknown');
+  if (isUnseen && first && isStruct(first) && !isCalledForEffect(file, write.call) && !storeNames.test(module)) return false;
   if (/^:(?:counters|atomics|dets)$/.test(module)) return true;
   const backing = backingOf(code, { calls: `${writing.isWrapped ? call.module : module}.${call.name}`, arity: call.args.length });
   const isHandedIn = write.store !== undefined && mayComeFrom(file, write.store, 'parameter', 'field');
@@ -128,6 +131,9 @@ function isShared(code: Code, file: FileFacts, { reading, writing, place, write 
   if (isConsumed(file, write.call)) return false;
   return storeNames.test(module) || /^(?:write|store|save|persist)/.test(call.name) || (place.length === 1 && module !== '');
 }
+
+/** The structs of Plug, Phoenix and Ecto, by their usual names. Their setters return a new version. */
+const isStruct = (e: Expr): boolean => e.kind === 'variable' && /^(?:conn|assigns|changeset)$/.test(e.name);
 
 const storeNames = /(?:Store|Storage|Cache|KV|Kv|DB|Redis|Server|Backend|Client)$|store|storage|cache|backend/;
 

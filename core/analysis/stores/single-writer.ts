@@ -65,6 +65,8 @@ export function isRunByOneServer(code: Code, { call, field, isOfNode }: Written)
     return all.length > 0 ? { holds: true, because: 'Only application startup reaches this code.' } : { holds: false };
   const registered = isShared ? undefined : onEveryWayTo(code, call, hasRegistered);
   if (registered) return { holds: true, because: 'Only a process that has registered its name gets here.', at: registered };
+  const lent = isShared ? undefined : onEveryWayTo(code, call, (site) => stepAt(site).under.at(-1) === ':sys.replace_state' || undefined);
+  if (lent) return { holds: true, because: 'This runs inside the server whose state is replaced.', at: lent };
   const server = serverOf(code, entries);
   if (!server?.instances) return { holds: false };
   const { module, instances } = server;

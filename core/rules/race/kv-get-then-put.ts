@@ -1,20 +1,20 @@
 import { isOneOff, mayBeCallback } from '../../analysis/processes/entry-points';
 import { ranked } from '../../analysis/ranking';
+import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analysis/stores/accessors';
 import { agentUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
-import { changesValue, isSumOf, lostUpdates } from '../../analysis/stores/lost-updates';
+import { changesValue, isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
 import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
-import { codeAround } from '../../analysis/summaries/project-code';
-import { callBehind } from '../../analysis/values/bindings';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
-import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
+import type { FileFacts } from '../../elixir/facts';
 import type { Call } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Rule } from '../../lint/rule';
-import { isHarmless, isNamedHarmless } from './analysis/harmless-updates';
+import { isNamedHarmless, whyHarmless } from './analysis/harmless-updates';
 import { mayLoseUpdate, writesStore } from './analysis/store-words';
-import { atomicRemedyOf, libraryStores, overwriting, redisCommandOf } from './analysis/stores';
+import { atomicRemedyOf, isWritableByMany, libraryStores, overwriting, redisCommandOf } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
 
@@ -39,7 +39,7 @@ export default {
       .filter(({ write }) => !(libraryFunctionOf(write.call)?.settled && mayBeCallback(file, write.call)));
     const updates = [...known, ...namedUpdates(code, file), ...agentUpdates(file)];
     for (const update of updates) {
-      if (isHarmless(file, update, updates) || isOwnArray(file, update.write.call)) continue;
+      const unmet = whyHarmless(file, update, updates) ?? unmetCondition(code, file, update, Boolean(project?.package));
       const { read, write } = update;
       const [got, put] = isNamed(update)
         ? [update.reading, update.writing].map(({ name, call }) => (call.name === `${name}!` ? call.name : name))
@@ -50,7 +50,9 @@ export default {
       const race = { ...write, read: read.call, write: write.call };
       yield ranked(file, project, race, {
         range: write.call.range,
-        silencedBy: expected && guardAt(file, expected, 'The write is a compare-and-set: it is given what was read.'),
+        silencedBy: unmet
+          ? guardAt(file, read.call, unmet)
+          : expected && guardAt(file, expected, 'The write is a compare-and-set: it is given what was read.'),
         about: `read ${read.call.id}`,
         ...(isOnArray(write.call) && { formerRule: 'atomics-read-modify-write' }),
         message: `${defect} Use ${remedy ?? 'an atomic update, a compare-and-set or a lock'}.`,
@@ -80,15 +82,12 @@ function isGivenArray(file: FileFacts, call: Call): boolean {
   );
 }
 
-/** An array that the function makes, and hands to no other process. */
-function isOwnArray(file: FileFacts, call: Call): boolean {
-  const made = isOnArray(call) ? callBehind(file, call.args[0]) : undefined;
-  const clause = made?.name === 'new' ? functionClauseOf(file, call) : undefined;
-  return clause !== undefined && !mayShare(clause, file);
+/** The condition of a lost update that the code rules out, for `--why`. */
+function unmetCondition(code: Code, file: FileFacts, update: LostUpdate, isPackage: boolean): string | undefined {
+  const { module, args } = update.write.call;
+  if (module === ':ets' && args[0] && isWritableByMany(file, args[0]) === false) return 'Only its owner can write this table.';
+  if (isNamed(update) && usesDifferentKeys(code, file, update)) return 'The read and the write use different keys or stores.';
+  if (isNamed(update) && isThreadedValue(code, file, update)) return 'The value is part of a data structure that the caller passes along.';
+  // A package has callers that are not in sight.
+  return isPrivateStore(isPackage ? undefined : code, file, update) ? 'Only the process that creates this store uses it.' : undefined;
 }
-
-const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean =>
-  exprsIn(file, clause).some(
-    (e) => e.kind === 'call' && (/^(?:Task|:persistent_term|:ets)\b/.test(e.module ?? '') || /^(?:spawn|send|start|async)/.test(e.name)),
-  ),
-);

@@ -11,9 +11,10 @@ import { ancestorsOf, type FileFacts } from '../../../elixir/facts';
 import { type Call, type Expr, isAtom, isVariable, tupleItems } from '../../../elixir/ir';
 import { contains } from '../../../text/positions';
 
-export function isHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  if (isSeqlock(file, update, all)) return true;
-  return (isReadThrough(file, update) || isMemoFill(file, update)) && !isSumOf(file, update.write.value, update.read.call);
+export function whyHarmless(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): string | undefined {
+  if (isSeqlock(file, update, all)) return 'This is a seqlock, which has one writer by design.';
+  const isFill = (isReadThrough(file, update) || isMemoFill(file, update)) && !isSumOf(file, update.write.value, update.read.call);
+  return isFill ? 'The write fills a cache: a lost entry is computed again.' : undefined;
 }
 
 /** Names that lower the severity: of test support, of one connection, of a transaction around both calls, or of its handle. Poolboy's only checks a worker out. */

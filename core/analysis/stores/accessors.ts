@@ -1,0 +1,104 @@
+/** What the code of a getter and a setter shows: whether they use one key, and whether another process can reach their store. */
+
+import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
+import { type Call, calledName, type Expr, onlyClauseOf, tupleItems } from '../../elixir/ir';
+import { argumentOf, libraryFunctionOf } from '../../libraries/functions';
+import { type CallSite, calleesOf, callSiteOf, callSitesInFunction, depth, libraryOf, placeOf, stepAt } from '../calls/call-graph';
+import { defineFlow, findNamed } from '../solver/flow';
+import { waysTo } from '../solver/ways';
+import { lastPart } from '../sources/project-sources';
+import type { Code } from '../summaries/project-code';
+import { definitionOf } from '../values/data-flow';
+import { constantOf } from '../values/evaluation/evaluate';
+import { parameterAt } from '../values/flow/backward';
+import type { Selectors } from '../values/flow/parts';
+import { backingOf } from './backing';
+import type { LostUpdate } from './lost-updates';
+import { nounOfRead, nounOfWrite } from './operations';
+
+/** The known prefix of a value, or the items of a tuple. A whole constant ends in a newline, and the empty prefix matches any value. */
+type Address = string | readonly Address[];
+
+function addressOf(file: FileFacts, given: Expr | undefined): Address {
+  const e = given && definitionOf(file, given);
+  if (e?.kind === 'tuple') return e.items.map((item) => addressOf(file, item));
+  if (e?.kind === 'string') return typeof e.parts[0] === 'string' ? `${e.parts[0]}${e.parts[1] ? '' : '\n'}` : '';
+  return e && /^(?:atom|alias|integer)$/.test(e.kind) ? `${constantOf(file, e)}\n` : '';
+}
+
+function mayBeEqual(a: Address, b: Address = ''): boolean {
+  if (typeof a === 'string') return typeof b === 'string' ? a.startsWith(b) || b.startsWith(a) : a === '';
+  return typeof b === 'string' ? b === '' : a.length === b.length && a.every((item, at) => mayBeEqual(item, b[at]));
+}
+
+/** The library, the store and the key of a call. A server or unseen code may access any. */
+function accessedBy(file: FileFacts, call: Call): Address {
+  const [first, second] = call.args.map((arg) => definitionOf(file, arg));
+  const address = (store?: Expr, key?: Expr): Address => [`${call.module}\n`, addressOf(file, store), addressOf(file, key)];
+  if (/^:d?ets$/.test(call.module ?? '')) return address(first, call.name.startsWith('insert') ? tupleItems(second)[0] : second);
+  if (libraryFunctionOf(call)?.commands) return address(undefined, second?.kind === 'list' ? second.items[1] : undefined);
+  const body = call.module === 'Agent' ? onlyClauseOf(second)?.body : undefined;
+  const isOnState = body?.kind === 'call' && body.module === 'Map' && body.args[0]?.kind === 'variable';
+  if (body) return address(first, isOnState ? body.args[1] : undefined);
+  const key = call.module === 'GenServer' ? undefined : argumentOf(call, 'key');
+  return key ? address(argumentOf(call, 'store'), key) : '';
+}
+
+const accessedAt = (file: FileFacts, start: number): readonly Address[] => callsAt(file, start).map((call) => accessedBy(file, call));
+
+/** The addresses that a call reads or writes, itself or through functions of the project. */
+function addressesBehind(code: Code, file: FileFacts, call: Call, nounOf: typeof nounOfRead): readonly Address[] {
+  const start = callSiteOf(file, call);
+  const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap(callSitesInFunction));
+  if (!start || callees(start).length === 0) return [accessedBy(file, call)];
+  const found = [...waysTo([start], { callers: callees, limits: { hops: depth + 1 } })].flatMap(({ site, end }) => {
+    const backing = end && backingOf(code, stepAt(site));
+    const isAccess = backing?.has('server') || backing?.has('cast') || nounOf(lastPart(stepAt(site).calls).replace('!', '')) !== undefined;
+    if (!backing?.size || !isAccess) return [];
+    const { path, range } = placeOf(site);
+    return code.gatherIn(path, findNamed('store address', range.start, accessedAt)) as readonly Address[];
+  });
+  return found.length > 0 ? found : [''];
+}
+
+export function usesDifferentKeys(code: Code, file: FileFacts, { read, write }: LostUpdate): boolean {
+  const written = addressesBehind(code, file, write.call, nounOfWrite);
+  return !addressesBehind(code, file, read.call, nounOfRead).some((address) => written.some((other) => mayBeEqual(address, other)));
+}
+
+const returned = defineFlow<true>('returned argument', { crosses: ['result', 'caller'] });
+
+/** Whether the getter can answer from its first argument and the setter returns that argument, as for a struct that the caller threads through. */
+export function isThreadedValue(code: Code, file: FileFacts, { read, write }: LostUpdate): boolean {
+  const returnsPart = (call: Call, part: Selectors): boolean =>
+    [part, ['1/2:ok', ...part]].some(
+      (path) => returned.into(file, call, code, path, (_, e, inside) => e === call.args[0] && inside.length > 0).verdict === 'yes',
+    );
+  return returnsPart(write.call, ['.__struct__']) && [[], ['0/']].some((part) => returnsPart(read.call, part));
+}
+
+const mayShare = onceFor((clause: FunctionClause, file: FileFacts): boolean => {
+  const names = callsIn(file, clause).map(calledName);
+  const shares = /^(?:Task|Flow|:persistent_term|:ets)\b|\.(?:spawn|send|async|register|start_child|pmap)|[Pp]arallel/;
+  // One start may be that of the store itself. Beside another store, it may be a process that is given that store.
+  const made = names.filter((name) => /\.start|^:(?:atomics|counters)\.new$/.test(name));
+  return names.some((name) => shares.test(name)) || (made.length > 1 && made.some((name) => name.includes('.start')));
+});
+
+const unnamedStores = defineFlow('unnamed store', {
+  stopAt(file, e) {
+    const clause = functionClauseOf(file, e);
+    return !clause || mayShare(clause, file) || parameterAt(file, e)?.owner.def.callback !== undefined;
+  },
+  from: (_, e) =>
+    e.kind === 'call' &&
+    /^(?::(?:atomics|counters)\.new\/2|Agent\.start(?:_link)?\/1|GenServer\.start(?:_link)?\/2)$/.test(`${calledName(e)}/${e.args.length}`),
+  crosses: ['result', 'caller', 'argument'],
+});
+
+/** Whether every caller creates the store without a name, and no function on the way to the write hands it to another process. */
+export function isPrivateStore(code: Code | undefined, file: FileFacts, { write }: LostUpdate): boolean {
+  const store = write.store ?? write.key;
+  const origins = store && unnamedStores.into(file, store, code);
+  return origins?.verdict === 'yes' && origins.ends.size === 0;
+}
