@@ -13,17 +13,21 @@ const gravestFirst: readonly Severity[] = ['error', 'warning', 'info', 'hint'];
 
 const weightOf = ({ severity }: LintFinding): number => gravestFirst.indexOf(severity);
 
-/** Keeps one rule's findings for each defect: the gravest, or else the one with a fix. A defect that any rule has `suppressed` is dropped. */
+/** Keeps one rule's findings for each defect: the gravest, and of equals the most specific. A defect that any rule has `suppressed` is dropped. */
 export function onePerDefect(findings: readonly LintFinding[], suppressed: readonly LintFinding[]): readonly LintFinding[] {
-  const bestFirst = [...findings].sort((a, b) => weightOf(a) - weightOf(b) || Number(!a.fix) - Number(!b.fix));
+  const bestFirst = [...findings].sort((a, b) => weightOf(a) - weightOf(b) || Number(!b.rule.isFallback) - Number(!a.rule.isFallback));
   const groups = groupBy([...suppressed, ...bestFirst], ({ defect }) => defect);
   return findings.flatMap((finding) => {
     const same = finding.defect === undefined ? [] : (groups.get(finding.defect) ?? []);
-    const duplicates = same.flatMap(({ rule: { id }, range, alsoAt }) =>
-      id === finding.rule.id ? [] : { rule: { id }, range, ...(alsoAt && { alsoAt }) },
-    );
-    if (duplicates.length === 0) return finding;
-    return same[0]?.rule === finding.rule ? { ...finding, duplicates } : [];
+    const others = same.filter(({ rule }) => rule !== finding.rule);
+    if (others.length === 0) return finding;
+    const duplicates = others.map(({ rule: { id }, range, alsoAt }) => ({ rule: { id }, range, ...(alsoAt && { alsoAt }) }));
+    const suggestions = () => {
+      // One rule may have an edit where the other has none.
+      const lists = (finding.fix ? [finding] : [finding, ...others]).map((each) => each.suggestions?.() ?? []);
+      return lists.find((list) => list.some((edit) => edit.class !== 'lab')) ?? lists.find((list) => list.length > 0) ?? [];
+    };
+    return same[0]?.rule === finding.rule ? { ...finding, duplicates, suggestions } : [];
   });
 }
 

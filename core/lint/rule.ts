@@ -45,6 +45,8 @@ export interface Rule {
   readonly isAboutLocalStore?: true;
   /** Rules that say more where they speak: this one is silent there. */
   readonly yieldsTo?: readonly string[];
+  /** Of two equally severe findings for one `defect`, the other rule's is shown. */
+  readonly isFallback?: true;
   /** The safety of this rule's fixes unless a fix says otherwise; absent when there is never one. */
   readonly fixable?: Safety;
   /** Some of its findings have suggestions. Those of class `lab` do not count. */

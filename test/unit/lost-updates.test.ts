@@ -85,6 +85,13 @@ test('two rules and two callers give one finding, which a comment for either rul
     assert.equal(check(twoRules(`# netsplit:disable-for-this-line ${names} -- one writer`)).findings.length, 0, names);
 });
 
+test('the finding that stays offers the edit of its duplicate', () => {
+  const store = 'def get(k), do: :ets.lookup_element(:t, k, 2)\ndef put(k, v), do: :ets.insert(:t, {k, v})';
+  const { findings } = check('def hit(k) do\nn = B.get(k)\nB.put(k, n + 1)\n:ok\nend', store);
+  const offered = findings.map(({ rule, suggestions }) => [rule.id, suggestions?.()[0]?.title]);
+  assert.deepEqual(offered, [[ets, 'Use :ets.update_counter']]);
+});
+
 test('a baseline for either rule knows the finding, and none of its entries is stale', () => {
   const { text, findings } = check(twoRules());
   for (const ids of [[kv], [ets], [kv, ets]]) {

@@ -24,6 +24,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  isFallback: true,
   triggers: {
     calls: ['Agent.update', 'Agent.cast', ...functionsWhere(({ commands }) => commands), ...overwriting],
     parts: writeVerbs.split('|'),
