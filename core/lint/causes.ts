@@ -1,7 +1,7 @@
 /** One cause is one finding. Places are folded only when they are shown, so comments, baselines and fixes apply to each of them. */
 import { groupBy } from '../elixir/facts';
 import { counted } from '../text/words';
-import type { LintFinding } from './linter';
+import type { LintFinding } from './finding';
 import type { Related, Severity } from './rule';
 
 /** A related place that has the same cause. Its finding has its edits. */

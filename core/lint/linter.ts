@@ -12,25 +12,15 @@ import { onePerDefect } from './causes';
 import type { Level } from './configuration';
 import { makesLineTooLong } from './edits/basic';
 import { withoutOrphans } from './edits/orphans';
-import type { Refusal } from './gate/change';
+import type { LintFinding } from './finding';
 import { labRule } from './lab-rules';
 import { purposeOf } from './local-on-purpose';
 import { formerRulesOf, retiredRule } from './retired';
 import type { Context, Finding, Rule, Suggestion, SuppressedRule, Suppression } from './rule';
-import { type Weighed, weigh } from './severity';
+import { weigh } from './severity';
 import { type Directive, type NamedRule, parseDirectives } from './suppression';
 
-/** A finding with the rule that made it and the severity that it has here. */
-export interface LintFinding extends Weighed {
-  readonly rule: Rule;
-  /** The findings of other rules for the same defect, which a baseline may hold. */
-  readonly duplicates?: readonly Reported[];
-  /** Its edits that the gate has refused, once they were asked for. `isFirst`: it would have been the first in the menu. */
-  readonly refusals?: readonly (Refusal & { readonly isFirst: boolean })[];
-}
-
-/** The part of a finding by which a baseline knows it. */
-export type Reported = Pick<Finding, 'range' | 'alsoAt' | 'formerRule'> & { readonly rule: Pick<Rule, 'id'> };
+export type { LintFinding };
 
 export interface LintResult {
   /** In the order of the text. */

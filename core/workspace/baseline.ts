@@ -1,6 +1,6 @@
 /** Baselines: the file format, and which findings of a text an entry stands for. The editor and the commands share both. */
 import { groupBy } from '../elixir/facts';
-import type { LintFinding, Reported } from '../lint/linter';
+import type { LintFinding, Reported } from '../lint/finding';
 import { checksum } from '../text/checksum';
 import type { Range } from '../text/positions';
 import { sha256 } from '../text/sha256';
