@@ -6,9 +6,11 @@
 import { depth } from '../../../core/analysis/calls/call-graph';
 import { isBeside, roleOf } from '../../../core/analysis/sources/file-role';
 import { type FileFacts, functionsIn } from '../../../core/elixir/facts';
+import { emptyConfiguration } from '../../../core/lint/configuration';
 import { isEnabled, type LintFinding, type LintOptions, lint } from '../../../core/lint/linter';
 import { createPrefilter } from '../../../core/lint/prefilter';
 import type { Finding, Related, Rule, Unparsed } from '../../../core/lint/rule';
+import { levelOf } from '../../../core/lint/severity';
 import { asDeclared } from '../../../core/project/evidence';
 import { contains, overlaps, type Range } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
@@ -64,7 +66,7 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
   if (misses.some(({ rule, finding }) => finding && isEnabled(rule, linted.settings))) return misses;
   const unmatched = close.filter(isOpen).map((rule) => ({
     rule,
-    reason: `${ran.includes(rule) ? 'It ran, and found no evidence here.' : whySkipped(rule, linted)} It looks for: ${rule.summary}`,
+    reason: `${ran.includes(rule) ? 'It ran: the defect is absent, or has a form that the rule does not know.' : whySkipped(rule, linted)} It looks for: ${rule.summary}`,
   }));
   return [...misses, ...unmatched];
 }
@@ -110,10 +112,11 @@ function stoppedByLinter({ linted, line, ran }: Inquiry, rule: Rule, scope: Rang
     return { rule, finding: settled, reason: settled.by.message ?? 'The project rules it out.', place: settled.by.place };
   }
   const because = (reason: string, place?: NearMiss['place']): NearMiss => ({ rule, finding, reason, place });
-  if (!isEnabled(rule, settings) && settings.isConfigured(rule)) return because('The configuration turns the rule off.');
-  if (!settings.strict && (finding.strict || (rule.strict && !settings.isConfigured(rule))) && roleOf(settings.path) !== 'test')
-    return because('Only the strict profile reports it: pass `--strict`.');
-  if (!isEnabled(rule, settings)) return because(`By its path this file is a ${roleOf(settings.path)}, where the rule is off.`);
+  const isOff = !isEnabled(rule, settings);
+  if (isOff && levelOf({ ...emptyConfiguration, profile: 'strict' }, rule, settings.path) === 'off')
+    return because(`By its path this file is a ${roleOf(settings.path)}, where the rule is off.`);
+  if (isOff && (settings.isConfigured(rule) || !rule.strict)) return because('The configuration turns the rule off.');
+  if (isOff || (finding.strict && !settings.strict)) return because('Only the strict profile reports it: pass `--strict`.');
   if (!ran.includes(rule)) return because(whySkipped(rule, linted));
   const others = [...result.findings, ...result.suppressed].filter((other) => touches(other, scope));
   const winner = others.find((other) => rule.yieldsTo?.includes(other.rule.id)) ?? others.find((other) => touches(other, finding.range));
