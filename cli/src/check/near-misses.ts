@@ -64,7 +64,9 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
     }
   }
   if (misses.some(({ rule, finding }) => finding && isEnabled(rule, linted.settings))) return misses;
-  const unmatched = close.filter(isOpen).map((rule) => ({
+  // A configuration file names modules such as `Repo` without calling them, so the rules that skipped it were not close.
+  const skipped = roleOf(file.path) === 'setting' ? [] : close.filter((rule) => !ran.includes(rule));
+  const unmatched = [...close.filter((rule) => ran.includes(rule)), ...skipped].filter(isOpen).map((rule) => ({
     rule,
     reason: `${ran.includes(rule) ? 'It ran: the defect is absent, or has a form that the rule does not know.' : whySkipped(rule, linted)} It looks for: ${rule.summary}`,
   }));
