@@ -9,7 +9,7 @@ import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor, parentOf }
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
-import { registrationsIn, starterOf } from '../../project/usage/cluster-names';
+import { nameOfStart, placeOfClusterName, registrationsIn, starterOf } from '../../project/usage/cluster-names';
 import { allLookups, isLookup, missedLookupsIn } from './analysis/missed-lookups';
 import { startRaceSuggestions } from './edits/start-race';
 
@@ -79,7 +79,9 @@ function failsLoser(code: Code, file: FileFacts, { call, registry, branches }: L
   const others = test?.kind === 'if' ? branchesOf(test) : branchesFor(file, call).map(({ body }) => body);
   if (registration || others.some((body) => !branches.includes(body) && resultsOf(body).every(takesError))) return false;
   const bodies = outcomes.flatMap(({ branch }) => branch?.body ?? []);
-  if (bodies.length === 0) return fatesOf(code, file, start, alreadyStarted).some(({ kind }) => kind === 'unmatched');
+  const mayBeRefused =
+    !/^start(?:_link)?$/.test(start.name) || !!(nameOfStart(file, start) ?? placeOfClusterName(file, code, start.module ?? ''));
+  if (bodies.length === 0) return mayBeRefused && fatesOf(code, file, start, alreadyStarted).some(({ kind }) => kind === 'unmatched');
   const looksAgain = exprsRunBy(file, bodies).some((e) => isLookup(e) || calledName(e) === calledName(call));
   return !looksAgain && !bodies.flatMap(resultsOf).some(isSuccess);
 }
