@@ -1,7 +1,7 @@
 /** Control dependence: the values and statements that decide whether an expression runs, within its function. */
 
 import { type FileFacts, type FunctionClause, stepsUpFrom } from '../../elixir/facts';
-import { atomOrTagOf, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
+import { atomOrTagOf, type Binary, type Clause, children, type Expr, isAtom } from '../../elixir/ir';
 import { each, type Part, patternAround } from './flow/parts';
 
 /** The values that branches, guards and function heads test on the way to `e`. */
@@ -61,3 +61,16 @@ export const statementsBefore = (file: FileFacts, e: Expr): readonly Expr[] =>
 const statementLimit = 12;
 
 const before = (steps: readonly Expr[], own: Expr): readonly Expr[] => (steps.includes(own) ? steps.slice(0, steps.indexOf(own)) : steps);
+
+const isConjunction = (e: Expr): e is Binary => e.kind === 'binary' && (e.operator === 'and' || e.operator === '&&');
+
+const conjunctsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e.right].flatMap(conjunctsOf) : [e]);
+
+/** The conditions that must hold for the value of `e` to matter. */
+export function premisesOf(file: FileFacts, e: Expr): readonly Expr[] {
+  return [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
+    if (above.kind === 'if') return above.consequent === below ? conjunctsOf(above.condition) : [];
+    if (above.kind === 'clause') return above.guard ? conjunctsOf(above.guard) : [];
+    return isConjunction(above) ? conjunctsOf(above) : [];
+  });
+}

@@ -1,20 +1,15 @@
 import { fieldWritesIn, patternIds } from '../../analysis/summaries/field-writes';
 import { bindingOf, type Path, type Step } from '../../analysis/values/bindings';
-import {
-  ancestorsOf,
-  exprsIn,
-  type FileFacts,
-  functionClauseOf,
-  groupBy,
-  type ModuleDef,
-  moduleOf,
-  onceFor,
-  parentOf,
-} from '../../elixir/facts';
-import type { Expr, Tuple } from '../../elixir/ir';
+import { definitionOf } from '../../analysis/values/data-flow';
+import { type Flow, parameterAt, traceBack } from '../../analysis/values/flow/backward';
+import { each } from '../../analysis/values/flow/parts';
+import { comesOnlyFrom } from '../../analysis/values/origins';
+import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
+import { type Expr, tupleItems } from '../../elixir/ir';
 import type { Related, Rule } from '../../lint/rule';
-import { contains } from '../../text/positions';
+import { sinksIn } from '../../project/usage/sinks';
 import { type Comparison, comparisonsIn, isReading, readingOf } from './analysis/clocks';
+import { wallReadingIn } from './analysis/time-flow';
 import { hybridClockSuggestions } from './edits/hybrid-clock';
 
 export default {
@@ -26,19 +21,24 @@ export default {
   onlyInCluster: true,
   triggers: {
     words: ['system_time', 'os_time', 'utc_now', 'timestamp', 'now'],
-    pattern: /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?: [<>]=?\s|\.(?:compare|after\?|before\?))/,
+    pattern: [
+      /(?:\bdefp? \w*(?:merge|resolve)|Map\.merge\()(?:(?!\n *defp? )[\s\S]){0,2000}?(?: [<>]=?\s|\.(?:compare|after\?|before\?))|abcast|broadcast|multi_?ca|Node\.list/,
+      /merge|resolve|def handle_(?:cast|call|info)/,
+      / [<>]=?\s|\.(?:compare|after\?|before\?)/,
+    ],
   },
 
   *check(file) {
     const judged = new Set<Expr>();
     for (const comparison of comparisonsIn(file)) {
-      const scope = scopeOf(file, comparison.expr);
+      const merge = scopeOf(file, comparison.expr);
+      const scope = merge ?? functionClauseOf(file, comparison.expr)?.clause;
       const module = moduleOf(file, comparison.expr);
       if (!scope || !module || judged.has(scope)) continue;
-      const part = comparedPart(file, comparison, scope);
+      const part = merge && comparedPart(file, comparison, merge);
       const writes = part ? wallWrites(file, module, part) : [];
-      const [write] = writes;
-      if (!part || !write) continue;
+      const write = writes[0] ?? replicatedStampOf(file, comparison);
+      if (!write) continue;
       judged.add(scope);
       const reading = readingOf(file, write);
       yield {
@@ -46,8 +46,8 @@ export default {
         message:
           'Last write wins by wall clock: with clock skew, an older write can win, and the newer one is lost. Use a hybrid logical clock or a version vector.',
         ...(reading && { related: [{ message: "The timestamp comes from the writing node's clock.", range: reading.range }] }),
-        silencedBy: counterIn(file, module, scope, comparison.expr),
-        suggestions: () => hybridClockSuggestions(file, comparison, part, writes),
+        silencedBy: counterIn(file, scope, comparison.expr),
+        suggestions: () => (part && writes.length > 0 ? hybridClockSuggestions(file, comparison, part, writes) : []),
       };
     }
   },
@@ -89,40 +89,50 @@ function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
   return source?.from === 'argument' ? { of: source.fn, index: source.index, path: [...source.path, ...path] } : undefined;
 }
 
-/** The tuples that a module makes, by their size. */
-const tuplesIn = onceFor((module: ModuleDef, file: FileFacts) => {
-  const patterns = patternIds(file);
-  const tuples = exprsIn(file, module).filter((e) => e.kind === 'tuple' && !patterns.has(e.id));
-  return groupBy(tuples as readonly Tuple[], (tuple) => tuple.items.length);
+/** Where the module sets a field or a place of a tuple from the wall clock; nowhere if it keeps a hybrid logical clock there. */
+function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
+  const itemOf = (e: Expr) => (part.step === 'tuple' && !patternIds(file).has(e.id) && tupleItems(e, part.size)[part.index]) || [];
+  const written = part.step === 'key' ? fieldWritesIn(file, module, part.key) : exprsIn(file, module).flatMap(itemOf);
+  return written.some(isHybrid) ? [] : written.filter((value) => isReading(file, value, 'wall'));
+}
+
+/** The clock reading that both sides come from, where one side arrives from another node and the other is stored. */
+function replicatedStampOf(file: FileFacts, comparison: Comparison): Expr | undefined {
+  const [received, stored] = copiesIn(file, comparison) ?? [];
+  return received?.sources.find(({ found }) => stored?.sources.some((other) => other.found === found))?.found;
+}
+
+function copiesIn(file: FileFacts, { left, right }: Comparison) {
+  const sent = sentWritesIn(file);
+  const sides = sent.length > 0 ? [left, right].map((e) => traceBack(file, stamps, [[tupleItems(e)[0] ?? e, []]])) : [];
+  const [stored, alsoStored] = sides.filter(({ ends }) => ends.some(({ kind }) => kind === 'stored'));
+  const received = sides.find((side) => side !== stored && side.visits.some(({ e }) => sent.includes(e)));
+  return received && stored && !alsoStored ? [received, stored] : undefined;
+}
+
+/** Messages to other nodes that carry a value. A heartbeat has only its sender and a time, and overwrites nobody's write. */
+const sentWritesIn = onceFor((file: FileFacts): readonly Expr[] => {
+  const isValue = (e: Expr): boolean => e.kind !== 'atom' && !comesOnlyFrom(file, e, 'clock', 'this-node', 'self');
+  return sinksIn(file).flatMap(({ data, what }) =>
+    (what.includes('node') ? data : []).filter((e) => tupleItems(definitionOf(file, e)).some(isValue)),
+  );
 });
 
-const knownWrites = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
-
-/** Where the module sets the part from the wall clock; nowhere if it keeps a hybrid logical clock in it. */
-function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
-  const [known, key] = [knownWrites(module), JSON.stringify(part)];
-  if (!known.has(key)) {
-    const written = writtenTo(file, module, part);
-    known.set(key, written.some(isHybrid) ? [] : written.filter((value) => isReading(file, value, 'wall')));
-  }
-  return known.get(key) ?? [];
-}
-
-/** What the module puts into the part, a field or a place of a tuple. */
-function writtenTo(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
-  if (part.step === 'key') return fieldWritesIn(file, module, part.key);
-  return part.step === 'tuple' ? (tuplesIn(module, file).get(part.size) ?? []).flatMap(({ items }) => items[part.index] ?? []) : [];
-}
+const stamps: Flow<Expr> = {
+  stopAt: (_file, e) => isHybrid(e),
+  from: (file, e, path) => path.length === 0 && wallReadingIn(file, e) && e,
+  besides(file, e, path) {
+    const { owner, index } = parameterAt(file, e) ?? {};
+    return index === 0 && owner?.def.name.startsWith('handle_') ? each(sentWritesIn(file), path) : [];
+  },
+};
 
 /** `max(now, previous + 1)` */
 const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
 /** An earlier comparison of another part of the two copies, such as a version: the time only breaks its ties. */
-function counterIn(file: FileFacts, module: ModuleDef, scope: Expr, byTime: Expr): Related | undefined {
-  const other = comparisonsIn(file, scope).find((comparison) => {
-    const part =
-      contains({ start: scope.range.start, end: byTime.range.start }, comparison.expr.range) && comparedPart(file, comparison, scope);
-    return part && wallWrites(file, module, part).length === 0;
-  });
+function counterIn(file: FileFacts, scope: Expr, byTime: Expr): Related | undefined {
+  const earlier = comparisonsIn(file, scope).filter(({ expr }) => expr.range.end <= byTime.range.start);
+  const other = earlier.find((comparison) => comparedPart(file, comparison, scope) ?? copiesIn(file, comparison));
   return other && { message: 'The copies are also ordered by this.', range: other.expr.range };
 }

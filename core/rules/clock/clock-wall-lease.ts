@@ -17,7 +17,7 @@ import { isStoredByProject } from './analysis/persisted-fields';
 import { purposeOf } from './analysis/purposes';
 import { recordedTimeOf, type TimeCheck, timeChecksIn } from './analysis/time-checks';
 import { isDuration, isRecorded, traceAll } from './analysis/time-flow';
-import { holderNodeOf, travelOf } from './analysis/travels';
+import { holderNodeOf, staysInLocalServer, travelOf } from './analysis/travels';
 import { monotonicSuggestions } from './edits/monotonic';
 import { marginIn, skewSuggestions } from './edits/skew';
 
@@ -48,8 +48,9 @@ export default {
       const isLocal = !needsWallClock(file, check, project);
       const query = queryOf(file, check, project);
       const strict = isDuration(file, check.time);
-      if (query) {
-        yield { range: expr.range, message: sharedMessage, silencedBy: { message: 'The lease is kept in a database.', ...query } };
+      if (query || (!isLocal && staysInLocalServer(file, check, project))) {
+        const message = `The lease is kept in ${query ? 'a database' : 'one local process, and its clients set the expiry'}.`;
+        yield { range: expr.range, message: sharedMessage, silencedBy: { message, range: expr.range, ...query } };
         continue;
       }
 

@@ -67,7 +67,9 @@ function* withoutDirectory(file: FileFacts, project: ProjectFacts): Iterable<Fin
 
 /** Anything that may set it: configuration, an argument, a library that brings `:ra` with it. */
 function namesDirectory(project: ProjectFacts): boolean {
-  if (['data_dir', 'start_in', 'khepri'].some(project.code.names) || project.code.mayCall(':ra.start_in')) return true;
+  const isForRa = project.config.some(({ app }) => app === 'ra') || project.code.filesWith(['data_dir', /:ra(?:_system)?\b/]).length > 0;
+  if (isForRa && project.code.names('data_dir')) return true;
+  if (['start_in', 'khepri'].some(project.code.names) || project.code.mayCall(':ra.start_in')) return true;
   return project.dependencies.has('khepri') || project.release.some(({ name, value }) => /\bra\b|data_dir/.test(`${name} ${value}`));
 }
 

@@ -1,7 +1,12 @@
-import { traceForward } from '../../analysis/values/flow/forward';
+import { valuesIn } from '../../analysis/values/control-dependence';
+import { calledFunction } from '../../analysis/values/data-flow';
+import { boundIn, type Onward, traceForward } from '../../analysis/values/flow/forward';
+import { storedBy } from '../../analysis/values/flow/places';
 import { clockOf } from '../../analysis/values/known-functions';
+import { isLogged } from '../../analysis/values/logging';
 import { originsOf } from '../../analysis/values/origins';
-import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef } from '../../elixir/facts';
+import { isDiscarded } from '../../analysis/values/result-branches';
+import { enclosing, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, parentOf } from '../../elixir/facts';
 import { type Call, calledName, conditionOf, descendants, type Expr } from '../../elixir/ir';
 import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
@@ -21,13 +26,19 @@ export default {
 
   *check(file, context) {
     for (const machine of machinesIn(file, context)) {
-      const causeOf = (call: Call) => (reason(call) && !choosesModule(file, call) ? reason(call) : undefined);
+      const byReason = new Map(appliedCallsBy(file, machine, reason));
+      const causeOf = (call: Call) => reason(call) && (missesState(file, call) ? harmless : reason(call));
       for (const [why, calls] of appliedCallsBy(file, machine, causeOf)) {
         const tested = testedIn(file, machine);
         const call = calls.find((each) => tested.has(each)) ?? calls[0];
+        // A comment or a baseline may stand at a harmless call of the same kind.
+        const alike = byReason.get(why) ?? calls;
+        const other = alike.find((each) => tested.has(each)) ?? alike[0];
         const fix = useMeta(file, machine, calls);
         yield {
           range: call.range,
+          ...(other !== call && { alsoAt: other.range.origin ?? other.range }),
+          silencedBy: why === harmless ? { message: `The value ${harmless}.`, range: call.range } : undefined,
           message: `Nondeterministic Raft machine: \`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}, so replicas diverge. Use a value from \`meta\` or the command.`,
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
           ...(calls.every((each) => isOwnStorage(file, machine, each)) && { severity: 'info' }),
@@ -39,6 +50,7 @@ export default {
   },
 } satisfies Rule;
 
+const harmless = 'never reaches the state of the machine';
 const changing = 'can differ per node and on replay';
 
 /** Calls whose result differs from node to node, or from one replay to the next; and what to say of them. */
@@ -71,13 +83,24 @@ function testedIn(file: FileFacts, machine: ModuleDef): ReadonlySet<Expr> {
   return new Set(parts.flatMap((part) => [part, ...originsOf(file, part).flatMap((origin) => ('at' in origin ? origin.at : []))]));
 }
 
-/** Whether all that is done with the value is to call it: a module from the configuration, as much a part of the release as the code is. */
-function choosesModule(file: FileFacts, e: Expr): boolean {
-  const { sinks, open } = traceForward(file, { to: (_file, use) => (use.by.kind === 'call' && use.by.receiver === use.e) || undefined }, [
-    [e, []],
-  ]);
-  return sinks.length > 0 && open.every(({ kind, by }) => kind === 'returned' && by === functionClauseOf(file, e)?.clause);
+/** Whether the value ends only in effects and logs, or names the module to call, which is as much a part of the release as the code is. */
+function missesState(file: FileFacts, call: Call): boolean {
+  const { sinks, open, isCut } = traceForward(file, besideState, [[call, []]]);
+  return sinks.length > 0 && open.length === 0 && !isCut;
 }
+
+/** Follows all that is computed from a value or chosen by it. A use that may change the state is left open. */
+const besideState: Onward<true> = {
+  stopAt: (file, by) => by.kind === 'call' && !calledFunction(file, by),
+  to(file, { kind, by, e, path }) {
+    if (kind === 'returned') return functionClauseOf(file, by)?.def.name === 'apply' ? path[0]?.startsWith('2/3') || undefined : [];
+    if (isLogged(file, by) || calledName(by) === ':telemetry.execute' || (by.kind === 'call' && by.receiver === e)) return true;
+    if (kind === 'pattern' && parentOf(file, by)?.kind === 'match' && valuesIn(by).length === 0) return boundIn(file, by);
+    const next = kind === 'operand' || by.kind === 'if' ? by : enclosing(file, by, 'case', 'cond', 'with', 'for', 'fn');
+    if (!next || isDiscarded(file, next) || (next.kind === 'unary' && next.operator === '^')) return undefined;
+    return next.kind === 'call' && storedBy(file, next).length > 0 ? undefined : [[next, []]];
+  },
+};
 
 function reason(call: Call): string | undefined {
   if (clockOf(call)) return 'differs per node and on replay';

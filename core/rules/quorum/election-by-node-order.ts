@@ -14,6 +14,7 @@ import type { Rule } from '../../lint/rule';
 import { contains, type Range } from '../../text/positions';
 import { isThisNode, mentionsRole, namesLeader, role } from './analysis/claims';
 import { firstNodeBranch, type Pick, pickBehind, pickOf, rankedNodes } from './analysis/election';
+import { loopbackClusterOf } from './analysis/electorate';
 import { guardOfValue, type Scope } from './analysis/guards';
 import { departures } from './analysis/shrinking-members';
 import { namesOf, type Write, writesIn } from './analysis/state-writes';
@@ -58,7 +59,7 @@ export default {
       yield {
         range,
         cause: `${pick.at.id}`,
-        silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e),
+        silencedBy: guardOfValue(scope, e.kind === 'case' ? e.subject : e) ?? loopbackClusterOf(project),
         message,
         ...((!decidesWhoLeads(file, e) || picksWhoWelcomes(file, e)) && { severity: 'info' }),
         ...related(pick, range),
@@ -76,7 +77,7 @@ export default {
         range: pick.at.range,
         message,
         severity: 'info',
-        silencedBy: guardOfValue(scope, value),
+        silencedBy: guardOfValue(scope, value) ?? loopbackClusterOf(project),
         suggestions: () => pipedComparisonSuggestions(file, value, pick, project),
       };
     }

@@ -5,6 +5,7 @@ import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { claimedField, claimsIn } from './analysis/claims';
 import { visibleCandidatesIn } from './analysis/election';
+import { loopbackClusterOf } from './analysis/electorate';
 import { guardOfClaim, guardOfRole, guardOfTakeover } from './analysis/guarded-elections';
 import { guardOfStep, guardOfValue, type Scope } from './analysis/guards';
 import { nameRacesIn, uncheckedRacesIn } from './analysis/name-races';
@@ -35,7 +36,7 @@ export default {
       yield {
         range: registration.range,
         cause: electionOf(file, claim),
-        silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module),
+        silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module) ?? loopbackClusterOf(project),
         message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only with a majority of the configured nodes, or use consensus.'}`,
         // With its own resolver, a pair has chosen to go on alone and to settle it afterwards.
         ...(isPair && registration.args.length > 2 && { severity: 'info' }),
@@ -58,7 +59,7 @@ export default {
       yield {
         range: reason.range,
         cause: electionOf(file, claim),
-        silencedBy: guardOfTakeover(scope, takeover),
+        silencedBy: guardOfTakeover(scope, takeover) ?? loopbackClusterOf(project),
         message:
           'Leader election without a quorum check: a partition can produce two leaders. Require a majority of the configured nodes, a lease or consensus.',
         related: [{ message: 'This node makes itself the leader.', range: site.range }],
@@ -70,7 +71,7 @@ export default {
       const claims = claimsIn(file).filter((claim) => moduleOf(file, claim) === moduleOf(file, nodes));
       yield {
         range: nodes.range,
-        silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)),
+        silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)) ?? loopbackClusterOf(project),
         message:
           'Election among the visible nodes: each side of a partition elects its own leader. Require a majority of the configured nodes, or use consensus.',
       };

@@ -1,7 +1,7 @@
 import { codeAround } from '../../analysis/summaries/project-code';
 import { plain } from '../../analysis/summaries/summary';
 import { calledFunction } from '../../analysis/values/data-flow';
-import { type FileFacts, firstFound, type ModuleDef } from '../../elixir/facts';
+import { type FileFacts, firstFound } from '../../elixir/facts';
 import type { Related, Rule } from '../../lint/rule';
 import { guardOfClaim, guardOfRole } from './analysis/guarded-elections';
 import { guardAmong, guards, runs, type Scope } from './analysis/guards';
@@ -32,7 +32,8 @@ export default {
       yield {
         silencedBy: resignation
           ? { message: 'The leader can step down here.', range: resignation.range }
-          : (guardOfClaim(locks, first.claim) ?? guardOfRole(locks, module) ?? watcherOf(scope, module)),
+          : (guardOfClaim(locks, first.claim) ?? guardOfRole(locks, module) ?? watcherOf(scope, [module.name, 'this node'])),
+        ...(!resignation && watcherOf(scope, ['some process']) && { severity: 'info' }),
         range: first.check.range,
         message:
           'Leader never steps down: the quorum is checked only at takeover, so a cut-off leader goes on beside the new one. Check it while leading, too.',
@@ -43,10 +44,10 @@ export default {
   },
 } satisfies Rule;
 
-/** A guard in another file that decides whether something is stopped, or whether this module is called. */
-function watcherOf(scope: Scope, module: ModuleDef): Related | undefined {
+/** A guard in another file that decides whether one of the targets is stopped or called. */
+function watcherOf(scope: Scope, wanted: readonly string[]): Related | undefined {
   const actions = scope.code.gather([/quor(?:um|ate)|majority|Node\.list/], actionsIn).filter(({ path }) => path !== scope.file.path);
-  const watching = actions.filter(({ isStop, modules }) => isStop || modules.includes(module.name));
+  const watching = actions.filter(({ targets }) => targets.some((target) => wanted.includes(target)));
   const quorums: Scope = { ...scope, except: ['lock', '`:global` lock', 'conditional write', 'name registration'] };
   return firstFound(watching, ({ path, id }) => guardAmong(quorums, guards.at(scope.code, path, id, runs)));
 }
@@ -54,7 +55,8 @@ function watcherOf(scope: Scope, module: ModuleDef): Related | undefined {
 const actionsIn = (file: FileFacts) =>
   file.exprs.flatMap((e) => {
     if (e.kind !== 'call' || calledFunction(file, e)) return [];
-    const named = e.args.slice(0, 1).flatMap((arg) => (arg.kind === 'alias' ? arg.name : []));
+    const named = e.args.slice(0, 2).flatMap((arg) => (arg.kind === 'alias' ? arg.name : []));
     const modules = [...named, ...(e.module === undefined || plain.has(e.module) ? [] : [e.module])];
-    return stops(e) || modules.length > 0 ? { path: file.path, isStop: stops(e), modules, id: e.id } : [];
+    const stopped = /^(?:System|Application|:init|:application)$/.test(e.module ?? '') || e.name === 'halt' ? 'this node' : 'some process';
+    return stops(e) || modules.length > 0 ? { path: file.path, targets: stops(e) ? [...modules, stopped] : modules, id: e.id } : [];
   });

@@ -11,11 +11,12 @@ import {
 import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
 import { localCallsOf, resultsOf } from '../../analysis/values/data-flow';
 import { wordsOf } from '../../analysis/values/name-words';
-import { type Origin, originsOf } from '../../analysis/values/origins';
+import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../elixir/facts';
 import { type Expr, isAtom } from '../../elixir/ir';
 import type { Context, Rule } from '../../lint/rule';
 import { majorityFix, majoritySuggestions } from './edits/majority';
+import { usesOfNumber } from './edits/number-uses';
 
 export default {
   id: 'quorum-half-is-not-majority',
@@ -31,12 +32,12 @@ export default {
     for (const comparison of quorumComparisonsIn(file)) {
       compared.add(comparison.bound.id);
       const { expr, operator, total, bound, through } = comparison;
-      if (operator === '==' || !needsOnly(comparison, 'half') || countsAbsent(comparison)) continue;
-      if (originsOf(file, comparison.count).some(isOthers) || !decidesForNodes(file, comparison) || decidesTies(file, comparison)) continue;
-      if (isTime(comparison) || isQuorum(total) || halfIsRefused(file, comparison)) continue;
+      if (operator === '==' || !needsOnly(comparison, 'half')) continue;
+      const excuse = whyHalfIsEnough(file, comparison);
       const namesOthers = [...wordsOf(comparison.count, ...through)].some((word) => others.test(word));
-      if (namesOthers || commentSaysOthers(file, expr)) {
-        yield { range: expr.range, message: messageForOthers, severity: 'info', strict: namesOthers };
+      if (excuse || namesOthers || commentSaysOthers(file, expr)) {
+        const silencedBy = excuse ? { message: excuse, range: expr.range } : undefined;
+        yield { range: expr.range, message: messageForOthers, severity: 'info', strict: namesOthers, silencedBy };
         continue;
       }
       const fix = majorityFix(file, comparison, context.project);
@@ -52,17 +53,15 @@ export default {
       };
     }
     for (const quorum of namedQuorumsIn(file)) {
-      if (
-        compared.has(quorum.bound.id) ||
-        isQuorum(quorum.total) ||
-        others.test(quorum.name.split('_').at(-1) ?? '') ||
-        !needsOnly(quorum, 'half')
-      )
-        continue;
+      const { bound, total, name, value } = quorum;
+      if (compared.has(bound.id) || isQuorum(total) || others.test(name.split('_').at(-1) ?? '') || !needsOnly(quorum, 'half')) continue;
       // Someone may ask for more than this number.
       if (quorum.uses().some((use) => isOperand(parentOf(file, use)))) continue;
-      const message = messageFor(shortName(file, quorum.total, 'members'));
-      yield { range: quorum.value.range, message, suggestions: () => majoritySuggestions(file, quorum, context.project) };
+      const message = messageFor(shortName(file, total, 'members'));
+      const uses = usesOfNumber(file, bound, context.project);
+      const isIndex = uses.includes('index') && !uses.includes('reached');
+      const silencedBy = isIndex ? { message: 'The half is used as an index, and not as a count.', range: bound.range } : undefined;
+      yield { range: value.range, message, silencedBy, suggestions: () => majoritySuggestions(file, quorum, context.project) };
     }
   },
 } satisfies Rule;
@@ -73,9 +72,14 @@ function messageFor(total: string): string {
   return `Quorum too small: half of ${total} is not a majority, so both sides of a partition can reach it. Require \`div(n, 2) + 1\`.`;
 }
 
-/** Half of a lease or a timeout is no quorum. */
-const isTime = ({ count }: QuorumComparison): boolean =>
-  count.kind === 'call' && /^(?:DateTime|NaiveDateTime|Time|Date|System)$/.test(count.module ?? '');
+function whyHalfIsEnough(file: FileFacts, comparison: QuorumComparison): string | undefined {
+  const { count, total } = comparison;
+  const isTime = count.kind === 'call' && /^(?:DateTime|NaiveDateTime|Time|Date|System)$/.test(count.module ?? '');
+  if (isTime || isQuorum(total) || !decidesForNodes(file, comparison)) return 'Nothing shows that this is half of the members.';
+  if (countsAbsent(comparison) || halfIsRefused(file, comparison)) return 'Reaching half only blocks the step.';
+  if (originsOf(file, count).some((origin) => origin.kind === 'nodes' && !origin.self)) return 'The count leaves out this node.';
+  return decidesTies(file, comparison) ? 'The same function also checks for more than half.' : undefined;
+}
 
 /** Half of those who have to agree anyway: `div(quorum_size(n), 2)` decides about an early step, not in their place. */
 const isQuorum = (total: Expr): boolean => ['quorum', 'majority'].some((word) => wordsOf(total).has(word));
@@ -138,8 +142,6 @@ function commentSaysOthers(file: FileFacts, e: Expr): boolean {
       /\b(?:exclud\w+|without|besides|plus|except|not counting)\b.{0,200}\b(?:self|itself|us|leader|me|this node)\b/i.test(text),
   );
 }
-
-const isOthers = (origin: Origin): boolean => origin.kind === 'nodes' && !origin.self;
 
 /** Whether a function that asks it also asks for more than half of the same number: then it decides a tie by itself, on purpose. */
 function decidesTies(file: FileFacts, comparison: QuorumComparison): boolean {

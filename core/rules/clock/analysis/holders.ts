@@ -2,10 +2,11 @@
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf } from '../../../analysis/values/bindings';
+import { premisesOf } from '../../../analysis/values/control-dependence';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
-import { ancestorsOf, enclosing, type FileFacts, stepsUpFrom } from '../../../elixir/facts';
-import { type Binary, bothOrders, descendants, type Expr } from '../../../elixir/ir';
+import { ancestorsOf, enclosing, type FileFacts } from '../../../elixir/facts';
+import { bothOrders, descendants, type Expr } from '../../../elixir/ir';
 import type { TimeCheck } from './time-checks';
 import { shiftedTime } from './time-flow';
 
@@ -19,7 +20,7 @@ export function isCheckedByHolder(file: FileFacts, { expr, time }: TimeCheck): b
     e.kind === 'binary' &&
     /^===?$/.test(e.operator) &&
     bothOrders(e).some(([holder, self]) => isSelf(self) && recordOf(file, holder) === lease);
-  return [...descendants(lease)].some(pinsSelf) || conditionsOf(file, expr).some((e) => comparesHolder(definitionOf(file, e, 1)));
+  return [...descendants(lease)].some(pinsSelf) || premisesOf(file, expr).some((e) => comparesHolder(definitionOf(file, e, 1)));
 }
 
 /** The whole pattern that binds a value, or the record of which it is a field. */
@@ -27,17 +28,4 @@ function recordOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'field' || e.kind === 'access') return recordOf(file, e.subject);
   const bound = bindingOf(file, e)?.at;
   return bound && [bound, ...ancestorsOf(file, bound)].filter(({ id }) => patternIds(file).has(id)).at(-1);
-}
-
-const isConjunction = (e: Expr): e is Binary => e.kind === 'binary' && (e.operator === 'and' || e.operator === '&&');
-
-const conjunctsOf = (e: Expr): readonly Expr[] => (isConjunction(e) ? [e.left, e.right].flatMap(conjunctsOf) : [e]);
-
-/** The conditions that must hold for the value of `e` to matter. */
-function conditionsOf(file: FileFacts, e: Expr): readonly Expr[] {
-  return [...stepsUpFrom(file, e)].flatMap(([above, below]) => {
-    if (above.kind === 'if') return above.consequent === below ? conjunctsOf(above.condition) : [];
-    if (above.kind === 'clause') return above.guard ? conjunctsOf(above.guard) : [];
-    return isConjunction(above) ? conjunctsOf(above) : [];
-  });
 }

@@ -42,6 +42,8 @@ export interface Trace {
   isStored: boolean;
   /** It may come from a message, a parser or a function of another module. */
   isExternal: boolean;
+  /** A client of the module's server may pass it in a call. */
+  isRequested?: true;
   /** It may come from something that cannot be followed. */
   isUnknown: boolean;
 }
@@ -163,6 +165,7 @@ class TimeFlow implements Flow<never> {
   beyond(file: FileFacts, { kind, at: { e, path }, port, isSupplied }: End): readonly Part[] {
     const def = parameterAt(file, e)?.owner.def;
     if (kind === 'stored' || (kind === 'message' && port)) this.trace.isStored = true;
+    if (port?.[0].kind === 'message' && def?.name === 'handle_call') this.trace.isRequested = true;
     if (kind === 'parameter' && def) {
       if (def.kind === 'defp' || isWildcard(path)) return [];
       // A module that builds a collection of times gets the same collection back from its callers.

@@ -20,7 +20,7 @@ import {
   moduleOf,
   onceFor,
 } from '../../../elixir/facts';
-import { type Call, calledName, type Expr } from '../../../elixir/ir';
+import { type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny, functionsThat, splitName } from '../../../libraries/functions';
 import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -55,6 +55,17 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
       ))
   );
 }
+
+/** Whether the deadline is a date that clients hand to a server, and nothing connects that server with another node. */
+export function staysInLocalServer(file: FileFacts, { expr, trace }: TimeCheck, project: ProjectFacts | undefined): boolean {
+  const module = moduleOf(file, expr);
+  if (!module || !trace.isRequested || trace.readings.size > 0 || ownRegistration(file, module, project)) return false;
+  if (callsIn(file, module).some((call) => namesThisNode(call) || sinkCallsIn(file).has(call))) return false;
+  return !project?.code.gather([lastPart(module.name)], remoteServersIn).includes(module.name);
+}
+
+const remoteServersIn = (file: FileFacts): readonly string[] =>
+  sinksIn(file).flatMap(({ call }) => [...descendants(call)].flatMap((e) => (e.kind === 'alias' ? e.name : [])));
 
 const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, module).some((call) => call.module === 'Agent'));
 

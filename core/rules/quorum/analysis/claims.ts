@@ -1,12 +1,19 @@
 /** Where a node makes itself the leader. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { plain } from '../../../analysis/summaries/summary';
+import { bodiesOf, calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
+import { traceForward } from '../../../analysis/values/flow/forward';
+import { storedBy } from '../../../analysis/values/flow/places';
 import { hasWord, wordsIn, wordsOf } from '../../../analysis/values/name-words';
 import { comesOnlyFrom } from '../../../analysis/values/origins';
 import {
   atomsIn,
   type FileFacts,
+  fullNameOf,
   functionClauseOf,
+  functionsIn,
   isProcess,
   type ModuleDef,
   moduleOf,
@@ -14,7 +21,8 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, type Expr, isVariable, tagOf } from '../../../elixir/ir';
+import { atomOrTagOf, type Call, calledName, type Expr, isVariable, tagOf } from '../../../elixir/ir';
+import { clients, libraryFunctionOf } from '../../../libraries/functions';
 import { type Field, fieldsSetBy, namesOf, storeWriteOf, type Write, writesIn } from './state-writes';
 
 export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
@@ -45,11 +53,38 @@ export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
     for (const write of writesIn(module, file)) {
       const { at, place, value } = write;
       if (place.kind === 'store' || claims.has(at) || claims.has(value) || isInitial(value)) continue;
-      if (!claims.has(parentOf(file, at) ?? at) && writesRole(file, module, write)) claims.add(value);
+      if (!claims.has(parentOf(file, at) ?? at) && writesRole(file, module, write) && isKept(file, at)) claims.add(value);
     }
   }
   return [...claims];
 });
+
+/** A new map records a role only if it is returned or stored. One that is only sent, such as a heartbeat, does not. */
+function isKept(file: FileFacts, e: Expr): boolean {
+  if (e.kind !== 'map' || e.base) return true;
+  const { open, isCut } = traceForward(file, { to: () => undefined }, [[e, []]]);
+  return isCut || open.some(({ kind, by }) => kind === 'returned' || (by.kind === 'call' && storeWriteOf(by)));
+}
+
+/** Whether a call is named like a claim, while its code is in the project and makes nobody the leader. */
+export function isOnlyNamed(file: FileFacts, claim: Expr, code: Code): boolean {
+  if (claim.kind !== 'call' || claim.args.some((arg) => isRole(file, arg) || isThisNode(file, arg))) return false;
+  if (calledFunction(file, claim)) return !takesLead(file, [claim]);
+  const name = calledName(claim);
+  return code.functionsNamed(name).length > 0 && !code.gatherAt(claim.module ?? '', leadingFunctionsIn).includes(name);
+}
+
+const leadingFunctionsIn = (file: FileFacts): readonly string[] =>
+  functionsIn(file).flatMap((def) => (takesLead(file, bodiesOf(def)) ? fullNameOf(def) : []));
+
+/** Whether the code records the role, takes a name, starts work or heartbeats, or hands over to a server or module that may do so. */
+const takesLead = (file: FileFacts, code: readonly Expr[]): boolean =>
+  exprsRunBy(file, code).some((e) => {
+    if (patternIds(file).has(e.id) || (e.kind === 'call' && calledFunction(file, e))) return false;
+    if (claimsIn(file).includes(e) || isRole(file, e) || atomOrTagOf(e) === 'heartbeat') return true;
+    if (e.kind === 'call' && !isOfLibrary(e) && !clients.includes(e.module ?? '')) return true;
+    return e.kind === 'call' && (/^start|register_name$/.test(e.name) || (storedBy(file, e).length > 0 && claimsIn(file).length > 0));
+  });
 
 export function isClaim(file: FileFacts, e: Expr): boolean {
   if (claimedField(file, e) || storedLeader(file, e)) return true;
@@ -88,7 +123,8 @@ function storedLeader(file: FileFacts, e: Expr): Expr | undefined {
 
 function isClaimingCall(file: FileFacts, call: Call): boolean {
   const { name, args } = call;
-  if (name.endsWith('?')) return false;
+  // In `register_with_master`, the master is another node.
+  if (/\?$|^(?:register|announce)\w*_(?:with|to|at)_(?:leader|master|primary|coordinator)/.test(name)) return false;
   const [key, value] = args.slice(-2);
   // `:persistent_term.put({__MODULE__, :leader}, node())`, `Application.put_env(:shop, :role, :primary)`.
   if (/^(?:put|put_env|set)$/.test(name) && key && value) {
@@ -111,7 +147,7 @@ function isAboutRoles(file: FileFacts, e: Expr): boolean {
 }
 
 /** `leader: node()`, `is_leader: true`, `role: :leader`. */
-function takesRole(file: FileFacts, key: string, value: Expr): boolean {
+export function takesRole(file: FileFacts, key: string, value: Expr): boolean {
   if (value.kind !== 'atom') return namesLeader(key.replace(/_(?:pid|id)$/, '')) && isSelf(file, value);
   if (value.value === 'true' && /^(?:is_)?active\??$/.test(key)) return isAboutRoles(file, value);
   if (value.value === 'true') return role.test(key.replace(/^(?:is|am|i_am)_|\?$/g, '')) || /^leading\??$/.test(key);
@@ -128,3 +164,6 @@ export function isRole(file: FileFacts, e: Expr): boolean {
   const module = e.value === 'active' ? moduleOf(file, e) : undefined;
   return module ? atomsIn(module, file).has('standby') : role.test(e.value) || e.value === 'leading';
 }
+
+export const isOfLibrary = (call: Call): boolean =>
+  plain.has(call.module ?? '') || /^(?:Application|System|Node|Process)$/.test(call.module ?? '') || libraryFunctionOf(call) !== undefined;

@@ -2,12 +2,13 @@
 
 import { shrinkageOf, visibleNodesBehind } from '../../../analysis/nodes/visible-nodes';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { calledFunction, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, dependenciesOf, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf, textOf } from '../../../elixir/facts';
 import { arrowValuesOf, type Call, calledName, type Expr, hasPart, keywordValue, onlyClauseOf } from '../../../elixir/ir';
 import { clusterStores, doesAny, libraryFunctionOf } from '../../../libraries/functions';
 import { redisModules } from '../../../libraries/redis';
+import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { guardKindOf } from './guard-operations';
 import { isOrderedWithSelf } from './takeovers';
@@ -99,3 +100,22 @@ function conditionalChildrenIn(file: FileFacts): readonly { readonly child: stri
     return { child: e.name, condition: tested.some((code) => hasWord(code, /^(?:roles?|node|service|mode)$/)) ? 'by role' : 'other' };
   });
 }
+
+/** Where the project makes up node names on loopback, if it has no other way to form a cluster. Such nodes have no fixed membership. */
+export function loopbackClusterOf(project: ProjectFacts | undefined): Related | undefined {
+  const joins = project?.code.gather([joining], joinsIn) ?? [];
+  const made = joins.every(({ name }) => name) ? joins.find(({ name }) => name?.includes('#{')) : undefined;
+  // Signs other than calls come from a clustering library or a deployment.
+  if (!made || project?.signs.some(({ what }) => !what.includes('.'))) return undefined;
+  return { message: 'All nodes run on one machine, and their number is not fixed.', path: made.path, range: made.range };
+}
+
+const joining = /\bNode\.(?:start|connect)\b|:net_kernel\.(?:start|connect_node)\b/;
+
+const joinsIn = (file: FileFacts) =>
+  file.exprs.flatMap((e) => {
+    if ((e.kind !== 'call' && e.kind !== 'capture') || !joining.test(`${e.module}.${e.name}`)) return [];
+    const inputs = dependenciesOf(file, e.kind === 'call' ? e : (parentOf(file, e) ?? e));
+    const texts = exprsRunBy(file, [...inputs]).map(({ range }) => textOf(file, range));
+    return { path: file.path, range: e.range, name: texts.find((text) => /@(?:127\.0\.0\.1|localhost)"$/.test(text)) };
+  });

@@ -16,7 +16,7 @@ import {
 } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
-import { claimsIn, writesRole } from './claims';
+import { claimsIn, isOnlyNamed, writesRole } from './claims';
 import { guardOfStep, guardOfValue, guardOfWork, type Scope } from './guards';
 import { readsPlace, writesIn } from './state-writes';
 import { causesOf, type Takeover, waysToClaims } from './takeovers';
@@ -25,6 +25,8 @@ import { causesOf, type Takeover, waysToClaims } from './takeovers';
 export function guardOfTakeover(scope: Scope, { reason, site }: Takeover): Related | undefined {
   const { file } = scope;
   const ways = waysToClaims(file).filter((way) => way.reason === reason);
+  if (ways.every(({ claim }) => isOnlyNamed(file, claim, scope.code)))
+    return { message: 'Only a name suggests an election: the code behind this call sets no leader.', range: site.range };
   // `become_leader()` only leads to the claims in its body.
   const isWrapper = (claim: Expr) =>
     claim.kind === 'call' && calledFunction(file, claim) && ways.some(({ path }) => path.slice(0, -1).includes(claim));

@@ -22,11 +22,10 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { type Call, calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
-import { libraryFunctionOf } from '../../../libraries/functions';
+import { calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
 import type { Place } from '../../../text/positions';
-import { claimsIn, namesLeader } from './claims';
+import { claimsIn, isOfLibrary, namesLeader } from './claims';
 import { type GuardKind, guardKindOf, lockKind, takesLock, waitsForLock } from './guard-operations';
 
 /** Where to look, and which kinds of guard do not count. */
@@ -151,9 +150,6 @@ function declarationOf(file: FileFacts, e: Expr): Found | undefined {
   if (hasWord(name, /^(?:quorum|quorate|majority)$/)) return { kind: 'quorum check', name };
   return hasWord(name, /^(?:leases?|locks?|mutex|raft|etcd|consul|zookeeper)$/) ? { kind: 'lock', name } : undefined;
 }
-
-const isOfLibrary = (call: Call): boolean =>
-  plain.has(call.module ?? '') || /^(?:Application|System|Node|Process)$/.test(call.module ?? '') || libraryFunctionOf(call) !== undefined;
 
 /** The nearest source of `guards` that counts. */
 export function guardAmong({ code, except = [] }: Scope, sources: readonly { found: Found; at: Place }[]): Related | undefined {

@@ -3,6 +3,7 @@
 import { waysTo } from '../../../analysis/solver/ways';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { pathOf } from '../../../analysis/values/bindings';
+import { premisesOf } from '../../../analysis/values/control-dependence';
 import {
   branchesAround,
   clausesCalledBy,
@@ -37,11 +38,12 @@ import {
   type Expr,
   isAtom,
   isEmptyList,
+  isVariable,
   tagOf,
   tupleItems,
 } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
-import { claimsIn, isClaim, isThisNode, mentionsRole, role } from './claims';
+import { claimsIn, isClaim, isThisNode, mentionsRole, role, takesRole } from './claims';
 
 export interface Takeover {
   readonly claim: Expr;
@@ -72,10 +74,21 @@ export const waysToClaims = onceFor((file: FileFacts): readonly (Takeover & { re
   }),
 );
 
-/** A state machine that is in the state `leader` and returns it again takes nothing over. */
+/** Code that runs only while this node leads takes nothing over. */
 function staysLeader(file: FileFacts, site: Expr): boolean {
   const own = functionClauseOf(file, site);
-  return own !== undefined && keepsLeading(own, file);
+  const premises = [...(own?.clause.patterns.slice(1).slice(-1) ?? []), ...premisesOf(file, site)];
+  return own !== undefined && (keepsLeading(own, file) || premises.some((e) => requiresRole(file, e)));
+}
+
+/** Matches the pattern `%{role: :leader} = state`, and the condition `state.role == :leader`. */
+function requiresRole(file: FileFacts, e: Expr): boolean {
+  if (e.kind === 'match') return requiresRole(file, e.pattern) || requiresRole(file, e.value);
+  if (e.kind === 'map') return e.pairs.some(({ key, value }) => key.kind === 'atom' && takesRole(file, key.value, value));
+  if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return false;
+  return bothOrders(e).some(
+    ([read, value]) => read.kind === 'field' && isVariable(read.subject, 'state') && takesRole(file, read.name, value),
+  );
 }
 
 const keepsLeading = onceFor(({ def, clause }: FunctionClause, file: FileFacts): boolean =>

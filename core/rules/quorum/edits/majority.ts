@@ -55,7 +55,7 @@ const mustExceed = ({ operator, refuses }: QuorumComparison): boolean => /^[<>]$
 export function majorityFix(file: FileFacts, comparison: QuorumComparison, project: Project): Fix | undefined {
   const { operatorRange, bound } = comparison;
   // Code that asks only half of the nodes would never get one answer more.
-  if (usesOfNumber(file, bound, project, comparison.expr).includes('other')) return undefined;
+  if (usesOfNumber(file, bound, project, comparison.expr).some((use) => use === 'other' || use === 'index')) return undefined;
   if (isWhole(bound) && isMajorityAfter(file, comparison, { add: 1 }) && boundIsUsedOnce(file, comparison)) {
     return { title: 'Require one more than half', edits: [insertAt(bound.range.end, ' + 1')] };
   }

@@ -11,8 +11,8 @@ import { type FileFacts, fullNameOf, functionClauseOf, groupBy, onceFor, parentO
 import { calledName, children, type Expr } from '../../../elixir/ir';
 import type { ProjectFacts } from '../../../project/project';
 
-/** `reached`: a count has to be at least the number. `exceeded`: it has to be more. `other`: an index, or anything that is not followed. */
-export type NumberUse = 'reached' | 'exceeded' | 'equalled' | 'halved' | 'added to' | 'other';
+/** `reached`: a count has to be at least the number. `exceeded`: it has to be more. `index`: from zero. `other`: it is not followed. */
+export type NumberUse = 'reached' | 'exceeded' | 'equalled' | 'halved' | 'added to' | 'index' | 'other';
 
 /** The uses besides `except`, also in the project's callers. To report it in a log or an error is none. */
 export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFacts | undefined, except?: Expr): readonly NumberUse[] {
@@ -92,6 +92,7 @@ function nameReadBy(file: FileFacts, e: Expr): string | undefined {
 function operandUse(file: FileFacts, by: Expr, number: Expr): NumberUse {
   const operator = by.kind === 'binary' ? by.operator : by.kind === 'call' && by.module === 'Kernel' ? by.name : '';
   const operands = children(by);
+  if (operands[1] === number && /^(?:Enum\.(?:at|fetch!?|drop|slice)|List\.pop_at|Kernel\.elem)$/.test(calledName(by))) return 'index';
   if (operator === '+') return 'added to';
   if (!/^(?:[<>]=?|[!=]==?)$/.test(operator)) return halfBased(file, by) ? 'halved' : 'other';
   // `size == 0` asks whether there are other nodes.
