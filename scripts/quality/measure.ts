@@ -12,7 +12,7 @@ import { planted } from './plant';
 import { type Entry, isErrorOrWarning, keyOf, type Label, type Repository } from './tables';
 
 interface Found extends Entry {
-  /** The keys under which a label may know the finding: its folded places, the other end of a wrapper, its former rule. */
+  /** The keys under which a label may know the finding: its folded places and duplicates, the other end of a wrapper, its former rule. */
   readonly keys: readonly string[];
 }
 
@@ -75,8 +75,9 @@ async function findingsIn(checkout: string, repository: string, project = '', pl
         severity: finding.severity,
         edit: refusal ? 'refused' : offered,
         detail: refusal ? `${finding.message} The edit "${refusal.title}" ${refusal.reason}.` : finding.message,
-        keys: places.flatMap(({ range, alsoAt = range, rule: { id }, formerRule = id }) =>
-          [range, alsoAt].flatMap((at) => [id, formerRule].map((rule) => keyOf({ repository, place: placeOf(at), rule }))),
+        keys: [...places, ...places.flatMap(({ duplicates = [] }) => duplicates)].flatMap(
+          ({ range, alsoAt = range, rule: { id }, formerRule = id }) =>
+            [range, alsoAt].flatMap((at) => [id, formerRule].map((rule) => keyOf({ repository, place: placeOf(at), rule }))),
         ),
       };
     });
