@@ -81,6 +81,8 @@ function outcomeOf(
 ): { readonly starts: boolean; readonly lost?: LostSignal } {
   const scripts = files.filter(({ kind, path }) => (kind === 'script' || kind === 'shell') && !path.startsWith('../'));
   const before: (Place | undefined)[] = [];
+  /** The first command with a script that runs its arguments or the release without `exec`. */
+  let waiting: (Place & { readonly script: Place }) | undefined;
   for (const { words, place: whole, places } of commands) {
     const line = shellLineOf(words);
     if (line !== undefined && /\btrap\b/.test(line)) break;
@@ -91,15 +93,16 @@ function outcomeOf(
       .filter((command) => command.trim() !== '');
     const last = parts.at(-1) ?? '';
     const called = line === undefined ? words : last.trim().split(/\s+/);
-    const script = scriptIn(scripts, called);
-    const end = script && lastLineOf(script);
-    const scriptWaits = end !== undefined && isStart(end.line);
-    const starts = [called.join(' '), end?.line ?? ''].some((command) => isStart(command.replace(/\bexec\s+/, '')));
+    const ends = lastLinesOf(scripts, called);
+    const lines = [called.join(' '), ...(ends.some(runsArguments) ? [called.slice(1).join(' ')] : []), ...ends.map((end) => end.line)];
+    const starts = lines.some((command) => isStart(command.replace(/\bexec\s+/, '')));
+    const end = ends.find((each) => programOf(each.line) !== 'exec' && (isStart(each.line) || runsArguments(each) || each.runsScript));
+    waiting ??= end && { ...place, script: { path: end.path, range: end.range } };
     const shellWaits = line !== undefined && starts && programOf(last) !== 'exec' && staysParent(image, words, parts.length > 1);
-    const below = script ? waitingIn(scripts, script) : [];
-    if (shellWaits || scriptWaits) {
+    const below = ends.flatMap((each) => waitingAt(scripts, each));
+    if (shellWaits || (starts && waiting)) {
       const programs = [...before, ...(shellWaits ? [programIn(files, place, last)] : []), ...below];
-      return { starts, lost: { ...place, programs, ...(scriptWaits && { script: { path: end.path, range: end.range } }) } };
+      return { starts, lost: { ...place, ...waiting, ...((shellWaits || end) && place), programs } };
     }
     before.push(...below);
     // Neither a command line nor a script that starts the release runs its arguments.
@@ -108,25 +111,34 @@ function outcomeOf(
   return { starts: isStart(commands.flatMap(({ words }) => words).join(' ')) };
 }
 
-const scriptIn = (scripts: readonly TextFile[], words: readonly string[]): TextFile | undefined =>
-  scripts.find(({ path }) => words.some((word) => nameOf(word.replace(/["']/g, '')) === nameOf(path)));
+interface LastLine extends Place {
+  readonly line: string;
+  /** The line only runs another script of the project, in the foreground. */
+  readonly runsScript?: boolean;
+}
 
-/** The programs that need an `exec` for a signal to get through a script and those that it calls. Undefined where `exec` is not enough. */
-function waitingIn(scripts: readonly TextFile[], script: TextFile): readonly (Place | undefined)[] {
-  const end = lastLineOf(script);
+/** The last line of the script that a command runs, then of the script that this line runs, and so on. */
+function lastLinesOf(scripts: readonly TextFile[], words: readonly string[]): readonly LastLine[] {
+  const script = scripts.find(({ path }) => words.some((word) => nameOf(word.replace(/["']/g, '')) === nameOf(path)));
+  const end = script && lastLineOf(script);
   if (!end) return [];
+  const others = scripts.filter((each) => each !== script);
+  const below = lastLinesOf(others, withoutVariables(end.line).split(/\s+/));
+  return [{ ...end, runsScript: below.length > 0 && !/[&|;]|^(?:\.|source)\s/.test(end.line) }, ...below];
+}
+
+const runsArguments = ({ line }: LastLine): boolean => /^(?:(?:gosu|su-exec)\s+\S+\s+)?"?\$\{?[@*]\}?"?\s*$/.test(withoutVariables(line));
+
+/** The program that needs an `exec` for a signal to get through the last line of a script. Undefined where `exec` is not enough. */
+function waitingAt(scripts: readonly TextFile[], end: LastLine): readonly (Place | undefined)[] {
   const command = withoutVariables(end.line).replace(/^exec\s+/, '');
   // `su` stays the parent, and kills its child two seconds after a signal.
   if (/^(?:su|runuser)\s/.test(command)) return [undefined];
-  const others = scripts.filter((each) => each !== script);
-  const next = scriptIn(others, command.split(/\s+/));
-  const below = next ? waitingIn(others, next) : [];
-  if (programOf(end.line) === 'exec') return below;
-  const isPlain = isStart(command) || /^(?:"?\$\{?@\}?"?|\S+\s+(?:start|foreground))\s*$/.test(command) || (next && !/[&|;]/.test(command));
-  if (isPlain) return [programIn(scripts, end, end.line), ...below];
-  return /^(?:fi|esac)\b/.test(command) && script.text.split('\n').some((line) => /\bexec\b/.test(line.split('#')[0] ?? ''))
-    ? []
-    : [undefined];
+  if (programOf(end.line) === 'exec') return [];
+  const isPlain = isStart(command) || runsArguments(end) || end.runsScript || /^\S+\s+(?:start|foreground)\s*$/.test(command);
+  if (isPlain) return [programIn(scripts, end, end.line)];
+  const lines = scripts.find(({ path }) => path === end.path)?.text.split('\n') ?? [];
+  return /^(?:fi|esac)\b/.test(command) && lines.some((line) => /\bexec\b/.test(line.split('#')[0] ?? '')) ? [] : [undefined];
 }
 
 /** The command line of `sh -c`, also with other flags: `bash -eo pipefail -c`. */
@@ -153,9 +165,10 @@ const withoutVariables = (command: string): string => command.replace(/^\s*(?:[A
 
 const programOf = (command: string): string => withoutVariables(command).split(/\s/, 1)[0] ?? '';
 
-/** Whether a command starts a release in the foreground, without `exec`. `bin/server` is the script of `mix phx.gen.release`. */
+/** Whether a command starts a release in the foreground, without `exec`. `bin/server` of `mix phx.gen.release` runs `./app start`. */
 function isStart(command: string): boolean {
-  return command.length < 2000 && /^\S*bin\/(?:\S+\s+(?:start|foreground)\b[^&|]*|server"?\s*)$/.test(withoutVariables(command));
+  const start = /^(?:(?:\S*bin\/\S+|"?(?:\.|\$\{?\w+\}?"?)\/\w+"?)\s+(?:start|foreground)\b[^&|]*|\S*bin\/server"?\s*)$/;
+  return command.length < 2000 && start.test(withoutVariables(command));
 }
 
 /** Where the program of the last command of a place is written. */
@@ -170,8 +183,8 @@ function programIn(files: readonly TextFile[], { path, range }: Place, command: 
   return index >= 0 && rest.startsWith(argument) ? { path, range: { start, end: start + spelt.length } } : undefined;
 }
 
-function lastLineOf({ path, text }: TextFile): (Place & { readonly line: string }) | undefined {
-  let last: (Place & { readonly line: string }) | undefined;
+function lastLineOf({ path, text }: TextFile): LastLine | undefined {
+  let last: LastLine | undefined;
   for (const match of text.matchAll(/^[ \t]*([^\s#](?:[^\r\n]*\\\r?\n){0,50}[^\r\n]*)/gm)) {
     const [whole, written = ''] = match;
     const start = match.index + whole.length - written.length;
