@@ -2,6 +2,7 @@
  * Templates of log lines. A template is the line in Elixir notation, and begins with literal text.
  *
  * - A line break may fall anywhere, and a space stands for any white space or none.
+ * - Stray spaces, which copying leaves behind, may stand in literal text and around holes.
  * - The colon of `:atom` is optional, so Erlang notation matches too. A quote is any number of either kind.
  * - `^` and `$` are the start and the end of a line or of a string in it.
  * - `<name>` is a hole, of the kind that `holes` gives its name. `…` skips a few lines at most, and what it skips is never shown.
@@ -16,12 +17,17 @@ export const longestMatch = 4096;
 /** Keeps the pattern of all starts small enough for V8 to optimise it. */
 const longestStart = 12;
 
+const escaped = (char: string): string => char.replace(/[\\^$.*+?()[\]{}|/]/, '\\$&');
+
+/** The lookbehind keeps it from competing with a space of the template, which would multiply the backtracking. */
+const straySpaces = String.raw`(?:(?<=\S)[^\S\n]{1,4})?`;
+
 /** Allows a line break after each character. */
-const wrapped = (literal: string): string => [...literal].map((char) => `${char.replace(/[\\^$.*+?()[\]{}|/]/, '\\$&')}\\n?`).join('');
+const wrapped = (literal: string): string => [...literal].map((char) => `${escaped(char)}\\n?`).join('');
 
 /** Text in quotes shows where it ends. Without them it continues on the next line only if literal text follows. */
 const run = (chars: string, isLast: boolean): string => (isLast ? `[${chars}]{1,255}` : `[\\n${chars}]{1,255}?`);
-const quoted = String.raw`(?:~\n?c\n?|:\n?)?["']{1,2}[^"' ]{0,255}["']{1,2}`;
+const quoted = String.raw`(?:~\n?c\n?|:\s?)?["']{1,2}[^"' ]{0,255}["']{1,2}`;
 const quotedNode = `["']{1,2}[^"' @]{0,255}@[^"' ]{0,255}["']{1,2}`;
 
 type Hole = (isLast: boolean) => string;
@@ -41,7 +47,7 @@ const holes: Readonly<Record<string, Hole>> = {
   service: name,
   account: word,
   /** A node name that is written as an Elixir atom: for lines whose words other programs log too. */
-  node: (isLast) => `:\\n?(?:${quotedNode}|${wrapped('nonode@nohost')}|${bareNode(isLast)})`,
+  node: (isLast) => `:\\n?(?: ?${quotedNode}|${wrapped('nonode@nohost')}|${bareNode(isLast)})`,
   /** The same, or as Erlang prints it. */
   erlang: (isLast) => `:?\\n?(?:${quotedNode}|${bareNode(isLast)})`,
   word,
@@ -88,7 +94,13 @@ interface Part {
 
 const unwrapped = (text: string): string => text.replaceAll('\n', '');
 
-const literal = (token: string): Part => ({ pattern: wrapped(token), chars: [...token].map(wrapped), show: () => token });
+function literal(token: string): Part {
+  const chars = [...token].map((char, index, all) => {
+    const gap = /\w\w/.test(`${all[index - 1]}${char}`) ? '\\s?' : '\\s{0,4}';
+    return `${index === 0 ? '' : gap}${escaped(char)}${index === all.length - 1 ? '\\n?' : ''}`;
+  });
+  return { pattern: chars.join(''), chars, show: () => token };
+}
 
 function partOf(token: string, isLast: boolean): Part {
   if (token === ' ') return { pattern: String.raw`\s{0,120}`, show: (matched) => matched && ' ' };
@@ -106,7 +118,7 @@ function partOf(token: string, isLast: boolean): Part {
 }
 
 function unquoted(text: string): string {
-  const inQuotes = /^(?:~c|:)?["']{1,2}([^"']*)/.exec(text)?.[1];
+  const inQuotes = /^(?:~c|: ?)?["']{1,2}([^"']*)/.exec(text)?.[1];
   return inQuotes ?? text.replace(/^:(?!:)/, '');
 }
 
@@ -116,11 +128,14 @@ export function compileTemplate(template: string): Template {
     // After a quote, a colon ends a key of JSON and begins no atom.
     token === ':' && tokens[index - 1] === '"' ? literal(token) : partOf(token, index === tokens.length - 1),
   );
-  const regex = new RegExp(parts.map(({ pattern }) => `(${pattern})`).join(''), 'y');
+  const gaps = tokens.map((token, index) => (/[ …^]/.test(`${tokens[index - 1] ?? ' '}${token}`) ? '' : straySpaces));
+  const regex = new RegExp(parts.map(({ pattern }, index) => `${gaps[index]}(${pattern})`).join(''), 'y');
   const firstVariable = tokens.findIndex((token, index) => token === '…' || parts[index]?.hole !== undefined);
   const leading = parts.slice(0, Math.min(firstVariable < 0 ? parts.length : firstVariable, 5));
   return {
-    start: leading.flatMap(({ pattern, chars }) => chars ?? pattern).slice(0, longestStart),
+    start: leading
+      .flatMap(({ pattern, chars = [pattern] }, index) => [`${gaps[index]}${chars[0]}`, ...chars.slice(1)])
+      .slice(0, longestStart),
     firstChar: template.replace('^', '').charAt(0),
     matchAt(text, offset) {
       regex.lastIndex = offset;

@@ -98,6 +98,22 @@ export const remoteCallFails: Symptom = symptomOf(page, [
     suggests: () => [likely('called-node-unreachable')],
   },
   {
+    origin: 'Elixir: the messages of its exceptions; OTP: rpc.erl',
+    causes: ['badrpc-used-as-result'],
+    forms: [
+      'not found in:',
+      'got:',
+      'hand side value:',
+      'clause matching:',
+      'not implemented for',
+      'Got value:',
+      'badmatch,',
+      'badmap,',
+      'case_clause,',
+    ].map((error) => `${error} {:badrpc,`),
+    suggests: () => [likely('badrpc-used-as-result')],
+  },
+  {
     origin: 'Horde: uniform_distribution.ex, uniform_quorum_distribution.ex, dynamic_supervisor_impl.ex',
     causes: ['horde-members-not-alive'],
     forms: [':no_alive_nodes}', ':quorum_not_met}', ':node_dead_or_shutting_down,'],

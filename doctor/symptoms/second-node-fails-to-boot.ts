@@ -16,4 +16,10 @@ export const secondNodeFailsToBoot: Symptom = symptomOf(page, [
     ],
     suggests: () => [likely('global-name-taken')],
   },
+  {
+    origin: 'PostgreSQL: slot.c',
+    causes: ['replication-slot-in-use'],
+    forms: ['replication slot <word> is active for PID <amount>'],
+    suggests: () => [likely('replication-slot-in-use')],
+  },
 ]);

@@ -203,6 +203,10 @@ export const failingLogs: Readonly<Record<string, readonly [log: string, ...caus
   ],
   Swoosh: ['global: Name conflict terminating {Swoosh.Adapters.Local.Storage.Memory, #PID<20.3.0>}', 'swoosh-local-storage'],
   'a taken global name': ['** (EXIT) already started: #PID<20412.310.0>', 'global-name-taken'],
+  'a held replication slot': ['ERROR 55006 (object_in_use) replication slot "changes" is active for PID 4182', 'replication-slot-in-use'],
+  'a failed call used as a map': ['** (KeyError) key :free not found in: {:badrpc, {:EXIT, :terminating}}', 'badrpc-used-as-result'],
+  'stray spaces': ['** ( EXIT ) already star ted : #PID<20412.310.0>', 'global-name-taken'],
+  'stray spaces in a term': ['{ :badrpc , : nodedown }', 'called-node-unreachable'],
   'a closure': [
     '** (BadFunctionError) function #Function<3.881/0 in Shop.Rates> is invalid, likely because it points to an old version of the code',
     'closure-from-other-build',
