@@ -55,6 +55,7 @@ const causesOfContradiction: Readonly<Record<ContradictionId, readonly [string, 
   'role-lacks-resource': ['kubernetes-forbidden'],
   'peers-hidden-until-ready': ['no-ready-pods'],
   'invalid-channel': ['discovery-finds-nobody'],
+  'other-fly-app': ['discovery-finds-nobody'],
   'no-multicast': ['gossip-gets-no-packets'],
 };
 

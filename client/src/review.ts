@@ -3,6 +3,7 @@ import {
   commands,
   type Disposable,
   type ExtensionContext,
+  env,
   ProgressLocation,
   Range,
   Uri,
@@ -18,6 +19,8 @@ import { chooseFolder } from './folders';
 
 /** Opens a file at a line, which counts from 1: what the links of the page run. */
 const openCommand = 'netsplit.openPlace';
+const copyCommand = 'netsplit.copyCommand';
+const pageCommands = { open: openCommand, explain: explainCommand, drill: 'netsplit.drillApplication', copy: copyCommand };
 
 const reasons = {
   noProject: 'No Mix project found: there is no mix.exs in this folder or a parent folder.',
@@ -25,7 +28,7 @@ const reasons = {
 } as const;
 
 const viewType = 'netsplit.review';
-const options: WebviewOptions = { enableCommandUris: [openCommand, explainCommand], localResourceRoots: [] };
+const options: WebviewOptions = { enableCommandUris: Object.values(pageCommands), localResourceRoots: [] };
 
 /** The file whose project the page shows, for the time after a reload of the window. */
 const lastFile = 'netsplit.reviewed';
@@ -87,7 +90,7 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
     const page = panel ?? newPage();
     page.webview.html = reviewPage(found.review, {
       nonce: crypto.randomUUID(),
-      commands: { open: openCommand, explain: explainCommand },
+      commands: pageCommands,
       uriOf: (path) => Uri.joinPath(root, path).toString(),
     });
     await workspaceState.update(lastFile, file.toString());
@@ -97,6 +100,10 @@ export function registerReview({ workspaceState }: ExtensionContext, client: Bas
   const registrations = [
     commands.registerCommand('netsplit.review', () => review()),
     window.registerWebviewPanelSerializer(viewType, { deserializeWebviewPanel }),
+    commands.registerCommand(copyCommand, async (text: string) => {
+      await env.clipboard.writeText(text);
+      window.setStatusBarMessage('Copied the command.', 3000);
+    }),
     commands.registerCommand(openCommand, (uri: string, line: number) =>
       window.showTextDocument(Uri.parse(uri, true), { selection: new Range(line - 1, 0, line - 1, 0) }),
     ),

@@ -77,6 +77,20 @@ const copied: PartKind = {
   alternatives: [postgres, khepri, mnesiaMajority],
 };
 
+/** Libraries that mend the tables after a partition. */
+export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];
+
+const healed: PartKind = {
+  ...mnesia,
+  id: 'mnesia-healed',
+  heading: 'Mnesia tables with Unsplit or Reunion',
+  purpose: 'tables',
+  consistency: 'merged',
+  glance: ['Accepts writes', 'Accepts writes', 'Healed; writes can be lost'],
+  partition: { ...mnesia.partition, heal: 'The library reloads or merges the tables that it covers. Writes can be lost.' },
+  needs: [],
+};
+
 const unhandled =
   'Both sides keep their own data, and no code that names `:inconsistent_database` was found. Without a handler they stay inconsistent until the nodes of one side are restarted.';
 
@@ -133,6 +147,7 @@ export const parts: readonly PartKind[] = [
     ],
     variants: [
       { ...withMajority, when: { given: 'majority', isNot: 'false' } },
+      { ...healed, when: healers.map((mentions) => ({ mentions })) },
       {
         ...copied,
         when: [
@@ -154,9 +169,6 @@ export const parts: readonly PartKind[] = [
     ],
   },
 ];
-
-/** Libraries that mend the tables after a partition. */
-export const healers = ['Unsplit', 'unsplit', 'Reunion', 'reunion', 'Pow.Store.Backend.MnesiaCache.Unsplit'];
 
 export const storesWithOwnRule = [':mnesia', 'Memento.Query'];
 

@@ -18,6 +18,7 @@ import { readToolVersions } from './platforms/release';
 import { isNamedLike, ownWorkloads, type Workload } from './platforms/yaml';
 import { type App, type Dependency, isBefore, type ProjectFacts } from './project';
 import { type TextFile, textFileOf } from './text-files';
+import { isStrategyReplaced } from './topologies';
 
 export interface ProjectInput {
   /** Directory of the project as the host names it. */
@@ -66,7 +67,8 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     release: () => releaseOf(mixes, sources, texts),
     migrations: () => migrationsOf(texts),
     config: () => mergeConfig(new Map(sources.where(scripts, '.exs').map((source) => [source.path, source])), roots),
-    topologies: () => topologiesOf(code),
+    topologies: (): ProjectFacts['topologies'] =>
+      topologiesOf(code).map((each) => (isStrategyReplaced(facts.config, each) ? { ...each, environment: 'dev' } : each)),
     clusterSize: () => clusterSizeOf(code, workloads(), appNames),
     signs: (): ProjectFacts['signs'] => signsOf(signsInCode(code), dependencies, facts.release, facts.replicas),
     hasSigns: (): boolean => signsOf([], dependencies, facts.release, []).length > 0 || hasSignsInCode(code),

@@ -125,6 +125,10 @@ export function settingOf(
   return found;
 }
 
+/** Whether a setting is under no condition, except for the one that selects its environment. */
+export const isUnconditional = ({ conditions, environment, path }: ConfigEntry): boolean =>
+  conditions <= (environment !== undefined && environmentsOfPath(path) !== bitOf(environment) ? 1 : 0);
+
 const isLiteral = (e: Expr): boolean => /^(?:atom|alias|integer|float|string|charlist|tuple|map)$/.test(e.kind);
 
 interface Target {

@@ -1,11 +1,15 @@
-import { onceFor } from '../elixir/facts';
+import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
 import { distributionModules } from '../libraries/functions';
+import { launchesOf } from './formation/launch';
+import { isOneOff } from './formation/problem';
+import { isForTrial, isManifest } from './manifests';
+import { readMix } from './mix';
 import type { ProjectFacts } from './project';
 
 /** `signs`: its nodes talk to each other. `package`: others run it, perhaps in clusters. `none`: nothing tells of a second node. */
 export type Evidence = 'signs' | 'package' | 'none';
 
-export function evidenceOf(project: Pick<ProjectFacts, 'hasSigns' | 'package' | 'replicas'>): Evidence {
+export function evidenceOf(project: ProjectFacts): Evidence {
   if (project.hasSigns && !runsAlone(project)) return 'signs';
   return project.package ? 'package' : 'none';
 }
@@ -27,8 +31,23 @@ const asCluster = onceFor((project: ProjectFacts): ProjectFacts => {
 });
 
 /** Whether the deployment asks for exactly one instance. What `fly.toml` says is the least that runs. */
-export const runsAlone = ({ replicas }: Pick<ProjectFacts, 'replicas'>): boolean =>
-  replicas.length > 0 && replicas.every(({ count, kind }) => count === 1 && kind !== 'fly');
+export const runsAlone = (project: ProjectFacts): boolean =>
+  project.replicas.length > 0 && project.replicas.every(({ count, kind }) => count === 1 && kind !== 'fly') && !hasSeveralRoles(project);
+
+/** Whether a clustered project runs as several workloads in one environment, such as `web` and `worker`. */
+const hasSeveralRoles = onceFor((project: ProjectFacts): boolean => {
+  const all = launchesOf(project).flatMap(({ container }) => (container?.isSure && !isOneOff(container) ? container : []));
+  const groups = [...groupBy(all, ({ platform, environment }) => `${platform} ${environment}`).values()];
+  return project.hasSigns && groups.some((group) => new Set(group.map(({ names }) => names[0])).size > 1);
+});
+
+/** With a release, an image or replicas of its own, a project is an application, whatever `package:` says. */
+export const isDeployed = ({ code, deploymentFiles, replicas }: ProjectFacts): boolean =>
+  deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isForTrial(path)) ||
+  replicas.some(({ path }) => !isForTrial(path.replace('templates/', ''))) ||
+  code.gatherIn('mix.exs', releasesIn).length > 0;
+
+const releasesIn = (file: FileFacts): readonly string[] => readMix(file)?.releases ?? [];
 
 /** Whether the release has a name at which no other host can reach it, or no distribution. */
 export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boolean =>

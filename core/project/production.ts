@@ -14,6 +14,7 @@ import { contains, type Place } from '../text/positions';
 import { type Comparison, isEnvironment, passes, type Setting, testAt, testsOfFunction } from './branch-tests';
 import { childrenIn } from './children';
 import { leftOutBy } from './compiled-paths';
+import { isUnconditional } from './config';
 import { bitOf, environmentsOfPath, isAmong } from './environment';
 import type { ConfigEntry, ProjectFacts } from './project';
 
@@ -149,9 +150,7 @@ function valuesOf(config: readonly ConfigEntry[], { app, keys, fallback }: Setti
     const { evaluated } = entry;
     if (entry.keys.length < keys.length && evaluated.kind === 'list' && !evaluated.open) continue;
     const value = entry.keys.length < keys.length ? undefined : valueIn(entry, environment);
-    // A branch on the environment has decided already whether the entry applies.
-    const decided = entry.environment !== undefined && environmentsOfPath(entry.path) !== bitOf(environment) ? 1 : 0;
-    values = entry.conditions > decided ? [...values, value] : [value];
+    values = isUnconditional(entry) ? [value] : [...values, value];
   }
   return values;
 }

@@ -8,8 +8,8 @@ import { ancestorsOf, collect, enclosing, type FileFacts, functionsIn, onceFor, 
 import { type Call, conditionOf, descendants, type Expr, isAlias, isAtom, type Pair, tupleItems } from '../elixir/ir';
 import * as libcluster from '../libraries/libcluster';
 import { nearest } from '../text/nearest';
-import type { Range } from '../text/positions';
-import { configIn } from './config';
+import { contains, type Place, type Range } from '../text/positions';
+import { configIn, isUnconditional } from './config';
 import { bitOf, type Environments, environmentOf, environmentsAt, environmentsOfPath, everyEnvironment } from './environment';
 import { environmentIn } from './platforms/workload';
 import { type Environment, isBefore, type ProjectFacts } from './project';
@@ -90,6 +90,17 @@ export function isUnreadAt(file: string, isOfLibcluster: boolean, project: Proje
   if (file.endsWith('.exs') && !isProvided && !(isSetting && (!project || isImported || isReadByItself.test(file)))) return true;
   if (!project || !isOfLibcluster || isBefore(project, libcluster.application, '3')) return false;
   return !project.code.filesWith([`:${libcluster.application}`]).some(({ path }) => roleOf(path) === 'production');
+}
+
+/** Whether production's configuration later gives another strategy to the topology at a place. */
+export function isStrategyReplaced(config: ProjectFacts['config'], { path, range }: Place): boolean {
+  const strategies = config.filter((entry) => entry.keys.at(-1) === 'strategy' && (entry.environment ?? 'prod') === 'prod');
+  const own = strategies.find((entry) => entry.path === path && contains(range, entry.value.range));
+  if (!own) return false;
+  // `staging.exs` counts as production too, but is never read together with `prod.exs`.
+  const overriding = own.environment ? /\b(?:runtime|releases)\.exs$/ : /\b(?:runtime|releases|prod)\.exs$/;
+  const later = strategies.slice(strategies.indexOf(own)).filter((entry) => entry.path !== path && overriding.test(entry.path));
+  return later.some((entry) => entry.app === own.app && entry.keys.join() === own.keys.join() && isUnconditional(entry));
 }
 
 /** Whether a variable of the environment decides about the topology: whoever sets that one sets the names as well. */

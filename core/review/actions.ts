@@ -103,7 +103,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ...under('caution', 'Found no discovery topology for production.', ofDiscovery(facts)),
     ...ofParts('caution', concerns),
     ...toFix(reported),
-    ...[...untold.flatMap(ofPart), ...untold.flatMap(ofRemoteCalls), ...doubts.flatMap(ofCheck)].map((action) => ({ action })),
+    ...doubts.flatMap(ofCheck).map((action) => ({ action })),
   ];
   const keys = ranked.map(({ action }) => action.rule ?? action.title);
   return ranked.filter(({ action }, index) => keys.indexOf(action.rule ?? action.title) === index).slice(0, most);
@@ -126,22 +126,21 @@ function ofFinding({ message, rule, severity, inCluster, unused, ...at }: Review
 function ofPart(part: ReviewedPart): readonly Action[] {
   const [concern, [at]] = [concernOf(part), mainPlacesOf(part)];
   if (!concern || !at) return [];
-  const { effect, isOpen: _isOpen, ...task } = concern;
-  return [{ ...task, why: `${labelOf(part)}: ${effect}.`, at }];
+  const { effect, ...task } = concern;
+  return [{ ...task, why: `${componentAt(part, at)}: ${effect}.`, at }];
 }
 
-function ofRemoteCalls(part: ReviewedPart): readonly Action[] {
-  const [at] = mainPlacesOf(part);
-  if (part.kind !== 'remote-call' || !at) return [];
-  const why = 'A call to such a node fails though it may have run, and a cast is lost without an error.';
-  const fix = 'Give calls a timeout. After a failed call or a cast, treat the outcome as unknown.';
-  return [{ title: 'Check what callers do when another node is unreachable', why, fix, at }];
+/** The kind of a part, with the name of the process, table or module at one of its places. */
+function componentAt(part: ReviewedPart, at: Spot): string {
+  const item = part.items.find(({ places }) => places.some(({ path, line }) => path === at.path && line === at.line));
+  return item ? `${labelOf(part)} (${item.name})` : labelOf(part);
 }
 
 function ofPerNode(part: ReviewedPart): readonly Priority[] {
   const [at] = mainPlacesOf(part);
   if (!part.isPerNode || !at) return [];
-  const action = { title: 'Check that each node is meant to have its own', fix: 'If not, pass `members: :auto`.', at };
+  const why = `${componentAt(part, at)}: no \`members\` are set.`;
+  const action = { title: 'Check that each node is meant to have its own', why, fix: 'If not, pass `members: :auto`.', at };
   return under('caution', `${part.heading} without \`members\` are local to each node, even without a partition.`, [action]);
 }
 

@@ -7,10 +7,8 @@ import { fullMeshLimit, meshConnections } from '../libraries/erlang';
 import { packageOf } from '../libraries/functions';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import { settingOf } from '../project/config';
-import { runsAlone } from '../project/evidence';
+import { isDeployed, runsAlone } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
-import { isForTrial, isManifest } from '../project/manifests';
-import { readMix } from '../project/mix';
 import type { ProjectFacts } from '../project/project';
 import { discoveryOf } from './discovery';
 import type { ReviewedCluster } from './facts';
@@ -35,7 +33,8 @@ export function clusterOf(
     ...(readings.every((each) => each.project.signs.length === 0) ? inferred : []),
   ];
   const signs = found.filter(({ what }, at) => found.findIndex((sign) => sign.what === what) === at);
-  const published = isDeployed(project) ? undefined : project.package;
+  const formsCluster = project.umbrella && discovery.some(({ state }) => state === 'started');
+  const published = isDeployed(project) || formsCluster ? undefined : project.package;
   const isCluster = declared ?? (signs.length > 0 && !runsAlone(project));
   const notMeshed = settingsOf(project).find(
     ({ name, value }) => name === '-hidden' || (name.endsWith('connect_all') && value === 'false'),
@@ -72,13 +71,6 @@ export function clusterOf(
 
 /** `remote.vm.args` is for the shell that attaches to a node, not for the node. */
 const settingsOf = ({ release }: ProjectFacts) => release.filter(({ path }) => !path.includes('remote.vm.args'));
-
-/** With a release or an image of its own it is an application, whatever `package:` says. */
-const isDeployed = ({ code, deploymentFiles }: ProjectFacts): boolean =>
-  deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isForTrial(path)) ||
-  code.gatherIn('mix.exs', releasesIn).length > 0;
-
-const releasesIn = (file: FileFacts): readonly string[] => readMix(file)?.releases ?? [];
 
 const regionVariable = /\b(?:FLY|PRIMARY)_REGION\b/;
 

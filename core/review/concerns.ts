@@ -10,8 +10,6 @@ export interface Concern {
   readonly title: string;
   readonly fix: string;
   readonly command?: string;
-  /** The files do not show that the effect applies, so no verdict rests on it. */
-  readonly isOpen?: true;
 }
 
 const duplicates: Concern = {
@@ -88,12 +86,6 @@ const byKind: Readonly<Record<string, Concern>> = {
     title: 'Check that you can afford to lose one side’s writes',
     fix: 'If not, set `majority: true` and write in transactions, or move the data to a database.',
   },
-  'mnesia-local': {
-    isOpen: true,
-    effect: 'they can diverge if several nodes have copies',
-    title: 'Check which Mnesia tables are replicated',
-    fix: 'Look on a running node. Replicated tables need `majority: true` or a way to merge.',
-  },
   'redis-claim': {
     effect: 'only nodes that reach Redis can claim a key',
     title: 'Check whether a key may be claimed twice',
@@ -116,5 +108,5 @@ export const isOwnProtocol = ({ kind }: ReviewedPart): boolean => /^(?:own-conse
 export function concerning(parts: readonly ReviewedPart[]): readonly ReviewedPart[] {
   const rank = (part: ReviewedPart): number =>
     isOwnProtocol(part) ? 3 : ['lease', 'unmerged', 'one-per-side'].indexOf(part.consistency ?? '');
-  return parts.filter((part) => concernOf(part) && !concernOf(part)?.isOpen).sort((a, b) => rank(b) - rank(a));
+  return parts.filter(concernOf).sort((a, b) => rank(b) - rank(a));
 }

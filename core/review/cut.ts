@@ -76,6 +76,7 @@ const byKind: Readonly<Record<string, Tones>> = {
   'visible-election': conflicting,
   'raft-reformed': conflicting,
   mnesia: conflicting,
+  'mnesia-healed': ['caution', 'caution', 'caution'],
   'mnesia-majority': ['good', 'caution', 'caution'],
   'mnesia-local': unknown,
   'own-consensus': unknown,

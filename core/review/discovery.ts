@@ -3,7 +3,7 @@
 import { packageOf } from '../libraries/functions';
 import { application, supervisor } from '../libraries/libcluster';
 import { dnsClusterChild, dnsClusterPackage } from '../libraries/phoenix';
-import { isForProduction } from '../project/environment';
+import { isForProduction, isInProduction } from '../project/environment';
 import { isOwnDnsCluster } from '../project/formation/discovery-sites';
 import { formationOf } from '../project/formation/formation';
 import { isBefore } from '../project/project';
@@ -57,7 +57,7 @@ function libclusterIn(readings: readonly Reading[]): readonly FoundDiscovery[] {
   // Before version 3 it starts itself.
   if (!start && !readings.some(({ project }) => isBefore(project, application, '3')))
     return found('not started', `No code that starts ${code(supervisor)} was found.`);
-  const deployed = topologies.filter(({ environment }) => environment !== 'dev' && environment !== 'test');
+  const deployed = topologies.filter(isInProduction);
   const modelled = readings.flatMap(({ project }) => formationOf(project).deployments.flatMap(({ discovery }) => discovery));
   const own = modelled.filter(({ library }) => library === application);
   const isConditional = own.length > 0 && own.every(({ enabled }) => enabled.kind === 'unknown');

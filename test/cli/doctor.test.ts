@@ -180,3 +180,17 @@ test('a file of a project does not pass for a healthy log, and any of its direct
   assert.deepEqual([below.status, below.stdout], [1, (await inShop()).stdout]);
   assert.match(below.stderr, /^diagnosing the whole Mix project that `lib` is in/);
 });
+
+test('a fault in the configuration is a cause only if production reads it', async (t) => {
+  const topology = 'import Config\nconfig :libcluster, topologies: [lan: [strategy: Cluster.Strategy.Gosip]]\n';
+  const diagnosed = async (file: string) => {
+    const files = {
+      'mix.exs': mix.replace('deps: []', 'deps: [{:libcluster, "~> 3.5"}]'),
+      'lib/a.ex': 'defmodule A do\n  def start, do: Cluster.Supervisor.start_link([Application.get_env(:libcluster, :topologies)])\nend\n',
+      [file]: topology,
+    };
+    return (await netsplit(['doctor'], { cwd: directory(t, files) })).stdout;
+  };
+  assert.match(await diagnosed('config/prod.exs'), /likely\[topology-misconfigured/);
+  assert.doesNotMatch(await diagnosed('config/dev.exs'), /topology-misconfigured/);
+});

@@ -394,8 +394,8 @@ test('code that connects and calls nodes itself outranks the generated discovery
 end\n`,
     }),
   );
-  assert.match(text, /In a partition, calls to the other side fail.*1\. \*\*Check what callers do.*connects to or pings nodes itself/s);
-  assert.doesNotMatch(text, /confirm that discovery is on/);
+  assert.match(text, /In a partition, calls to the other side fail.*connects to or pings nodes itself/s);
+  assert.doesNotMatch(text, /confirm that discovery is on|Do first/);
 });
 
 test('an idle topology that no code reads is nothing to fix first', async (t) => {

@@ -115,3 +115,13 @@ for (const theme of themeNames) {
     await picture(page, `review checks ${theme}`);
   });
 }
+
+test('a drill is started from its card, and a shell command is copied', async () => {
+  const card = { title: 'Test', fix: 'Fix.', at: { path: 'lib/a.ex', line: 1 } };
+  const actions = ['netsplit drill --explore', 'epmd -names'].map((command) => ({ ...card, command }));
+  const page = await openStatic(pageOf({ ...inventory, actions }));
+  const targets = await page
+    .locator('.run a')
+    .evaluateAll((links) => links.map((link) => decodeURIComponent(link.getAttribute('href') ?? '')));
+  assert.deepEqual(targets, ['command:netsplit.drillApplication?[]', 'command:netsplit.copyCommand?["epmd -names"]']);
+});

@@ -80,7 +80,12 @@ export function reviewOf(project: string): ReviewDocument {
 }
 
 export function reviewHtml(review: ReviewDocument): string {
-  const commands = { open: 'netsplit.openPlace', explain: 'netsplit.explainRule' };
+  const commands = {
+    open: 'netsplit.openPlace',
+    explain: 'netsplit.explainRule',
+    drill: 'netsplit.drillApplication',
+    copy: 'netsplit.copyCommand',
+  };
   return reviewPage(review, { nonce: 'test', commands, uriOf: (path) => `file:///project/${path}` });
 }
 

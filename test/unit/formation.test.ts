@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { rules } from '../../core/project/formation/formation';
+import { rules } from '../../core/project/formation/contradictions';
 import type { CheckId, ContradictionId, Fact } from '../../core/project/formation/model';
 import { rowsOf, shownDeployments } from '../../core/project/formation/rows';
 import { diagnoseProject } from '../../doctor/doctor';
@@ -33,6 +33,12 @@ const script = (...lines: readonly string[]): Files => ({ 'rel/env.sh.eex': `#!/
 const named = (name: string, ...more: readonly string[]) =>
   script('export RELEASE_DISTRIBUTION=name', `export RELEASE_NODE="${name}"`, ...more);
 const long = named('<%= @release.name %>@$POD_IP');
+
+const flyQuery = (query: string, name = '$FLY_APP_NAME@$FLY_PRIVATE_IP'): Files => ({
+  ...dnsCluster,
+  ...named(name, 'export ERL_AFLAGS="-proto_dist inet6_tcp"'),
+  'fly.toml': `app = "shop"\n[env]\nDNS_CLUSTER_QUERY = "${query}"\n`,
+});
 
 const variable = (name: string, value: string) => `- name: ${name}\n  value: ${value}\n`;
 const podIp = '- name: POD_IP\n  valueFrom:\n    fieldRef:\n      fieldPath: status.podIP\n';
@@ -394,6 +400,10 @@ const cases: readonly Case[] = [
     ['ports-blocked'],
   ],
   ['Gossip on Fly.io', { ...gossip, ...named(flyName, ipv6), ...fly() }, ['no-multicast']],
+  ['a query for another Fly.io app', flyQuery('fra.old.internal'), ['other-fly-app']],
+  ['a query for one region of this app', flyQuery('fra.shop.internal'), []],
+  ['two Fly.io apps with one basename', { ...flyQuery('hub.internal', 'shop@$FLY_PRIVATE_IP'), 'fly.hub.toml': 'app = "hub"\n' }, []],
+  ['two Fly.io apps that are named apart', { ...flyQuery('hub.internal'), 'fly.hub.toml': 'app = "hub"\n' }, ['other-fly-app']],
   ['dns_cluster without a query', { ...dnsCluster, ...k8s() }, [], ['discovery-off']],
   [
     'Helm: names from values',

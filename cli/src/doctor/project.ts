@@ -5,6 +5,7 @@ import type { Formation, Row } from '../../../core/project/formation/model';
 import { rowsOf, shownDeployments, titleOf } from '../../../core/project/formation/rows';
 import { isElixir, kindOf } from '../../../core/project/manifests';
 import { ownNamesOf } from '../../../core/project/own-names';
+import { exclusionOf } from '../../../core/project/production';
 import { rules } from '../../../core/rules/index';
 import { positionAt } from '../../../core/text/positions';
 import type { Diagnosis } from '../../../doctor/diagnosis';
@@ -37,9 +38,11 @@ export async function readProject(
     rule: rule.id,
     message,
     path: relativePath(root, path.resolve(host.cwd, shown)),
+    range,
     line: positionAt(before.documents.get(shown)?.starts ?? [0], range.start).line,
   }));
-  return { findings, formation: formationOf(project), names: ownNamesOf(project) };
+  const inProduction = findings.filter((finding) => !exclusionOf(project.code, project, finding));
+  return { findings: inProduction, formation: formationOf(project), names: ownNamesOf(project) };
 }
 
 export function summariesOf(formation: Formation): readonly DeploymentSummary[] {

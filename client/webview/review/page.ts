@@ -13,10 +13,12 @@ import figures from '../design/figures.css';
 import { cutDrawing } from './drawing';
 import style from './review.css';
 
-/** Commands that the links of the page run: the first with a URI and a line, the second with a rule. */
+/** Commands that the links of the page run: `open` with a URI and a line, `explain` with a rule, `copy` with a text. */
 export interface ReviewCommands {
   readonly open: string;
   readonly explain: string;
+  readonly drill: string;
+  readonly copy: string;
 }
 
 /** The whole page; `uriOf` makes the URI of a path of the project. `nonce` is new for every page: nothing but the style sheet is allowed. */
@@ -37,10 +39,15 @@ export function reviewPage(
     }`;
   const list = (points: readonly Point[]): string => (points.length === 0 ? '' : `<ul>${points.map(point).join('')}</ul>`);
   const shortPlace = ({ path, line }: Spot): string => link(commands.open, [uriOf(path), line], `${path.split('/').at(-1)}:${line}`, path);
+  // The extension installs no `netsplit` command, and the other commands are for a shell in production.
+  const runnable = (command: string): string =>
+    command.startsWith('netsplit drill')
+      ? `<span class="run">${link(commands.drill, [], 'Drill the Application')}</span>`
+      : `<code>${escaped(command)}</code> <span class="run">${link(commands.copy, [command], 'Copy')}</span>`;
   const task = ({ title: name, why, fix, command, at, rule, severity }: Action, index: number): string =>
     `<li class="card"><h3><span class="number">${index + 1}</span><span>${prose(name)}</span></h3>${
       why ? `<p class="quiet">${prose(why)}</p>` : ''
-    }<p>${prose(fix)}</p>${command ? `<p><code>${escaped(command)}</code></p>` : ''}<p class="source">${
+    }<p>${prose(fix)}</p>${command ? `<p>${runnable(command)}</p>` : ''}<p class="source">${
       severity ? `<strong class="badge ${tones[severity]}">${severity}</strong> ` : ''
     }${place(at)}${rule ? ` · ${link(commands.explain, [rule], 'Explain', rule)}` : ''}</p></li>`;
   const row = ({ label, at, cells, caveats }: CutRow): readonly string[] => [

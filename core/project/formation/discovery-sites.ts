@@ -10,6 +10,7 @@ import { conditionOf as subjectOf } from '../../elixir/ir';
 import { dnsCluster, flame } from '../../libraries/discovery';
 import { application } from '../../libraries/libcluster';
 import type { Place, Range } from '../../text/positions';
+import { isUnconditional } from '../config';
 import { runsInProduction } from '../environment';
 import type { ConfigEntry } from '../project';
 import { startsIn } from '../sites';
@@ -32,6 +33,8 @@ export interface Option extends Place {
 export interface DiscoverySite extends Place {
   readonly module: string;
   readonly options: Readonly<Record<string, Option>>;
+  /** `query` is the first of a list. */
+  readonly hasMoreQueries?: true;
   /** There may be more options. */
   readonly isOpen: boolean;
   /** A variable of the system decides whether it runs. */
@@ -103,9 +106,9 @@ export function withMergedOptions(site: DiscoverySite, config: readonly ConfigEn
   const own = config.filter(({ app, keys, environment = 'prod' }) => app === application && keys[1] === name && environment === 'prod');
   const later = own.slice(own.map(({ path }) => path).lastIndexOf(site.path) + 1);
   if (name === undefined || later.length === own.length || later.some(({ keys }) => keys[2] === 'strategy')) return site;
-  const merged = later.flatMap(({ keys: [, , part, key, deeper], path, range, evaluated, conditions, environment }): [string, Option][] => {
-    const isConditional = conditions > (environment === 'prod' && path.endsWith('runtime.exs') ? 1 : 0);
-    return part === 'config' && key && !deeper ? [[key, { path, range, value: isConditional ? [{}] : writtenOf(evaluated) }]] : [];
+  const merged = later.flatMap((entry): [string, Option][] => {
+    const [{ path, range, evaluated }, [, , part, key, deeper]] = [entry, entry.keys];
+    return part === 'config' && key && !deeper ? [[key, { path, range, value: isUnconditional(entry) ? writtenOf(evaluated) : [{}] }]] : [];
   });
   return { ...site, options: { ...site.options, ...Object.fromEntries(merged) } };
 }
@@ -165,6 +168,7 @@ function dnsClusterSites(file: FileFacts): readonly DiscoverySite[] {
       module: start.module,
       ...conditionAt(file, start.whole),
       options: query ? { query: { ...query, value }, ...(basename && { basename: { ...query, value: writtenOf(basename) } }) } : {},
+      ...(first !== given && { hasMoreQueries: true }),
       isOpen,
       isSwitched: !isPhoenix && isSwitchedOn(file, start) && !written.some((part) => typeof part !== 'string' && !part.fallback?.length),
       isCustom: options.resolver !== undefined || start.module !== dnsCluster,

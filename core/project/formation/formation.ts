@@ -9,47 +9,20 @@ import { runsAlone } from '../evidence';
 import { isElixir, isManifest } from '../manifests';
 import { leftOutOf } from '../platforms/left-out';
 import type { ProjectFacts } from '../project';
-import { isUnreadAt } from '../topologies';
+import { isStrategyReplaced, isUnreadAt } from '../topologies';
 import { testChannel } from './channel';
 import { startConditionsIn } from './conditions';
+import { rules } from './contradictions';
 import { testCookies } from './cookies';
 import { deploymentOf } from './deployment';
 import { type DiscoverySite, discoverySitesIn, siteWords, withMergedOptions } from './discovery-sites';
 import { testKubernetes } from './kubernetes-discovery';
 import { launchesOf } from './launch';
-import type { ContradictionId, Formation, Location } from './model';
+import type { Formation, Location } from './model';
 import { testNames } from './names';
 import { testNetwork } from './network';
 import { type Dialer, type Node, nodeOf } from './node';
 import { type Doubt, onNode, type Problem, placeOf, related, rpcOn, type Subject, type Test } from './problem';
-
-/** The rule that reports each contradiction. */
-export const rules: Readonly<Record<ContradictionId, string>> = {
-  'short-names': 'release-with-short-names',
-  'distribution-off': 'release-with-short-names',
-  'rel-not-copied': 'release-with-short-names',
-  'basename-differs': 'cluster-looks-for-other-names',
-  'host-differs': 'cluster-looks-for-other-names',
-  'same-node-name': 'invalid-node-name',
-  'invalid-node-name': 'invalid-node-name',
-  'empty-variable-in-name': 'invalid-node-name',
-  'long-name-without-dot': 'invalid-node-name',
-  'name-changes-with-disk-state': 'mnesia-node-name-changes',
-  'ipv6-without-proto-dist': 'ipv6-without-proto-dist',
-  'remote-without-proto-dist': 'ipv6-without-proto-dist',
-  'cookie-read-as-flag': 'release-cookie-mismatch',
-  'cookies-differ': 'release-cookie-mismatch',
-  'fixed-port-shared': 'distribution-port-shared',
-  'service-not-headless': 'discovery-finds-no-nodes',
-  'service-name-differs': 'discovery-finds-no-nodes',
-  'service-selects-no-pods': 'discovery-finds-no-nodes',
-  'service-in-other-namespace': 'discovery-finds-no-nodes',
-  'selector-matches-nothing': 'discovery-finds-no-nodes',
-  'role-lacks-resource': 'discovery-finds-no-nodes',
-  'peers-hidden-until-ready': 'discovery-finds-no-nodes',
-  'invalid-channel': 'discovery-finds-no-nodes',
-  'no-multicast': 'discovery-finds-no-nodes',
-};
 
 const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testChannel, testEnabled];
 
@@ -131,9 +104,9 @@ const samplesOf = (project: ProjectFacts): readonly Node[] =>
 function runningSites(project: ProjectFacts, all: readonly DiscoverySite[]): readonly DiscoverySite[] {
   const starts = all.some(({ topology }) => topology) ? project.code.gather([supervisor], startConditionsIn) : [];
   const condition = starts.every((start) => start.condition) ? starts[0]?.condition : undefined;
-  const sites = all.filter(({ path, topology, module }) => {
+  const sites = all.filter(({ path, range, topology, module }) => {
     if (module === flame.flyBackend) return project.code.filesWith([flame.pool]).length > 0;
-    return !topology || !isUnreadAt(path, topology.isOfLibcluster, project);
+    return !topology || !(isUnreadAt(path, topology.isOfLibcluster, project) || isStrategyReplaced(project.config, { path, range }));
   });
   return sites.map((site) => (site.topology ? { ...(condition && { condition }), ...withMergedOptions(site, project.config) } : site));
 }

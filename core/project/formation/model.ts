@@ -1,6 +1,7 @@
 /** How the nodes of a project meet, as far as its files tell. Types only: plain data that survives JSON and never holds a cookie. */
 
 import type { Place } from '../../text/positions';
+import type { rules } from './contradictions';
 
 export interface Formation {
   /** One for each release in each production-like environment. Never empty: without deployment files the platform is unknown. */
@@ -100,31 +101,7 @@ export interface Discovery {
   readonly prunes: boolean;
 }
 
-export type ContradictionId =
-  | 'short-names'
-  | 'distribution-off'
-  | 'basename-differs'
-  | 'host-differs'
-  | 'same-node-name'
-  | 'invalid-node-name'
-  | 'empty-variable-in-name'
-  | 'long-name-without-dot'
-  | 'name-changes-with-disk-state'
-  | 'ipv6-without-proto-dist'
-  | 'remote-without-proto-dist'
-  | 'cookie-read-as-flag'
-  | 'cookies-differ'
-  | 'fixed-port-shared'
-  | 'rel-not-copied'
-  | 'service-not-headless'
-  | 'service-name-differs'
-  | 'service-selects-no-pods'
-  | 'service-in-other-namespace'
-  | 'selector-matches-nothing'
-  | 'role-lacks-resource'
-  | 'peers-hidden-until-ready'
-  | 'invalid-channel'
-  | 'no-multicast';
+export type ContradictionId = keyof typeof rules;
 
 export interface Contradiction {
   readonly id: ContradictionId;

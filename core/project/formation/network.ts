@@ -1,7 +1,8 @@
 import { pruning } from '../../libraries/libcluster';
+import { flyContainer } from '../platforms/fly';
 import { literalOf, show } from '../platforms/values';
 import { type Dialer, familyOf, hostKindOf, type Node } from './node';
-import { type Doubt, isOn, matchIn, onNode, type Problem, placeOf, related, rpcOn, type Subject, wordOf } from './problem';
+import { type Doubt, isOn, matchIn, onNode, type Problem, placeOf, related, rpcOn, type Subject, seeksOwnName, wordOf } from './problem';
 
 export const prunes = ({ site }: Dialer): boolean => site.topology?.disconnects === true && pruning.test(site.module);
 
@@ -13,6 +14,7 @@ export function* testNetwork(subject: Subject): Iterable<Problem | Doubt> {
   for (const dialer of dialers) {
     if (dialer.finder.mechanism === 'multicast' && !dialer.site.isCustom && (isOn(dialer) || dialers.length === 1))
       yield* multicast(subject, dialer);
+    yield* otherFlyApp(subject, dialer);
     if (prunes(dialer)) yield* partialAnswer(node, dialer);
   }
   const active = dialers.find(isOn);
@@ -113,6 +115,31 @@ function* multicast(subject: Subject, dialer: Dialer): Iterable<Problem | Doubt>
     message: `Gossip discovery needs UDP multicast, which ${isFly ? "Fly.io's private network" : 'a VPC'} does not carry, so no cluster forms. Use \`DNSPoll\` with ${isFly ? `\`${container.names[0]}.internal\`` : 'a Cloud Map name'}.`,
     place: placeOf(site),
     others: related(container.withoutMulticast, isFly ? 'The app runs on Fly.io.' : 'The tasks use the network of the VPC.'),
+  };
+}
+
+/** The application in a name of Fly.io's private DNS, such as `shop.internal` or `fra.shop.internal`. */
+const flyAppOf = ({ query }: Dialer): string | undefined =>
+  /^(?:[\w-]+\.){0,4}([a-z\d-]+)\.internal\.?$/.exec(literalOf(query ?? []) ?? '')?.[1];
+
+function* otherFlyApp(subject: Subject, dialer: Dialer): Iterable<Problem> {
+  const { node, dialers, project } = subject;
+  const { container, name } = node;
+  const { site } = dialer;
+  const [own, sought] = [container?.names[0], flyAppOf(dialer)];
+  if (container?.platform !== 'fly' || !container.isSure || !own || !sought || !isOn(dialer)) return;
+  const mayFindOwnApp = site.hasMoreQueries || dialers.some((each) => (flyAppOf(each) ?? own) === own);
+  if (mayFindOwnApp || site.isCustom || !seeksOwnName(node, dialer)) return;
+  // Two applications of one repository can form a cluster, unless each names its nodes after itself.
+  const isSibling = project.deploymentFiles.some(
+    ({ kind, path, facts }) => kind === 'fly' && flyContainer(path, facts).names[0] === sought,
+  );
+  if (isSibling && !(name.place && matchIn(subject, name.place, 'FLY_APP_NAME'))) return;
+  yield {
+    id: 'other-fly-app',
+    message: `Discovery looks up another Fly.io app, \`${sought}\`, so it does not find the nodes of this one. Query \`${own}.internal\`.`,
+    place: placeOf(site.options.query ?? site),
+    others: related(container.place, 'The app is named here.'),
   };
 }
 

@@ -8,7 +8,7 @@ import { callsTo, type FileFacts } from '../../elixir/facts';
 import { type Finder, finders, otherStrategy, ownDnsCluster } from '../../libraries/discovery';
 import { code } from '../../text/markdown';
 import type { Place } from '../../text/positions';
-import { settingOf } from '../config';
+import { isUnconditional, settingOf } from '../config';
 import { isInProduction } from '../environment';
 import { commandFlags } from '../platforms/shell';
 import {
@@ -346,7 +346,7 @@ export function resolve(project: ProjectFacts, start: Command, written: Written,
     const entry = entries.at(-1);
     if (!entry) return key === 'dns_cluster_query' ? start.lookUp('DNS_CLUSTER_QUERY') : otherwise.length > 0 ? otherwise : [opaque];
     // `if config_env() == :prod` is a condition too.
-    const isConditional = entry.conditions > (entry.environment === 'prod' && entry.path.endsWith('runtime.exs') ? 1 : 0);
+    const isConditional = !isUnconditional(entry);
     if (isConditional && textOf(entry.evaluated) !== undefined) return [opaque];
     const value = resolve(project, start, writtenOf(entry.evaluated), depth + 1);
     if (key === 'dns_cluster_query' && value.includes(opaque) && start.variable('DNS_CLUSTER_QUERY'))

@@ -46,7 +46,8 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
   const words = wordsOf(command);
   // An image with Elixir and no release is for development, unless the service starts a named node.
   const runsNode = /\b(?:mix|distillery\.)[^\n]{0,200}?\brelease\b/.test(files.get(dockerfile) ?? '') || / --s?name /.test(words.join(' '));
-  const isBuiltHere = runsNode && (isHere(directoryOf(dockerfile)) || isHere(context));
+  const environment = environmentOf(files, directory, layers);
+  const isBuiltHere = (runsNode || environment.variables.has('RELEASE_NODE')) && (isHere(directoryOf(dockerfile)) || isHere(context));
   const [count] = replicaCountsOf(service);
   const replicas = countOf(count);
   const hostname = textAt(service, 'hostname');
@@ -58,7 +59,7 @@ function containerOf(files: Files, folder: string, name: string, place: Place, l
     service,
     ...(image !== undefined && { image }),
     ...(build && (isBuiltHere || !isAbove) && { isBuiltHere, dockerfile }),
-    ...environmentOf(files, directory, layers),
+    ...environment,
     ...(count && replicas !== undefined && { replicas: { min: replicas, max: replicas, place: count.place, origin: 'the service' } }),
     ...(command && { command: { words, place: command.place } }),
     ...(entrypoint && { entrypoint: { words: wordsOf(entrypoint), data: entrypoint } }),

@@ -210,6 +210,7 @@ function isCompleted(file: FileFacts, topology: TopologyExpr, context: Context, 
   const inside = ['topologies', topology.name, 'config', key];
   return (context.project?.config ?? []).some((entry) => {
     if (entry.app !== 'libcluster' || !entry.keys.every((k, i) => k === inside[i] || (i === 2 && k === 'strategy'))) return false;
+    if (topology.environment === 'prod' && (entry.environment ?? 'prod') !== 'prod') return false;
     if (entry.keys.length === inside.length) return true;
     if (entry.keys[2] === 'strategy') return entry.path !== file.path || entry.range.start !== topology.strategy?.range.start;
     return (entry.keys.length > 1 || entry.path !== file.path) && entry.value.kind !== 'list';

@@ -9,6 +9,7 @@ import { namesOf } from '../../libraries/functions';
 import { libraries } from '../../libraries/index';
 import type { Finding, Rule } from '../../lint/rule';
 import { childrenIn } from '../../project/children';
+import { isInProduction } from '../../project/environment';
 import { runsSeveral } from '../../project/evidence';
 import type { ProjectFacts } from '../../project/project';
 
@@ -78,9 +79,9 @@ function adviceFor(file: FileFacts, { args: [plug, given] }: Call, project: Proj
   return !known.store || isAtom(store, known.store) ? known.advice : undefined;
 }
 
-/** Whether the configuration has the key, below another where one is named. */
+/** Whether production's configuration has the key, below another where one is named. */
 function isSet(project: ProjectFacts, key: string, below?: string): boolean {
-  return project.config.some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
+  return project.config.filter(isInProduction).some(({ keys }) => keys.at(-1) === key && (below === undefined || keys.at(-2) === below));
 }
 
 function inMemory({ range }: Pick<Expr, 'range'>, advice: string): Finding {

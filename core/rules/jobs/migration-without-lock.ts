@@ -46,7 +46,7 @@ export default {
 /** The last migration that turns the lock off: of those before it most have run everywhere. */
 function newestWithoutLock(file: FileFacts, run: Call | undefined, project: ProjectFacts): Place | undefined {
   const { code } = project;
-  if (code.filesWith(['advisory_lock', /migration_lock|Ecto\.Migrat/]).length > 0) return undefined;
+  if (code.filesWith(['advisory_lock', /migration_lock|Ecto\.Migrator/]).length > 0) return undefined;
   const unlocked = code.filesWith(['@disable_migration_lock true']);
   const newest = unlocked.length > 0 ? unlocked.filter(migrationsRunBy(file, run, project)).at(-1) : undefined;
   const [first] = newest?.functions ?? [];

@@ -1,3 +1,4 @@
+import { isBeside } from '../../analysis/sources/file-role';
 import { branchesAround } from '../../analysis/values/data-flow';
 import { evaluate } from '../../analysis/values/evaluation/evaluate';
 import { textOf as knownText, lookUp, type Value } from '../../analysis/values/evaluation/value';
@@ -64,7 +65,9 @@ function reconnectsOtherwise(file: FileFacts, { project }: Context): boolean {
   return (project?.code.gather([/\bNode\b|:net_kernel/, 'connect'], connectsIn) ?? connectsIn(file)).length > 0;
 }
 
-const connectsIn = (file: FileFacts) => connects.filter((name) => file.calls.has(name) || file.captures.has(name));
+/** A Mix task or a script connects its own node, not those of the cluster. */
+const connectsIn = (file: FileFacts) =>
+  isBeside(file.path) ? [] : connects.filter((name) => file.calls.has(name) || file.captures.has(name));
 
 function reconnectsElsewhere(project: ProjectFacts, file: FileFacts): boolean {
   return project.topologies.some(

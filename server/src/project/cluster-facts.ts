@@ -2,6 +2,8 @@
 import { type CancellationToken, LSPErrorCodes, ResponseError } from 'vscode-languageserver';
 import { formationOf } from '../../../core/project/formation/formation';
 import { ownNamesOf } from '../../../core/project/own-names';
+import { exclusionOf } from '../../../core/project/production';
+import { lineStarts, type Range } from '../../../core/text/positions';
 import { nameOf, placeIn } from '../../../core/workspace/places';
 import type { ClusterFacts, ClusterFactsParams } from '../../../core/workspace/protocol';
 import type { Workspace } from '../../../core/workspace/workspace';
@@ -21,12 +23,21 @@ export async function clusterFactsAt(
   const paths = new Map(projects.pathsOf(root).map((path) => [uriOf(placeIn(root, path)).toString(), path]));
   const evidence = await evidenceOf({ rules, files: [...paths.keys()] }, () => token.isCancellationRequested);
   if (token.isCancellationRequested) return new ResponseError(LSPErrorCodes.RequestCancelled, 'Cancelled');
+  const findings = evidence.findings
+    .map((finding) => ({ ...finding, path: paths.get(finding.uri) ?? finding.path }))
+    .filter(({ path, line }) => !exclusionOf(project.code, project, { path, range: startOfLine(project.textOf(path) ?? '', line) }));
   const [app] = project.apps;
   return {
     name: app && !project.umbrella ? app.name : nameOf(root),
     root: uriOf(root).toString(),
     formation: formationOf(project),
     names: ownNamesOf(project),
-    evidence: { ...evidence, findings: evidence.findings.map((finding) => ({ ...finding, path: paths.get(finding.uri) ?? finding.path })) },
+    evidence: { ...evidence, findings },
   };
+}
+
+/** The position after the indentation of a line, which counts from 1. */
+function startOfLine(text: string, line: number): Range {
+  const start = text.length - text.slice(lineStarts(text)[line - 1]).trimStart().length;
+  return { start, end: start };
 }

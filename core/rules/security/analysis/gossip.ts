@@ -6,6 +6,7 @@ import { type FileFacts, parentOf, stepsUpFrom } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { application, gossip, supervisor } from '../../../libraries/libcluster';
 import type { Context } from '../../../lint/rule';
+import { settingOf } from '../../../project/config';
 import { environmentsAt, isInProduction } from '../../../project/environment';
 import { type TopologyExpr, topologiesIn } from '../../../project/topologies';
 
@@ -47,10 +48,7 @@ function hasAlternative(file: FileFacts, { options }: TopologyExpr): boolean {
 
 /** Whether another file of the configuration adds the secret. */
 function isCompleted({ project }: Context, name: string): boolean {
-  const path = ['topologies', name, 'config', 'secret'];
-  return (project?.config ?? []).some(
-    ({ app, keys }) => app === application && keys.length === 4 && keys.every((key, i) => key === path[i]),
-  );
+  return settingOf(project?.config ?? [], application, ['topologies', name, 'config', 'secret']) !== undefined;
 }
 
 /** Whether a file that is read later in production says anew what this topology is: then that is looked at. */
