@@ -1,13 +1,16 @@
 import { textOf } from '../../analysis/values/evaluation/value';
-import { type FileFacts, groupBy } from '../../elixir/facts';
-import { descendants, type Expr, isAlias, isAtom, stringValue } from '../../elixir/ir';
+import { ancestorsOf, collect, type FileFacts, groupBy, parentOf } from '../../elixir/facts';
+import { calledName, descendants, isAlias, isAtom, stringValue } from '../../elixir/ir';
 import { otherPlugins } from '../../libraries/oban';
 import { compareVersions } from '../../libraries/versions';
 import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
+import { isUnconditional } from '../../project/config';
 import { isInProduction } from '../../project/environment';
-import { type ConfigEntry, versionOf } from '../../project/project';
-import type { Range } from '../../text/positions';
+import { isApplication, isDeployed } from '../../project/evidence';
+import { related } from '../../project/formation/problem';
+import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
+import type { Place, Range } from '../../text/positions';
 import { hasCrontab, isDisabled, isProduction, isSetting, moduleIn, type Worker, workersIn } from './analysis/oban';
 import { withLifeline } from './edits/oban';
 
@@ -21,33 +24,37 @@ export default {
 
   *check(file, { project }) {
     // Before 2.11 there is no such plugin. What a package configures is for its own development.
-    if (!project || project.package || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
-    if (coverageOf(project, 'oban') === 'incompatible') return;
+    if (!project || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
+    if (coverageOf(project, 'oban') === 'incompatible' || (project.package && !isDeployed(project))) return;
     const production = project.config.filter(isInProduction);
-    const seen = new Set<string>();
-    for (const { app, keys } of production) {
-      const [name, key] = keys;
-      const instance = `${app} ${name}`;
-      if (key !== 'queues' || keys.length !== 2 || seen.has(instance)) continue;
-      seen.add(instance);
-      const settings = production.filter((other) => other.app === app && other.keys[0] === name);
+    const instances = [...groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`).values()];
+    for (const settings of instances.filter((each) => each.some(isSetting('queues')))) {
       const lists = holding(settings.filter(isSetting('plugins')));
       const isEmpty = lists.every(({ value }) => value.kind === 'list' && value.items.length === 0);
-      const range =
-        (lists.length === 0 && name === 'Oban') || (isEmpty && settings.some(isSetting('lifeline')))
-          ? queuesIn(file, settings)
-          : pluginsIn(file, lists);
-      if (!range) continue;
-      if (!hasQueues(settings) || settings.some(neverLeads) || mayEnableLifeline(settings) || settings.some(isSetting('testing'))) continue;
-      if (lists.some(mayRescue) || isRescuedByAnother(production, settings)) continue;
-      if (project.code.gather([/Lifeline|"executing"/], rescuesIn).length > 0) continue;
+      const isOban = settings[0]?.keys[0] === 'Oban' || settings.some(isSetting('lifeline'));
+      const range = isEmpty && isOban ? queuesIn(file, settings) : pluginsIn(file, lists, isOban);
+      const queues = settings.filter((entry) => isSetting('queues')(entry) && !isNone(entry));
+      if (!range || queues.length === 0 || mayHaveLifeline(settings)) continue;
       const workers = project.code
         .gather([/use Oban(?:\.Pro)?\.Worker/], workersIn)
         .filter((worker) => !worker.hasOneAttempt || worker.isUniqueForEver);
       if (workers.length === 0) continue;
+      const rescues = project.code.gather([/Lifeline|["']executing["']/, /Oban|oban_jobs/], rescuesIn);
+      const isUnknown = (plugin: string): boolean => !otherPlugins.test(plugin) && !project.code.defines(plugin);
+      const hasUnknownPlugin = lists.some((list) => pluginsOf(list)?.some(isUnknown));
+      const isInDoubt = rescues.length > 0 || hasUnknownPlugin || !queues.some(({ value }) => value.kind === 'list');
+      const matters = workers.some((worker) => worker.isUniqueForEver) || reliesOn(workers, settings);
+      const rescuer = instances.find((other) => tableOf(other) === tableOf(settings) && mayHaveLifeline(other));
       yield {
         range,
-        ...(!workers.some((worker) => worker.isUniqueForEver) && !reliesOn(workers, settings) && { severity: 'info' as const }),
+        ...((isInDoubt || !matters) && { severity: 'info' as const }),
+        silencedBy: [
+          ...related(isNeverStarted(project) ? queues[0] : undefined, 'The application never starts Oban.'),
+          ...related(alwaysSet(settings, 'testing', ['manual', 'inline']), 'In testing mode, Oban runs no queues.'),
+          ...related(alwaysSet(settings, 'peer', ['false']), 'This instance never leads, and only the leader rescues jobs.'),
+          ...related(rescuer?.[0], 'This instance may have Lifeline, and uses the same table.'),
+          ...related(rescues.filter(({ isCertain }) => isCertain)[0], 'The project rescues jobs itself.'),
+        ][0],
         message:
           'Orphaned Oban jobs are not rescued: if a node is killed, its jobs stay `executing` forever and are never retried. Enable `Oban.Plugins.Lifeline`.',
         suggestions: () => withLifeline(project, settings, lists, workers),
@@ -63,16 +70,31 @@ function reliesOn(workers: readonly Worker[], settings: readonly ConfigEntry[]):
   return lost.length > 1 || lost.some(({ isUnique }) => isUnique);
 }
 
-const mayEnableLifeline = (settings: readonly ConfigEntry[]): boolean =>
-  holding(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated));
+const isNone = ({ value, evaluated }: ConfigEntry): boolean => isDisabled(evaluated) || (value.kind === 'list' && value.items.length === 0);
 
-/** Only the leader rescues: for a node with `peer: false` another one does. */
-const neverLeads = (entry: ConfigEntry): boolean => isSetting('peer')(entry) && isAtom(entry.value, 'false');
+const mayHaveLifeline = (settings: readonly ConfigEntry[]): boolean =>
+  holding(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated)) ||
+  holding(settings.filter(isSetting('plugins'))).some((list) => pluginsOf(list)?.some(mayRescue) ?? list.value.kind !== 'atom');
+
+/** A plugin of Oban that is not in our table may be Lifeline's successor. */
+const mayRescue = (plugin: string): boolean => /^Oban\.|Lifeline$/.test(plugin) && !otherPlugins.test(plugin);
+
+/** The setting, if it is one of the atoms on every node. Under a condition it may be for one role only. */
+function alwaysSet(settings: readonly ConfigEntry[], key: string, atoms: readonly string[]): ConfigEntry | undefined {
+  const entries = holding(settings.filter(isSetting(key)));
+  return entries.every(({ value }) => atoms.some((atom) => isAtom(value, atom))) ? entries.find(isUnconditional) : undefined;
+}
+
+const isNeverStarted = (project: ProjectFacts): boolean =>
+  isApplication(project) &&
+  project.children.size > 0 &&
+  !project.children.has('Oban') &&
+  !project.code.filesWith([/[{(]\s*Oban,|use Oban,|Oban\.(?:start_link|child_spec)/]).some(({ path }) => isProduction(path));
 
 /** The list of Oban's plugins, where it stands in this file and is wholly known. */
-function pluginsIn(file: FileFacts, lists: readonly ConfigEntry[]): Range | undefined {
-  const list = lists.find(({ path }) => path === file.path);
-  return list?.value.kind === 'list' && pluginsOf(list)?.some((plugin) => plugin.startsWith('Oban.')) ? list.value.range : undefined;
+function pluginsIn(file: FileFacts, lists: readonly ConfigEntry[], isOban: boolean): Range | undefined {
+  const list = lists.find((entry) => entry.path === file.path && !isNone(entry));
+  return list?.value.kind === 'list' && pluginsOf(list)?.some((each) => isOban || each.startsWith('Oban.')) ? list.value.range : undefined;
 }
 
 /** Without any plugins, the finding stands where the queues are first set. */
@@ -81,17 +103,9 @@ function queuesIn(file: FileFacts, settings: readonly ConfigEntry[]): Range | un
   return first?.path === file.path ? first.keyRange : undefined;
 }
 
-function hasQueues(settings: readonly ConfigEntry[]): boolean {
-  return settings.some(({ keys, value }) => keys[1] === 'queues' && value.kind === 'list' && value.items.length > 0);
-}
-
 /** The settings that may hold: the last one that stands under no condition but that of the environment, and those after it. */
-function holding(settings: readonly ConfigEntry[]): readonly ConfigEntry[] {
-  const certain = settings.map(
-    ({ conditions, environment, path }) => conditions <= (environment === 'prod' && !/prod\.exs$/.test(path) ? 1 : 0),
-  );
-  return settings.slice(Math.max(certain.lastIndexOf(true), 0));
-}
+const holding = (settings: readonly ConfigEntry[]): readonly ConfigEntry[] =>
+  settings.slice(Math.max(settings.map(isUnconditional).lastIndexOf(true), 0));
 
 /** The modules of a list of plugins that is wholly known. */
 function pluginsOf({ evaluated: value }: ConfigEntry): readonly string[] | undefined {
@@ -100,30 +114,26 @@ function pluginsOf({ evaluated: value }: ConfigEntry): readonly string[] | undef
   return names.every((name) => name !== undefined) ? names : undefined;
 }
 
-function mayRescue(entry: ConfigEntry): boolean {
-  return pluginsOf(entry)?.some((plugin) => !otherPlugins.test(plugin)) ?? entry.value.kind !== 'atom';
-}
-
-/** Whether another Oban with the same table has Lifeline: it frees all jobs of the table, whatever their queues. */
-function isRescuedByAnother(production: readonly ConfigEntry[], settings: readonly ConfigEntry[]): boolean {
-  const table = tableOf(settings);
-  const instances = groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`);
-  return [...instances.values()].some((other) => {
-    if (other[0] === settings[0] || tableOf(other) !== table) return false;
-    return mayEnableLifeline(other) || holding(other.filter(isSetting('plugins'))).some(mayRescue);
-  });
-}
-
 /** The repository and prefix. */
 function tableOf(settings: readonly ConfigEntry[]): string {
   const values = ['repo', 'prefix'].map((name) => settings.filter(isSetting(name)).at(-1)?.evaluated);
   return values.map((value) => value && (textOf(value) ?? '?')).join(' ');
 }
 
-/** Where code names Lifeline, and may add the plugin when Oban starts, or looks for jobs that are `executing` itself. */
-function rescuesIn({ path, exprs }: FileFacts): readonly Range[] {
+/** Code that names Lifeline, or that selects `executing` jobs and updates jobs. If it does only one of these two, it is not certain. */
+function rescuesIn(file: FileFacts): readonly (Place & { readonly isCertain: boolean })[] {
+  const { path, exprs } = file;
   if (path.endsWith('.exs') || !isProduction(path)) return [];
-  const isAboutJobs = exprs.some((e) => isAlias(e, 'Oban.Job'));
-  const rescues = (e: Expr): boolean => (e.kind === 'alias' ? e.name.endsWith('Lifeline') : isAboutJobs && stringValue(e) === 'executing');
-  return exprs.filter(rescues).map(({ range }) => range);
+  const inSql = /\bupdate\s+\S{0,40}oban_jobs\b[^;]{0,600}'executing'/i.exec(file.text);
+  if (inSql) return [{ path, range: { start: inSql.index, end: inSql.index + inSql[0].length }, isCertain: true }];
+  const isAboutJobs = exprs.some((e) => isAlias(e, 'Oban.Job') || stringValue(e) === 'oban_jobs');
+  const updates = exprs.some((e) => e.kind === 'call' && /Repo\.update|^Oban\.retry_/.test(calledName(e)));
+  return collect(exprs, (e) => {
+    if (e.kind === 'alias' && e.name.endsWith('Lifeline')) return { path, range: e.range, isCertain: true };
+    if (!isAboutJobs || stringValue(e) !== 'executing') return [];
+    const isIn = (calls: RegExp): boolean => [...ancestorsOf(file, e)].some((above) => above.kind === 'call' && calls.test(above.name));
+    const isAmongStates = parentOf(file, e)?.kind === 'list' && !isIn(/^update_all$/);
+    const selects = isIn(/^(?:from|where)$/) && !isIn(/^(?:aggregate|exists\?|one!?)$/) && !isAmongStates;
+    return selects || updates ? { path, range: e.range, isCertain: selects && updates } : [];
+  });
 }
