@@ -2,10 +2,10 @@
 
 import { apart, OutOfSteps } from '../elixir/step-budget';
 import type { Place } from '../text/positions';
-import { type Answer, type CallSite, does, keyOf, placeOf, stepAt } from './calls/call-graph';
+import { type Answer, type CallSite, keyOf, placeOf, stepAt } from './calls/call-graph';
 import { isRunByHand } from './processes/entry-points';
 import { onEveryWayTo } from './solver/ways';
-import { changesAlone, expires, holdsNoRows, isRenewedElsewhere, rowsRead } from './stores/local-caches';
+import { changesAlone, expires, holdsNoRows, isRenewedElsewhere } from './stores/local-caches';
 import { isAskedByNoRequest } from './stores/request-state';
 import { isKeyedByCallers, isRunByOneServer, type Written } from './stores/single-writer';
 import { type Code, onceInCode } from './summaries/project-code';
@@ -13,7 +13,6 @@ import { type Code, onceInCode } from './summaries/project-code';
 export type Condition =
   | { readonly unless: 'the cache expires' | 'the cache holds no rows' | 'other nodes renew the cache'; readonly cache: string }
   | { readonly unless: 'no row is written with it' | 'no other request asks for it'; readonly cache: string; readonly change: CallSite }
-  | { readonly unless: 'no listener reads rows'; readonly message: string }
   | { readonly unless: 'only scripts run it'; readonly call: CallSite }
   | ({ readonly unless: 'one server runs it' } & Written)
   | { readonly unless: 'its callers are the keys'; readonly call: CallSite; readonly parameter: number };
@@ -43,7 +42,6 @@ export function settle(code: Code, condition: Condition): Settled {
 
 function keyOfCondition(condition: Condition): string {
   const { unless } = condition;
-  if (unless === 'no listener reads rows') return `${unless} ${condition.message}`;
   if ('call' in condition) {
     const { call, ...rest } = condition;
     return `${keyOf(call.function)} ${call.at} ${stepAt(call).calls} ${JSON.stringify(rest)}`;
@@ -70,8 +68,6 @@ function answerTo(code: Code, condition: Condition): Answer {
       return changesAlone(code, condition.cache, condition.change);
     case 'no other request asks for it':
       return isAskedByNoRequest(code, condition.cache, condition.change);
-    case 'no listener reads rows':
-      return isHeardWithoutReading(code, condition.message);
     case 'one server runs it':
       return isRunByOneServer(code, condition);
     case 'its callers are the keys':
@@ -85,14 +81,4 @@ function answerTo(code: Code, condition: Condition): Answer {
 function isRunByScripts(code: Code, call: CallSite): Answer {
   const script = onEveryWayTo(code, call, ({ function: fn }) => isRunByHand(code, fn) || undefined);
   return script ? { holds: true, because: 'Only a manually run script reaches this code.', at: script } : { holds: false };
-}
-
-/** Whether no clause of `handle_info/2` that may take the message, `:changed`, asks the database. */
-function isHeardWithoutReading(code: Code, message: string): Answer {
-  for (const fn of code.filesWith(['handle_info', message]).flatMap(({ functions }) => functions)) {
-    if (fn.name !== 'handle_info') continue;
-    const at = fn.steps.findIndex((step) => (fn.heads[step.clause]?.[0] ?? message) === message && does(code, step, rowsRead));
-    if (at >= 0) return { holds: false, shows: 'A subscriber reads the database here.', at: { function: fn, at } };
-  }
-  return { holds: true, because: `No clause that matches \`${message}\` reads the database.` };
 }

@@ -7,7 +7,7 @@ import type { Range } from '../text/positions';
 import { type CallSite, callSiteOf, placeOf } from './calls/call-graph';
 import type { Condition } from './conditions';
 import { type Entry, isInOwnProcess, isOneOff } from './processes/entry-points';
-import { type Around, type Guard, guardAt, lockOver, namedLockOver } from './stores/guards';
+import { type Around, type Guard, guardAt, lockOver, namedLockOver, type Section } from './stores/guards';
 import { isSumOf, isWrittenByEveryNode, namesThisNode } from './stores/lost-updates';
 import { mayAskWhoLeads, writerOnEveryNode, writersOf } from './stores/single-writer';
 import { type Stake, stakeOfValue } from './stores/stakes';
@@ -16,15 +16,13 @@ import { parameterOf } from './values/bindings';
 import { namesProcess } from './values/name-words';
 import { mayComeFrom } from './values/origins';
 
-export interface Race {
-  readonly write: Call;
+export interface Race extends Omit<Section, 'reads'> {
   /** Of a store: what is at stake follows from these. A claim has no `value`. */
   readonly read?: Call | undefined;
   readonly value?: Expr | undefined;
   readonly key?: Expr | undefined;
   /** Where there is no `read`: the calls that may read what is checked. */
   readonly checked?: readonly Expr[];
-  readonly isDirty?: boolean;
   /** A rate or an average, which an update more or less hardly changes. */
   readonly isApproximate?: boolean;
   /** Of a row in the database. */
@@ -52,6 +50,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
   if (silencedBy || !call) return { ...finding, silencedBy };
   const code = codeAround(file, project);
   const named = namedLockOver(file, write);
+  const other = race.isProtectedBy && lockOver(file, project, { reads: race.checked ?? [], write });
   const stake = race.stake ?? (read && !finding.strict ? stakeOfValue(code, file, read, write, value) : undefined);
   const everyNode = isWrittenByEveryNode(code, file, write) ? writerOnEveryNode(code, call) : undefined;
   const racer = everyNode ?? racerOf(code, call, race, stake);
@@ -62,12 +61,13 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
     ...(finding.related ?? []),
     ...(isMild ? [{ message: mild[stake.kind], ...stake.at }] : []),
     ...(named ? [guardAt(file, named, 'This may be a lock, but its code does not show one.')] : []),
+    ...(other ? [{ ...other, message: 'This locks other rows. It helps only if every writer locks the same one first.' }] : []),
     ...(racer && (isGrave || everyNode) ? [placeOfRacer(racer, isMild ? undefined : stake, racer === everyNode)] : []),
   ];
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];
   return {
     ...finding,
-    ...(isMild || named || isNamedOwn(race.key) || (everyNode && mayAskWhoLeads(code, everyNode))
+    ...(isMild || named || other || isNamedOwn(race.key) || (everyNode && mayAskWhoLeads(code, everyNode))
       ? { severity: 'info' }
       : isGrave && { severity: 'warning' }),
     defect: `race ${(read ?? write).callee.start}`,
@@ -78,11 +78,11 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
 }
 
 function guardOf(file: FileFacts, project: Around | undefined, race: Race): Guard | undefined {
-  const { read, write, key, checked = read ? [read] : [], isDirty = false } = race;
+  const { read, write, key, checked = read ? [read] : [] } = race;
   if (key && mayComeFrom(file, key, 'self')) return guardAt(file, key, 'Each process writes under its own pid.');
   if (read && isInOwnProcess(file, write) && !isWrittenByEveryNode(codeAround(file, undefined), file, write))
     return ownProcessOf(file, write);
-  return lockOver(file, project, { reads: checked, write, isDirty });
+  return lockOver(file, project, { ...race, reads: checked });
 }
 
 export const ownProcessOf = (file: FileFacts, write: Call): Guard | undefined =>

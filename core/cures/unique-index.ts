@@ -1,5 +1,6 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
 
+import { schemaOf } from '../analysis/stores/queries';
 import { bodiesOf, definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
 import { type Use, usesOfValue } from '../analysis/values/result-branches';
 import { callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
@@ -9,7 +10,6 @@ import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { passedThrough, wrappedIn } from '../lint/edits/pipes';
 import { isRepo } from '../rules/race/analysis/commits';
-import { schemaOf } from '../rules/race/analysis/schemas';
 import { elixirString } from '../text/elixir';
 import { contains } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';

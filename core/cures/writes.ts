@@ -1,11 +1,12 @@
 /** The call that hands a changeset to the Repo, and its options. */
+
+import { schemaOf } from '../analysis/stores/queries';
 import { definitionOf } from '../analysis/values/data-flow';
 import { exprsIn, type FileFacts } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { appendArgument, appendItem } from '../lint/edits/basic';
 import { codeOf, spliceArguments } from '../lint/edits/code';
 import { isRepo } from '../rules/race/analysis/commits';
-import { schemaOf } from '../rules/race/analysis/schemas';
 import type { TextEdit } from '../text/positions';
 import type { SeenStep } from '../text/race-evidence';
 import type { Link } from './paths';

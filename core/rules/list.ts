@@ -54,6 +54,7 @@ export { default as obanRescuesRunningJob } from './jobs/oban-rescues-running-jo
 export { default as crdtUnknownTypeOrOp } from './library/crdt-unknown-type-or-op';
 export { default as raStartClusterSignature } from './library/ra-start-cluster-signature';
 export { default as unknownLibraryFunction } from './library/unknown-library-function';
+export { default as advisoryLockThroughPool } from './lock/advisory-lock-through-pool';
 export { default as globalLockAsClusterMutex } from './lock/global-lock-as-cluster-mutex';
 export { default as globalLockNeverReleased } from './lock/global-lock-never-released';
 export { default as globalLockResultIgnored } from './lock/global-lock-result-ignored';

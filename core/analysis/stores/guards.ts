@@ -23,7 +23,7 @@ import { plain } from '../summaries/summary';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { namesLock } from '../values/name-words';
 import { isScopedLock } from './lock-operations';
-import { type LockKind, leadsToLock, lockKindOf, locksOf, runsUnderLock, transactionAround } from './locks';
+import { isInTransaction, type LockKind, lockKindOf, locksBehind, locksOf, runsUnderLock, scopeOf, transactionAround } from './locks';
 
 export interface Guard extends Place {
   readonly message: string;
@@ -35,6 +35,8 @@ export interface Section {
   readonly write: Call;
   /** The write is a dirty operation, which a transaction of Mnesia does not cover. */
   readonly isDirty?: boolean;
+  /** Whether a lock on rows of this schema protects the write. By default any does. */
+  readonly isProtectedBy?: ((schema: string) => boolean) | undefined;
 }
 
 export interface Around {
@@ -65,31 +67,30 @@ export function lockOver(file: FileFacts, project: Around | undefined, section: 
     own &&
     onEveryWayTo(code, own, (site) => {
       if (runsElsewhere(stepAt(site))) return false;
-      return site !== own && holdsLock(code, site, isDirty) ? true : mayBeCalledUnseen(site) ? false : undefined;
+      return site !== own && holdsLock(code, site, section) ? true : mayBeCalledUnseen(site) ? false : undefined;
     });
   return caller && { message: 'Every caller holds a lock.', ...placeOf(caller) };
 }
 
 /** The first lock that a clause takes before a read, outside any transaction that ends before the write. */
-function lockBefore(code: Code, file: FileFacts, clause: Part, { reads, write }: Section): Expr | undefined {
+function lockBefore(code: Code, file: FileFacts, clause: Part, section: Section): Expr | undefined {
+  const { reads, write } = section;
   const alike = [undefined, ...ancestorsOf(file, write)].flatMap((transaction) => candidatesIn(clause, file).get(transaction) ?? []);
   const isBeforeRead = (e: Expr): boolean => reads.some((read) => e === read || precedes(file, e, read));
-  const locks = alike.flatMap((all) => (all[0] && takes(code, file, all[0], 'held') && all.find(isBeforeRead)) || []);
+  const locks = alike.flatMap((all) => (all[0] && protects(section, taken(code, file, all[0], 'held')) && all.find(isBeforeRead)) || []);
   return locks.sort((a, b) => a.id - b.id)[0];
 }
 
 /** The `optimistic_lock` that a changeset goes through after `row`, or the call that leads to one. */
 export function optimisticLockOf(code: Code, file: FileFacts, update: Call, row: Expr): Guard | undefined {
   const start = libraryFunctionOf(update)?.deferred ? update.args.slice(2) : [update];
-  const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find((e) => takes(code, file, e, 'optimistic'));
+  const lock = [...reachedFrom(start, (e) => (e === row ? [] : inputsOf(file, e)))].find((e) => taken(code, file, e, 'optimistic').length);
   return lock && guardAt(file, lock, 'With `optimistic_lock` the second of two updates fails.');
 }
 
 /** A lock that the code takes, to hold it for the rest of its transaction. */
 export const lockTakenIn = (code: Code, file: FileFacts, body: Expr): Expr | undefined =>
-  [...descendants(body)].find(
-    (e) => lockKindOf(file, e) === 'held' || (e.kind === 'call' && leadsToLock(code, askedBy(file, e), ['held'], 0)),
-  );
+  [...descendants(body)].find((e) => taken(code, file, e, 'held', 0).length > 0);
 
 /** A call around or before the write that only its name shows to be a lock or a transaction. It lowers the severity. */
 export function namedLockOver(file: FileFacts, write: Call): Call | undefined {
@@ -115,7 +116,7 @@ const runnersOf = (file: FileFacts, e: Expr): readonly Call[] =>
 const candidatesIn = onceFor((clause: Part, file: FileFacts) => {
   const calleeOf = (e: Expr) =>
     e.kind === 'capture' || (e.kind === 'call' && !plain.has(e.module ?? '')) ? JSON.stringify(askedBy(file, e)) : undefined;
-  const keyOf = (e: Expr) => (lockKindOf(file, e) === 'held' ? 'held' : calleeOf(e));
+  const keyOf = (e: Expr) => (lockKindOf(file, e) === 'held' ? `held ${scopeOf(file, e)}` : calleeOf(e));
   const byTransaction = groupBy(exprsIn(file, clause).filter(keyOf), (e) => transactionAround(file, e));
   return new Map([...byTransaction].map(([transaction, all]) => [transaction, [...groupBy(all, keyOf).values()]]));
 });
@@ -126,8 +127,14 @@ const askedBy = (file: FileFacts, e: Extract<Expr, { kind: 'call' | 'capture' }>
   within: moduleOf(file, e)?.name ?? '',
 });
 
-const takes = (code: Code, file: FileFacts, e: Expr, kind: LockKind): boolean =>
-  lockKindOf(file, e) === kind || ((e.kind === 'call' || e.kind === 'capture') && leadsToLock(code, askedBy(file, e), [kind]));
+/** The scopes of the locks that an expression takes, itself or in the function that it calls. */
+function taken(code: Code, file: FileFacts, e: Expr, kind: LockKind, hops?: number): readonly string[] {
+  if (lockKindOf(file, e) === kind) return [scopeOf(file, e)];
+  return e.kind === 'call' || e.kind === 'capture' ? locksBehind(code, askedBy(file, e), [kind], hops) : [];
+}
+
+const protects = ({ isProtectedBy }: Section, scopes: readonly string[]): boolean =>
+  scopes.some((scope) => scope === '' || (isProtectedBy?.(scope) ?? true));
 
 function isolates(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
   const kind = lockKindOf(file, runner);
@@ -143,17 +150,18 @@ const isStoresOwn = (code: Code, runner: Call, write: Call): boolean =>
   code.functionsNamed(calledName(runner)).length === 0;
 
 /** Whether a lock is held at a call: one around it, or one that its clause has taken before. */
-function holdsLock(code: Code, site: CallSite, isDirty: boolean): boolean {
-  const { function: fn, at } = site;
+function holdsLock(code: Code, site: CallSite, section: Section): boolean {
+  const [{ function: fn, at }, { isDirty = false }] = [site, section];
   const { under, clause } = stepAt(site);
   const isRunner = (name: string): boolean => {
     if (isScopedLock(splitName(name))) return !(isDirty && isOfMnesia(name));
     const runner = fn.steps.slice(at + 1).find(({ calls }) => calls === name);
     return runner !== undefined && runsUnderLock(code, runner, isDirty);
   };
-  return (
-    under.some(isRunner) ||
-    locksOf(code, fn).some((lock) => lock.kind === 'held' && lock.clause === clause && lock.range.start < placeOf(site).range.start) ||
-    fn.steps.slice(0, at).some((step) => step.clause === clause && leadsToLock(code, step, ['held']))
-  );
+  const isOpen = isInTransaction(stepAt(site));
+  const isHeld = (from: number, until = Infinity): boolean => from < placeOf(site).range.start && placeOf(site).range.start < until;
+  const own = locksOf(code, fn).filter((lock) => lock.kind === 'held' && lock.clause === clause && isHeld(lock.range.start, lock.until));
+  const earlier = fn.steps.slice(0, at).filter((step) => step.clause === clause && (isOpen || !isInTransaction(step)));
+  if (under.some(isRunner) || own.some(({ scope }) => protects(section, [scope]))) return true;
+  return earlier.some((step) => protects(section, locksBehind(code, step, ['held'])));
 }

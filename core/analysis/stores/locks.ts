@@ -1,15 +1,17 @@
 /** The locks that a function takes, itself or through other functions of the project. */
 
-import { ancestorsOf, collect, exprsIn, type FileFacts } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
-import { doesAny, libraryFunctionOf, splitName } from '../../libraries/functions';
+import { ancestorsOf, collect, enclosing, exprsIn, type FileFacts } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
+import { doesAny, libraryFunctionOf, type Named, splitName } from '../../libraries/functions';
 import { calleesOf, runsElsewhere } from '../calls/call-graph';
 import { gatherNamed } from '../summaries/descriptions';
 import { type Code, onceInCode } from '../summaries/project-code';
 import { plain, type Step, type Summary } from '../summaries/summary';
+import { usesOfPattern } from '../values/bindings';
 import { definitionOf } from '../values/data-flow';
 import { type Asked, backingOf } from './backing';
 import { lockOf } from './lock-operations';
+import { queryOf } from './queries';
 
 /**
  * `held`: from here until it is released or the transaction ends. `scoped`: while a function that it is given runs. `mnesia`: the same, but not for
@@ -27,15 +29,23 @@ export function lockKindOf(file: FileFacts, e: Expr): LockKind | undefined {
   return lock && (lock.form !== 'scoped' ? 'held' : lock.keeper === 'mnesia' ? 'mnesia' : 'scoped');
 }
 
-/** The `Repo.transaction` around an expression, with which its row locks end. */
-export const transactionAround = (file: FileFacts, e: Expr): Expr | undefined =>
-  [...ancestorsOf(file, e)].find(
-    (above) => above.kind === 'call' && !libraryFunctionOf(above)?.deferred && isTransaction(above) && runsCode(above),
-  );
+/** The `Repo.transaction` that runs an expression, with which its row locks end. A query in a variable runs where that is used. */
+export function transactionAround(file: FileFacts, e: Expr): Expr | undefined {
+  const match = e.kind === 'string' ? enclosing(file, e, 'match') : undefined;
+  const uses = match?.value.kind === 'call' && /^(?:from|lock)$/.test(match.value.name) ? usesOfPattern(file, match.pattern) : [];
+  return [e, ...uses].flatMap((at) => [...ancestorsOf(file, at)]).find((above) => above.kind === 'call' && isTransaction(above));
+}
 
-const isTransaction = (call: Parameters<typeof doesAny>[0]): boolean => doesAny(call, 'transaction');
+const isTransaction = (call: Named): boolean => doesAny(call, 'transaction') && !libraryFunctionOf(call)?.deferred;
 
-const runsCode = ({ args }: Call): boolean => args[0]?.kind === 'fn';
+export const isInTransaction = ({ under }: Step): boolean => under.some((name) => isTransaction(splitName(name)));
+
+/** The schema whose rows a lock is limited to. Empty for any other lock, and where the query does not show one. */
+export function scopeOf(file: FileFacts, lock: Expr): string {
+  const call = enclosing(file, lock, 'call');
+  const query = call && /^(?:from|lock)$/.test(call.name) ? queryOf(file, call) : undefined;
+  return (query?.isSeen && !query.hasJoin && query.schema) || '';
+}
 
 const locksIn = (file: FileFacts) =>
   collect([...file.owners.values()], (own) =>
@@ -43,13 +53,13 @@ const locksIn = (file: FileFacts) =>
       const kind = lockKindOf(file, e);
       if (!kind) return [];
       const { module, name, arity, clauses } = own.def;
-      const isEnclosed = transactionAround(file, e) !== undefined;
       return {
         name: `${module.name}.${name}`,
         arity,
         clause: clauses.indexOf(own),
         kind,
-        isEnclosed,
+        scope: scopeOf(file, e),
+        until: transactionAround(file, e)?.range.end,
         range: e.kind === 'call' ? e.callee : e.range,
       };
     }),
@@ -59,32 +69,25 @@ const locksIn = (file: FileFacts) =>
 export const locksOf = (code: Code, { module, name, arity }: Summary) =>
   gatherNamed(code, `${module}.${name}`, locksIn).filter((lock) => lock.arity === arity);
 
-const known = onceInCode<string, boolean>();
+const known = onceInCode<string, readonly string[]>();
 
-/** Whether a function of the project takes such a lock, within `hops` further calls. A `held` lock must outlast the call. */
-export function leadsToLock(code: Code, call: Asked, kinds: readonly LockKind[], hops = 2): boolean {
+/** The scopes of such locks that a function of the project takes, within `hops` further calls. A `held` lock must outlast the call. */
+export function locksBehind(code: Code, call: Asked, kinds: readonly LockKind[], hops = 2): readonly string[] {
   const { module } = splitName(call.calls);
-  if (plain.has(module) || (module !== '' && !code.mayReach(call.calls, lockText, hops))) return false;
-  const mustOutlast = !kinds.includes('scoped');
-  const goesOn = (step: Step): boolean =>
-    !runsElsewhere(step) &&
-    !(
-      mustOutlast &&
-      kinds.includes('held') &&
-      step.under.some((name) => isTransaction(splitName(name)) && !libraryFunctionOf(splitName(name))?.deferred)
-    );
-  return known(code, `${module === '' ? call.within : ''} ${call.calls}/${call.arity} ${kinds} ${hops}`, () =>
-    calleesOf(code, call).some(
-      (fn) =>
-        locksOf(code, fn).some(({ kind, isEnclosed }) => kinds.includes(kind) && !(kind === 'held' && isEnclosed && mustOutlast)) ||
-        (hops > 0 && fn.steps.some((step) => goesOn(step) && leadsToLock(code, step, kinds, hops - 1))),
-    ),
-  );
+  if (plain.has(module) || (module !== '' && !code.mayReach(call.calls, lockText, hops))) return [];
+  const mustOutlast = kinds.includes('held') && !kinds.includes('scoped');
+  const goesOn = (step: Step): boolean => hops > 0 && !runsElsewhere(step) && !(mustOutlast && isInTransaction(step));
+  const scopesIn = (fn: Summary) => [
+    ...locksOf(code, fn).flatMap(({ kind, until, scope }) => (kinds.includes(kind) && !(until && mustOutlast) ? scope : [])),
+    ...fn.steps.filter(goesOn).flatMap((step) => locksBehind(code, step, kinds, hops - 1)),
+  ];
+  const key = `${module === '' ? call.within : ''} ${call.calls}/${call.arity} ${kinds} ${hops}`;
+  return known(code, key, () => [...new Set(calleesOf(code, call).flatMap(scopesIn))]);
 }
 
 /** Whether a function of the project runs the code that it is given under a lock, also one that a server of the project keeps. */
 export function runsUnderLock(code: Code, runner: Asked, isDirty: boolean): boolean {
-  if (leadsToLock(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia'])) return true;
+  if (locksBehind(code, runner, isDirty ? ['held', 'scoped'] : ['held', 'scoped', 'mnesia']).length > 0) return true;
   return calleesOf(code, runner).some(
     (fn) =>
       fn.steps.some(({ calls, args }) => calls === 'GenServer.call' && args[1]?.from.includes(fn.arity - 1)) ||

@@ -1,10 +1,11 @@
+import { schemaOf } from '../../analysis/stores/queries';
 import { described } from '../../analysis/summaries/descriptions';
 import { type Branch, branchesFor, takesError } from '../../analysis/values/result-branches';
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, callsBelow, descendants, type Expr, isAtom, isVariable, keywordValue, valueOfPair } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, readsOneRow } from './analysis/commits';
-import { schemaOf, schemasDefinedIn } from './analysis/schemas';
+import { schemasDefinedIn } from './analysis/schemas';
 
 export default {
   id: 'conflict-taken-for-insert',

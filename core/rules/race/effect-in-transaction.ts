@@ -7,12 +7,15 @@ import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
 
+/** How many calls deep a request is sought if none is near. So long a chain may never run, so its finding is only `info`. */
+const far = { hops: 5 };
+
 export default {
   id: 'effect-in-transaction',
   summary: 'An external request is sent inside a database transaction.',
   category: 'consistency',
   severity: 'warning',
-  triggers: { words: ['Repo', 'Multi'], pattern: transactionText, when: ({ reaches }) => reaches([transactionText, requests.word]) },
+  triggers: { words: ['Repo', 'Multi'], pattern: transactionText, when: ({ reaches }) => reaches([transactionText, requests.word], far) },
 
   *check(file, { project }) {
     const code = codeAround(file, project);
@@ -23,8 +26,9 @@ export default {
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
       const hasMore = steps.some((step) => step.callee.start > body.range.end && /^(?:insert|update|delete|run)/.test(step.name));
       const statements = statementsIn(body);
+      const isNear = statements.some((at) => findIn(requests, code, file, at));
       for (const at of statements) {
-        const does = hasWritten ? findIn(requests, code, file, at) : undefined;
+        const does = hasWritten ? findIn(requests, code, file, at, isNear ? undefined : far.hops) : undefined;
         hasWritten ||= findIn(writes, code, file, at) !== undefined;
         if (!does) continue;
         const later = statements.slice(statements.indexOf(at) + 1);
@@ -33,9 +37,9 @@ export default {
         const lock = lockTakenIn(code, file, body);
         yield {
           range: at.callee,
-          silencedBy: lock && guardAt(file, lock, 'The transaction takes this lock to hold it during the request.'),
+          silencedBy: lock && lock.id <= at.id ? guardAt(file, lock, 'This lock is taken to be held during the request.') : undefined,
           // As the last step it fails with the transaction, but for the commit itself.
-          ...(!mayFailAfter && !isRepeated && { severity: 'info' as const }),
+          ...((!isNear || (!mayFailAfter && !isRepeated)) && { severity: 'info' as const }),
           message:
             'External request in a transaction: a rollback cannot undo it, and locks stay held while it runs. Send it after the commit, or from a background job.',
           ...(!isCall(does, at) && { related: [{ message: 'The request is sent here.', ...placeOf(does) }] }),

@@ -20,11 +20,11 @@ export default {
   summary: 'A row is inserted after a lookup finds none, and two requests can both find none.',
   category: 'consistency',
   severity: 'warning',
-  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([insertText, searchText], { hops: 1 }) },
+  triggers: { words: ['Repo'], when: ({ reaches }) => reaches([insertText, searchText], { hops: 2 }) },
 
   *check(file, { project }) {
     for (const found of conditionalInserts(file, project)) {
-      const { asked, insert, raises, isUpsert } = found;
+      const { asked, insert, raises, isUpsert, isByQuery } = found;
       const clause = functionClauseOf(file, insert);
       if (!clause) continue;
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
@@ -32,19 +32,20 @@ export default {
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, refusal(isSafe)) : undefined;
-      const isLong = isSafe === false && waitsMeanwhile(file, clause, found, project);
-      const stake = isSafe === false ? stakeOfInsert(file, project, found) : undefined;
-      const race = { write: insert, checked: [asked], stake };
+      const isLong = isSafe === false && !isByQuery && waitsMeanwhile(file, clause, found, project);
+      const stake = isSafe === false && !isByQuery ? stakeOfInsert(file, project, found) : undefined;
+      // `FOR UPDATE` locks nothing where the lookup finds no row.
+      const race = { write: insert, checked: [asked], stake, isProtectedBy: (locked: string) => locked !== found.schema };
       yield ranked(file, project, race, {
         range: insert.callee,
         silencedBy: isUpsert
           ? guardAt(file, insert, 'With `on_conflict:` the database decides between two inserts.')
           : (refused ?? ownProcessOf(file, insert)),
         ...(!isLong && { severity: 'info' as const }),
-        message: `Check-then-insert race: ${consequenceOf(index)}`,
+        message: `Check-then-insert race: ${consequenceOf(index, isByQuery)}`,
         // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.
         suggestions: () =>
-          (project || index) && index?.kind !== 'unique'
+          isByQuery || ((project || index) && index?.kind !== 'unique')
             ? []
             : firstRowSuggestions(file, project, { ...found, columns: index?.columns ?? found.columns }, index !== undefined),
         related: [{ message: 'The row is looked up here.', range: asked.callee }],
@@ -88,10 +89,10 @@ function uniquenessOf(
   return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? { kind: 'other' } : found;
 }
 
-function consequenceOf(index: Uniqueness | undefined): string {
+function consequenceOf(index: Uniqueness | undefined, isByQuery: boolean): string {
   switch (index?.kind) {
     case 'none':
-      return 'two requests can both insert the row, and later lookups raise on the duplicate. Add a unique index, and pass `on_conflict:`.';
+      return `two requests can both insert the row${isByQuery ? '' : ', and later lookups raise on the duplicate'}. Add a unique index, and pass \`on_conflict:\`.`;
     case 'wider':
       return 'the unique index has more columns than the lookup, so two requests that differ in those both insert. Narrow the index, or take a lock.';
     case 'partial':

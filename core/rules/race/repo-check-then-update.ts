@@ -1,14 +1,16 @@
 import { asOneOff, ownProcessOf, ranked, staysInOneServer } from '../../analysis/ranking';
 import { guardAt, optimisticLockOf } from '../../analysis/stores/guards';
 import { codeAround } from '../../analysis/summaries/project-code';
+import { bindingOf } from '../../analysis/values/bindings';
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import { type Call, keywordValue } from '../../elixir/ir';
+import { type Call, isVariable, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { doneTwice, noticedIn, raceOf } from './analysis/repeated-steps';
 import { claimBefore } from './analysis/row-claims';
 import { transitionsIn } from './analysis/row-transitions';
 import { readsOf, updateText } from './analysis/row-updates';
+import { protectorsOf } from './analysis/schemas';
 import { mayHaveOneWriter } from './analysis/writers';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -21,6 +23,7 @@ export default {
   triggers: { words: ['Repo'], when: ({ reaches }) => reaches([updateText], { hops: 2 }) },
 
   *check(file, { project }) {
+    const code = codeAround(file, project);
     const noticed = onceFor((clause: FunctionClause) => noticedIn(file, clause, project));
     for (const transition of transitionsIn(file, project)) {
       const { row, update, field, test, read } = transition;
@@ -28,18 +31,19 @@ export default {
       if (!clause) continue;
       const twice = doneTwice(file, transition, noticed(clause), project);
       const isTaken = !twice && read !== undefined && isAnyRow(file, read);
-      if (!twice && !isTaken) continue;
+      const harmless =
+        !twice && !isTaken ? guardAt(file, test, 'No step behind this check is known to do harm if it runs twice.') : undefined;
       const claim = claimBefore(file, transition, twice?.at ?? update);
-      const race = { ...raceOf(file, project, transition, twice), checked: readsOf(file, row) };
+      const isProtectedBy = harmless ? undefined : protectorsOf(code, file, row);
+      const race = { ...raceOf(file, project, transition, twice), checked: readsOf(file, row), isProtectedBy };
       const finding = ranked(file, project, race, {
         range: update.callee,
         silencedBy:
+          harmless ??
           (claim && guardAt(file, claim, 'Only the request whose conditional update has changed the row gets past this.')) ??
-          (staysInOneServer(file, project, update)
-            ? ownProcessOf(file, update)
-            : optimisticLockOf(codeAround(file, project), file, update, row)),
+          (staysInOneServer(file, project, update) ? ownProcessOf(file, update) : optimisticLockOf(code, file, update, row)),
         about: String(test.range.start),
-        ...((twice ? twice.isMild : mayHaveOneWriter(codeAround(file, project), file, update)) && { severity: 'info' as const }),
+        ...((twice ? twice.isMild : isTaken && mayHaveOneWriter(code, file, update)) && { severity: 'info' as const }),
         message: twice
           ? `Check-then-update race: two requests can both read the old \`${field}\`, so ${twice.what}. Lock the row, or use a conditional update.`
           : 'Check-then-update race: two requests can both claim this row. Read it with `lock: "FOR UPDATE SKIP LOCKED"`, in the same transaction as the update.',
@@ -61,12 +65,12 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether a query takes the first row that is free, whoever asks: `limit: 1`, and nothing in it comes from outside. */
+/** Whether a query takes the first row that is free, whoever asks: `limit: 1`, and nothing in it comes from the caller. */
 function isAnyRow(file: FileFacts, read: Call): boolean {
   const made = [...dependenciesOf(file, read)];
   const isOne = made.some((e) => {
     const limit = e.kind === 'call' && e.name === 'limit' ? e.args.at(-1) : keywordValue(e, 'limit');
     return limit?.kind === 'integer' && limit.value === 1;
   });
-  return isOne && !made.some((e) => e.kind === 'unary' && e.operator === '^');
+  return isOne && !made.some((e) => (bindingOf(file, e)?.source.from ?? 'value') !== 'value' && !isVariable(e, 'repo'));
 }

@@ -9,6 +9,7 @@ import type { Rule } from '../../lint/rule';
 import { checksOf, unguardedIncrements } from './analysis/row-checks';
 import { isChangedInMemory, isCheckedByCaller } from './analysis/row-history';
 import { fieldUpdates, isWorth, readsOf, spendable } from './analysis/row-updates';
+import { protectorsOf } from './analysis/schemas';
 import { schemaOfRow } from './edits/ecto-query';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
@@ -39,7 +40,8 @@ export default {
       const increments = rowIncrementSuggestions(file, project, first, checks);
       const stakes = [first, ...others].flatMap((sum) => stakeOfField(code, file, update, sum.field, sum.isMoney) ?? []);
       const stake = stakes.find((each) => !('at' in each)) ?? stakes[0];
-      const race = { write: update, checked: [...readsOf(file, row), ...(read ? [read] : [])], field, stake };
+      const checked = [...readsOf(file, row), ...(read ? [read] : [])];
+      const race = { write: update, checked, field, stake, isProtectedBy: protectorsOf(code, file, row) };
       const finding = ranked(file, project, race, {
         range: value?.range ?? update.callee,
         silencedBy: optimisticLockOf(code, file, update, row),

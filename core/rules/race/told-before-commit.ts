@@ -6,6 +6,7 @@ import type { FileFacts } from '../../elixir/facts';
 import type { Rule } from '../../lint/rule';
 import { isApplication } from '../../project/evidence';
 import { type Early, mayBeEarly, statementsIn, tooEarly, writes } from './analysis/commits';
+import { readerOf } from './analysis/listeners';
 import { afterCommitSuggestions, afterWriteSuggestions } from './edits/after-commit';
 
 const messages: Readonly<Record<Early['kind'], string>> = {
@@ -34,23 +35,25 @@ export default {
       const { kind, at, does, body, write } = early;
       if (seen.has(at.id)) continue;
       seen.add(at.id);
-      const message = kind === 'told in transaction' && does ? stepAt(does).args.at(-1)?.constant : undefined;
+      const told = kind === 'told in transaction' ? does : undefined;
+      const message = told && stepAt(told).args.at(-1);
+      const needsReader = told && (!message?.onlyNames || (project && isApplication(project) && message.constant?.startsWith(':')));
+      const reader = needsReader && readerOf(code, file, told, at.args.find((arg) => arg.kind === 'atom')?.value);
+      const where = told ? 'The message is sent here.' : 'The cache is cleared here.';
       const together = [...new Set(all.filter((each) => each.body === body).map((each) => each.at))];
       yield {
         range: at.range,
         // What one transaction does too early is moved together.
         ...(body && { about: `${kind} ${body.id}` }),
-        ...(project &&
-          isApplication(project) &&
-          message?.startsWith(':') && { unless: [{ unless: 'no listener reads rows', message } as const] }),
-        ...(!showsHarm(code, file, early) && { severity: 'info' as const }),
+        ...(needsReader && !reader && { silencedBy: { message: 'No clause that matches it reads the database.', range: at.range } }),
+        ...(((told && !message?.onlyNames) || !showsHarm(code, file, early)) && { severity: 'info' as const }),
         message: messages[kind],
         suggestions: () =>
           body ? afterCommitSuggestions(code, file, body, together) : write ? afterWriteSuggestions(code, file, at, write) : [],
-        ...(does &&
-          !isCall(does, at) && {
-            related: [{ message: kind.startsWith('told') ? 'The message is sent here.' : 'The cache is cleared here.', ...placeOf(does) }],
-          }),
+        related: [
+          ...(does && !isCall(does, at) ? [{ message: where, ...placeOf(does) }] : []),
+          ...(reader ? [{ message: 'A subscriber reads the database here.', ...placeOf(reader) }] : []),
+        ],
       };
     }
   },

@@ -87,10 +87,8 @@ const clearsOwn = searchFor(
     );
   },
 );
-const tells = searchFor(
-  broadcastWords,
-  (code, step) => libraryOf(code, step)?.does === 'tells all nodes' && step.args.at(-1)?.onlyNames === true,
-);
+const broadcasts = searchFor(broadcastWords, (code, step) => libraryOf(code, step)?.does === 'tells all nodes');
+const tells = searchFor(broadcastWords, (code, step, at) => step.args.at(-1)?.onlyNames === true && broadcasts(code, at, 0) !== undefined);
 /** Writes to a row. */
 export const writes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing));
 const changes = searchFor(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changing));
@@ -112,7 +110,6 @@ function searchesIn(file: FileFacts, project: ProjectFacts | undefined) {
   return {
     // To follow every call costs time, and most projects have no such cache.
     clears: cacheWords.some(code.mentions) ? find(clears) : ((() => undefined) as Find),
-    tells: find(tells),
     writes: find(writes),
     changes: find(changes),
     within: (repo: string) => ({ writes: find(heldBy(repo).writes), changes: find(heldBy(repo).changes) }),
@@ -136,10 +133,12 @@ export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): re
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
   for (const { body, steps, repo } of transactionsIn(file)) {
     const held = search.within(repo);
+    // A message that only names a row is the stronger evidence.
+    const telling = findIn(tells, code, file, body) ? tells : broadcasts;
     for (const at of statementsIn(body)) {
       if (isAnswer(at) && held.writes(body)) found.push({ kind: 'answered in transaction', body, at });
       const does = search.clears(at) ?? findIn(clearsOwn, code, file, at);
-      const told = does ? undefined : search.tells(at);
+      const told = does ? undefined : findIn(telling, code, file, at);
       if (!does && !told) continue;
       // A row that is new was in no cache.
       const isHeld = does ? held.changes : held.writes;

@@ -92,7 +92,7 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
 
 /** `Accounts.update(user, %{balance: user.balance - price})`. Only what can be spent is followed, and what goes up by one is a counter. */
 const handsSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
-  (given ? [given, ...pairsOf(resolve(file, given)).map(({ value }) => value)] : []).some((written) => {
+  (given ? [given, ...entriesOf(file, resolve(file, given)).map(({ value }) => value)] : []).some((written) => {
     const e = resolve(file, written);
     const isCount = e.kind === 'binary' && e.operator === '+' && e.right.kind === 'integer' && e.right.value === 1;
     return !isCount && addendsOf(file, e)?.some(({ field }) => isWorth({ field, isMoney: false }));
@@ -220,7 +220,7 @@ function operandOf(file: FileFacts, written: Expr, hops = longestChain): Operand
   if (made) return operandOf(file, made, hops - 1);
   // Many of these are kept, and an object that is spread together takes several times the memory.
   const { id, parameter } = referenceTo(file, e);
-  const fields = hops > 0 ? collect(pairsOf(e), ({ key, value }) => changeOf(file, key, value)) : [];
+  const fields = hops > 0 ? collect(entriesOf(file, e), ({ key, value }) => changeOf(file, key, value)) : [];
   return {
     id,
     parameter,
@@ -230,6 +230,9 @@ function operandOf(file: FileFacts, written: Expr, hops = longestChain): Operand
     call: e.kind === 'call' ? chainOf(file, e, hops) : undefined,
   };
 }
+
+/** The pairs of a map or a keyword list, in whichever branch it is built. */
+const entriesOf = (file: FileFacts, e: Expr) => collect(resultsOf(e), (result) => pairsOf(result === e ? e : resolve(file, result)));
 
 function chainOf(file: FileFacts, e: Call, hops: number): Passing | undefined {
   const [base, ...rest] = e.args;

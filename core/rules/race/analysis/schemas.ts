@@ -1,23 +1,16 @@
-/** Ecto schemas: which one a row is of, its table and its primary key. */
+/** Ecto schemas: their tables, primary keys and associations. */
 
-import { perModule } from '../../../analysis/summaries/descriptions';
-import { definitionOf } from '../../../analysis/values/data-flow';
+import { queryOf } from '../../../analysis/stores/queries';
+import { described, perModule } from '../../../analysis/summaries/descriptions';
+import type { Code } from '../../../analysis/summaries/project-code';
 import type { FileFacts, ModuleDef } from '../../../elixir/facts';
 import { type Call, callsBelow, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
 
-/** The schema that a queryable or a changeset is of: the struct or source at its beginning, else the module that makes it. */
-export function schemaOf(file: FileFacts, e: Expr | undefined): string | undefined {
-  let maker: string | undefined;
-  let at = e && definitionOf(file, e, 2);
-  for (let hops = 0; at?.kind === 'call' && hops < 12; hops++) {
-    const [first] = at.args;
-    maker = at.module;
-    // `from(p in Patch, …)`
-    const source = first?.kind === 'binary' && first.operator === 'in' ? first.right : first;
-    at = source && definitionOf(file, source, 2);
-  }
-  if (at?.kind === 'alias') return at.name;
-  return at?.kind === 'map' && at.struct?.kind === 'alias' ? at.struct.name : maker;
+/** Returns a test of whether a lock on rows of a schema protects `row`: the schema is its own or its parent's. Undefined if `row` has no known schema. */
+export function protectorsOf(code: Code, file: FileFacts, row: Expr): ((locked: string) => boolean) | undefined {
+  const { schema, isSeen } = queryOf(file, row, code);
+  if (!schema || !isSeen) return undefined;
+  return (locked) => locked === schema || described(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
 }
 
 /** The table and the primary key of each schema, as its module says. */
@@ -30,6 +23,7 @@ export const schemasDefinedIn = (file: FileFacts) =>
     return {
       table: stringValue(definition?.args[0]),
       key: primaryKeyOf(module),
+      parents: parts.flatMap(({ name, args: [, parent] }) => (name === 'belongs_to' && parent?.kind === 'alias' ? parent.name : [])),
       isKeyless: isAtom(module.attributes.get('primary_key')?.[0], 'false'),
       hasUpdatedAt: stamps !== undefined && !options.some((each) => keywordValue(each, 'updated_at')),
       /** The fields that a query does not load: associations, virtual fields, and those with `load_in_query: false`. */

@@ -1,5 +1,6 @@
 /** Queries in suggestions: how they call the macros of `Ecto.Query`, and name a schema. */
 
+import { schemaOf } from '../../../analysis/stores/queries';
 import { described } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, callBehind, usesOf } from '../../../analysis/values/bindings';
@@ -10,7 +11,7 @@ import { writtenModuleOf } from '../../../lint/edits/code';
 import { addDirective } from '../../../lint/edits/definitions';
 import type { TextEdit } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
-import { schemaOf, schemasDefinedIn } from '../analysis/schemas';
+import { schemasDefinedIn } from '../analysis/schemas';
 
 /** The name to call, and the edits that make it available. A new `import … only:` would narrow an import that a `use` brings. */
 export function queryMacro(

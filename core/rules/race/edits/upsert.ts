@@ -3,6 +3,7 @@
 import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { isRunBy } from '../../../analysis/solver/ways';
 import { isPureCall } from '../../../analysis/stores/backing';
+import { schemaOf } from '../../../analysis/stores/queries';
 import { codeAround } from '../../../analysis/summaries/project-code';
 import {
   branchesOf,
@@ -30,13 +31,14 @@ import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
 function upsertSuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
-  given: Call,
+  { insert: given, schema }: ConditionalInsert,
   columns: readonly string[],
   isIndexed: boolean,
 ): readonly Suggestion[] {
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
-  const [insert] = helper ? resultsOfFunction(helper) : [given];
+  const [insert, other] = helper ? resultsOfFunction(helper) : [given];
   if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return [];
+  if (other || (helper && schemaOf(file, insert.args[0]) !== schema) || !/^insert!?$/.test(insert.name)) return [];
   // Ecto 2 has no `{:replace, fields}`.
   if (isBefore(project, 'ecto', '3')) return [];
   // Other callers of the helper may count on its error.
@@ -76,8 +78,7 @@ export function firstRowSuggestions(
   const acts = (call: Call): boolean => !isPureCall(code, call) && !/^(?:preload|reload!?)$/.test(call.name) && !clockOf(call);
   const later = branch ? callsBelow(branch).filter((call) => precedes(file, insert, call)) : [];
   const refuses = others.flatMap(resultsOf).some((e) => /^(?:error|false)$/.test(atomOrTagOf(e) ?? '') || calledName(e) === 'Kernel.raise');
-  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts))
-    return upsertSuggestions(file, project, insert, columns, isIndexed);
+  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, found, columns, isIndexed);
 
   const clause = functionClauseOf(file, insert);
   const [retry, [row, options], site] = [clause && retryOf(file, clause), insert.args, callSiteOf(file, insert)];

@@ -1,0 +1,59 @@
+/** Ecto: the schema of a query, a changeset or a row, and the columns by which a query selects. */
+
+import type { FileFacts } from '../../elixir/facts';
+import { children, type Expr, pairsOf } from '../../elixir/ir';
+import { defineFlow } from '../solver/flow';
+import type { Code } from '../summaries/project-code';
+import { calledFunction } from '../values/data-flow';
+import { parameterAt } from '../values/flow/backward';
+import { each } from '../values/flow/parts';
+
+/** A function of another module may be out of sight. Its module (`maker`) and its first argument (`guess`) then stand in for its result. */
+const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; columns?: readonly string[] }>('schemas and columns', {
+  crosses: ['result', 'caller'],
+  stopAt: (file, e, [part]) => part === 'guess' && parameterAt(file, e) !== undefined,
+  from(_file, e, [part]) {
+    if (e.kind === 'call' && part === 'maker') return { schema: e.module, isGuess: true };
+    if (e.kind === 'call' && part === 'filter') return { columns: filtersOf(e.name, e.args.at(-1)) };
+    const name = (e.kind === 'match' ? children(e) : [e]).find((side) => side.kind === 'map')?.struct ?? e;
+    return name.kind === 'alias' && (!part || part === 'guess') && { schema: name.name, isGuess: part === 'guess' };
+  },
+  through(file, e, path) {
+    if (e.kind === 'binary' && e.operator === 'in') return [[e.right, path]];
+    if (e.kind !== 'call' || calledFunction(file, e) || !/^$|Repo$|^Ecto\.(?:Query|Changeset)$/.test(e.module ?? '')) return undefined;
+    return e.name.endsWith('assoc') && !/^(?:put|cast)_/.test(e.name) ? [] : [...each([e.args[0]], path), [e, ['filter']]];
+  },
+  besides(file, e, [part = 'guess']) {
+    const isRemote = e.kind === 'call' && !calledFunction(file, e) && !/^$|Repo$|^(?:Ecto|Kernel)\b/.test(e.module ?? '');
+    return isRemote && part === 'guess' ? [[e, ['maker']], ...each([e.args[0]], ['guess'])] : [];
+  },
+});
+
+/** `columns` is undefined unless the whole query is in sight and only tests columns of one table for equality. */
+export function queryOf(file: FileFacts, e: Expr | undefined, code?: Code) {
+  const found = e ? origins.into(file, e, code).sources.map((source) => source.found) : [];
+  const seen = found.flatMap(({ schema, isGuess }) => (schema && !isGuess ? schema : []));
+  const columns = found.flatMap((source) => source.columns ?? []);
+  return {
+    schema: new Set(seen).size > 1 ? undefined : (seen[0] ?? found.findLast(({ isGuess }) => isGuess)?.schema),
+    hasJoin: columns.includes('?join'),
+    isSeen: seen.length > 0,
+    columns: seen.length === 1 && columns.length > 0 && !columns.some((name) => name.startsWith('?')) ? columns : undefined,
+  };
+}
+
+export const schemaOf = (file: FileFacts, e: Expr | undefined): string | undefined => queryOf(file, e).schema;
+
+/** The columns that one macro of a query tests, with `?join` for a join and `?` for any other restriction. */
+function filtersOf(name: string, given: Expr | undefined): readonly string[] {
+  if (name === 'from') return pairsOf(given).flatMap(({ key, value }) => (key.kind === 'atom' ? filtersOf(key.value, value) : []));
+  if (name.endsWith('where')) return name === 'where' && given ? columnsIn(given) : ['?'];
+  return name.endsWith('join') ? ['?join'] : [];
+}
+
+function columnsIn(e: Expr): readonly string[] {
+  if (e.kind === 'list' || (e.kind === 'binary' && e.operator === 'and')) return children(e).flatMap(columnsIn);
+  if (e.kind === 'pair' && e.key.kind === 'atom') return [e.key.value];
+  const isEquality = e.kind === 'binary' ? e.operator === '==' : e.kind === 'call' && e.name === 'is_nil';
+  return [(isEquality && children(e).find((side) => side.kind === 'field')?.name) || '?'];
+}

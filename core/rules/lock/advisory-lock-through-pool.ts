@@ -1,0 +1,54 @@
+import { type CallSite, callSiteOf, placeOf, stepAt, stepsIn } from '../../analysis/calls/call-graph';
+import { someWayTo } from '../../analysis/solver/ways';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { ingredientsOf } from '../../analysis/values/data-flow';
+import { type FileFacts, textOf } from '../../elixir/facts';
+import { type Call, isVariable } from '../../elixir/ir';
+import { libraryModuleOf } from '../../libraries/functions';
+import type { Rule } from '../../lint/rule';
+
+export default {
+  id: 'advisory-lock-through-pool',
+  summary: 'A session-level advisory lock is taken and released on arbitrary connections of the pool.',
+  category: 'consistency',
+  designKind: 'lock',
+  severity: 'warning',
+  triggers: { words: ['pg_advisory_unlock', 'pg_advisory_unlock_all', 'pg_advisory_unlock_shared'] },
+
+  *check(file, { project }) {
+    const code = codeAround(file, project);
+    const unlocks = pooledQueries(file, /\bpg_advisory_unlock/);
+    for (const lock of pooledQueries(file, /\bpg_(?:try_)?advisory_lock/)) {
+      const [site, unlock] = [callSiteOf(file, lock), unlocks.find(({ id }) => id >= lock.id) ?? unlocks[0]];
+      if (!site || !unlock || unlock === lock) continue;
+      const pinned = someWayTo(code, site, (each) => keepsConnection(code, each) || undefined);
+      // A Repo that is passed in or started here may have a pool of one connection.
+      const isOwnPool = stepsIn(code, site.function.module).some(({ calls }) => /\.(?:put_dynamic_repo|with_repo)$/.test(calls));
+      yield {
+        range: lock.callee,
+        cause: site.function.module,
+        silencedBy: pinned && { message: 'This runs on one checked-out connection.', ...placeOf(pinned) },
+        ...((isOwnPool || lock.receiver || project?.package) && { severity: 'info' as const }),
+        message:
+          'Advisory lock through the pool: the unlock can run on another connection, so the lock stays held. Wrap both in `Repo.checkout/2`.',
+        related: [{ message: 'The lock is released here.', range: unlock.callee }],
+      };
+    }
+  },
+} satisfies Rule;
+
+/** The calls that send matching SQL through a Repo, as opposed to a connection of their own. */
+const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
+  file.exprs.filter((e): e is Call => {
+    if (e.kind !== 'call' || !/^(?:query|one|all)!?$/.test(e.name)) return false;
+    const isRepo = libraryModuleOf(e.module) === 'Ecto.Repo' || isVariable(e.receiver, 'repo');
+    const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepo && e.args[0];
+    const parts = query ? ingredientsOf(file, query) : [];
+    return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
+  });
+
+/** Whether the call runs in a checkout or a transaction, also one that a function of the project opens. */
+function keepsConnection(code: Code, site: CallSite): boolean {
+  const opens = /\.(?:checkout|transact)|Multi\.run/;
+  return stepAt(site).under.some((name) => opens.test(name) || code.mayReach(name, opens, 1));
+}

@@ -1,0 +1,42 @@
+/** The subscribers that read rows when they receive a broadcast. */
+
+import { type CallSite, callSitesInFunction, does, placeOf, stepAt } from '../../../analysis/calls/call-graph';
+import { rowsRead } from '../../../analysis/stores/local-caches';
+import { described, perFunction } from '../../../analysis/summaries/descriptions';
+import type { Code } from '../../../analysis/summaries/project-code';
+import { clausesOf, definitionOf } from '../../../analysis/values/data-flow';
+import { isTuple, overlap, type Shape, shapeOfPattern } from '../../../analysis/values/pattern-matching';
+import { collect, type FileFacts } from '../../../elixir/facts';
+import { libraryFunctionOf } from '../../../libraries/functions';
+
+/** Finds a query in a clause of `handle_info/2` that matches the message. `given` replaces a tag that is a parameter. */
+export function readerOf(code: Code, file: FileFacts, broadcast: CallSite, given: Shape): CallSite | undefined {
+  const [{ path, range }, term] = [placeOf(broadcast), stepAt(broadcast).args.at(-1)];
+  const sent = (path === file.path ? messagesIn(file) : code.gatherIn(path, messagesIn)).find(({ start }) => start === range.start)?.shape;
+  const tag = term?.constant?.slice(1) ?? given;
+  const message = isTuple(sent) ? [sent[0] ?? tag, ...sent.slice(1)] : (sent ?? tag);
+  const word = labelOf(message);
+  return (word ? code.filesWith(['handle_info', word]) : [])
+    .flatMap(({ functions }) => functions.filter(({ name }) => name === 'handle_info').flatMap(callSitesInFunction))
+    .find((site) => {
+      const head = described(file, code, site.function, headsIn)?.[stepAt(site).clause];
+      return (term?.onlyNames || labelOf(head)) && overlap(head, message) && does(code, stepAt(site), rowsRead);
+    });
+}
+
+/** The word by which a pattern tells a message from others: its tag, its event or its struct. */
+function labelOf(shape: Shape): string | undefined {
+  if (isTuple(shape)) return shape.map(labelOf).find(Boolean);
+  return typeof shape === 'object' ? (labelOf(shape.fields?.event) ?? shape.name ?? Object.keys(shape.fields ?? {})[0]) : shape;
+}
+
+const headsIn = (file: FileFacts) => perFunction(file, (def) => clausesOf(def).map(({ patterns }) => shapeOfPattern(patterns[0])));
+
+const messagesIn = (file: FileFacts) =>
+  collect(file.exprs, (e) => {
+    const library = e.kind === 'call' ? libraryFunctionOf(e) : undefined;
+    if (e.kind !== 'call' || library?.does !== 'tells all nodes') return [];
+    const value = shapeOfPattern(definitionOf(file, e.args[library.value ?? -1] ?? e));
+    const shape: Shape = library.isEvent ? value && { kind: 'map', name: 'Broadcast', fields: { event: value } } : value;
+    return { start: e.callee.start, shape };
+  });
