@@ -1,7 +1,7 @@
 /** Ecto: the schema of a query, a changeset or a row, and the columns by which a query selects. */
 
 import type { FileFacts } from '../../elixir/facts';
-import { children, type Expr, pairsOf } from '../../elixir/ir';
+import { type Call, children, type Expr, pairsOf } from '../../elixir/ir';
 import { defineFlow } from '../solver/flow';
 import type { Code } from '../summaries/project-code';
 import { calledFunction } from '../values/data-flow';
@@ -14,7 +14,7 @@ const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; col
   stopAt: (file, e, [part]) => part === 'guess' && parameterAt(file, e) !== undefined,
   from(_file, e, [part]) {
     if (e.kind === 'call' && part === 'maker') return { schema: e.module, isGuess: true };
-    if (e.kind === 'call' && part === 'filter') return { columns: filtersOf(e.name, e.args.at(-1)) };
+    if (e.kind === 'call' && part === 'filter') return { columns: queryClausesOf(e).flatMap(filtersOf) };
     const name = (e.kind === 'match' ? children(e) : [e]).find((side) => side.kind === 'map')?.struct ?? e;
     return name.kind === 'alias' && (!part || part === 'guess') && { schema: name.name, isGuess: part === 'guess' };
   },
@@ -44,11 +44,16 @@ export function queryOf(file: FileFacts, e: Expr | undefined, code?: Code) {
 
 export const schemaOf = (file: FileFacts, e: Expr | undefined): string | undefined => queryOf(file, e).schema;
 
-/** The columns that one macro of a query tests, with `?join` for a join and `?` for any other restriction. */
-function filtersOf(name: string, given: Expr | undefined): readonly string[] {
-  if (name === 'from') return pairsOf(given).flatMap(({ key, value }) => (key.kind === 'atom' ? filtersOf(key.value, value) : []));
-  if (name.endsWith('where')) return name === 'where' && given ? columnsIn(given) : ['?'];
-  return name.endsWith('join') ? ['?join'] : [];
+/** The clauses that a macro adds to a query: the options of `from`, or else the macro itself. */
+export const queryClausesOf = ({ name, args }: Call) =>
+  name === 'from'
+    ? pairsOf(args[1]).map(({ key, value }) => ({ kind: key.kind === 'atom' ? key.value : '', value }))
+    : args.slice(-1).map((value) => ({ kind: name, value }));
+
+/** The columns that a clause tests, with `?join` for a join and `?` for any other restriction. */
+function filtersOf({ kind, value }: { kind: string; value: Expr }): readonly string[] {
+  if (kind.endsWith('where')) return kind === 'where' ? columnsIn(value) : ['?'];
+  return kind.endsWith('join') ? ['?join'] : [];
 }
 
 function columnsIn(e: Expr): readonly string[] {

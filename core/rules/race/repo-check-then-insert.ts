@@ -1,15 +1,15 @@
-import { callSitesIn, findIn, stepAt } from '../../analysis/calls/call-graph';
+import { callSitesIn, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { requests } from '../../analysis/calls/external-effects';
 import { ownProcessOf, ranked } from '../../analysis/ranking';
 import { guardAt } from '../../analysis/stores/guards';
+import { transactionAround } from '../../analysis/stores/locks';
 import { described } from '../../analysis/summaries/descriptions';
-import { codeAround } from '../../analysis/summaries/project-code';
-import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { type FileFacts, functionClauseOf } from '../../elixir/facts';
+import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { type Uniqueness, uniquenessIn } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
-import { statementsIn, transactionOf } from './analysis/commits';
 import { stakeOfInsert } from './analysis/repeated-steps';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
 import { schemasDefinedIn } from './analysis/schemas';
@@ -32,7 +32,7 @@ export default {
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, refusal(isSafe)) : undefined;
-      const isLong = isSafe === false && !isByQuery && waitsMeanwhile(file, clause, found, project);
+      const isLong = isSafe === false && !isByQuery && waitsMeanwhile(codeAround(file, project), file, clause.clause.body, found);
       const stake = isSafe === false && !isByQuery ? stakeOfInsert(file, project, found) : undefined;
       // `FOR UPDATE` locks nothing where the lookup finds no row.
       const race = { write: insert, checked: [asked], stake, isProtectedBy: (locked: string) => locked !== found.schema };
@@ -59,20 +59,12 @@ const refusal = (isUnique: true | undefined): string =>
   `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and this insert does not crash on that.`;
 
 /** Whether the second request has seconds and not microseconds: another system is asked between the look-up and the insert, or before the commit. */
-function waitsMeanwhile(
-  file: FileFacts,
-  { clause }: FunctionClause,
-  { asked, insert }: ConditionalInsert,
-  project: ProjectFacts | undefined,
-): boolean {
-  const code = codeAround(file, project);
-  const transaction = [...ancestorsOf(file, insert)].find((e) => e.kind === 'call' && transactionOf(file, e).length > 0);
-  const until = transaction?.range.end ?? insert.range.start;
-  return statementsIn(clause.body)
-    .flatMap((call) => (call === transaction ? transactionOf(file, call as Call).flatMap(({ body }) => statementsIn(body)) : [call]))
-    .some(
-      (call) => call.range.start > asked.range.start && call.range.start < until && call !== insert && findIn(requests, code, file, call),
-    );
+function waitsMeanwhile(code: Code, file: FileFacts, body: Expr, { asked, insert }: ConditionalInsert): boolean {
+  const until = transactionAround(file, insert)?.range.end ?? insert.range.start;
+  return callSitesIn(file, body).some((site) => {
+    const { start } = placeOf(site).range;
+    return start > asked.callee.start && start < until && start !== insert.callee.start && requests(code, site);
+  });
 }
 
 /** `id` is the primary key as `Repo.get` calls it, and `key` that of `@primary_key {:code, :string, []}`. */

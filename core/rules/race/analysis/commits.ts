@@ -6,7 +6,6 @@ import {
   findIn,
   isCall,
   libraryOf,
-  type Search,
   schemasIn,
   schemasNamed,
   schemasOf,
@@ -15,6 +14,7 @@ import {
 } from '../../../analysis/calls/call-graph';
 import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
+import { schemaOf } from '../../../analysis/stores/queries';
 import { type Code, codeAround, onceForName } from '../../../analysis/summaries/project-code';
 import { behaviourTaking, type Step } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf } from '../../../analysis/values/bindings';
@@ -62,9 +62,6 @@ export interface Early {
   readonly write?: Call | undefined;
 }
 
-/** The first call of a kind that runs when an expression of the file does. */
-type Find = (e: Expr, hops?: number) => CallSite | undefined;
-
 /** Tables and processes of OTP hold much that is no copy of a row. */
 const ofOtp = /^:|^GenServer/;
 const cacheWords = wordsFor(modulesThat('clears cache').filter((module) => !ofOtp.test(module)));
@@ -99,22 +96,8 @@ const heldBy = onceByName((repo) => ({
   changes: searchFor(/[Rr]epo/, (_, step) => isWrite(step, changing, repo)),
 }));
 
-type Searches = ReturnType<typeof searchesIn>;
-
-function searchesIn(file: FileFacts, project: ProjectFacts | undefined) {
-  const code = codeAround(file, project);
-  const find =
-    (search: Search): Find =>
-    (e, hops) =>
-      findIn(search, code, file, e, hops);
-  return {
-    // To follow every call costs time, and most projects have no such cache.
-    clears: cacheWords.some(code.mentions) ? find(clears) : ((() => undefined) as Find),
-    writes: find(writes),
-    changes: find(changes),
-    within: (repo: string) => ({ writes: find(heldBy(repo).writes), changes: find(heldBy(repo).changes) }),
-  };
-}
+/** To follow every call costs time, and most projects have no such cache. */
+const clearedBy = (code: Code, file: FileFacts, e: Expr) => (cacheWords.some(code.mentions) ? findIn(clears, code, file, e) : undefined);
 
 /** Stands in every file that has a transaction. */
 export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
@@ -127,22 +110,21 @@ export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts):
 
 /** Caches that are cleared, and others that are told to look, while the database still shows the old row. */
 export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): readonly Early[] {
-  const search = searchesIn(file, project);
   const code = codeAround(file, project);
-  const found = [...clearedBeforeWrite(file, code, search)];
+  const found = [...clearedBeforeWrite(file, code)];
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
   for (const { body, steps, repo } of transactionsIn(file)) {
-    const held = search.within(repo);
+    const held = heldBy(repo);
     // A message that only names a row is the stronger evidence.
     const telling = findIn(tells, code, file, body) ? tells : broadcasts;
     for (const at of statementsIn(body)) {
-      if (isAnswer(at) && held.writes(body)) found.push({ kind: 'answered in transaction', body, at });
-      const does = search.clears(at) ?? findIn(clearsOwn, code, file, at);
+      if (isAnswer(at) && findIn(held.writes, code, file, body)) found.push({ kind: 'answered in transaction', body, at });
+      const does = clearedBy(code, file, at) ?? findIn(clearsOwn, code, file, at);
       const told = does ? undefined : findIn(telling, code, file, at);
       if (!does && !told) continue;
       // A row that is new was in no cache.
-      const isHeld = does ? held.changes : held.writes;
-      const isEarly = search.writes(at) ? isHeld(at) : isHeld(body) || steps.some((step) => writesInStep(step, isHeld, does === undefined));
+      const isHeld = (e: Expr) => findIn(does ? held.changes : held.writes, code, file, e);
+      const isEarly = findIn(writes, code, file, at) ? isHeld(at) : isHeld(body) || steps.some((step) => writesInStep(step, isHeld, !does));
       if (!isEarly || (does && reported.has(calledFunction(file, at)))) continue;
       if (does) found.push({ kind: 'cleared in transaction', body, at, does });
       else if (told) found.push({ kind: 'told in transaction', body, at, does: told });
@@ -195,7 +177,7 @@ export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Captur
 const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
 
 /** Whether a step of an `Ecto.Multi` writes: `Ecto.Multi.update`, or the function of `Ecto.Multi.run`. */
-function writesInStep({ module, name, args }: Call, isHeld: Find, orInserts: boolean): boolean {
+function writesInStep({ module, name, args }: Call, isHeld: (e: Expr) => unknown, orInserts: boolean): boolean {
   if (name === 'run') return args[2] !== undefined && isHeld(args[2]) !== undefined;
   return (orInserts ? writing : changing)({ module, name });
 }
@@ -205,17 +187,18 @@ export function statementsIn(code: Expr): readonly Call[] {
   return code.kind === 'call' ? [code] : children(code).flatMap(statementsIn);
 }
 
-function clearedBeforeWrite(file: FileFacts, code: Code, search: Searches): readonly Early[] {
+function clearedBeforeWrite(file: FileFacts, code: Code): readonly Early[] {
   return functionsIn(file).flatMap((def) =>
     def.clauses.flatMap(({ clause }): Early[] => {
       if (!code.mayReachFrom(sourceOf(file), def.name, changes.word, 1)) return [];
       const calls = statementsIn(clause.body);
       const clearing = calls.flatMap((at) => {
-        const does = search.clears(at);
+        const does = clearedBy(code, file, at);
         // What writes a row of its own clears the cache for that one.
-        return does && !search.writes(at) && !clearsOwnEntry(at, does) ? [{ at, does }] : [];
+        return does && !findIn(writes, code, file, at) && !clearsOwnEntry(at, does) ? [{ at, does }] : [];
       });
-      const writing = clearing.length > 0 ? calls.filter((call) => search.changes(call, 1) && !search.clears(call)) : [];
+      const writing =
+        clearing.length > 0 ? calls.filter((call) => findIn(changes, code, file, call, 1) && !clearedBy(code, file, call)) : [];
       const last = writing.at(-1);
       const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
       const writesFor = onceByName((cache) => writing.filter((write) => mayHoldRowsOf(code, cache, schemasChangedBy(code, file, write))));
@@ -259,8 +242,7 @@ function clearsAgain(file: FileFacts, early: Clearing, late: Clearing): boolean 
 /** Those that the callee names, and the one that its first argument is built from: `Visit |> where(…) |> Repo.delete_all()`. */
 function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet<string> {
   const site = callSiteOf(file, write);
-  const subjects = [...reachedFrom<Expr>([write], (e) => (e.kind === 'call' ? e.args.slice(0, 1) : []))];
-  const named = subjects.flatMap((e) => (e.kind === 'alias' ? e.name : []));
+  const named = [schemaOf(file, write.args[0]) ?? ''];
   return new Set([...schemasNamed(code, named), ...(site ? schemasOf(code, stepAt(site), new Set(['changes rows'])) : [])]);
 }
 

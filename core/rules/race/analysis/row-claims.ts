@@ -1,5 +1,6 @@
 /** Ecto: code that runs only after a conditional update has changed the row, which it does for one of two requests. */
 
+import { queryClausesOf } from '../../../analysis/stores/queries';
 import { boundTo, parameterOf } from '../../../analysis/values/bindings';
 import { clausesCalledBy, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { type FileFacts, stepsUpFrom } from '../../../elixir/facts';
@@ -12,7 +13,6 @@ import {
   type Expr,
   keywordValue,
   onlyClauseOf,
-  pairsOf,
   tupleItems,
 } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
@@ -95,11 +95,7 @@ function hasClaim(search: Search, multi: Expr | undefined): boolean {
 function isClaim({ file, field, value: last, isRow }: Search, { name, args: [query, updates] }: Call): boolean {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
   if (!set) return false;
-  const parts = pipelineOf(file, query).flatMap((call) =>
-    call.name === 'from'
-      ? pairsOf(call.args[1]).map(({ key, value }) => ({ kind: textOf(key), value }))
-      : call.args.slice(-1).map((value) => ({ kind: call.name, value })),
-  );
+  const parts = pipelineOf(file, query).flatMap(queryClausesOf);
   if (parts.some(({ kind }) => kind !== 'where' && kind !== 'select')) return false;
   const conditions = parts.flatMap(({ kind, value }) => (kind === 'where' ? conjunctsOf(value) : []));
   const isOwnId = ([column, pinned]: readonly [Expr, Expr]): boolean => {
