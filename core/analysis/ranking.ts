@@ -61,7 +61,7 @@ export function ranked<const Finding extends Ranked>(file: FileFacts, project: A
     ...(finding.related ?? []),
     ...(isMild ? [{ message: mild[stake.kind], ...stake.at }] : []),
     ...(named ? [guardAt(file, named, 'This may be a lock, but its code does not show one.')] : []),
-    ...(other ? [{ ...other, message: 'This locks other rows. It helps only if every writer locks the same one first.' }] : []),
+    ...(other ? [{ ...other, message: 'This does not lock the written row. It helps only if every writer waits for it.' }] : []),
     ...(racer && (isGrave || everyNode) ? [placeOfRacer(racer, isMild ? undefined : stake, racer === everyNode)] : []),
   ];
   const unless = [...(finding.unless ?? []), ...(project && !project.package ? oneWriterConditions(file, call, race) : [])];

@@ -20,6 +20,7 @@ import { type CallSite, callSiteOf, placeOf, runsElsewhere, stepAt } from '../ca
 import { onEveryWayTo } from '../solver/ways';
 import { type Code, codeAround } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
+import { wrapperOf } from '../summaries/wrappers';
 import { inputsOf, precedes, reachedFrom } from '../values/data-flow';
 import { namesLock } from '../values/name-words';
 import { isScopedLock } from './lock-operations';
@@ -63,11 +64,13 @@ export function lockOver(file: FileFacts, project: Around | undefined, section: 
   if (before) return guardAt(file, before, 'This lock is held from the read to the write.');
   const own = callSiteOf(file, write);
   const mayBeCalledUnseen = ({ function: fn }: CallSite): boolean => !fn.isPrivate && (!project || project.package !== undefined);
+  // A wrapper that is given its row is judged at each call, where the order of the read and the lock is in sight.
+  const asked = clause && reads.length === 0 && wrapperOf(clause.def, file) ? { reads, write, isDirty } : section;
   const caller =
     own &&
     onEveryWayTo(code, own, (site) => {
       if (runsElsewhere(stepAt(site))) return false;
-      return site !== own && holdsLock(code, site, section) ? true : mayBeCalledUnseen(site) ? false : undefined;
+      return site !== own && holdsLock(code, site, asked) ? true : mayBeCalledUnseen(site) ? false : undefined;
     });
   return caller && { message: 'Every caller holds a lock.', ...placeOf(caller) };
 }

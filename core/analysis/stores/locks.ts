@@ -44,7 +44,7 @@ export const isInTransaction = ({ under }: Step): boolean => under.some((name) =
 export function scopeOf(file: FileFacts, lock: Expr): string {
   const call = enclosing(file, lock, 'call');
   const query = call && /^(?:from|lock)$/.test(call.name) ? queryOf(file, call) : undefined;
-  return (query?.isSeen && !query.hasJoin && query.schema) || '';
+  return (query?.isSeen && query.schema) || '';
 }
 
 const locksIn = (file: FileFacts) =>

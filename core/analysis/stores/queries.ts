@@ -36,9 +36,8 @@ export function queryOf(file: FileFacts, e: Expr | undefined, code?: Code) {
   const columns = found.flatMap((source) => source.columns ?? []);
   return {
     schema: new Set(seen).size > 1 ? undefined : (seen[0] ?? found.findLast(({ isGuess }) => isGuess)?.schema),
-    hasJoin: columns.includes('?join'),
     isSeen: seen.length > 0,
-    columns: seen.length === 1 && columns.length > 0 && !columns.some((name) => name.startsWith('?')) ? columns : undefined,
+    columns: seen.length === 1 && columns.length > 0 && !columns.includes('?') ? columns : undefined,
   };
 }
 
@@ -50,15 +49,15 @@ export const queryClausesOf = ({ name, args }: Call) =>
     ? pairsOf(args[1]).map(({ key, value }) => ({ kind: key.kind === 'atom' ? key.value : '', value }))
     : args.slice(-1).map((value) => ({ kind: name, value }));
 
-/** The columns that a clause tests, with `?join` for a join and `?` for any other restriction. */
-function filtersOf({ kind, value }: { kind: string; value: Expr }): readonly string[] {
-  if (kind.endsWith('where')) return kind === 'where' ? columnsIn(value) : ['?'];
-  return kind.endsWith('join') ? ['?join'] : [];
-}
-
+/** The columns that a condition tests for equality, with `?` for any other test. */
 function columnsIn(e: Expr): readonly string[] {
   if (e.kind === 'list' || (e.kind === 'binary' && e.operator === 'and')) return children(e).flatMap(columnsIn);
   if (e.kind === 'pair' && e.key.kind === 'atom') return [e.key.value];
   const isEquality = e.kind === 'binary' ? e.operator === '==' : e.kind === 'call' && e.name === 'is_nil';
   return [(isEquality && children(e).find((side) => side.kind === 'field')?.name) || '?'];
+}
+
+function filtersOf({ kind, value }: { kind: string; value: Expr }): readonly string[] {
+  if (kind === 'where') return columnsIn(value);
+  return /join$|^or_where$/.test(kind) ? ['?'] : [];
 }

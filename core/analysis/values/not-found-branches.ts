@@ -1,12 +1,12 @@
 /** What runs where a search for a named process found none. */
 
 import { type FileFacts, parentOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import type { Expr } from '../../elixir/ir';
 import { answersOf } from './result-branches';
 
 /** A search, and how its answer says that there is nothing. */
 interface Lookup {
-  readonly call: Call;
+  readonly call: Expr;
   readonly absent: 'undefined' | 'nil' | 'false' | 'empty';
 }
 

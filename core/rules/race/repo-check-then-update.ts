@@ -4,7 +4,7 @@ import { codeAround } from '../../analysis/summaries/project-code';
 import { bindingOf } from '../../analysis/values/bindings';
 import { dependenciesOf } from '../../analysis/values/data-flow';
 import { type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import { type Call, isVariable, keywordValue } from '../../elixir/ir';
+import { type Call, keywordValue } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { doneTwice, noticedIn, raceOf } from './analysis/repeated-steps';
 import { claimBefore } from './analysis/row-claims';
@@ -65,12 +65,13 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether a query takes the first row that is free, whoever asks: `limit: 1`, and nothing in it comes from the caller. */
+/** Whether a query takes the first row that is free, whoever asks: `limit: 1`, and no pinned value comes from the caller. */
 function isAnyRow(file: FileFacts, read: Call): boolean {
   const made = [...dependenciesOf(file, read)];
   const isOne = made.some((e) => {
     const limit = e.kind === 'call' && e.name === 'limit' ? e.args.at(-1) : keywordValue(e, 'limit');
     return limit?.kind === 'integer' && limit.value === 1;
   });
-  return isOne && !made.some((e) => (bindingOf(file, e)?.source.from ?? 'value') !== 'value' && !isVariable(e, 'repo'));
+  const pinned = made.flatMap((e) => (e.kind === 'unary' && e.operator === '^' ? [...dependenciesOf(file, e)] : []));
+  return isOne && pinned.every((e) => (bindingOf(file, e)?.source.from ?? 'value') === 'value');
 }

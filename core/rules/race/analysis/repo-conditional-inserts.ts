@@ -49,13 +49,14 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
   const mayReach = (call: Call, word: RegExp, hops: number) =>
     calledFunction(file, call) || project?.code.mayReach(`${call.module}.${call.name}`, word, hops);
   const searchBy = (call: Call) => (mayReach(call, searchText, 0) ? described(file, code, calleeOf(call), accessesIn)?.search : undefined);
-  return collect(file.exprs, (asked): ConditionalInsert[] => {
-    if (asked.kind !== 'call' || !testing.has(parentOf(file, asked)?.kind)) return [];
+  return collect(file.exprs, (answer): ConditionalInsert[] => {
+    const asked = answer.kind === 'block' ? answer.body.at(-1) : answer;
+    if (asked?.kind !== 'call' || !testing.has(parentOf(file, answer)?.kind)) return [];
     const def = functionClauseOf(file, asked)?.def;
     if (def?.module.name && project && !project.code.mayReachFrom(sourceOf(file), def.name, insertText, 2)) return [];
     const search = isRepo(asked) ? searchOf(file, asked, code) : searchBy(asked);
     if (!search) return [];
-    for (const branch of notFoundBranches(file, { call: asked, absent: search.absent })) {
+    for (const branch of notFoundBranches(file, { call: answer, absent: search.absent })) {
       for (const insert of callsBelow(branch)) {
         const made = isRepo(insert)
           ? insertOf(file, insert, code)
