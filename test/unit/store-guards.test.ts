@@ -10,9 +10,11 @@ import { parsedProject } from '../support/project';
 const extract = await createExtractor();
 const racing = rules.filter(({ id }) => /read-modify-write|check-then|get-then-put/.test(id));
 
+const account = 'defmodule Account do\n  use Ecto.Schema\n  schema "accounts" do\n    belongs_to :owner, Owner\n  end\nend';
+
 /** `reported`, or the code of the guard that `--why` points at. */
 function verdictOn(code: string): string {
-  const file = extract('lib/shop.ex', `defmodule Shop do\n  import Ecto.Query\n  import Ecto.Changeset\n${code}\nend`);
+  const file = extract('lib/shop.ex', `defmodule Shop do\n  import Ecto.Query\n  import Ecto.Changeset\n${code}\nend\n${account}`);
   const context = { rpcWrappers: [], project: parsedProject({ facts: [file] }) };
   const { findings, settled, failures } = lint(file, { rules: racing, context, levelOf: ({ severity }) => severity });
   assert.deepEqual(failures, []);
@@ -34,6 +36,8 @@ const [lookup, insert] = ['[{_, n}] = :ets.lookup(:hits, id)', ':ets.insert(:hit
 
 const cases: readonly (readonly [title: string, code: string, verdict: string])[] = [
   ['a row lock before the read', pay(inTransaction(lockRow, read, write)), '"FOR UPDATE"'],
+  ['a row lock on an unrelated table', pay(inTransaction(lockRow.replace('Owner', 'Coupon'), read, write)), 'reported'],
+  ['a finished transaction of the caller', `def run(id) do ${inTransaction(lockRow)}; pay(id) end\n${pay(read, write)}`, 'reported'],
   ['a row lock after the read', pay(inTransaction(read, lockRow, write)), 'reported'],
   ['a row lock in an earlier transaction', pay(inTransaction(lockRow), read, write), 'reported'],
   ['a row lock in another branch', pay(`if id > 0 do ${lockRow} else ${read}; ${write} end`), 'reported'],
