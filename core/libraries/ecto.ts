@@ -42,6 +42,9 @@ export const packages: Packages = { ecto: { requirement: '~> 3.14' }, ecto_sql: 
 
 export const ectoFunctions = /(?:^|\.)Repo\.|^Ecto\./;
 
+/** Modules whose functions return a query, a changeset or a row of the same schema as their first argument. */
+export const schemaKeepers = /Repo$|^Ecto\.(?:Query|Changeset)$/;
+
 export const storesWithOwnRule = ['Ecto.Repo', 'Ecto.Multi'];
 
 /** Whether the call builds a transaction that runs later. */

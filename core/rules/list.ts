@@ -54,7 +54,6 @@ export { default as obanRescuesRunningJob } from './jobs/oban-rescues-running-jo
 export { default as crdtUnknownTypeOrOp } from './library/crdt-unknown-type-or-op';
 export { default as raStartClusterSignature } from './library/ra-start-cluster-signature';
 export { default as unknownLibraryFunction } from './library/unknown-library-function';
-export { default as advisoryLockThroughPool } from './lock/advisory-lock-through-pool';
 export { default as globalLockAsClusterMutex } from './lock/global-lock-as-cluster-mutex';
 export { default as globalLockNeverReleased } from './lock/global-lock-never-released';
 export { default as globalLockResultIgnored } from './lock/global-lock-result-ignored';
@@ -92,6 +91,7 @@ export { default as quorumForgetsSelf } from './quorum/quorum-forgets-self';
 export { default as quorumFromVisibleNodes } from './quorum/quorum-from-visible-nodes';
 export { default as quorumHalfIsNotMajority } from './quorum/quorum-half-is-not-majority';
 export { default as quorumOverStrict } from './quorum/quorum-over-strict';
+export { default as advisoryLockThroughPool } from './race/advisory-lock-through-pool';
 export { default as cacheClearedOnOneNode } from './race/cache-cleared-on-one-node';
 export { default as cacheKeyOmitsArgument } from './race/cache-key-omits-argument';
 export { default as childUsesLaterSibling } from './race/child-uses-later-sibling';

@@ -46,7 +46,7 @@ const about: Readonly<Record<string, string>> = {
   'lost-update': 'Cachex ConCache CubDB Nebulex :ra',
   'ecto-|row-increment|upsert': 'Ecto Decimal',
   'crdt-|neighbours': 'DeltaCrdt',
-  'repo|row-|migration|commits|schemas': 'Ecto',
+  'repo|row-|migration|commits|schemas|advisory-': 'Ecto',
   'pubsub-|channel-|tracker|broadcasts': 'Phoenix',
 };
 

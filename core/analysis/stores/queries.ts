@@ -2,6 +2,7 @@
 
 import type { FileFacts } from '../../elixir/facts';
 import { type Call, children, type Expr, pairsOf } from '../../elixir/ir';
+import { schemaKeepers } from '../../libraries/ecto';
 import { defineFlow } from '../solver/flow';
 import type { Code } from '../summaries/project-code';
 import { calledFunction } from '../values/data-flow';
@@ -20,12 +21,12 @@ const origins = defineFlow<{ schema?: string | undefined; isGuess?: boolean; col
   },
   through(file, e, path) {
     if (e.kind === 'binary' && e.operator === 'in') return [[e.right, path]];
-    if (e.kind !== 'call' || calledFunction(file, e) || !/^$|Repo$|^Ecto\.(?:Query|Changeset)$/.test(e.module ?? '')) return undefined;
+    if (e.kind !== 'call' || calledFunction(file, e) || (e.module && !schemaKeepers.test(e.module))) return undefined;
     return e.name.endsWith('assoc') && !/^(?:put|cast)_/.test(e.name) ? [] : [...each([e.args[0]], path), [e, ['filter']]];
   },
   besides(file, e, [part = 'guess']) {
-    const isRemote = e.kind === 'call' && !calledFunction(file, e) && !/^$|Repo$|^(?:Ecto|Kernel)\b/.test(e.module ?? '');
-    return isRemote && part === 'guess' ? [[e, ['maker']], ...each([e.args[0]], ['guess'])] : [];
+    const isRemote = e.kind === 'call' && !calledFunction(file, e) && e.module && e.module !== 'Kernel' && !schemaKeepers.test(e.module);
+    return isRemote && e.name !== 'build_assoc' && part === 'guess' ? [[e, ['maker']], ...each([e.args[0]], ['guess'])] : [];
   },
 });
 

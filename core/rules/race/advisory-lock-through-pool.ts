@@ -3,9 +3,9 @@ import { someWayTo } from '../../analysis/solver/ways';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { ingredientsOf } from '../../analysis/values/data-flow';
 import { type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, isVariable } from '../../elixir/ir';
-import { libraryModuleOf } from '../../libraries/functions';
+import type { Call } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
+import { isRepo } from './analysis/commits';
 
 export default {
   id: 'advisory-lock-through-pool',
@@ -41,8 +41,7 @@ export default {
 const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
   file.exprs.filter((e): e is Call => {
     if (e.kind !== 'call' || !/^(?:query|one|all)!?$/.test(e.name)) return false;
-    const isRepo = libraryModuleOf(e.module) === 'Ecto.Repo' || isVariable(e.receiver, 'repo');
-    const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepo && e.args[0];
+    const query = e.module === 'Ecto.Adapters.SQL' ? e.args[1] : isRepo(e) && e.args[0];
     const parts = query ? ingredientsOf(file, query) : [];
     return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
   });
