@@ -36,7 +36,7 @@ export function queryOf(file: FileFacts, e: Expr | undefined, code?: Code) {
   const seen = found.flatMap(({ schema, isGuess }) => (schema && !isGuess ? schema : []));
   const columns = found.flatMap((source) => source.columns ?? []);
   return {
-    schema: new Set(seen).size > 1 ? undefined : (seen[0] ?? found.findLast(({ isGuess }) => isGuess)?.schema),
+    schema: new Set(seen).size > 1 ? undefined : (seen[0] ?? found.filter(({ isGuess }) => isGuess).at(-1)?.schema),
     isSeen: seen.length > 0,
     columns: seen.length === 1 && columns.length > 0 && !columns.includes('?') ? columns : undefined,
   };
