@@ -1,11 +1,12 @@
 import { roleOf } from '../../analysis/sources/file-role';
 import { definitionOf } from '../../analysis/values/data-flow';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts } from '../../elixir/facts';
 import { isAtom } from '../../elixir/ir';
-import type { Rule } from '../../lint/rule';
+import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
 import { areSeveralNodes } from '../../project/sites';
-import type { Range } from '../../text/positions';
+import { contains, type Range } from '../../text/positions';
 import { healsPartitions, isOn, keepsDeadCopies, type MnesiaTable, tablesIn } from './analysis/mnesia';
 import { changeMajoritySuggestions, majoritySuggestions } from './edits/mnesia-setup';
 
@@ -20,14 +21,13 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    if (!project || healsPartitions(project)) return;
-    if (project.code.names('change_table_majority') || project.code.mayCall(':mnesia.change_table_majority')) return;
-    const first = firstReplicated(file, project);
+    const first = project && firstReplicated(file, project);
     if (!first) return;
     const tables = unprotectedTables(file);
     const isGrowing = keepsDeadCopies(project.code);
     yield {
       range: first.range,
+      silencedBy: protectionOf(file, first.range, project),
       ...(!first.kept && { severity: 'info' as const }),
       // Replicas on nodes that are named are their own sign of a cluster.
       ...(tables.some(({ copies }) => copies.some(({ value }) => definitionOf(file, value).kind === 'list')) && { onlyInCluster: false }),
@@ -41,6 +41,17 @@ export default {
     };
   },
 } satisfies Rule;
+
+function protectionOf(file: FileFacts, range: Range, project: ProjectFacts): Finding['silencedBy'] {
+  if (healsPartitions(project)) return { range, message: 'The project or a library handles `:inconsistent_database`.' };
+  const table = constantOf(file, tablesIn(file).find(({ created }) => contains(created.range, range))?.name);
+  const changed = project.code.gatherCalling(':mnesia.change_table_majority', changedTablesIn);
+  const isChanged = project.code.names('change_table_majority') || changed.some((each) => !each || !table || each === table);
+  return isChanged ? { range, message: '`change_table_majority` may be called for this table.' } : undefined;
+}
+
+const changedTablesIn = (file: FileFacts): readonly string[] =>
+  callsTo(file, [':mnesia.change_table_majority']).map(({ args }) => constantOf(file, args[0]) ?? '');
 
 interface Replicated {
   readonly range: Range;

@@ -1,6 +1,7 @@
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { allOrigins, type Origin, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, isAtom, tagOf } from '../../elixir/ir';
+import { type Call, isAtom, tagOf, tupleItems } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
 import { isInProduction } from '../../project/environment';
@@ -105,8 +106,18 @@ function isKernelStartingScope(project: ProjectFacts): boolean {
 /** A `start_pg` that takes effect, a call of `:pg.start…`, or a child `{:pg, :start_link, []}`. */
 function startsScope(project: ProjectFacts): boolean {
   if (isKernelStartingScope(project) || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
-  if ([':pg.start_link', ':pg.start'].some((name) => project.code.mayCall(name))) return true;
-  return project.code.gather([/:pg\b/], scopeChildrenIn).length > 0;
+  const scopes = project.code.gather([/:pg\b/], startedScopesIn);
+  return scopes.length > 0 ? scopes.includes(':pg') : scopeStarts.some((name) => project.code.mayCall(name));
 }
 
-const scopeChildrenIn = (file: FileFacts) => file.exprs.filter((e) => tagOf(e) === 'pg').map((e) => e.range);
+const scopeStarts = [':pg.start_link', ':pg.start'];
+
+/** A scope that is not a constant counts as the default one. */
+function startedScopesIn(file: FileFacts): readonly string[] {
+  const ofChildren = file.exprs.filter((e) => tagOf(e) === 'pg').map((e) => tupleItems(e)[2]);
+  const scopes = [
+    ...ofChildren.map((args) => (args?.kind === 'list' ? args.items[0] : undefined)),
+    ...callsTo(file, scopeStarts).map(({ args }) => args[0]),
+  ];
+  return scopes.map((scope) => constantOf(file, scope) ?? ':pg');
+}

@@ -3,7 +3,7 @@ import { isRun } from '../../analysis/processes/reachability';
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { lastPart } from '../../analysis/sources/project-sources';
 import type { Code } from '../../analysis/summaries/project-code';
-import type { ModuleSummary } from '../../analysis/summaries/summary';
+import type { ModuleSummary, Summary } from '../../analysis/summaries/summary';
 import { overlap, type Shape, shapeOfPattern } from '../../analysis/values/pattern-matching';
 import type { FileFacts, ModuleDef } from '../../elixir/facts';
 import { findFunction, isProcess } from '../../elixir/facts';
@@ -136,5 +136,10 @@ const listed = (missed: readonly Missed[]): string =>
 const broadcastOf = ({ what, at }: Missed): Related => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
 
 /** `attach_hook(socket, :toasts, :handle_info, …)` takes messages of a page before its own clauses do: which ones, its function decides. */
-const hasHooks = ({ behaviours }: ModuleSummary, code: Code): boolean =>
-  behaviours.includes('Phoenix.LiveView') && code.filesWith(['attach_hook', ':handle_info']).length > 0;
+function hasHooks({ name, behaviours }: ModuleSummary, code: Code): boolean {
+  // A hook that another page attaches in its own `mount/3` applies only to that page.
+  const isOfOtherPage = (fn: Summary): boolean => fn.module !== name && fn.name === 'mount' && fn.behaviour === 'Phoenix.LiveView';
+  const files = behaviours.includes('Phoenix.LiveView') ? code.filesWith(['attach_hook', ':handle_info']) : [];
+  const attaching = files.map(({ functions }) => functions.filter(({ steps }) => steps.some(({ calls }) => calls.endsWith('attach_hook'))));
+  return attaching.some((functions) => functions.length === 0 || !functions.every(isOfOtherPage));
+}

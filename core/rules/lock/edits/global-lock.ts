@@ -9,6 +9,7 @@ import { addCaseClause, caseOn, failureAt, restOfBlock } from '../../../lint/edi
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
+import { mayBeDeleted } from './requester';
 
 /** For `set_lock` as the subject of a `case` or the condition of an `if`. None where that only reports the lock: the work is done elsewhere. */
 export function releaseSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
@@ -34,7 +35,7 @@ function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonl
 /** Whether something else ends the lock: a `del_lock`, or the end of a process that may hold it for life. */
 export function isReleasedElsewhere(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, call);
-  return file.calls.has(':global.del_lock') || project?.code.mayCall(':global.del_lock') === true || !module || isProcess(module);
+  return mayBeDeleted(file, call, project) || !module || isProcess(module);
 }
 
 /** `logged` is the branch that only logs the refusal, if there is one. */

@@ -87,3 +87,13 @@ function mayEqual(a: Shape, b: Shape): boolean {
   if (typeof a === 'string' || typeof b === 'string') return a === b;
   return a.items.length === b.items.length && a.items.every((item, i) => mayEqual(item, b.items[i] ?? null));
 }
+
+const releasesIn = (file: FileFacts): readonly Shape[] =>
+  callsTo(file, [':global.del_lock']).map(({ args: [id] }) => resourceOf(file, id && definitionOf(file, id)));
+
+/** Whether some `del_lock` may be for the resource of this `set_lock`. One in a file that does not parse may be for any. */
+export function mayBeDeleted(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
+  const released = [...releasesIn(file), ...(project?.code.gatherCalling(':global.del_lock', releasesIn) ?? [])];
+  if (released.length === 0) return project?.code.mayCall(':global.del_lock') === true;
+  return released.some((resource) => mayEqual(resource, resourceOf(file, id && definitionOf(file, id))));
+}
