@@ -162,7 +162,7 @@ defmodule Netsplit.Race.Effects do
   end
 
   @doc "Makes a step and a row of a call whose answer `ask` returns."
-  @spec through(:a | :b, Outside.crossing(), (answer -> term), (-> answer)) :: answer
+  @spec through(:a | :b, Outside.crossing(), (answer -> term), (() -> answer)) :: answer
         when answer: term
   def through(side, %{meaning: meaning} = crossing, plain, ask) do
     Outside.once(fn outermost? ->
@@ -220,7 +220,7 @@ defmodule Netsplit.Race.Effects do
   defp own(value, _side, _meaning), do: value
 
   @doc "Runs a stub of the setup, which may have no answer."
-  @spec stubbed(String.t(), (-> answer)) :: answer when answer: term
+  @spec stubbed(String.t(), (() -> answer)) :: answer when answer: term
   def stubbed(name, ask) do
     ask.()
   catch

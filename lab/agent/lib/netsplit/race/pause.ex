@@ -29,7 +29,7 @@ defmodule Netsplit.Race.Pause do
   def get(key, default \\ nil), do: lookup(@table, key, default)
 
   @doc "Computes a value once for each key. Every schedule repeats the same statements and frames."
-  @spec once(term, (-> value)) :: value when value: term
+  @spec once(term, (() -> value)) :: value when value: term
   def once(key, compute), do: with(nil <- get(key), do: tap(compute.(), &put(key, &1)))
 
   @doc "Starts a schedule. Labels of earlier schedules no longer count."
@@ -87,7 +87,7 @@ defmodule Netsplit.Race.Pause do
   Waits for the conductor, and returns whether it did. `describe` is only called if there is a pause.
   A process that is `:blocked` is released after each step of another, to try its lock again.
   """
-  @spec pause(:ready | :blocked, (-> map)) :: boolean
+  @spec pause(:ready | :blocked, (() -> map)) :: boolean
   def pause(state \\ :ready, describe) do
     side = side()
     conductor = get_in_run(:conductor)
@@ -131,7 +131,7 @@ defmodule Netsplit.Race.Pause do
   end
 
   @doc "Runs `fun` as work that is under way although the process waits: a statement or a sleep."
-  @spec under_way(:statements | :waits, (-> result)) :: result when result: term
+  @spec under_way(:statements | :waits, (() -> result)) :: result when result: term
   def under_way(counter, fun) do
     run = get_in_run(:run)
     counted? = side() != nil
@@ -160,7 +160,7 @@ defmodule Netsplit.Race.Pause do
   end
 
   @doc "Runs `fun` with one more frame on its stack, for code of the user that is data and leaves none."
-  @spec in_frame(map, (-> result)) :: result when result: term
+  @spec in_frame(map, (() -> result)) :: result when result: term
   def in_frame(frame, fun), do: below(Enum.dedup([frame | stack()]), fun)
 
   # On the stack, this function stands for `frames`.

@@ -16,7 +16,7 @@ defmodule Netsplit.Race.Uses do
   @type use :: %{field: atom, stack: [map]}
 
   @doc "Runs `load`, which computes the argument of `function` at `index`."
-  @spec loading(mfa, non_neg_integer, (-> result)) :: result when result: term
+  @spec loading(mfa, non_neg_integer, (() -> result)) :: result when result: term
   def loading(function, index, load) do
     Process.put(__MODULE__, {function, index})
     Retry.argument(function, load.())
