@@ -16,6 +16,8 @@ export interface Candidate {
   readonly title: string;
   /** What to check before merging, as sentences. */
   readonly caveats: readonly string[];
+  /** How it can break a single call, as a sentence in lower case. Such an edit is shown, and never applied. */
+  readonly harm?: string | undefined;
   readonly files: readonly CandidateFile[];
   /** The same with a weaker lock, to try if this one deadlocks. */
   readonly afterDeadlock?: Candidate;

@@ -49,6 +49,7 @@ function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
       .slice(0, 1)
       .map((lock) => ({
         ...first,
+        harm: lock.harm,
         title: `${first.title}, and ${continued(lock.title)}`,
         caveats: [...first.caveats, ...lock.caveats],
         edits: [...first.edits, ...lock.edits],
@@ -75,7 +76,7 @@ function withOneImport(edits: Draft['edits']): Draft['edits'] {
     );
 }
 
-function candidateOf({ kind, title, caveats, created, afterDeadlock, ...draft }: Draft, context: OfferContext): Candidate | Refusal {
+function candidateOf({ kind, title, caveats, harm, created, afterDeadlock, ...draft }: Draft, context: OfferContext): Candidate | Refusal {
   const edits = withOneImport(distinct(draft.edits));
   if (edits.some((edit) => edits.some((other) => other !== edit && other.path === edit.path && overlaps(other.range, edit.range))))
     return { title, reason: 'changes one place twice' };
@@ -83,5 +84,5 @@ function candidateOf({ kind, title, caveats, created, afterDeadlock, ...draft }:
   if ('reason' in offer) return offer;
   const files = [...filesOf(offer, context), ...(created ? [{ path: created.path, before: undefined, after: created.text }] : [])];
   const weaker = afterDeadlock && candidateOf(afterDeadlock, context);
-  return { kind, title, caveats, files, ...(weaker && !('reason' in weaker) && { afterDeadlock: weaker }) };
+  return { kind, title, caveats, harm, files, ...(weaker && !('reason' in weaker) && { afterDeadlock: weaker }) };
 }

@@ -1,12 +1,13 @@
 /** The writes and waits that an edit puts into a transaction or under a lock. It compares texts, so it works for any candidate. */
 import { libraryOf } from '../analysis/calls/call-graph';
-import { definitionOf, reachedFrom, resultsOf } from '../analysis/values/data-flow';
+import { definitionOf, precedes, reachedFrom, resultsOf } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
 import { branchesFor, isResultUsed, listGivenTo } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, parentOf, textOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isEnumeration, keywordValue } from '../elixir/ir';
 import { clients } from '../libraries/functions';
 import { isRepo } from '../rules/race/analysis/commits';
+import { raises } from '../rules/race/edits/row-lock';
 import type { CandidateFile } from './candidate';
 import { isOwnTransaction, transactionAround } from './effects';
 import { resultKindsOf } from './results';
@@ -17,8 +18,8 @@ export interface Site {
   readonly e: Expr;
 }
 
-/** `acting` may write or wait, also in a callee. `aborting` may fail although the code goes on. `slow` may outlast the Repo's timeout. */
-export type Enclosed = Readonly<Record<'acting' | 'aborting' | 'slow', readonly Site[]>>;
+/** `acting` may write or wait. `aborting` may fail although the code goes on. `undoing` may raise after a write. `slow` may time out. */
+export type Enclosed = Readonly<Record<'acting' | 'aborting' | 'undoing' | 'slow', readonly Site[]>>;
 
 const waiting = /^(?:Task|Agent|GenServer|File|Port|:gen_\w+|:global|:e?rpc|:poolboy)\.|\.(?:receive|sleep|cmd|shell|apply|hash_pwd_salt)$/;
 const leaving = /^(?:sends|sends mail|asks another system|tells all nodes|clears cache|another process|calls a server)$/;
@@ -79,10 +80,17 @@ export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene
     const mayFail = e.name === 'query' || resultKindsOf(scene, file, e).some((kind) => kind === 'error' || kind === 'failure');
     return mayFail && (dropsResult(file, e) || errorBranchesOf(scene, file, e).some((each) => goesOn(each.file, each.body, each.pattern)));
   });
+  const written = fresh.filter((e) => leadsTo([e], writes));
+  const onFailure = written.flatMap((e) => (e.kind === 'call' ? errorBranchesOf(scene, fileOf(e), e) : []));
+  const asserts = (e: Expr) => e.kind === 'match' && e.pattern.kind === 'atom' && !leadsTo([e.value], (x) => writes(x) || waits(x));
+  const refuses = (e: Expr) => asserts(e) || (raises(e) && !onFailure.some(({ body }) => resultsOf(body).includes(e)));
+  const follows = (e: Expr, write: Expr) => e !== write && fileOf(e) === fileOf(write) && precedes(fileOf(e), write, e);
+  const repeatsBoth = (e: Expr) => isEnumeration(e) && [writes, refuses].every((holds) => leadsTo(within(fileOf(e), e), holds));
+  const undoing = fresh.filter((e) => repeatsBoth(e) || (leadsTo([e], refuses) && written.some((write) => follows(e, write))));
   const slow = fresh.filter((e) => waits(e) || (isEnumeration(e) && leadsTo(within(fileOf(e), e), writes)));
   const sites = (all: readonly Expr[]) => [...new Set(all)].map((e) => ({ file: fileOf(e), e }));
   const isWritten = (e: Expr) => functionClauseOf(fileOf(e), e)?.def.kind !== 'defdelegate';
-  return { acting: sites(acting.filter(isWritten)), aborting: sites(aborting), slow: sites(slow) };
+  return { acting: sites(acting.filter(isWritten)), aborting: sites(aborting), undoing: sites(undoing), slow: sites(slow) };
 }
 
 /** The function clauses that an edit changes. `held` runs in a transaction or after a lock, and `moved` had no transaction before. */
@@ -99,12 +107,8 @@ function changedIn(before: FileFacts | undefined, file: FileFacts | undefined) {
     const known = new Set(earlier.map((e) => codeAt(before, e)));
     const enclosed = enclosedIn(file, own);
     const locks = enclosed.length === 0 && /\block(?:_row!)?[(:]|advisory_xact/.test(textOf(file, own.clause.range));
-    return {
-      file,
-      clause: own.clause,
-      held: locks ? [...descendants(own.clause)] : enclosed,
-      moved: enclosed.filter((e) => !known.has(codeAt(file, e))),
-    };
+    const moved = enclosed.filter((e) => !known.has(codeAt(file, e)));
+    return { file, clause: own.clause, held: locks ? [...descendants(own.clause)] : enclosed, moved };
   });
 }
 

@@ -1,5 +1,6 @@
 /** Locks one row with `FOR UPDATE` in both calls, in a transaction with what they read and write under it. */
 import { type Binding, bindingOf, usesOf } from '../analysis/values/bindings';
+import { conditionsOf } from '../analysis/values/control-dependence';
 import { statementOf } from '../analysis/values/result-branches';
 import { type FileFacts, groupBy, parentOf, stepsUpFrom, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
@@ -7,7 +8,8 @@ import { insertAt } from '../lint/edits/basic';
 import { codeOf, elixir, indented } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { queryMacro } from '../rules/race/edits/ecto-query';
-import { lockedRead, withColumnsOf } from '../rules/race/edits/row-lock';
+import { harmOfReload, reloadCode, usesPrefixes } from '../rules/race/edits/reload';
+import { lockedRead } from '../rules/race/edits/row-lock';
 import { contains, indentationAt, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
@@ -17,7 +19,7 @@ import { effectsSeenIn } from './effects';
 import { type Guard, guardsOf, keyCode, type Lock } from './guards';
 import { type Rounds, roundsOf } from './lock-order';
 import type { Link } from './paths';
-import { type Key, reloadFunctionOf, traceOf } from './rows';
+import { type Key, reloadFunctionOf, structOf, traceOf } from './rows';
 import { isSqlite, lastPartOf, repoOf, type Scene, schemaOfTable, writtenName } from './scene';
 import { enclose, sectionAround } from './transaction';
 import { wrapClauses } from './wrapper';
@@ -106,20 +108,20 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
     return rounds ? { guard, edits: rounds === 'unknown' ? [] : lockedBefore(scene, guard, rounds, mode) } : [];
   });
   const unordered = new Set(ordered.flatMap(({ guard, edits }) => (edits.length === 0 ? guard.table : [])));
-  const verb = guards.some(({ lock }) => lock.by === 'heads' || lock.by === 'reload') ? 'Reload' : 'Lock';
+  const reloading = guards.filter(({ lock }) => lock.by === 'heads' || lock.by === 'reload');
+  const onRows = `${reloading.length > 0 ? 'Reload' : 'Lock'} ${rows} with ${mode}`;
+  const how = tables.length > 0 ? onRows : 'Check and write under an advisory lock';
+  const harmAt = ({ file, call }: Link, table: string) => harmOfReload(scene.project.code, file, call, schemaOfTable(scene, table, file));
   return {
     kind: 'row-lock',
-    title: isSqlite(scene)
-      ? `Check and write in one immediate transaction, ${where}`
-      : tables.length > 0
-        ? `${verb} ${rows} with ${mode} ${where}`
-        : `Check and write under an advisory lock ${where}`,
+    title: `${isSqlite(scene) ? 'Check and write in one immediate transaction,' : how} ${where}`,
     tables: guards.map(({ table }) => table),
+    harm: reloading.map((guard) => harmAt(linkOf(guard), guard.table.replace(/^.*\./, ''))).find(Boolean),
     caveats: [
       ...moved.map(movedEffect),
       ...(isKeyless ? [keyless] : []),
       ...[...unordered].map(inLoopOrder),
-      ...(verb === 'Reload' ? [reloaded] : []),
+      ...(reloading.length > 0 ? [reloaded] : []),
     ],
     edits: [...built, ...ordered].flatMap((each) => each?.edits ?? []),
     cost: cost + (moved.length > 0 ? costs.movesEffect : 0),
@@ -175,10 +177,8 @@ function lockedFunction(
   const heads = guards.find(({ lock }) => lock.by === 'heads');
   const wrapped =
     heads?.lock.by === 'heads' ? [wrapClauses(scene, common, link.clause.def, heads.lock.indexes, writer(heads).reloads)] : [];
-  const inBodies = groupBy(
-    guards.filter(({ table }) => table !== heads?.table),
-    (guard) => linkOf(guard).clause,
-  );
+  const others = guards.filter(({ table }) => table !== heads?.table);
+  const inBodies = groupBy(others, (guard) => linkOf(guard).clause);
   const enclosed = [...inBodies.values()].map((all) => {
     const operations = all.flatMap((guard) => guard.operations);
     const section = sectionAround(file, operations);
@@ -222,14 +222,14 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
   const key = guard.trace.evidence.tables[guard.table]?.key ?? 'id';
   const module = schemaOfTable(scene, guard.table.replace(/^.*\./, ''), file);
   const schema = module && writtenName(file, near, module);
-  const hasPrefix = guard.table.includes('.');
+  const { get, merge } = reloadCode('row', key, guard.table.includes('.') || usesPrefixes(scene.project.code));
   const locking = (source: string) => (isSqlite(scene) ? source : `${macro('lock')}(${source}, "${mode}")`);
 
   const reload = (name: string) => elixir`
     # ${isSqlite(scene) ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
     defp ${name}(%schema{} = row) do
-      current = ${repo}.get!(${locking('schema')}, row.${key}${hasPrefix ? ', prefix: row.__meta__.prefix' : ''})
-      ${withColumnsOf('row', 'current', 'schema')}
+      current = ${repo}.${get(locking('schema'))}
+      ${merge('current', 'schema')}
     end`;
   const all = (source: string, table: string, clauses: (row: string) => string) => {
     const row = freshName(file, near, table.replace(/^.*[._]/, '').charAt(0));
@@ -266,23 +266,19 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
   function within(statements: readonly Expr[]): Placed | undefined {
     const lock: Lock = guard.lock;
     if (lock.by === 'heads') return undefined;
-    if (lock.by === 'callee') return { prelude: [], edits: [] };
+    if (lock.by === 'callee' || (isSqlite(scene) && (lock.by === 'read' || lock.by === 'name'))) return { prelude: [], edits: [] };
     if (lock.by === 'read') {
-      if (isSqlite(scene)) return { prelude: [], edits: [] };
       const { edit, directives } = lockedRead(lock.file, lock.read, mode);
       const isHere = lock.file === file && statements.some(({ range }) => contains(range, lock.read.range));
       needed.push(...editsIn(lock.file, [...directives, ...(isHere ? [] : [edit])]));
       return { prelude: [], edits: isHere ? [edit] : [] };
     }
     if (lock.by === 'reload') {
-      const code = reloads(
-        lock.rows.map(({ name }) => name),
-        lock.rows.some((row) => mayBeNil(file, row, statements)),
-      );
+      const [names, isNilable] = [lock.rows.map(({ name }) => name), lock.rows.some((row) => mayBeNil(file, row, statements))];
+      const code = reloads(names, isNilable);
       return placed(file, statements, lock.rows, code, code);
     }
     if (lock.by === 'name') {
-      if (isSqlite(scene)) return { prelude: [], edits: [] };
       const name = lock.key ? `${lock.table}:#{${keyCode(link, lock.key)}}` : lock.table;
       const statement = `${repo}.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
       const roots = [bindingOf(file, lock.key?.root) ?? []].flat();
@@ -294,13 +290,14 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     const more = narrowing.map((each) => `${each.column} == ^${keyCode(link, each.key)}`);
     const locks = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1, more);
     if (locks.length === 0) return { prelude: [], edits: [] };
-    const roots = [...lock.keys, ...narrowing.map((each) => each.key)].flatMap(({ root }) => bindingOf(file, root) ?? []);
+    const keys = [...lock.keys, ...narrowing.map((each) => each.key)];
+    const roots = keys.flatMap(({ root }) => bindingOf(file, root) ?? []);
     const code = locks.join('\n');
-    const ifGiven =
-      locks.length > 1 || code.length > 60 ? `if ${values.join()} do\n  ${indented(code, '  ')}\nend` : `if ${values.join()}, do: ${code}`;
-    const isGuarded = lock.keys.length === 1 && isOptional(file, lock.keys[0] as Key);
-    const steps = locks.map((each) => (/^\w+ = /.test(each) ? each : `_locked = ${each}`));
-    return placed(file, statements, roots, [values.length > 1 ? inOrder : waits, `${isGuarded ? ifGiven : code}\n`], steps);
+    const tested = keys.slice(values.length > 1 ? values.length : 0).filter((each) => needsNilTest(guard, each, statements));
+    const given = [...new Set(tested.map((each) => keyCode(link, each).replace(/\.id$/, '')))].join(' && ');
+    const ifGiven = locks.length > 1 || code.length > 60 ? `if ${given} do\n  ${indented(code, '  ')}\nend` : `if ${given}, do: ${code}`;
+    const steps = locks.map((each) => each.replace(/^(?:\w+ = )?/, (bound) => (bound || '_locked = ') + (given && `${given} && `)));
+    return placed(file, statements, roots, [values.length > 1 ? inOrder : waits, `${given ? ifGiven : code}\n`], steps);
   }
   return { reloads, within, allOf: (keys: string) => byKeys(key, keys, true) };
 }
@@ -342,12 +339,22 @@ function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): bool
   return isPlain && first !== undefined && parentOf(file, statementOf(file, bound)) === parentOf(file, first);
 }
 
-/** A key that is looked up in parameters may be missing, and Ecto refuses to compare with `nil`. */
+/** Ecto refuses a `nil` key. Only a query that always runs shows that callers pass none. */
+function needsNilTest(guard: Guard, key: Key, statements: readonly Expr[]): boolean {
+  const [link, { call, pathTo }] = [linkOf(guard), guard.trace];
+  const bound = bindingOf(link.file, key.root)?.at ?? key.root;
+  const isLocked = ({ id, range }: Expr) => id > bound.id && statements.some((each) => contains(each.range, range));
+  const branches = (each: Link) => conditionsOf(each.file, each.call).some(([test]) => each.clause !== link.clause || isLocked(test));
+  const maySkip = call.steps.some((step) => step.does === 'read' && pathTo(step).slice(guard.at).some(branches));
+  if (key.fields.join() === 'id' && structOf(parentOf(link.file, bound))) return false;
+  return maySkip || (key.fields.at(-1) ?? 'id') !== 'id' || isOptional(link.file, key);
+}
+
+/** A key that is looked up in parameters may be missing. */
 function isOptional(file: FileFacts, { root, fields }: Key): boolean {
   const source = bindingOf(file, root)?.source;
   if (fields.length > 0 || source?.from !== 'value' || !/\[|\.get\(/.test(codeOf(file, source.expr.range))) return false;
-  const isKey = (test: Expr | undefined) =>
-    test && [root, source.expr].some(({ range }) => textOf(file, range) === textOf(file, test.range));
+  const isKey = (test?: Expr) => test && [root, source.expr].some(({ range }) => textOf(file, range) === textOf(file, test.range));
   return ![...stepsUpFrom(file, source.expr)].some(([above, below]) =>
     above.kind === 'if'
       ? !above.unless && below === above.consequent && isKey(above.condition)

@@ -1,9 +1,11 @@
 /** A unique index on what a read looked for, with its migration, and an insert that handles the conflict. */
 
+import { bindingOf } from '../analysis/values/bindings';
+import { conditionsAt } from '../analysis/values/control-dependence';
 import { bodiesOf, definitionOf, ingredientsOf, onlyCallOf } from '../analysis/values/data-flow';
 import { type Use, usesOfValue } from '../analysis/values/result-branches';
-import { callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf } from '../elixir/facts';
-import { descendants, type Expr, isEmptyList, isUnderscored, keywordValue, statementsOf, stringValue } from '../elixir/ir';
+import { callsTo, exprsIn, type FileFacts, findFunction, findModule, moduleOf, stepsUpFrom, textOf } from '../elixir/facts';
+import { calledName, descendants, type Expr, isEmptyList, isUnderscored, keywordValue, statementsOf, stringValue } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
 import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
@@ -109,10 +111,8 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
 function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index): boolean {
   const repo = raced[0] && repoOf(scene, raced[0].link.file, [raced[0].call]);
   // Whether an update enters a partial index depends on values, so only the caveat covers those.
-  const names = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])].flatMap((name) => [
-    `${repo}.${name}`,
-    `${repo}.${name}!`,
-  ]);
+  const verbs = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])];
+  const names = verbs.flatMap((name) => [`${repo}.${name}`, `${repo}.${name}!`]);
   return filesCalling(scene, names).some((file) =>
     callsTo(file, names).some((call) => {
       if (raced.some((write) => write.call === call) || keywordValue(call.args[1], 'on_conflict')) return false;
@@ -131,6 +131,7 @@ function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | und
   const path = trace.pathTo(read);
   const isList = /^(?:all|all_by|stream|preload)$/.test(path.at(-1)?.call.name ?? '') || isPreload(trace, read);
   const check = path.slice(Math.max(0, partingOf(path, trace.pathTo(insert))));
+  if (allowsDuplicate(check, trace.pathTo(insert)[path.length - check.length], trace.call.isRefusedSecond)) return undefined;
   const asking = check.reverse().find(({ file, call }) => usesOfRows(file, call).some(({ kind }) => kind !== 'returned'));
   if (asking ? !usesOfRows(asking.file, asking.call).every((use) => asksOnlyForPresence(use, isList)) : isList) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
@@ -145,6 +146,27 @@ function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | und
   const stem = `${table}_${columns.join('_')}`;
   const name = stem.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix;
   return { table, columns, where: filters.join(' AND ') || undefined, name, constraint: isSqlite(trace.scene) ? `${stem}_index` : name };
+}
+
+/** Whether anything but the key can skip or overrule the check. `check` leads to the query, from the function that also runs `insert`. */
+function allowsDuplicate(check: readonly Link[], insert: Link | undefined, refuses: boolean): boolean {
+  return check.some(({ file, clause, call }, depth) => {
+    const [asked, own] = [ingredientsOf(file, call), clause === insert?.clause ? insert.call : undefined];
+    const inserts = (e: Expr) => own !== undefined && contains(e.range, own.range);
+    const isAnswer = (e: Expr) => ingredientsOf(file, e).includes(call);
+    const subjectOf = (e: Expr) => textOf(file, e.range).replace(/^not |is_nil|[!=]= nil|[!() ]/g, '');
+    const isKey = (e: Expr) => subjectOf(e).endsWith('.valid?') || asked.some((part) => subjectOf(part) === subjectOf(e));
+    const operands = (e: Expr) => (e.kind === 'binary' && /^(?:and|or|&&|\|\|)$/.test(e.operator) ? [e.left, e.right] : []);
+    const joined = exprsIn(file, clause).map((e) => (e.kind === 'case' && e.subject.kind === 'tuple' ? e.subject.items : operands(e)));
+    const above = [...stepsUpFrom(file, call)].flatMap(([e, below]) => (inserts(e) || e.kind === 'with' ? [] : conditionsAt(e, below)));
+    if ([...joined.filter((all) => all.some(isAnswer)).flat(), ...above].some((e) => !isAnswer(e) && !inserts(e) && !isKey(e))) return true;
+    const passed = asked.map((e) => bindingOf(file, e)?.source).map((e) => e?.from === 'parameter' && e.clause === clause && e.index);
+    const isSwitch = (pattern: Expr, at: number) => !passed.includes(at) && !isUnderscored(pattern);
+    if (own?.kind !== 'call') return depth > 0 && clause.def.clauses.some((each) => each.clause.patterns.some(isSwitch));
+    const targetOf = (e: Expr) => calledName(e) + (e.kind === 'call' && isRepo(e) ? schemaOf(file, e.args[0]) : '');
+    const repeats = (home: typeof clause, e: Expr) => exprsIn(file, home).some((other) => other !== e && targetOf(other) === targetOf(e));
+    return (refuses ? [...file.owners.values()] : clause.def.clauses).some((home) => repeats(home, own) && !repeats(home, call));
+  });
 }
 
 /** The uses of a query's result, past its preloads. */

@@ -57,7 +57,7 @@ const validating = (filter: string, where: string): Race => ({
 test('a validation that alone has the key takes the lock, in a transaction of its caller', () => {
   const fixed = functionsOf(best(validating('o.user_id == ^new.user_id and ', '(t."user_id" = $3) AND ')));
   assert.match(fixed, /^def book\(attrs\) do\n {2}Repo\.transact\(fn ->\n {4}%Order/);
-  assert.match(fixed, /\n {2}Repo\.get\(lock\(Shop\.User, "FOR UPDATE"\), new\.user_id\)\n\n {2}taken\? =/);
+  assert.match(fixed, /\n {2}if new\.user_id, do: Repo\.get\(lock\(Shop\.User, "FOR UPDATE"\), new\.user_id\)\n\n {2}taken\? =/);
 });
 
 test('only a check for overlaps in the whole table gets one lock for all, and says so', () => {

@@ -83,3 +83,13 @@ test('code that goes on after a failed write is in doubt, and code that returns 
   for (const body of ending) assert.deepEqual(enclosure(body, helper + bonus).aborting, [], body);
   assert.deepEqual(enclosure(handling('_ -> 0'), helper, { adapter: 'ecto_sqlite3' }).aborting, []);
 });
+
+test('a new transaction must not roll back a write that a raise, a throw or an exit used to leave', () => {
+  const helpers = 'def log(x), do: Repo.insert!(x)\ndef check(x), do: x || throw(:no)';
+  const undone = ['if x, do: raise("no")', 'x || exit(:no)', 'check(x)', 'true = x.ok'].map((end) => `log(x)\n${end}`);
+  for (const body of [...undone, 'for y <- x, do: log(check(y))'])
+    assert.equal(doubtOf(enclosure(body, helpers), new Set())?.because, 'harm', body);
+  const failing = 'case Repo.insert(x) do\n{:ok, y} -> y\n{:error, _} -> raise "no"\nend';
+  for (const body of ['check(x)\nlog(x)', 'if x, do: log(x), else: raise("no")', failing])
+    assert.deepEqual(enclosure(body, helpers).undoing, [], body);
+});

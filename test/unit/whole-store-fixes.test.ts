@@ -58,6 +58,14 @@ for (const [caller, isFixed] of Object.entries(callers)) {
   });
 }
 
+test('a row update keeps its prefix, and has no fix where the Repo filters queries', () => {
+  for (const change of ['Pass.changeset', 'Ecto.Changeset.change']) {
+    const fixes = (code: string) => fixesOf(passes(change), { 'lib/pass.ex': schema, 'lib/repo.ex': `defmodule Repo do\n${code}\nend` });
+    assert.match(fixes('def pass(id, tenant), do: get!(Pass, id, prefix: tenant)'), /prefix: pass\.__meta__\.prefix/);
+    assert.equal(fixes('def prepare_query(_, query, opts), do: {visible(query), opts}'), '');
+  }
+});
+
 test('a row lock does not enclose a request that local helpers make', () => {
   const update = 'pass |> Pass.changeset(%{balance: pass.balance - 1}) |> Repo.update!()';
   const helpers = 'defp a(x), do: b(x)\n  defp b(x), do: c(x)\n  defp c(x), do: d(x)\n  defp d(x), do: e(x)';

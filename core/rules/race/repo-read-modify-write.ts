@@ -10,6 +10,7 @@ import { checksOf, unguardedIncrements } from './analysis/row-checks';
 import { isChangedInMemory, isCheckedByCaller } from './analysis/row-history';
 import { fieldUpdates, isWorth, readsOf, spendable } from './analysis/row-updates';
 import { schemaOfRow } from './edits/ecto-query';
+import { harmOfReload, usesPrefixes } from './edits/reload';
 import { guardedIncrementSuggestions, rowIncrementSuggestions } from './edits/row-increment';
 import { rowLockSuggestions } from './edits/row-lock';
 
@@ -48,11 +49,13 @@ export default {
         ...([first, ...others].some(isWorth) && !isInOwnProcess(file, update) && { severity: 'warning' as const }),
         message: `Lost update: a concurrent change to ${nounFor([field, ...others.map((other) => other.field)])} can be overwritten. ${remedyOf(increments.length > 0, checks.length > 0)}`,
         suggestions: () => {
-          const locks = read || increments.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : [];
+          const schema = schemaOfRow(code, file, row);
+          const safe = usesPrefixes(code) || harmOfReload(code, file, update, schema.module) ? [] : increments;
+          const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : [];
           // An increment computes with the stored columns too, as a reload does.
-          if (isChangedInMemory(code, [[row, file]], schemaOfRow(code, file, row).unloaded)) return locks;
+          if (isChangedInMemory(code, [[row, file]], schema.unloaded)) return locks;
           const isWhole = checks.length > 0 || !isCheckedByCaller(code, [row, file], field);
-          return [...increments, ...locks].map((each) => (isWhole ? each : { ...each, class: 'lab' as const }));
+          return [...safe, ...locks].map((each) => (isWhole ? each : { ...each, class: 'lab' as const }));
         },
         ...(read && { related: [{ message: 'The row is read here.', range: read.callee }] }),
       });

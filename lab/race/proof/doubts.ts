@@ -4,12 +4,18 @@ import type { Doubt, Enclosure, NamedPlace } from './edit';
 const named = ({ name, path, line }: NamedPlace): string => `\`${name}\` at ${path}:${line}`;
 
 /** `covered` are the ids of the probes that ran on the nodes. */
-export function doubtOf({ probes, aborting }: Enclosure, covered: ReadonlySet<string>): Doubt | undefined {
+export function doubtOf({ probes, aborting, undoing, harm }: Enclosure, covered: ReadonlySet<string>): Doubt | undefined {
+  if (harm) return harm;
   const [handled] = aborting;
   // Coverage cannot settle this: a failed validation takes the same branch, and aborts nothing.
   if (handled) {
     const reason = `the code goes on after a failure of ${named(handled)}, which would now abort the whole transaction.`;
     return { because: 'handled-failure', path: handled.path, line: handled.line, reason };
+  }
+  const [raising] = undoing;
+  if (raising) {
+    const reason = `${named(raising)} can end the call after a write, which the transaction would now roll back.`;
+    return { because: 'harm', path: raising.path, line: raising.line, reason };
   }
   const missed = probes.find(({ id }) => !covered.has(id));
   if (!missed) return undefined;

@@ -13,6 +13,8 @@ export interface Edit {
   readonly title: string;
   /** Sentences for whoever applies it. */
   readonly caveats: readonly string[];
+  /** How it can break a single call, as a sentence in lower case. Such an edit is shown, and never applied. */
+  readonly harm?: string | undefined;
   readonly files: readonly EditedFile[];
   /** It is tried next if this edit makes calls deadlock. */
   readonly afterDeadlock?: Edit;
@@ -36,13 +38,17 @@ export interface Enclosure {
   readonly probes: readonly (NamedPlace & { readonly id: string })[];
   /** The writes after whose failure the code goes on. */
   readonly aborting: readonly NamedPlace[];
+  /** What may raise, throw or exit after a write. */
+  readonly undoing: readonly NamedPlace[];
+  /** The edit's own `harm`, at the place of its finding. */
+  readonly harm?: Doubt;
   /** The waits, and the loops that write. */
   readonly slow: readonly NamedPlace[];
 }
 
 /** Why an edit that passes its races is not applied, with the place of the code or of the one failing test. */
 export interface Doubt extends Place, Pick<Rejected, 'reason'> {
-  readonly because: 'not-run' | 'handled-failure' | 'test';
+  readonly because: 'not-run' | 'handled-failure' | 'harm' | 'test';
 }
 
 /** Reports show it, and `--fix` leaves it. It is also among the edits that were `tried`. */

@@ -22,7 +22,7 @@ export interface ProofTarget {
 
 type Proven = Omit<Extract<Fix, { status: 'proven' }>, 'status' | 'tried'>;
 
-const nothingEnclosed: Enclosure = { texts: new Map(), probes: [], aborting: [], slow: [] };
+const nothingEnclosed: Enclosure = { texts: new Map(), probes: [], aborting: [], undoing: [], slow: [] };
 
 const unreadable = (error: unknown): Promise<never> => Promise.reject(new Rejection(`Netsplit cannot tell what it encloses: ${error}`));
 

@@ -19,6 +19,7 @@ export function joined(first: Edit, second: Edit): Edit {
   return {
     title: `${first.title}; for the race that this uncovers, ${continued(second.title)}`,
     caveats: [...new Set([...first.caveats, ...second.caveats])],
+    ...((first.harm ?? second.harm) && { harm: first.harm ?? second.harm }),
     files: [...files.values()],
     ...(second.afterDeadlock && { afterDeadlock: joined(first, second.afterDeadlock) }),
   };

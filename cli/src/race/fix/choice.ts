@@ -58,7 +58,10 @@ export function chooseFindings(report: Report, { only }: Fixing, root: string, n
           if (remedy !== chosen.usualRemedy) chosen.remedy = remedy;
           chosen.usualRemedy = remedy;
         },
-        enclosureOf: (edit, texts) => enclosureOf(edit, root, texts),
+        enclosureOf: async (edit, texts) => ({
+          ...(await enclosureOf(edit, root, texts)),
+          ...(edit.harm && { harm: { because: 'harm', path: file, line, reason: edit.harm } }),
+        }),
         async editsFor(failures, texts, areSeenEdited) {
           try {
             const { candidates, remedy } = await candidatesFor(failures, root, texts, undefined, areSeenEdited);

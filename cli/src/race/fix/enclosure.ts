@@ -20,7 +20,7 @@ export async function enclosureOf({ files }: Edit, root: string, texts: Readonly
 }
 
 /** `prefix` keeps the probes apart from those of other edits. `savedText` is a file as the user has it, to which the places refer. */
-export function withProbes({ acting, aborting, slow }: Enclosed, prefix: string, savedText: (path: string) => string): Enclosure {
+export function withProbes({ acting, aborting, undoing, slow }: Enclosed, prefix: string, savedText: (path: string) => string): Enclosure {
   const placeOf = (site: Site) => namedPlaceOf(site, savedText(site.file.path));
   const probes = acting.map((site, index) => ({ ...site, id: `${prefix}-${index}` }));
   const texts = [...groupBy(probes, ({ file }) => file)].map(([file, own]) => {
@@ -35,6 +35,7 @@ export function withProbes({ acting, aborting, slow }: Enclosed, prefix: string,
     texts: new Map(texts),
     probes: probes.map((probe) => ({ id: probe.id, ...placeOf(probe) })),
     aborting: aborting.map(placeOf),
+    undoing: undoing.map(placeOf),
     slow: slow.map(placeOf),
   };
 }

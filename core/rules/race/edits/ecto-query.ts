@@ -49,6 +49,7 @@ export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
     );
   const [module, name] =
     named?.kind === 'alias' ? [named.name, textOf(file, named.range)] : changer ? [changer.module, writtenModuleOf(file, changer)] : [];
-  const schema = described(file, code, module ?? (read && schemaOf(file, isRepo(read) ? read.args[0] : undefined)), schemasDefinedIn);
-  return { ...schema, name: name ?? `${textOf(file, row.range)}.__struct__`, key: schema?.key?.name ?? 'id' };
+  const home = module ?? (read && schemaOf(file, isRepo(read) ? read.args[0] : undefined));
+  const schema = described(file, code, home, schemasDefinedIn);
+  return { ...schema, module: home, name: name ?? `${textOf(file, row.range)}.__struct__`, key: schema?.key?.name ?? 'id' };
 }

@@ -20,6 +20,7 @@ import { contains, indentationAt, type TextEdit } from '../../../text/positions'
 import { isAnswer, isRepo, readsOneRow, transactionOf } from '../analysis/commits';
 import { isChangedInMemory } from '../analysis/row-history';
 import { queryMacro, schemaOfRow } from './ecto-query';
+import { harmOfReload, reloadCode, usesPrefixes } from './reload';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
 
@@ -69,6 +70,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const schema = schemaOfRow(code, file, row);
   // The reload would overwrite a changed field, or look in another tenant's table.
   if (!read && (isChangedInMemory(code, [[row, file]], schema.unloaded) || keywordValue(update.args.at(-1), 'prefix'))) return [];
+  if (!read && harmOfReload(code, file, update, schema.module)) return [];
   if (uses.length > mostUses || (read ? ingredientsOf(file, read).some(refusesLock) : schema.isKeyless)) return [];
   const found = sectionOf(file, [update, ...(read ? [read] : uses), ...guarded]);
   const section = found && withResult(file, found);
@@ -84,9 +86,10 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const prefix = prefixOf(file, repo);
   const macro = queryMacro(file, update, 'lock');
   const locking = read && lockedRead(file, read, lock);
-  const locked = `${prefix}get!(${macro.name}(${schema.name}, "${lock}"), ${name}.${schema.key})`;
+  const { get, merge } = reloadCode(name, schema.key, !read && usesPrefixes(code));
+  const locked = prefix + get(`${macro.name}(${schema.name}, "${lock}")`);
   const current = freshName(file, update, 'locked');
-  const merged = `${current} = ${locked}\n${name} = ${withColumnsOf(name, current, schema.name)}\n`;
+  const merged = `${current} = ${locked}\n${name} = ${merge(current, schema.name)}\n`;
   const reload = read ? '' : schema.unloaded?.length !== 0 ? merged : `${name} = ${locked}\n`;
   const edits = locking ? [locking.edit] : [];
   const directives = locking?.directives ?? macro.edits;
@@ -96,9 +99,10 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if (exprsOf(section).some((e) => e.kind === 'call' && isAnswer(e) && contains(e.range, update.range))) return [];
   // The reason of a rollback in a nested transaction would be lost.
   if (exprsOf(section).some((e) => e.kind === 'call' && isRepo(e) && /^transact/.test(e.name))) return [];
-  // An insert that fails in another branch would abort the transaction, and lose its error.
+  // An insert that fails in another branch would abort the transaction, and lose its error. A later `raise` would undo an insert.
   const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
-  if (exprsOf(section).some((e) => isAlternative(e) && findIn(inserts, code, file, e))) return [];
+  const isUndone = (e: Expr) => exprsOf(section).some((later) => raises(later) && precedes(file, e, later));
+  if (exprsOf(section).some((e) => (isAlternative(e) || isUndone(e)) && findIn(inserts, code, file, e))) return [];
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   const mayActLater = (call: Call): boolean => precedes(file, update, call) && leavesModule(code, file, call);
   const isEffect = (e: Expr): boolean =>
@@ -125,9 +129,7 @@ function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<Fu
 export const refusesLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
-/** Code for `row` with the columns of `current`. It keeps what a query does not load: preloads, virtual fields and `load_in_query: false`. */
-export const withColumnsOf = (row: string, current: string, schema: string): string =>
-  `Map.merge(${row}, Map.take(${current}, ${schema}.__schema__(:query_fields)))`;
+export const raises = (e: Expr): boolean => e.kind === 'call' && e.module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(e.name);
 
 export function lockedRead(file: FileFacts, read: Call, lock: string): { edit: TextEdit; directives: readonly TextEdit[] } {
   const { name: macro, edits: directives } = queryMacro(file, read, 'lock');
