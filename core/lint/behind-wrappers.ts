@@ -174,7 +174,10 @@ const pathOf = ({ code, written }: Run, { path, operation }: Expansion): readonl
     const called = (path[at + 1]?.name ?? operation).replace(/^(?:Kernel)?\./, '');
     const fn = summaryOf(code, name, arity);
     const message = `\`${splitName(name).name}/${arity}\` calls \`${called}\`.`;
-    return fn ? { message, range: fn.places.name, ...(fn.path !== written.path && { path: fn.path }) } : [];
+    if (!fn) return [];
+    const step = fn.steps.findIndex(({ calls }) => calls === operation);
+    const range = step < 0 ? fn.places.name : placeOf({ function: fn, at: step }).range;
+    return { message, range, ...(fn.path !== written.path && { path: fn.path }) };
   });
 
 const holds = ({ clauses }: FunctionDef, { range }: Finding): boolean => clauses.some(({ clause }) => contains(clause.range, range));

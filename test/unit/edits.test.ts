@@ -77,7 +77,7 @@ end`,
 /** Where the cache is cleared before the commit, and what stands there. */
 function clearedAt(sources: Sources): readonly string[] {
   return findingsIn(sources, ['lib/items.ex'])
-    .flatMap(({ rule, related = [] }) => (rule === 'told-before-commit' ? related : []))
+    .flatMap(({ rule, related = [] }) => (rule === 'told-before-commit' ? related.slice(-1) : []))
     .map(({ path = '', range }) => `${path} ${sources.at(path)?.text.slice(range.start, range.end)}`);
 }
 

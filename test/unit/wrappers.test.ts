@@ -42,7 +42,7 @@ test('a finding stands in the function that makes the mistake, with the wrappers
     Front: 'defdelegate dial(node), to: Peers',
     Boot: 'def join(node), do: if(Front.dial(node), do: :joined, else: :alone)\ndef sure?(node), do: Front.dial(node) == true',
   });
-  const related = ['lib/Front.ex: dial `dial/1` calls `Peers.dial`.', 'lib/Peers.ex: dial `dial/1` calls `Node.connect`.'];
+  const related = ['lib/Front.ex: dial `dial/1` calls `Peers.dial`.', 'lib/Peers.ex: Node.connect `dial/1` calls `Node.connect`.'];
   assert.deepEqual(findings, [{ at: 'lib/Boot.ex: Front.dial(node)', related, edits: 1, severity: 'info' }]);
 });
 
