@@ -144,7 +144,7 @@ function budgetNotice({ runsTests }: Planner, { budgetMs, toFix }: RaceOptions):
   const before = runsTests
     ? 'Compiling and recording the tests come first and have no limit; trying further pairs adds up to a quarter of the budget.'
     : 'Compiling and starting the nodes come first and have no limit.';
-  return `--time-budget covers only the races. ${before}${toFix ? ' Proving edits gets the same time again.' : ''}`;
+  return `The time budget covers only the races. ${before}${toFix ? ' Proving edits gets the same time again.' : ''}`;
 }
 
 /** Adds to `ran` the functions of `modules` that the scenario runs. */
