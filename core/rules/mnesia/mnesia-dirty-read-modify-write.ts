@@ -15,6 +15,7 @@ export default {
   category: 'consistency',
   severity: 'warning',
   hasSuggestions: true,
+  yieldsTo: ['kv-get-then-put'],
   triggers: { calls: [':mnesia.dirty_write', ':mnesia.write'] },
 
   *check(file, { project }) {
