@@ -268,7 +268,7 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
   [
     'a name in a branch',
     { A: 'def start_link(all?), do: Agent.start_link(fn -> 1 end, name: if(all?, do: {:global, A}, else: A))' },
-    'global-name A in A',
+    'global-name A',
   ],
   ['a tuple that names no process', { A: 'def f, do: Limits.count(Scopes.all())', Scopes: 'def all, do: {:global, :requests}' }],
 
