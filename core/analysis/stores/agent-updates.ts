@@ -5,24 +5,28 @@ import { type Call, type Clause, calledName, children, descendants, type Expr, i
 import { bindingOf, pathOf } from '../values/bindings';
 import { dependenciesOf, precedes, sameValue } from '../values/data-flow';
 import { allOrigins, originsOf } from '../values/origins';
+import { type Site, sitesOf } from './helper-calls';
 import { changesValue, type LostUpdate, sameOrAbsent } from './lost-updates';
 
 export function agentUpdates(file: FileFacts): readonly LostUpdate[] {
-  return collect(callsTo(file, ['Agent.update', 'Agent.cast']), (call) => {
-    const [store, fun] = call.args;
+  const [gets, writes] = [['Agent.get'], ['Agent.update', 'Agent.cast']].map((names) =>
+    callsTo(file, names).flatMap((call) => sitesOf(file, call)),
+  );
+  const reads = new Map<Expr, Site>(gets?.map((site) => [site.call, site]));
+  return collect(writes ?? [], ({ operation, call, given }) => {
+    const [store, fun] = operation.args.map(given);
     const clause = onlyClauseOf(fun);
     if (!store || isStartedHere(file, store)) return [];
-    for (const { key, value } of clause ? overwrittenBy(file, clause) : putByName(call)) {
+    for (const overwrite of clause ? overwrittenBy(file, clause) : putByName(operation)) {
+      const [key, value] = [overwrite.key && given(overwrite.key), given(overwrite.value)];
       const inputs = [...dependenciesOf(file, value)];
-      const isRead = (read: Expr): read is Call =>
-        read.kind === 'call' &&
-        calledName(read) === 'Agent.get' &&
-        precedes(file, read, call) &&
-        sameOrAbsent(file, read.args[0], store) &&
-        changesValue(file, value, read) &&
-        (!key || [...inputs, ...descendants(read)].some((input) => selects(file, input, key)));
-      const read = inputs.find(isRead);
-      if (read) return { read: { call: read, store, key }, write: { call, store, key, value } };
+      const isRead = (read: Site): boolean =>
+        precedes(file, read.call, call) &&
+        sameOrAbsent(file, read.operation.args.map(read.given)[0], store) &&
+        changesValue(file, value, read.call) &&
+        (!key || [...inputs, ...descendants(read.operation)].some((input) => selects(file, input, key, read)));
+      const read = inputs.flatMap((e) => reads.get(e) ?? []).find(isRead);
+      if (read) return { read: { call: read.call, store, key }, write: { call, store, key, value } };
     }
     return [];
   });
@@ -62,9 +66,9 @@ function overwrittenBy(file: FileFacts, clause: Clause): readonly Overwrite[] {
 }
 
 /** Whether the expression takes this key out of a map. */
-function selects(file: FileFacts, e: Expr, key: Expr): boolean {
+function selects(file: FileFacts, e: Expr, key: Expr, { given }: Site): boolean {
   const name = key.kind === 'atom' ? key.value : key.kind === 'field' ? key.name : undefined;
-  const isKey = (other: Expr | undefined) => other && sameValue(file, (other.kind === 'list' && other.items.at(-1)) || other, key);
+  const isKey = (other: Expr | undefined) => other && sameValue(file, given((other.kind === 'list' && other.items.at(-1)) || other), key);
   if (e.kind === 'field') return e.name === name;
   const asked =
     e.kind === 'list'
