@@ -122,13 +122,20 @@ function unquoted(text: string): string {
   return inQuotes ?? text.replace(/^:(?!:)/, '');
 }
 
+/** A quote is optional, but spaces beside it require it. Otherwise the JSON key `node":` would match the words `node :"a@b"`. */
+function gapBetween(before: string, after: string): string {
+  if (/[ …^]/.test(before + after)) return '';
+  if (/["']/.test(before)) return `(?:(?<=["'])${straySpaces})?`;
+  return /["']/.test(after) ? `(?:${straySpaces}(?=["']))?` : straySpaces;
+}
+
 export function compileTemplate(template: string): Template {
   const tokens = template.split(/(<[a-z]+>|[ …"'^$]|(?<=[ {[(]):(?=[a-z]))/).filter((token) => token !== '');
   const parts = tokens.map((token, index) =>
     // After a quote, a colon ends a key of JSON and begins no atom.
     token === ':' && tokens[index - 1] === '"' ? literal(token) : partOf(token, index === tokens.length - 1),
   );
-  const gaps = tokens.map((token, index) => (/[ …^]/.test(`${tokens[index - 1] ?? ' '}${token}`) ? '' : straySpaces));
+  const gaps = tokens.map((token, index) => gapBetween(tokens[index - 1] ?? ' ', token));
   const regex = new RegExp(parts.map(({ pattern }, index) => `${gaps[index]}(${pattern})`).join(''), 'y');
   const firstVariable = tokens.findIndex((token, index) => token === '…' || parts[index]?.hole !== undefined);
   const leading = parts.slice(0, Math.min(firstVariable < 0 ? parts.length : firstVariable, 5));
