@@ -22,4 +22,12 @@ defmodule Tickets.Prices do
       conflict_target: [:concert_id, :row]
     )
   end
+
+  @doc "Refreshes the overview of prices, on one node at a time."
+  def refresh_overview do
+    Repo.query!("SELECT pg_advisory_lock(1)")
+    Repo.query!("REFRESH MATERIALIZED VIEW price_overview")
+  after
+    Repo.query!("SELECT pg_advisory_unlock(1)")
+  end
 end
