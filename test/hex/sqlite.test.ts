@@ -21,8 +21,8 @@ test('races and crashes are found from the tests, and a saved lost update passes
     [
       'error race-not-serializable lib/faulty.ex',
       'error race-not-serializable lib/faulty.ex',
-      'warning race-half-done lib/faulty.ex',
       'error race-not-serializable lib/stock.ex',
+      'warning race-half-done lib/faulty.ex',
     ],
     found.text,
   );
