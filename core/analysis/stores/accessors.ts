@@ -3,11 +3,11 @@
 import { callsAt, callsIn, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, calledName, type Expr, onlyClauseOf, tupleItems } from '../../elixir/ir';
 import { argumentOf, libraryFunctionOf } from '../../libraries/functions';
-import { type CallSite, calleesOf, callSiteOf, callSitesInFunction, depth, libraryOf, placeOf, stepAt } from '../calls/call-graph';
+import { type CallSite, calleesOf, callSiteOf, callSitesInFunction, depth, keyOf, libraryOf, placeOf, stepAt } from '../calls/call-graph';
 import { defineFlow, findNamed } from '../solver/flow';
 import { waysTo } from '../solver/ways';
 import { lastPart } from '../sources/project-sources';
-import type { Code } from '../summaries/project-code';
+import { type Code, onceInCode } from '../summaries/project-code';
 import { definitionOf } from '../values/data-flow';
 import { constantOf } from '../values/evaluation/evaluate';
 import { parameterAt } from '../values/flow/backward';
@@ -46,18 +46,24 @@ function accessedBy(file: FileFacts, call: Call): Address {
 
 const accessedAt = (file: FileFacts, start: number): readonly Address[] => callsAt(file, start).map((call) => accessedBy(file, call));
 
+const knownAddresses = onceInCode<string, readonly Address[]>();
+
 /** The addresses that a call reads or writes, itself or through functions of the project. */
 function addressesBehind(code: Code, file: FileFacts, call: Call, nounOf: typeof nounOfRead): readonly Address[] {
   const start = callSiteOf(file, call);
   const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap(callSitesInFunction));
-  if (!start || callees(start).length === 0) return [accessedBy(file, call)];
-  const found = [...waysTo([start], { callers: callees, limits: { hops: depth + 1 } })].flatMap(({ site, end }) => {
-    const backing = end && backingOf(code, stepAt(site));
-    const isAccess = backing?.has('server') || backing?.has('cast') || nounOf(lastPart(stepAt(site).calls).replace('!', '')) !== undefined;
-    if (!backing?.size || !isAccess) return [];
-    const { path, range } = placeOf(site);
-    return code.gatherIn(path, findNamed('store address', range.start, accessedAt)) as readonly Address[];
-  });
+  const called = start && !libraryOf(code, stepAt(start)) ? calleesOf(code, stepAt(start)) : [];
+  if (!start || called.every(({ steps }) => steps.length === 0)) return [accessedBy(file, call)];
+  const found = knownAddresses(code, `${nounOf === nounOfRead} ${called.map(keyOf).join()}`, () =>
+    [...waysTo([start], { callers: callees, limits: { hops: depth + 1 } })].flatMap(({ site, end }) => {
+      const backing = end && backingOf(code, stepAt(site));
+      const isAccess =
+        backing?.has('server') || backing?.has('cast') || nounOf(lastPart(stepAt(site).calls).replace('!', '')) !== undefined;
+      if (!backing?.size || !isAccess) return [];
+      const { path, range } = placeOf(site);
+      return code.gatherIn(path, findNamed('store address', range.start, accessedAt)) as readonly Address[];
+    }),
+  );
   return found.length > 0 ? found : [''];
 }
 

@@ -89,11 +89,18 @@ function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
   return source?.from === 'argument' ? { of: source.fn, index: source.index, path: [...source.path, ...path] } : undefined;
 }
 
+const knownWrites = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
+
 /** Where the module sets a field or a place of a tuple from the wall clock; nowhere if it keeps a hybrid logical clock there. */
 function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
+  const key = JSON.stringify(part);
+  const known = knownWrites(module).get(key);
+  if (known) return known;
   const itemOf = (e: Expr) => (part.step === 'tuple' && !patternIds(file).has(e.id) && tupleItems(e, part.size)[part.index]) || [];
   const written = part.step === 'key' ? fieldWritesIn(file, module, part.key) : exprsIn(file, module).flatMap(itemOf);
-  return written.some(isHybrid) ? [] : written.filter((value) => isReading(file, value, 'wall'));
+  const writes = written.some(isHybrid) ? [] : written.filter((value) => isReading(file, value, 'wall'));
+  knownWrites(module).set(key, writes);
+  return writes;
 }
 
 /** The clock reading that both sides come from, where one side arrives from another node and the other is stored. */

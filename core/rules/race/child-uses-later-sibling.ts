@@ -7,8 +7,8 @@ import { type Code, codeAround, onceInCode } from '../../analysis/summaries/proj
 import type { Step } from '../../analysis/summaries/summary';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
-import { calledName, isAlias, tupleItems } from '../../elixir/ir';
+import { addToGroup, ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
+import { calledName, type Expr, isAlias, tupleItems } from '../../elixir/ir';
 import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
 import { type Child, childrenIn } from '../../project/children';
@@ -62,12 +62,18 @@ export default {
 function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly Child[]): Iterable<Finding> {
   const nameOf = ({ module, range }: Child): string =>
     constantOf(file, optionsIn(file, tupleItems(exprsAt(file, range).at(-1))[1]).get('name')) ?? module;
+  const earlier = new Map<Expr, Child[]>();
   for (const [at, registry] of children.entries()) {
-    for (const child of registry.module === 'Registry' ? children.slice(0, at) : []) {
+    const list = exprsAt(file, registry.range)
+      .flatMap((e) => [...ancestorsOf(file, e)])
+      .filter(({ kind }) => kind === 'list')
+      .at(-1);
+    if (!list) continue;
+    for (const child of registry.module === 'Registry' ? (earlier.get(list) ?? []) : []) {
       const started = startedOnDemand(code).filter(({ supervisor, restart }) => supervisor === nameOf(child) && restart !== 'temporary');
       const joined = [child, ...started].flatMap(({ module }) => described(file, code, module, registriesJoinedIn) ?? []);
       const use = joined.find(({ name }) => name === nameOf(registry));
-      if (!use || !listAround(file, [child.range, registry.range])) continue;
+      if (!use) continue;
       yield {
         range: child.range,
         message: `Child order race: \`${lastPart(nameOf(registry))}\` starts later and stops earlier than the processes that register in it. Move this child after it in the list.`,
@@ -75,6 +81,7 @@ function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly
         suggestions: () => (children[at - 1] === child ? startAfter(file, child.range, registry.range) : []),
       };
     }
+    addToGroup(earlier, list, registry);
   }
 }
 

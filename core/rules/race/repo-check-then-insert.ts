@@ -4,7 +4,7 @@ import { ownProcessOf, ranked } from '../../analysis/ranking';
 import { guardAt } from '../../analysis/stores/guards';
 import { transactionAround } from '../../analysis/stores/locks';
 import { described } from '../../analysis/summaries/descriptions';
-import { type Code, codeAround } from '../../analysis/summaries/project-code';
+import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -61,11 +61,13 @@ const refusal = (isUnique: true | undefined): string =>
 /** Whether the second request has seconds and not microseconds: another system is asked between the look-up and the insert, or before the commit. */
 function waitsMeanwhile(code: Code, file: FileFacts, body: Expr, { asked, insert }: ConditionalInsert): boolean {
   const until = transactionAround(file, insert)?.range.end ?? insert.range.start;
-  return callSitesIn(file, body).some((site) => {
-    const { start } = placeOf(site).range;
-    return start > asked.callee.start && start < until && start !== insert.callee.start && requests(code, site);
-  });
+  const starts = knownRequests(code, body, () =>
+    callSitesIn(file, body).flatMap((site) => (requests(code, site) ? placeOf(site).range.start : [])),
+  );
+  return starts.some((start) => start > asked.callee.start && start < until && start !== insert.callee.start);
 }
+
+const knownRequests = onceInCode<Expr, readonly number[]>();
 
 /** `id` is the primary key as `Repo.get` calls it, and `key` that of `@primary_key {:code, :string, []}`. */
 function uniquenessOf(

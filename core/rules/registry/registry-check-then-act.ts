@@ -2,10 +2,10 @@ import { ownProcessOf } from '../../analysis/ranking';
 import { alreadyStarted, fatesOf, outcomesOf } from '../../analysis/solver/outcomes';
 import { lockOver, namedLockOver } from '../../analysis/stores/guards';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { branchesOf, calledFunction, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
+import { branchesOf, calledFunction, clausesCalledBy, exprsRunBy, resultsOf } from '../../analysis/values/data-flow';
 import { comesOnlyFrom } from '../../analysis/values/origins';
 import { answersOf, branchesFor, isDiscarded, patternsMatching, takesError } from '../../analysis/values/result-branches';
-import { callsTo, type FileFacts, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
+import { callsTo, type FileFacts, firstFrom, functionClauseOf, groupBy, onceFor, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isAtom } from '../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../libraries/functions';
 import type { Related, Rule } from '../../lint/rule';
@@ -54,10 +54,17 @@ export default {
 } satisfies Rule;
 
 /** The last look before a start is the one that counts. */
-const lookupBefore = (file: FileFacts, start: Call): Call | undefined =>
-  callsTo(file, allLookups, functionClauseOf(file, start))
-    .filter(({ range }) => range.end <= start.range.start)
-    .at(-1);
+function lookupBefore(file: FileFacts, start: Call): Call | undefined {
+  const lookups = lookupsByClause(file).get(functionClauseOf(file, start)) ?? [];
+  return lookups[firstFrom(lookups, start.range.start + 1, ({ range }) => range.end) - 1];
+}
+
+const lookupsByClause = onceFor((file: FileFacts) =>
+  groupBy(
+    [...callsTo(file, allLookups)].sort((a, b) => a.range.end - b.range.end),
+    (call) => functionClauseOf(file, call),
+  ),
+);
 
 type Lookup = ReturnType<typeof missedLookupsIn>[number];
 
@@ -82,7 +89,11 @@ function failsLoser(code: Code, file: FileFacts, { call, registry, branches }: L
   const mayBeRefused =
     !/^start(?:_link)?$/.test(start.name) || !!(nameOfStart(file, start) ?? placeOfClusterName(file, code, start.module ?? ''));
   if (bodies.length === 0) return mayBeRefused && fatesOf(code, file, start, alreadyStarted).some(({ kind }) => kind === 'unmatched');
-  const looksAgain = exprsRunBy(file, bodies).some((e) => isLookup(e) || calledName(e) === calledName(call));
+  const own = functionClauseOf(file, call)?.clause;
+  const isOwn = (e: Expr): boolean => e === own;
+  const looksAgain = exprsRunBy(file, bodies, isOwn).some(
+    (e) => isLookup(e) || calledName(e) === calledName(call) || clausesCalledBy(file, e).some(isOwn),
+  );
   return !looksAgain && !bodies.flatMap(resultsOf).some(isSuccess);
 }
 

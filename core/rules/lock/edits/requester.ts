@@ -4,7 +4,7 @@ import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../../analysis/values/lock-arguments';
-import { callsTo, enclosing, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
+import { callsTo, enclosing, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
 import type { Call, Expr, Tuple } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, suggestFix } from '../../../lint/edits/code';
@@ -88,12 +88,14 @@ function mayEqual(a: Shape, b: Shape): boolean {
   return a.items.length === b.items.length && a.items.every((item, i) => mayEqual(item, b.items[i] ?? null));
 }
 
-const releasesIn = (file: FileFacts): readonly Shape[] =>
-  callsTo(file, [':global.del_lock']).map(({ args: [id] }) => resourceOf(file, id && definitionOf(file, id)));
+const releasesIn = onceFor((file: FileFacts): readonly Shape[] =>
+  callsTo(file, [':global.del_lock']).map(({ args: [id] }) => resourceOf(file, id && definitionOf(file, id))),
+);
 
 /** Whether some `del_lock` may be for the resource of this `set_lock`. One in a file that does not parse may be for any. */
 export function mayBeDeleted(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
   const released = [...releasesIn(file), ...(project?.code.gatherCalling(':global.del_lock', releasesIn) ?? [])];
   if (released.length === 0) return project?.code.mayCall(':global.del_lock') === true;
-  return released.some((resource) => mayEqual(resource, resourceOf(file, id && definitionOf(file, id))));
+  const locked = resourceOf(file, id && definitionOf(file, id));
+  return released.some((resource) => mayEqual(resource, locked));
 }

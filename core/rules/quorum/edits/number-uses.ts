@@ -65,7 +65,7 @@ const numberFlow: Onward<LocalUse> = {
     // A state or a message leaves the function, and comes back in another one.
     const key = path.at(-1);
     const isOption = kind === 'operand' && e.kind === 'list';
-    if (key?.startsWith('.') && !isOption) return readsOfKey(file, key);
+    if (key?.startsWith('.') && !isOption) return readsOfKey(readsIn(file).get(key) ?? [], file);
     if (kind === 'returned') {
       const def = functionClauseOf(file, by)?.def;
       return def?.callback ? 'other' : def ? { returnedBy: fullNameOf(def) } : [];
@@ -75,8 +75,9 @@ const numberFlow: Onward<LocalUse> = {
   },
 };
 
-const readsOfKey = (file: FileFacts, key: string): readonly Part[] =>
-  (readsIn(file).get(key) ?? []).flatMap((e): readonly Part[] => (e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]]));
+const readsOfKey = onceFor((reads: readonly Expr[], file: FileFacts): readonly Part[] =>
+  reads.flatMap((e): readonly Part[] => (e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]])),
+);
 
 const readsIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => nameReadBy(file, e)));
 

@@ -201,7 +201,7 @@ function clearedBeforeWrite(file: FileFacts, code: Code): readonly Early[] {
         clearing.length > 0 ? calls.filter((call) => findIn(changes, code, file, call, 1) && !clearedBy(code, file, call)) : [];
       const last = writing.at(-1);
       const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
-      const writesFor = onceByName((cache) => writing.filter((write) => mayHoldRowsOf(code, cache, schemasChangedBy(code, file, write))));
+      const writesFor = onceByName((cache) => writing.filter((write) => mayHoldRowsOf(code, file, cache, write)));
       const early = clearing.find(
         (each) =>
           last !== undefined &&
@@ -249,14 +249,16 @@ function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet
 const schemasHeld = onceForName<readonly string[]>();
 
 /** False if the schemas of the write and those that fill the cache are known, and differ. */
-function mayHoldRowsOf(code: Code, cache: string, written: ReadonlySet<string>): boolean {
+function mayHoldRowsOf(code: Code, file: FileFacts, cache: string, write: Call): boolean {
   const held =
-    cache === '' || written.size === 0
+    cache === ''
       ? []
       : schemasHeld(code, cache, () => [
           ...new Set(contentsOf(code, cache).fillers.flatMap((fn) => [...schemasIn(code, fn, new Set(['reads rows']))])),
         ]);
-  return held.length === 0 || held.some((schema) => written.has(schema));
+  if (held.length === 0) return true;
+  const written = schemasChangedBy(code, file, write);
+  return written.size === 0 || held.some((schema) => written.has(schema));
 }
 
 /** Whether what both are given comes from the same variable. */

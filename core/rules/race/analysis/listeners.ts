@@ -6,7 +6,7 @@ import { described, perFunction } from '../../../analysis/summaries/descriptions
 import type { Code } from '../../../analysis/summaries/project-code';
 import { clausesOf, definitionOf } from '../../../analysis/values/data-flow';
 import { isTuple, overlap, type Shape, shapeOfPattern } from '../../../analysis/values/pattern-matching';
-import { collect, type FileFacts } from '../../../elixir/facts';
+import { collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { libraryFunctionOf } from '../../../libraries/functions';
 
 /** Finds a query in a clause of `handle_info/2` that matches the message. `given` replaces a tag that is a parameter. */
@@ -32,11 +32,12 @@ function labelOf(shape: Shape): string | undefined {
 
 const headsIn = (file: FileFacts) => perFunction(file, (def) => clausesOf(def).map(({ patterns }) => shapeOfPattern(patterns[0])));
 
-const messagesIn = (file: FileFacts) =>
+const messagesIn = onceFor((file: FileFacts) =>
   collect(file.exprs, (e) => {
     const library = e.kind === 'call' ? libraryFunctionOf(e) : undefined;
     if (e.kind !== 'call' || library?.does !== 'tells all nodes') return [];
     const value = shapeOfPattern(definitionOf(file, e.args[library.value ?? -1] ?? e));
     const shape: Shape = library.isEvent ? value && { kind: 'map', name: 'Broadcast', fields: { event: value } } : value;
     return { start: e.callee.start, shape };
-  });
+  }),
+);

@@ -7,7 +7,7 @@ import { exprsRunBy, resultsOf } from '../../../analysis/values/data-flow';
 import { notFoundBranches } from '../../../analysis/values/not-found-branches';
 import { emptyList, type Shape, shapeOfPattern } from '../../../analysis/values/pattern-matching';
 import { isCompared, takesError } from '../../../analysis/values/result-branches';
-import { callsTo, type FileFacts } from '../../../elixir/facts';
+import { callsTo, type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import { type Call, calledName, callsBelow, type Expr } from '../../../elixir/ir';
 import { lookupOf, lookups } from '../../../project/usage/cluster-names';
 
@@ -50,6 +50,11 @@ export const missedLookupsIn = (file: FileFacts, code: Code) =>
     const miss = isLookup(call) ? missOf(file, call) : isHelper && described(file, code, calleeOf(call), missesIn);
     if (!miss) return [];
     const { branches } = onMiss(file, call, miss.shape);
-    const calls = new Set([...branches.flatMap(callsBelow), ...exprsRunBy(file, branches).filter((e) => e.kind === 'call')]);
+    // A retry repeats the lookup, so the rest of its clause does not follow from this miss.
+    const own = functionClauseOf(file, call)?.clause;
+    const calls = new Set([
+      ...branches.flatMap(callsBelow),
+      ...exprsRunBy(file, branches, (e) => e === own).filter((e) => e.kind === 'call'),
+    ]);
     return { call, registry: miss.registry, branches, calls };
   });
