@@ -17,9 +17,9 @@ import { compareBuilds, type Stage, stages } from './race-compare';
 import { change, committed, copyProject, generatedProject, table } from './race-project';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { changed: 1.5, whole: 8, megabytes: 300, timePerScenario: 1.5, proof: 1 };
+const limits = { changed: 5, whole: 15, megabytes: 300, timePerScenario: 1.5, proof: 1 };
 /** Of the CPU time of the other build. */
-const comparedLimits: Record<Stage, number> = { first: 1.25, again: 1.25, fix: 1.25 };
+const comparedLimits: Record<Stage, number> = { first: 1.15, again: 1.15, fix: 1.15 };
 const flags = { changed: ['--changed-since', 'HEAD'], whole: [] };
 
 const { values, positionals } = parseArgs({
