@@ -33,7 +33,8 @@ export default {
 
 /** Whether the process comes from a look-up. */
 function isFound(file: FileFacts, { args: [target] }: Call): boolean {
-  return /^(?:whereis|lookup)(?:_|$)/.test(callBehind(file, target)?.name ?? '');
+  const call = callBehind(file, target);
+  return [call, call?.replaces].some((each) => /^(?:whereis|lookup)(?:_|$)/.test(each?.name ?? ''));
 }
 
 /** Whether the function has more left to do than to log. */
