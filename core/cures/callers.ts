@@ -1,11 +1,13 @@
 /** What the callers of edited code do around it. */
 
 import { callersOfFunction, keyOf, stepAt, summaryAround } from '../analysis/calls/call-graph';
+import { byFunction, sitesLeadingTo } from '../analysis/solver/ways';
+import { lastPart } from '../analysis/sources/project-sources';
 import type { FileFacts, FunctionDef } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { type Located, referencesTo } from '../rules/race/analysis/row-history';
 import { isOwnTransaction } from './effects';
-import { fileAt, lastPartOf, type Scene } from './scene';
+import { fileAt, type Scene } from './scene';
 
 /** The calls and captures of a function, as expressions of the scene's files. */
 export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readonly Located[] =>
@@ -14,7 +16,7 @@ export const callsOf = (scene: Scene, home: FileFacts, def: FunctionDef): readon
     return [file.byId[e.id] ?? e, file];
   });
 
-const opens = (name: string): boolean => /(?:^repo|Repo)\.transact|^Ecto\.Multi\./.test(name) || isOwnTransaction(lastPartOf(name));
+const opens = (name: string): boolean => /(?:^repo|Repo)\.transact|^Ecto\.Multi\./.test(name) || isOwnTransaction(lastPart(name));
 
 /** Whether several functions call the one around `e`, and each goes on to update a row. A lock there serves them all, and delays no reader. */
 export function servesOnlyWriters({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
@@ -29,12 +31,6 @@ export function servesOnlyWriters({ project: { code } }: Scene, file: FileFacts,
 export function mayRunInTransaction({ project: { code } }: Scene, file: FileFacts, e: Expr): boolean {
   const isWrapper = (name: string) => code.functionsNamed(name).some(({ steps }) => steps.some(({ calls }) => opens(calls)));
   const own = summaryAround(file, e);
-  const reached = new Map(own ? [[keyOf(own), own]] : []);
-  for (const fn of reached.values()) {
-    for (const site of callersOfFunction(code, fn)) {
-      if (stepAt(site).under.some((name) => opens(name) || isWrapper(name))) return true;
-      reached.set(keyOf(site.function), site.function);
-    }
-  }
-  return false;
+  const ways = sitesLeadingTo(own ? callersOfFunction(code, own) : [], { ...byFunction(code), key: (site) => keyOf(site.function) });
+  return ways.some((site) => stepAt(site).under.some((name) => opens(name) || isWrapper(name)));
 }

@@ -6,8 +6,8 @@ import { isSetInMemory } from '../rules/race/analysis/row-history';
 import type { Evidence, SeenStep } from '../text/race-evidence';
 import { enumerated } from '../text/words';
 import { callsOf } from './callers';
-import { allStaleReads, isRead, staleReadsOf, stepsAfter } from './conflicts';
-import { costs, type Draft, editsIn, helper } from './draft';
+import { allStaleReads, isRead, stepsAfter } from './conflicts';
+import { costs, type Draft, distinctBy, editsIn, helper } from './draft';
 import { takesChangesetError } from './new-answer';
 import { nameOf } from './row-lock';
 import { mentionsOf, type Trace, traceOf } from './rows';
@@ -25,7 +25,7 @@ interface Conditional {
 export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]): readonly Draft[] {
   if (isEcto2(scene)) return [];
   const found = failures.map((evidence) => conditionalsFor(scene, evidence));
-  const all = [...new Map(found.flat().map((each) => [each.write.call, each])).values()];
+  const all = distinctBy(found.flat(), ({ write }) => write.call);
   const edits = all.map(editsOf);
   if (found.some(({ length }) => length === 0) || edits.includes(undefined)) return [];
   const listed = (names: readonly string[]) => enumerated([...new Set(names)]);
@@ -48,13 +48,12 @@ export function conditionalUpdates(scene: Scene, failures: readonly Evidence[]):
 function conditionalsFor(scene: Scene, evidence: Evidence): readonly Conditional[] {
   const traces = evidence.calls.map((call) => traceOf(scene, evidence, call));
   const updated = evidence.calls.flatMap(({ steps }) => steps.flatMap(({ does, tables }) => (does === 'update' ? tables.slice(0, 1) : [])));
-  const options = [...new Set(updated.filter((table) => allStaleReads(evidence).some(({ read }) => read.tables[0] === table)))].map(
-    (table) =>
-      traces.flatMap((trace) => {
-        const reads = staleReadsOf(trace.call, evidence).filter(({ tables }) => tables[0] === table);
-        const update = reads[0] && stepsAfter(reads[0], trace.call).find(({ does, tables }) => does === 'update' && tables[0] === table);
-        return update ? [conditionalOf(trace, table, update)] : [];
-      }),
+  const options = [...new Set(updated)].map((table) =>
+    traces.flatMap((trace) => {
+      const read = trace.staleReads.find(({ tables }) => tables[0] === table);
+      const update = read && stepsAfter(read, trace.call).find(({ does, tables }) => does === 'update' && tables[0] === table);
+      return update ? [conditionalOf(trace, table, update)] : [];
+    }),
   );
   return options.find((all): all is Conditional[] => all.length > 0 && !all.includes(undefined)) ?? [];
 }
@@ -81,27 +80,24 @@ function conditionalOf(trace: Trace, table: string, update: SeenStep): Condition
   return column === undefined ? undefined : { write, table, column, equalsLock };
 }
 
+const filterFunction = (name: string): string => elixir`
+  # Adds \`field = <the value that was read>\` to the WHERE of the update.
+  defp ${name}(%Ecto.Changeset{data: data, filters: filters} = changeset, field) do
+    %{changeset | filters: Map.put(filters, field, Map.fetch!(data, field))}
+  end`;
+
 function editsOf({ write, column }: Conditional) {
   const { link, call, index } = write;
   const { file } = link;
-  const filter = helper(
-    file,
-    call,
-    'if_unchanged',
-    (name) => elixir`
-      # Adds \`field = <the value that was read>\` to the WHERE of the update.
-      defp ${name}(%Ecto.Changeset{data: data, filters: filters} = changeset, field) do
-        %{changeset | filters: Map.put(filters, field, Map.fetch!(data, field))}
-      end`,
-  );
+  const filter = helper(file, call, 'if_unchanged', filterFunction);
   const [changeset, option] = [call.args[index], `stale_error_field: :${column}`];
   if (!changeset) return undefined;
   if (call.piped && index === 0) {
-    const [filtered, options] = [passedThrough(file, call, 0, filter.code, `:${column}`), withOptions(file, write, [option])];
-    return filtered && options && editsIn(file, [filtered, ...options, ...filter.edits]);
+    const [filtered, options] = [passedThrough(file, call, 0, filter.name, `:${column}`), withOptions(write, [option])];
+    return filtered && options && editsIn(file, [filtered, options, ...filter.edits]);
   }
   const code = codeOf(file, changeset.range);
-  const filtered = code.includes('\n') ? `${code}\n|> ${filter.code}(:${column})` : `${filter.code}(${code}, :${column})`;
+  const filtered = code.includes('\n') ? `${code}\n|> ${filter.name}(:${column})` : `${filter.name}(${code}, :${column})`;
   const spliced = call.args.length === index + 1 ? spliceArguments(file, call, index, 1, [filtered, option], changeset.range) : undefined;
   return spliced && editsIn(file, [spliced, ...filter.edits]);
 }

@@ -30,7 +30,8 @@ export type KeyCondition = Extract<Condition, { test: 'parameter' | 'list' }>;
 export const keyConditionsOf = ({ conditions = [] }: SeenStep): readonly KeyCondition[] =>
   conditions.filter((each): each is KeyCondition => each.test === 'parameter' || each.test === 'list');
 
-export const parentOf = ({ table, column }: KeyCondition, { tables }: Evidence): string | undefined => tables[table]?.references[column];
+export const parentTableOf = ({ table, column }: KeyCondition, { tables }: Evidence): string | undefined =>
+  tables[table]?.references[column];
 
 export const isByKey = (read: SeenStep, { tables }: Evidence): boolean =>
   read.argument !== undefined ||
@@ -64,7 +65,7 @@ function parentsOf(read: SeenStep, evidence: Evidence): readonly string[] {
   const { tables } = evidence;
   const shared = keyConditionsOf(read).filter(({ table, column }) => tables[table]?.twins?.columns.includes(column) ?? true);
   const parents = shared.flatMap((condition) => {
-    const table = parentOf(condition, evidence);
+    const table = parentTableOf(condition, evidence);
     return table === undefined ? [] : [{ table, isList: condition.test === 'list' }];
   });
   const isAbove = (table: string) =>

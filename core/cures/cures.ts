@@ -6,7 +6,7 @@ import type { Evidence } from '../text/race-evidence';
 import { continued } from '../text/words';
 import type { Candidate } from './candidate';
 import { conditionalUpdates } from './conditional-update';
-import { costs, type Draft, type FileEdit } from './draft';
+import { costs, type Draft, distinctBy, type FileEdit } from './draft';
 import { oneTransaction } from './one-transaction';
 import { reloaded, rowLocks } from './row-lock';
 import type { Scene } from './scene';
@@ -60,9 +60,8 @@ function draftsFor(scene: Scene, races: readonly Evidence[]): readonly Draft[] {
 }
 
 /** Two functions of a module may need the same directive or private function. */
-const distinct = (edits: Draft['edits']): Draft['edits'] => [
-  ...new Map(edits.map((edit) => [JSON.stringify([edit.path, edit.range.start, edit.range.end, edit.newText]), edit])).values(),
-];
+const distinct = (edits: Draft['edits']): Draft['edits'] =>
+  distinctBy(edits, ({ path, range, newText }) => JSON.stringify([path, range.start, range.end, newText]));
 
 /** A second `import … only:` of a module would replace the first. */
 function withOneImport(edits: Draft['edits']): Draft['edits'] {

@@ -1,14 +1,14 @@
 /** Parts the statements that move into a transaction from the mail and broadcasts at their end, which wait for its commit. */
 import { usesVariableBoundIn } from '../analysis/values/bindings';
 import { clausesOf, resultsOf } from '../analysis/values/data-flow';
-import { variablesNaming } from '../analysis/values/pattern-matching';
+import { namesTag, variablesNaming } from '../analysis/values/pattern-matching';
 import { type FileFacts, parentOf, textOf } from '../elixir/facts';
-import { type Call, type Expr, soleStatementOf, tagOf } from '../elixir/ir';
+import { type Call, type Expr, soleStatementOf } from '../elixir/ir';
 import { replace } from '../lint/edits/basic';
 import { assigned, codeOf, spanOf } from '../lint/edits/code';
-import { deferEffects } from '../lint/edits/deferred';
+import { deferEffects, isCallBeside } from '../lint/edits/deferred';
 import { contains, type TextEdit } from '../text/positions';
-import { type Result, resultKindsOf } from './results';
+import { isError, type Result, resultKindsOf } from './results';
 import { definitionCalled, type Scene } from './scene';
 
 interface Moved {
@@ -54,7 +54,7 @@ export function cutOf(moved: Moved): Cut {
     return {
       value,
       edits,
-      results: [...resultKindsOf(scene, file, input), ...kindsWithout(moved, value, stage)],
+      results: [...resultKindsOf(scene, file, input), ...resultKindsOf(scene, file, value, stage)],
       around: (result) => bound(result + piped(input, stage)),
     };
   }
@@ -72,23 +72,16 @@ function beforeEffects(moved: Moved, e: Expr, isStatement: boolean): Expr {
   return input.range.start === e.range.start ? beforeEffects(moved, input, false) : input;
 }
 
-const isError = (kind: Result): boolean => kind === 'error' || kind === 'failure';
-
-/** What an expression returns in its other branches. */
-const kindsWithout = ({ scene, file }: Moved, e: Expr, end: Expr): readonly Result[] => resultKindsOf(scene, file, e, { without: end });
-
 /** The last stage of the one branch that succeeds, if it lets errors pass: it can then follow the transaction as a whole. */
 function passingStage(moved: Moved, value: Expr): Call | undefined {
-  const { scene, write, acts } = moved;
+  const { scene, file, write, acts } = moved;
   const stage = resultsOf(value).find(({ range }) => contains(range, write.range));
   const [input, ...others] = stage?.kind === 'call' && stage.piped ? stage.args : [];
   if (stage?.kind !== 'call' || !input || !contains(input.range, write.range) || acts(input) || !acts(stage)) return undefined;
   const callee = definitionCalled(scene, stage);
-  if (!callee || usesMoved(moved, others, stage.range.start) || !kindsWithout(moved, value, stage).every((kind) => kind === 'error'))
+  if (!callee || usesMoved(moved, others, stage.range.start) || !resultKindsOf(scene, file, value, stage).every((kind) => kind === 'error'))
     return undefined;
-  const isOk = (pattern: Expr | undefined): boolean =>
-    pattern?.kind === 'match' ? isOk(pattern.pattern) || isOk(pattern.value) : tagOf(pattern) === 'ok';
-  const rest = clausesOf(callee.def).filter(({ patterns }) => !isOk(patterns[0]));
+  const rest = clausesOf(callee.def).filter(({ patterns: [pattern] }) => !pattern || !namesTag(pattern, 'ok'));
   const passes = rest.every(({ patterns: [pattern], body }) => {
     const returned = textOf(callee.file, (soleStatementOf(body) ?? body).range);
     return [pattern ?? body, ...variablesNaming(pattern)].some(({ range }) => textOf(callee.file, range) === returned);
@@ -100,23 +93,17 @@ function passingStage(moved: Moved, value: Expr): Call | undefined {
 function byMarkers(moved: Moved, results: readonly Result[]): Cut | undefined {
   const { scene, file, statements, operations, write, acts } = moved;
   const last = statements.at(-1) as Expr;
-  const isOwn = (e: Expr) => operations.some((each) => contains(e.range, each.range) || contains(each.range, e.range));
   const acting = resultsOf(last).filter((result) => acts(blockEndedBy(file, result)));
-  const isOkFree = acting.length === 1 && kindsWithout(moved, last, acting[0] as Expr).every(isError);
-  const deferral = deferEffects(file, statements, operations, write, (e) => e.kind === 'call' && !isOwn(e) && acts(e), isOkFree);
+  const isOkFree = acting.length === 1 && resultKindsOf(scene, file, last, acting[0]).every(isError);
+  const deferral = deferEffects(file, statements, operations, write, (e) => isCallBeside(e, operations) && acts(e), isOkFree);
   // A failed write has aborted the transaction, so a marker for it would not be committed.
   const mayFail = (tail: readonly Expr[]) =>
     (tail[0]?.range.start ?? 0) > write.range.start && resultKindsOf(scene, file, tail.at(-1)).some(isError);
-  if (!deferral || deferral.tails.some((tail) => mayFail(tail.statements))) return undefined;
-  const { tails, after } = deferral;
+  if (!deferral?.tails[0] || deferral.tails.some((tail) => mayFail(tail.statements))) return undefined;
+  const { tails, edits, after } = deferral;
   const isPair = tails.every(({ marker }) => /^\{:ok, \w+\}$/.test(marker));
-  const marked: readonly Result[] = isOkFree ? ['ok', ...kindsWithout(moved, last, acting[0] as Expr)] : results;
-  return {
-    value: last,
-    edits: tails.map(({ range, marker }) => replace(range, marker)),
-    results: tails.length === 0 ? results : isPair ? marked : ['unknown'],
-    around: after,
-  };
+  const marked: readonly Result[] = isOkFree ? ['ok', ...resultKindsOf(scene, file, last, acting[0])] : results;
+  return { value: last, edits, results: isPair ? marked : ['unknown'], around: after };
 }
 
 function blockEndedBy(file: FileFacts, result: Expr): Expr {

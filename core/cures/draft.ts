@@ -3,6 +3,7 @@ import { type FileFacts, moduleOf, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { addFunction } from '../lint/edits/definitions';
 import { freshName } from '../lint/edits/names';
+import type { Callable } from '../rules/race/edits/ecto-query';
 import type { TextEdit } from '../text/positions';
 import type { Candidate } from './candidate';
 
@@ -45,18 +46,17 @@ export const costs = {
 
 export const editsIn = ({ path }: FileFacts, edits: readonly TextEdit[]): readonly FileEdit[] => edits.map((edit) => ({ ...edit, path }));
 
-/** Code that needs other edits: a directive, or a private function. */
-export interface Snippet {
-  readonly code: string;
-  readonly edits: readonly TextEdit[];
+/** Of items with the same key, the last takes the place of the first. */
+export function distinctBy<Item>(items: readonly Item[], keyOf: (item: Item) => unknown): readonly Item[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
 }
 
 /** The name of a private function, and the edit that adds it unless an earlier edit has. */
-export function helper(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Snippet {
+export function helper(file: FileFacts, near: Expr, wanted: string, define: (name: string) => string): Callable {
   const compact = (code: string) => code.replace(/^[ \t]*#.*/gm, '').replace(/\s/g, '');
   const module = moduleOf(file, near);
-  if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { code: wanted, edits: [] };
+  if (module && compact(textOf(file, module.range)).includes(compact(define(wanted)))) return { name: wanted, edits: [] };
   const name = freshName(file, near, wanted);
   const added = addFunction(file, near, define(name));
-  return { code: name, edits: added ? [added] : [] };
+  return { name, edits: added ? [added] : [] };
 }

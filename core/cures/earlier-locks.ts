@@ -1,18 +1,15 @@
 /** The locks that earlier edits have added. The evidence is from before those, so only the source shows them. */
-import { exprsIn } from '../elixir/facts';
+import { callsIn, exprsIn } from '../elixir/facts';
 import { descendants, type Expr, isAtom } from '../elixir/ir';
 import type { SeenStep } from '../text/race-evidence';
-import { transactionAround } from './effects';
-import type { Link, Path } from './paths';
-import { isPreload, reloadFunctionOf, type Trace, tableOfValue } from './rows';
+import { opensTransaction } from './effects';
+import { type Frame, isPreload, reloadFunctionOf, type Trace, tableOfValue } from './rows';
 import { schemaNamed } from './scene';
 
-/** Whether the function at `at` reloads a row of the table with a lock. */
-export function locksAlready(trace: Trace, path: Path, at: number, table: string): boolean {
-  const link = path[at] as Link;
-  return exprsIn(link.file, link.clause).some(
-    (e) => e.kind === 'call' && e.local && e.name === reloadFunctionOf(trace.scene) && tableOfValue(trace, path, at, e.args[0]) === table,
-  );
+/** Whether a frame's function reloads a row of the table with a lock. */
+export function locksAlready(frame: Frame, table: string): boolean {
+  const reloads = callsIn(frame.file, frame.clause).filter(({ local, name }) => local && name === reloadFunctionOf(frame.trace.scene));
+  return reloads.some(({ args }) => tableOfValue(frame, args[0]) === table);
 }
 
 /** Whether a row of the table is locked on the way to a read. The transaction that the run saw there, or that an edit has added, keeps that lock. */
@@ -20,11 +17,10 @@ export function readsUnderLock(trace: Trace, read: SeenStep, table: string): boo
   const { scene, pathTo } = trace;
   const isLock = (e: Expr) =>
     e.kind === 'call' && e.name === 'lock' && e.args[0]?.kind === 'alias' && schemaNamed(scene, e.args[0].name)?.table === table;
-  const locksFirst = ({ file, clause, call }: Link) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
+  const locksFirst = ({ file, clause, call }: Frame) => exprsIn(file, clause).some((e) => isLock(e) && e.range.end <= call.range.end);
   const path = pathTo(read);
   const query = read.tables[0] === table ? path.at(-1)?.call : undefined;
   const isClause = (e: Expr) => (e.kind === 'call' && e.name === 'lock') || (e.kind === 'pair' && isAtom(e.key, 'lock'));
   const locksItself = query !== undefined && !isPreload(trace, read) && [...descendants(query)].some(isClause);
-  const isHeld = read.isInTransaction || path.some(({ file, call }) => transactionAround(file, call));
-  return isHeld && (locksItself || path.some(locksFirst));
+  return (read.isInTransaction || opensTransaction(path)) && (locksItself || path.some(locksFirst));
 }

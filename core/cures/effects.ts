@@ -3,12 +3,11 @@ import { libraryOf } from '../analysis/calls/call-graph';
 import { bodiesOf } from '../analysis/values/data-flow';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf } from '../elixir/facts';
 import { type Call, calledName, descendants, type Expr } from '../elixir/ir';
-import { isRepo, transactionOf } from '../rules/race/analysis/commits';
-import { actsOutside } from '../rules/race/edits/row-lock';
+import { transactionOf } from '../rules/race/analysis/commits';
+import { actsOutside, isTransaction } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
-import type { SeenStep } from '../text/race-evidence';
-import type { Link } from './paths';
-import { callsLeadingTo, type Trace } from './rows';
+import type { Path } from './paths';
+import { callsLeadingTo, type Frame } from './rows';
 import { type Definition, definitionCalled, type Scene } from './scene';
 
 /** The innermost call that runs `e` in a transaction. */
@@ -23,6 +22,8 @@ export function transactionAround(file: FileFacts, e: Expr): { readonly call: Ca
   return undefined;
 }
 
+export const opensTransaction = (path: Path): boolean => path.some(({ file, call }) => transactionAround(file, call));
+
 /** If all operations run in one `Ecto.Multi`: the first of them. A lock in its step lasts until the commit. */
 export function firstInMulti(file: FileFacts, operations: readonly Expr[]): Expr | undefined {
   const isMulti = (e: Expr | undefined) => e?.kind === 'call' && e.module === 'Ecto.Multi';
@@ -30,7 +31,7 @@ export function firstInMulti(file: FileFacts, operations: readonly Expr[]): Expr
     [...ancestorsOf(file, e)].some((above) => above.kind === 'fn' && isMulti(parentOf(file, above))),
   );
   const [run, ...more] = new Set(operations.filter((e) => !inSteps.includes(e)));
-  if (more.length > 0 || (run && !(run.kind === 'call' && isRepo(run) && /^transact/.test(run.name)))) return undefined;
+  if (more.length > 0 || (run && !isTransaction(run))) return undefined;
   const [first] = inSteps.sort((x, y) => x.range.start - y.range.start);
   return first && transactionAround(file, first) ? first : undefined;
 }
@@ -61,11 +62,8 @@ function functionHasEffect(scene: Scene, { file, def }: Definition, hops: number
 }
 
 /** The calls of a function that led to an effect outside of any transaction in the run. A mock or a fake shows only there. */
-export function effectsSeenIn(trace: Trace, link: Link): readonly Expr[] {
-  const isOutside = (step: SeenStep) => !trace.pathTo(step).some(({ file, call }) => transactionAround(file, call));
-  return callsLeadingTo(
-    trace,
-    link,
-    trace.call.steps.filter((step) => step.does === 'effect' && isOutside(step)),
-  );
+export function effectsSeenIn(frame: Frame): readonly Expr[] {
+  const { call, pathTo } = frame.trace;
+  const outside = call.steps.filter((step) => step.does === 'effect' && !opensTransaction(pathTo(step)));
+  return callsLeadingTo(frame, outside);
 }

@@ -3,15 +3,15 @@ import { libraryOf } from '../analysis/calls/call-graph';
 import { definitionOf, precedes, reachedFrom, resultsOf } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
 import { branchesFor, isResultUsed, listGivenTo } from '../analysis/values/result-branches';
-import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, parentOf, textOf } from '../elixir/facts';
+import { ancestorsOf, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor, parentOf, textOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, calledName, descendants, type Expr, isEnumeration, keywordValue } from '../elixir/ir';
 import { clients } from '../libraries/functions';
 import { isRepo } from '../rules/race/analysis/commits';
-import { raises } from '../rules/race/edits/row-lock';
+import { isTransaction, raises } from '../rules/race/edits/row-lock';
 import type { CandidateFile } from './candidate';
 import { isOwnTransaction, transactionAround } from './effects';
-import { resultKindsOf } from './results';
-import { definitionCalled, definitionNamed, fileAt, isSqlite, type Scene } from './scene';
+import { isError, resultKindsOf } from './results';
+import { definitionCalled, definitionNamed, fileAt, type Scene } from './scene';
 
 export interface Site {
   readonly file: FileFacts;
@@ -26,7 +26,6 @@ const leaving = /^(?:sends|sends mail|asks another system|tells all nodes|clears
 /** A dependency that has no entry in `libraries`, such as PaperTrail, is out of sight. Only the function's name is left. */
 const writing = /^(?!Map|List|Keyword|Kernel|undefined|Ecto\.(?:Changeset|Query)|:ets).*\.(?:insert|update|delete|create|destroy|query)/;
 
-const isTransaction = (e: Expr): boolean => e.kind === 'call' && isRepo(e) && e.name.startsWith('transact');
 const codeAt = (file: FileFacts, e: Expr): string => textOf(file, e.range).replace(/\s/g, '');
 const clausesIn = (file: FileFacts | undefined): readonly FunctionClause[] => [...new Set(file?.owners.values())];
 
@@ -35,12 +34,7 @@ export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene
   const homes = new Map<Expr, FileFacts>();
   const fileOf = (e: Expr) => homes.get(e) as FileFacts;
   const within = (file: FileFacts, code: Expr) => [...descendants(code)].filter((e) => homes.set(e, file));
-  const callees = new Map<Expr, readonly Expr[]>();
-  const runBy = (e: Expr): readonly Expr[] => {
-    const known = callees.get(e) ?? bodiesRunBy(scene, fileOf(e), e).flatMap((body) => within(body.file, body.e));
-    callees.set(e, known);
-    return known;
-  };
+  const runBy = onceFor((e: Expr) => bodiesRunBy(scene, fileOf(e), e).flatMap((body) => within(body.file, body.e)));
   const leadsTo = (from: readonly Expr[], holds: (e: Expr) => boolean) => [...reachedFrom(from, runBy)].some(holds);
   const nameOf = (e: Expr) => (e.kind === 'call' && isRepo(e) ? `Repo.${e.name}` : calledName(e));
   const writes = (e: Expr) => isTransaction(e) || (runBy(e).length === 0 && writing.test(nameOf(e)));
@@ -63,7 +57,7 @@ export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene
   const hasConstraint = leadsTo(around, (e) => calledName(e).endsWith('_constraint'));
   const mayAbort = (e: Expr, byRaising: boolean): boolean => {
     if (e.kind !== 'call' || isTransaction(e)) return isTransaction(e);
-    if (!writes(e) || isSqlite(scene) || atomOrTagOf(keywordValue(e.args.at(-1), 'mode')) === 'savepoint') return false;
+    if (!writes(e) || scene.isSqlite || atomOrTagOf(keywordValue(e.args.at(-1), 'mode')) === 'savepoint') return false;
     const isGiven = e.args[0] !== undefined && definitionOf(fileOf(e), e.args[0]).kind === 'variable';
     return byRaising || e.name === 'query' || (!/!$|_all$/.test(e.name) && (hasConstraint || isGiven));
   };
@@ -77,7 +71,7 @@ export function enclosedBy(former: Scene, files: readonly CandidateFile[], scene
     if (e.kind === 'capture')
       return listGivenTo(file, e) && !e.name.endsWith('!') && (writes(e) || leadsTo([e], (x) => mayAbort(x, false)));
     if (e.kind !== 'call' || !leadsTo([e], (x) => mayAbort(x, false))) return false;
-    const mayFail = e.name === 'query' || resultKindsOf(scene, file, e).some((kind) => kind === 'error' || kind === 'failure');
+    const mayFail = e.name === 'query' || resultKindsOf(scene, file, e).some(isError);
     return mayFail && (dropsResult(file, e) || errorBranchesOf(scene, file, e).some((each) => goesOn(each.file, each.body, each.pattern)));
   });
   const written = fresh.filter((e) => leadsTo([e], writes));
@@ -129,7 +123,7 @@ function bodiesRunBy(scene: Scene, file: FileFacts, e: Expr): readonly Site[] {
 function passesError(scene: Scene, file: FileFacts, end: Expr, pattern?: Expr): boolean {
   if (end.kind === 'tuple' && atomOrTagOf(end) === 'halt') return passesError(scene, file, end.items.at(-1) as Expr, pattern);
   if (end.kind === 'variable') return variablesNaming(pattern).some(({ name }) => name === end.name);
-  return end.kind !== 'atom' && resultKindsOf(scene, file, end).every((kind) => kind === 'error' || kind === 'failure');
+  return end.kind !== 'atom' && resultKindsOf(scene, file, end).every(isError);
 }
 
 /** The clauses that get the call's error: of a `case` or `with`, or of a function that the result is passed to. */

@@ -1,34 +1,25 @@
 /** Where a call has to lock a row, and how it gets at that row. */
 
-import { type Binding, bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
+import { type Binding, bindingAt, bindingOf, bindingsUsedIn, usesOf } from '../analysis/values/bindings';
 import { ingredientsOf, onlyCallOf, precedes } from '../analysis/values/data-flow';
 import { variablesNaming } from '../analysis/values/pattern-matching';
-import { ancestorsOf, exprsIn, type FileFacts, parentOf, textOf } from '../elixir/facts';
-import { type Call, descendants, type Expr, isEnumeration } from '../elixir/ir';
+import { ancestorsOf, exprsIn, type FileFacts, firstFound, parentOf, textOf } from '../elixir/facts';
+import { type Call, descendants, type Expr, isEnumeration, statementsOf } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
 import { argumentsOf, isChangedInMemory, type Located } from '../rules/race/analysis/row-history';
 import { refusesLock } from '../rules/race/edits/row-lock';
 import { contains } from '../text/positions';
 import type { SeenStep } from '../text/race-evidence';
 import { servesOnlyWriters } from './callers';
-import {
-  isByKey,
-  isRead,
-  isWrite,
-  keyConditionsOf,
-  noTable,
-  otherThan,
-  parentOf as parentTableOf,
-  staleReadsOf,
-  stepsAfter,
-  writesTo,
-} from './conflicts';
+import { isByKey, isRead, isWrite, keyConditionsOf, noTable, parentTableOf, stepsAfter, writesTo } from './conflicts';
+import { distinctBy } from './draft';
 import { locksAlready, readsUnderLock } from './earlier-locks';
-import { firstInMulti, transactionAround } from './effects';
-import { type Link, type Path, partingOf } from './paths';
+import { firstInMulti, opensTransaction, transactionAround } from './effects';
+import { type Link, partingOf } from './paths';
 import {
   callsLeadingTo,
   comparesOnlyRanges,
+  type Frame,
   isLiteral,
   isPreload,
   type Key,
@@ -40,7 +31,7 @@ import {
   tableOfParameter,
   tableOfValue,
 } from './rows';
-import { definitionCalled, isOnReplica, isSqlite, schemaNamed, schemaOfTable } from './scene';
+import { definitionCalled, isOnReplica, schemaNamed, schemaOfTable } from './scene';
 
 export type Lock =
   /** Clause heads decide on these parameters, so they are reloaded before the clauses. */
@@ -61,12 +52,9 @@ export type Lock =
   /** No row stands for what is read. */
   | { readonly by: 'name'; readonly table: string; readonly key: Key | undefined };
 
-export interface Guard {
-  readonly trace: Trace;
+/** The function that takes the lock, on the way to the write. */
+export interface Guard extends Frame {
   readonly table: string;
-  /** The way to the write. The lock is taken in the function at `at`. */
-  readonly path: Path;
-  readonly at: number;
   readonly lock: Lock;
   /** What has to run under the lock, in that function. */
   readonly operations: readonly Expr[];
@@ -82,9 +70,7 @@ export interface Guard {
  * covers the stale reads that do not lead to the table.
  */
 export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly (Guard | undefined)[] {
-  const { call, evidence, pathTo } = trace;
-  const stale = staleReadsOf(call, evidence);
-  const other = otherThan(call, evidence);
+  const { call, other, staleReads: stale, evidence, pathTo } = trace;
   const isContended = (step: SeenStep) =>
     isWrite(step) && other.steps.some((each) => isRead(each) && each.tables.includes(step.tables[0] ?? ''));
   const isTied = (read: SeenStep) =>
@@ -98,38 +84,29 @@ export function guardsOf(trace: Trace, table: string, isWide: boolean): readonly
   if (call.steps.slice(0, call.steps.indexOf(first) + 1).some(isHeld) || readsUnderLock(trace, first, table)) return [];
 
   const writes = own.length > 0 ? own : [later.find(isContended) ?? later.find(isWrite) ?? []].flat();
-  const sites = new Map(
-    writes.map((write) => [
-      pathTo(write)
-        .map((link) => link.call.range.end)
-        .join(),
-      write,
-    ]),
-  );
-  return [...sites.values()].flatMap<Guard | undefined>((write) => {
+  const placesOf = (write: SeenStep) => pathTo(write).map((link) => link.call.range.end);
+  return distinctBy(writes, (write) => placesOf(write).join()).flatMap<Guard | undefined>((write) => {
     const path = pathTo(write);
-    if (path.some((_, at) => locksAlready(trace, path, at, table))) return [];
+    if (path.some((frame) => locksAlready(frame, table))) return [];
     const before = stale.filter((read) => !read.argument && stepsAfter(read, call).includes(write));
     // A call that only deletes the row that it was given has decided nothing.
     if (before.length === 0 && write.does === 'delete') return [];
     const others = before.filter((read) => !isOwnRow(trace, read, table));
     const covered = isWide ? others : others.filter(isTied).slice(-1);
     const ends = [write, ...stepsAfter(write, call).filter(isContended)];
-    const site = { trace, table, path, write, ends, covered, ownReads: before.filter((read) => isOwnRow(trace, read, table)) };
-    return guardOf(site) ?? guardsInCheck(site);
+    const ownReads = before.filter((read) => isOwnRow(trace, read, table));
+    const sites = path.map((frame) => ({ ...frame, table, write, ends, covered, ownReads }));
+    return guardOf(sites) ?? guardsInCheck(covered[0] && sites[partingOf(pathTo(covered[0]), path)]);
   });
 }
 
 /** A read of nothing that is stale but the row, which a reload therefore replaces. */
-function isOwnRow({ call, evidence }: Trace, { tables: [first, ...joined] }: SeenStep, table: string): boolean {
-  const { steps } = otherThan(call, evidence);
-  return first === table && !joined.some((name) => steps.some((step) => writesTo(step, name)));
-}
+const isOwnRow = ({ other }: Trace, { tables: [first, ...joined] }: SeenStep, table: string): boolean =>
+  first === table && !joined.some((name) => other.steps.some((step) => writesTo(step, name)));
 
-interface Site {
-  readonly trace: Trace;
+/** A function on the way to the write, which may take the lock. */
+interface Site extends Frame {
   readonly table: string;
-  readonly path: Path;
   readonly write: SeenStep;
   /** The write, and the later ones that the other call reads. */
   readonly ends: readonly SeenStep[];
@@ -140,112 +117,84 @@ interface Site {
 }
 
 /** In the outermost function that decides on something stale, or else as near to it as the row is known. */
-function guardOf(site: Site): Guard | undefined {
-  const { trace, path, covered } = site;
-  const partings = covered.map((read) => partingOf(trace.pathTo(read), path));
-  const deciding = path.findIndex((_, at) => decides(site, at));
-  const deepest = Math.min(...partings, deciding < 0 ? path.length - 1 : deciding);
+function guardOf(sites: readonly Site[]): Guard | undefined {
+  const deepest = sites.find(decides)?.at ?? sites.length;
+  const enclosing = sites.filter((site) => site.at <= deepest && site.covered.every((read) => runsWithin(site, read)));
   // A private function relies on the transaction of its callers, and all its siblings there need the lock.
-  const opener = (at: number): number | undefined => {
-    const caller = path[at - 1];
-    if (!caller || path[at]?.clause.def.kind !== 'defp') return undefined;
-    return transactionAround(caller.file, caller.call) ? at - 1 : opener(at - 1);
+  const opener = ({ at, clause }: Site): Site | undefined => {
+    const caller = clause.def.kind === 'defp' ? sites[at - 1] : undefined;
+    return !caller || opensTransaction([caller]) ? caller : opener(caller);
   };
-  for (let at = deepest; at >= 0; at--) {
-    const found = guardAt(site, at, opener(at) !== undefined);
-    const above = found?.lock.by === 'key' ? opener(at) : undefined;
-    if (found) return (above === undefined ? undefined : guardAt(site, above, false)) ?? found;
-  }
-  return undefined;
+  return firstFound(enclosing.reverse(), (site) => {
+    const above = opener(site);
+    const found = guardAt(site, above !== undefined);
+    return (above && found?.lock.by === 'key' && guardAt(above, false)) || found;
+  });
 }
 
+const runsWithin = ({ trace, path, at }: Site, step: SeenStep): boolean => partingOf(trace.pathTo(step), path) >= at;
+
 /** Only the function that checks has the key, as a validation takes it from its changeset. It locks, in a transaction of its caller. */
-function guardsInCheck(site: Site): readonly Guard[] | undefined {
-  const [read] = site.covered;
-  if (!read || site.ownReads.length > 0) return undefined;
-  const path = site.trace.pathTo(read);
-  const at = partingOf(path, site.path);
-  const check = { ...site, path, ends: [], covered: [read] };
-  const inner = path.map((_, below) => (below > at ? guardAt(check, below, true) : undefined)).find(Boolean);
-  const outer = inner && at >= 0 && guardAt(site, at, false, { lock: { by: 'callee' }, operations: [] });
+function guardsInCheck(caller: Site | undefined): readonly Guard[] | undefined {
+  const read = caller?.covered[0];
+  if (!read || caller.ownReads.length > 0) return undefined;
+  const callees = caller.trace.pathTo(read).slice(caller.at + 1);
+  const inner = firstFound(callees, (frame) => guardAt({ ...caller, ...frame, ends: [], covered: [read] }, true));
+  const outer = inner && guardAt(caller, false, { lock: { by: 'callee' }, operations: [] });
   return inner && outer ? [outer, inner] : undefined;
 }
 
-const isChanged =
-  ({ trace, table }: Site) =>
-  (column: string) =>
-    Object.hasOwn(trace.evidence.tables[table]?.changed ?? {}, column);
+const changedColumns = ({ trace, table }: Site): readonly string[] => Object.keys(trace.evidence.tables[table]?.changed ?? {});
 
-const filtersOnChanged = (site: Site, { conditions = [] }: SeenStep): boolean =>
-  conditions.some(({ column }) => isChanged(site)(column ?? ''));
+const isChanged = (site: Site, column = ''): boolean => changedColumns(site).includes(column);
+
+const filtersOnChanged = (site: Site, { conditions = [] }: SeenStep): boolean => conditions.some(({ column }) => isChanged(site, column));
 
 /** Where a function takes a column that changes out of the row. Where no variable is known to hold the row, any unknown one may. */
-function changedIn(site: Site, at: number): readonly Expr[] {
-  const { trace, table, path } = site;
-  const link = path[at] as Link;
-  const isRow = (e: Expr) => tableOfValue(trace, path, at, e) === table;
-  const isKnown = exprsIn(link.file, link.clause).some((e) => e.kind === 'variable' && isRow(e));
-  return mentionsOf(link, isChanged(site)).filter(
-    (e) => e.kind !== 'field' || (tableOfValue(trace, path, at, e.subject) ?? (isKnown ? undefined : table)) === table,
-  );
+function changedIn(site: Site): readonly Expr[] {
+  const isKnown = exprsIn(site.file, site.clause).some((e) => holdsRow(site, e));
+  const mayBeRow = (table: string | undefined) => (table === undefined ? !isKnown : table === site.table);
+  return mentionsOf(site, (column) => isChanged(site, column)).filter((e) => e.kind !== 'field' || mayBeRow(tableOfValue(site, e.subject)));
 }
+
+const holdsRow = (site: Site, e: Expr): boolean => e.kind === 'variable' && tableOfValue(site, e) === site.table;
 
 /** Whether a function looks at a column that changes, or has another function look at the row, before it goes on to the write. */
-function decides(site: Site, at: number): boolean {
-  const { trace, table, path, ownReads } = site;
-  const link = path[at] as Link;
-  const isBefore = (e: Expr) => e !== link.call && e.range.end <= link.call.range.end;
-  const isAsked = (e: Expr) =>
-    e.kind === 'call' &&
-    definitionCalled(trace.scene, e) &&
-    e.args.some((arg) => arg.kind === 'variable' && tableOfValue(trace, path, at, arg) === table);
+function decides(site: Site): boolean {
+  const { trace, path, at, ownReads } = site;
+  const isBefore = (e: Expr) => e !== site.call && e.range.end <= site.call.range.end;
+  const isAsked = (e: Expr) => e.kind === 'call' && definitionCalled(trace.scene, e) && e.args.some((arg) => holdsRow(site, arg));
   const isFiltered = ownReads.some((read) => filtersOnChanged(site, read) && partingOf(trace.pathTo(read), path) === at);
-  return isFiltered || changedIn(site, at).some(isBefore) || exprsIn(link.file, link.clause).some((e) => isAsked(e) && isBefore(e));
+  return isFiltered || changedIn(site).some(isBefore) || exprsIn(site.file, site.clause).some((e) => isAsked(e) && isBefore(e));
 }
 
-function guardAt(site: Site, at: number, isInTransaction: boolean, given?: Found): Guard | undefined {
-  const { trace, table, path, ends, covered, ownReads } = site;
-  const link = path[at] as Link;
-  const here = (steps: readonly SeenStep[]) => steps.filter((step) => partingOf(trace.pathTo(step), path) >= at);
-  const work = callsLeadingTo(trace, link, here([...covered, ...ends]));
+function guardAt(site: Site, isInTransaction: boolean, given?: Found): Guard | undefined {
+  const { trace, table, path, at, ends, covered, ownReads } = site;
+  const here = (steps: readonly SeenStep[]) => steps.filter((step) => runsWithin(site, step));
+  const work = callsLeadingTo(site, here([...covered, ...ends]));
   const reads = here(ownReads);
   // A replica takes no lock, and may lag behind one on the primary. Only a reload replaces its read.
   const lags = (step: SeenStep) => trace.pathTo(step).some(({ file, call }) => isOnReplica(trace.scene, file, call));
-  const locking = reads.some(lags) ? undefined : byRead(site, at, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
-  const found =
-    given ??
-    (table === noTable
-      ? byName(site, at)
-      : (byParameter(site, at) ??
-        (locking?.isShared ? undefined : locking) ??
-        byVariable(site, at) ??
-        byKey(site, at, [...reads, ...here(covered)]) ??
-        locking));
-  if (!found || dropsChange(site, link, found.lock)) return undefined;
+  const locking = reads.some(lags) ? undefined : byRead(site, [...reads, ...here(covered).filter(({ tables }) => tables[0] === table)]);
+  const unshared = locking?.isShared ? undefined : locking;
+  const byRow = () => byParameter(site) ?? unshared ?? byVariable(site) ?? byKey(site, [...reads, ...here(covered)]) ?? locking;
+  const found = given ?? (table === noTable ? byName(site) : byRow());
+  if (!found || dropsChange(site, found.lock)) return undefined;
   if (covered.some(lags) || (reads.some(lags) && found.lock.by !== 'reload' && found.lock.by !== 'heads')) return undefined;
   const all = [...found.operations, ...work];
-  const step = found.lock.by === 'reload' ? undefined : firstInMulti(link.file, all);
+  const step = found.lock.by === 'reload' ? undefined : firstInMulti(site.file, all);
   const operations = step ? [step] : all;
   const start = Math.min(...operations.map(({ range }) => range.start));
   const loopsOf = ({ file, call }: Link) => [...ancestorsOf(file, call)].filter(isEnumeration);
   const isLockOutside = (loop: Expr) => found.lock.by === 'heads' || start <= loop.range.start;
-  const spansLoop = loopsOf(link).some(isLockOutside) || path.slice(at + 1).some((each) => loopsOf(each).length > 0);
-  const isTransacted = site.write.isInTransaction && path.slice(0, at + 1).some(({ file, call }) => transactionAround(file, call));
-  return {
-    trace,
-    table,
-    path,
-    at,
-    lock: found.lock,
-    operations,
-    isInTransaction,
-    spansLoop: spansLoop && !isTransacted,
-    reads: here(covered).flatMap(({ tables }) => tables),
-  };
+  const spansLoop = loopsOf(site).some(isLockOutside) || path.slice(at + 1).some((each) => loopsOf(each).length > 0);
+  const isTransacted = site.write.isInTransaction && opensTransaction(path.slice(0, at + 1));
+  const tables = here(covered).flatMap((read) => read.tables);
+  return { ...site, lock: found.lock, operations, isInTransaction, spansLoop: spansLoop && !isTransacted, reads: tables };
 }
 
 /** Whether the lock reloads a struct in which this function or one of its callers has changed a column. */
-function dropsChange({ trace: { scene }, table }: Site, { file, clause }: Link, lock: Lock): boolean {
+function dropsChange({ trace: { scene }, table, file, clause }: Site, lock: Lock): boolean {
   if (lock.by !== 'heads' && lock.by !== 'reload') return false;
   const { code } = scene.project;
   const rows =
@@ -258,54 +207,46 @@ function dropsChange({ trace: { scene }, table }: Site, { file, clause }: Link, 
 
 type Found = Pick<Guard, 'lock' | 'operations'>;
 
-const isKeyColumn = ({ trace, table }: Site, column: string): boolean => {
-  const { key, references = {} } = trace.evidence.tables[table] ?? {};
-  return column === key || (Object.hasOwn(references, column) && !Object.hasOwn(trace.evidence.tables[table]?.changed ?? {}, column));
+const isKeyColumn = (site: Site, column: string): boolean => {
+  const { key, references = {} } = site.trace.evidence.tables[site.table] ?? {};
+  return column === key || (Object.hasOwn(references, column) && !isChanged(site, column));
 };
-
-function rowParameters({ trace, table, path }: Site, at: number): readonly number[] {
-  return [...(path[at] as Link).clause.clause.patterns.keys()].filter((index) => tableOfParameter(trace, path, at, index) === table);
-}
 
 const bindingsNaming = ({ file, clause }: Link, index: number): readonly Binding[] =>
   variablesNaming(clause.clause.patterns[index]).flatMap((variable) =>
     variable.name.startsWith('_') ? [] : (bindingAt(file, variable) ?? []),
   );
 
-function byParameter(site: Site, at: number): Found | undefined {
-  const link = site.path[at] as Link;
-  const indexes = rowParameters(site, at);
+function byParameter(site: Site): Found | undefined {
+  const indexes = [...site.clause.clause.patterns.keys()].filter((index) => tableOfParameter(site, index) === site.table);
   const isTakenApart = (pattern: Expr | undefined) =>
     pattern &&
     [...descendants(pattern)].some(
       (e) => e.kind === 'pair' && e.key.kind === 'atom' && !isKeyColumn(site, e.key.value) && e.value.kind !== 'map',
     );
-  const isInGuard = (index: number) =>
-    bindingsNaming(link, index).some((row) =>
-      usesOf(link.file, row).some(({ range }) => contains(link.clause.clause.guard?.range ?? { start: 0, end: 0 }, range)),
-    );
-  if (indexes.some((index) => isInGuard(index) || link.clause.def.clauses.some(({ clause }) => isTakenApart(clause.patterns[index]))))
+  const { guard } = site.clause.clause;
+  const isInGuard = (index: number) => guard && bindingsUsedIn(site.file, guard).some((row) => bindingsNaming(site, index).includes(row));
+  if (indexes.some((index) => isInGuard(index) || site.clause.def.clauses.some(({ clause }) => isTakenApart(clause.patterns[index]))))
     return { lock: { by: 'heads', indexes }, operations: [] };
-  const rows = indexes.flatMap((index) => bindingsNaming(link, index).slice(0, 1));
-  return rows.length > 0 && hasChanges(site) ? reloading(site, link, rows) : undefined;
+  const rows = indexes.flatMap((index) => bindingsNaming(site, index).slice(0, 1));
+  return rows.length > 0 ? reloading(site, rows) : undefined;
 }
 
-const hasChanges = ({ trace, table }: Site): boolean => Object.keys(trace.evidence.tables[table]?.changed ?? {}).length > 0;
-
-function reloading(site: Site, { file, call }: Link, rows: readonly Binding[]): Found {
+function reloading(site: Site, rows: readonly Binding[]): Found | undefined {
+  const { file, call } = site;
   const uses = rows.flatMap((row) => usesOf(file, row));
   const operations = uses.filter((use) => {
     const around = parentOf(file, use);
     const field = around?.kind === 'field' ? around.name : undefined;
     if (field !== undefined && isKeyColumn(site, field)) return false;
-    return use.range.end <= call.range.end || isChanged(site)(field ?? '');
+    return use.range.end <= call.range.end || isChanged(site, field);
   });
-  return { lock: { by: 'reload', rows }, operations };
+  return changedColumns(site).length > 0 ? { lock: { by: 'reload', rows }, operations } : undefined;
 }
 
 /** `isShared`: code that only reads may run the query too, and would wait for the lock as well. */
-function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): (Found & { readonly isShared: boolean }) | undefined {
-  const ways = reads.map((read) => trace.pathTo(read).slice(at)).filter(([first]) => first?.call !== path[at]?.call);
+function byRead({ trace, at, call }: Site, reads: readonly SeenStep[]): (Found & { readonly isShared: boolean }) | undefined {
+  const ways = reads.map((read) => trace.pathTo(read).slice(at)).filter(([first]) => first?.call !== call);
   const [[first, ...callees] = []] = ways;
   const { file, call: read } = callees.at(-1) ?? first ?? {};
   if (!first || !file || read?.kind !== 'call' || ways.some(([other]) => other?.call !== first.call)) return undefined;
@@ -318,21 +259,20 @@ function byRead({ trace, path }: Site, at: number, reads: readonly SeenStep[]): 
 }
 
 /** The row that another function has read for this one, that was preloaded, or that was part of an argument. */
-function byVariable(site: Site, at: number): Found | undefined {
-  const { trace, table, path, ownReads } = site;
-  const link = path[at] as Link;
-  const rows = exprsIn(link.file, link.clause).flatMap((e) => {
-    const row = bindingAt(link.file, e);
-    if (!row || !precedes(link.file, e, link.call) || tableOfBinding(trace, path, at, row) !== table) return [];
-    const isMatched = changedIn(site, at).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
+function byVariable(site: Site): Found | undefined {
+  const { trace, table, ownReads } = site;
+  const rows = exprsIn(site.file, site.clause).flatMap((e) => {
+    const row = bindingAt(site.file, e);
+    if (!row || !precedes(site.file, e, site.call) || tableOfBinding(site, row) !== table) return [];
+    const isMatched = changedIn(site).some((mention) => mention.kind === 'pair' && mention.range.start < e.range.end);
     if (isMatched || row.clause?.guard) return [];
     if (row.source.from !== 'value' || /^(?:field|variable)$/.test(row.source.expr.kind))
       return ownReads.every((read) => isPreload(trace, read)) ? [row] : [];
-    const reads = readsIn(trace, link, row.source.expr).filter((read) => staleReadsOf(trace.call, trace.evidence).includes(read));
+    const reads = readsIn(site, row.source.expr).filter((read) => trace.staleReads.includes(read));
     const isReplaced = reads.length > 0 && reads.every((read) => ownReads.includes(read) && !filtersOnChanged(site, read));
-    return isReplaced && reads.some((read) => isByKey(read, trace.evidence) || !isUsedAsList(link, row)) ? [row] : [];
+    return isReplaced && reads.some((read) => isByKey(read, trace.evidence) || !isUsedAsList(site, row)) ? [row] : [];
   });
-  return rows.length === 1 && hasChanges(site) ? reloading(site, link, rows) : undefined;
+  return rows.length === 1 ? reloading(site, rows) : undefined;
 }
 
 const isUsedAsList = ({ file }: Link, row: Binding): boolean =>
@@ -341,25 +281,24 @@ const isUsedAsList = ({ file }: Link, row: Binding): boolean =>
     return around !== undefined && (isEnumeration(around) || around.kind === 'arrow' || around.kind === 'binary');
   });
 
-function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | undefined {
-  const { trace, table, path } = site;
+function byKey(site: Site, reads: readonly SeenStep[]): Found | undefined {
+  const { trace, table, at } = site;
   const { evidence } = trace;
-  const link = path[at] as Link;
   const key = evidence.tables[table]?.key;
   const traced = reads.flatMap((read) =>
     keyConditionsOf(read).flatMap((condition) => {
       const column = condition.table === table ? condition.column : parentTableOf(condition, evidence) === table ? key : undefined;
       const isOthersKey = isPreload(trace, read) && condition.column === evidence.tables[condition.table]?.key;
-      const found = column === undefined || isOthersKey ? undefined : keyOf(trace, trace.pathTo(read), condition, at);
-      const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChanged(site)(column);
+      const found = column === undefined || isOthersKey ? undefined : keyOf(trace, read, condition, at);
+      const isUsable = column !== undefined && found && !isLiteral(found.root) && !isChanged(site, column);
       return isUsable ? [{ read, column, key: found, isList: condition.test === 'list' }] : [];
     }),
   );
   // A parameter may be the row, or a row that refers to it.
-  const given = [...link.clause.clause.patterns.keys()].flatMap((index) => {
-    const own = tableOfParameter(trace, path, at, index) ?? '';
+  const given = [...site.clause.clause.patterns.keys()].flatMap((index) => {
+    const own = tableOfParameter(site, index) ?? '';
     const field = own === table ? key : Object.entries(evidence.tables[own]?.references ?? {}).find(([, parent]) => parent === table)?.[0];
-    const [row] = bindingsNaming(link, index);
+    const [row] = bindingsNaming(site, index);
     return key !== undefined && field !== undefined && row ? [{ column: key, key: { root: row.at, fields: [field] }, isList: false }] : [];
   });
   if (reads.length === 0) return undefined;
@@ -368,33 +307,30 @@ function byKey(site: Site, at: number, reads: readonly SeenStep[]): Found | unde
   // Two rows of the table, as in a transfer.
   const both =
     best.column === key && !best.isList ? traced.filter((each) => each.column === key && !each.isList && site.ownReads.length > 1) : [];
-  const keys = [...new Map([best, ...both].map((each) => [keyCode(link, each.key), each.key])).values()];
+  const keys = distinctBy([best, ...both], (each) => keyCode(site, each.key)).map((each) => each.key);
   const isInAllReads = ({ column, key: value }: (typeof traced)[number]) =>
     reads.every(
       (read) =>
         read.tables[0] !== table ||
-        traced.some((each) => each.read === read && each.column === column && keyCode(link, each.key) === keyCode(link, value)),
+        traced.some((each) => each.read === read && each.column === column && keyCode(site, each.key) === keyCode(site, value)),
     );
   const narrowing = (best.column === key ? [] : traced).filter(
     (each) =>
       each.read === traced[0]?.read && each.column !== best.column && !each.isList && isKeyColumn(site, each.column) && isInAllReads(each),
   );
-  const operations = callsLeadingTo(trace, link, reads);
-  const around = transactionAround(link.file, link.call)?.body;
+  const operations = callsLeadingTo(site, reads);
+  const around = transactionAround(site.file, site.call)?.body;
   const isKnownThroughout =
     around &&
     [...keys, ...narrowing.map((each) => each.key)].every(
-      ({ root }) => !contains(around.range, (bindingOf(link.file, root)?.at ?? root).range),
+      ({ root }) => !contains(around.range, (bindingOf(site.file, root)?.at ?? root).range),
     );
-  const top =
-    isKnownThroughout && operations.every(({ range }) => contains(around.range, range))
-      ? [around.kind === 'block' ? (around.body[0] ?? around) : around]
-      : [];
+  const top = isKnownThroughout && operations.every(({ range }) => contains(around.range, range)) ? statementsOf(around).slice(0, 1) : [];
   return { lock: { by: 'key', column: best.column, keys, isList: best.isList, narrowing }, operations: [...top, ...operations] };
 }
 
 /** A lock without a key puts all writers of the table in order. SQLite does that anyway, and a check for overlaps in all rows needs it. */
-function byName({ trace, covered }: Site, at: number): Found | undefined {
+function byName({ trace, covered, at }: Site): Found | undefined {
   const read = covered.find(({ isBlamed }) => isBlamed) ?? covered.at(-1);
   const { scene, evidence } = trace;
   const table = read?.tables[0];
@@ -405,9 +341,9 @@ function byName({ trace, covered }: Site, at: number): Found | undefined {
   // Two functions have to choose the same column.
   const key = shared
     .sort((x, y) => x.column.localeCompare(y.column))
-    .flatMap((each) => keyOf(trace, trace.pathTo(read), each, at) ?? [])
+    .flatMap((each) => keyOf(trace, read, each, at) ?? [])
     .find(({ root }) => !isLiteral(root));
-  return key || isSqlite(scene) || comparesOnlyRanges(trace, read) ? { lock: { by: 'name', table, key }, operations: [] } : undefined;
+  return key || scene.isSqlite || comparesOnlyRanges(trace, read) ? { lock: { by: 'name', table, key }, operations: [] } : undefined;
 }
 
 export const keyCode = ({ file }: Link, { root, fields }: Key): string => [textOf(file, root.range), ...fields].join('.');

@@ -1,18 +1,17 @@
 /** A lock in a loop within one transaction holds the rows of all rounds. Two calls that meet them in different orders would deadlock. */
-import { bindingAt, bindingOf, usesOf } from '../analysis/values/bindings';
+import { bindingOf, boundTo, usesOfPattern } from '../analysis/values/bindings';
 import { statementOf } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, textOf } from '../elixir/facts';
 import { type Expr, isEnumeration } from '../elixir/ir';
 import { contains } from '../text/positions';
 import { isByKey, keyConditionsOf } from './conflicts';
-import { transactionAround } from './effects';
+import { opensTransaction, transactionAround } from './effects';
 import type { Guard } from './guards';
-import type { Link } from './paths';
-import { isPreload, type Key, keyOf, lifted } from './rows';
+import { type Frame, isPreload, type Key, keyOf, lifted } from './rows';
 
 /** The statement with the loop, and code for the primary keys of all its rounds. */
 export interface Rounds {
-  readonly link: Link;
+  readonly link: Frame;
   readonly statement: Expr;
   readonly keys: string;
 }
@@ -22,12 +21,11 @@ export function roundsOf(guard: Guard): Rounds | 'unknown' | undefined {
   const { path, at, lock, operations } = guard;
   if (lock.by === 'callee' || lock.by === 'name') return undefined;
   const loops = path.slice(0, at + 1).flatMap((link, index) => {
-    const isHeld = (loop: Expr) =>
-      transactionAround(link.file, loop) || path.slice(0, index).some(({ file, call }) => transactionAround(file, call));
+    const isHeld = (loop: Expr) => transactionAround(link.file, loop) || opensTransaction(path.slice(0, index));
     const hasLock = (loop: Expr) => index < at || (lock.by !== 'heads' && operations.every((e) => isInRound(link.file, e, loop)));
     return [...ancestorsOf(link.file, link.call)]
       .filter((loop) => isEnumeration(loop) && isInRound(link.file, link.call, loop) && isHeld(loop) && hasLock(loop))
-      .map((loop) => ({ link, loop, key: keyAt(guard, index) }));
+      .map((loop) => ({ link, loop, key: keyAt(guard, link) }));
   });
   const varying = loops.filter(({ link, loop, key }) => !key || contains(loop.range, (bindingOf(link.file, key.root)?.at ?? loop).range));
   const [first] = varying;
@@ -48,22 +46,20 @@ const standsAlone = ({ text }: FileFacts, { range }: Expr): boolean => {
   return text.slice(before.length, range.start).includes('\n') && !/[:,]$/.test(before);
 };
 
-/** The primary key of the locked row, as the function at `index` has it. */
-function keyAt({ trace, table, path, at, lock }: Guard, index: number): Key | undefined {
+/** The primary key of the locked row, as a frame's function has it. */
+function keyAt({ trace, table, path, at, lock }: Guard, { file, clause, at: index }: Frame): Key | undefined {
   const column = trace.evidence.tables[table]?.key;
   if (column === undefined) return undefined;
   const only = <Each>(all: readonly Each[]) => (all.length === 1 ? all[0] : undefined);
-  const from = (place: number, root: Expr | undefined, fields: readonly string[]) =>
-    root && lifted(path, place, index, { root: asUse((path[place] as Link).file, root), fields });
+  const from = (frame: Frame | undefined, root: Expr | undefined, fields: readonly string[]) =>
+    frame && root && lifted(frame, index, { root: usesOfPattern(frame.file, root)[0] ?? root, fields });
   const own = (): Key | undefined => {
-    if (lock.by === 'reload') return from(at, only(lock.rows)?.at, [column]);
+    if (lock.by === 'reload') return from(path[at], only(lock.rows)?.at, [column]);
     if (lock.by === 'key')
-      return lock.column === column && !lock.isList ? from(at, only(lock.keys)?.root, lock.keys[0]?.fields ?? []) : undefined;
+      return lock.column === column && !lock.isList ? from(path[at], only(lock.keys)?.root, lock.keys[0]?.fields ?? []) : undefined;
     const call = path[at - 1]?.call;
-    if (lock.by === 'heads') return call?.kind === 'call' ? from(at - 1, call.args[only(lock.indexes) ?? -1], [column]) : undefined;
-    return undefined;
+    return lock.by === 'heads' && call?.kind === 'call' ? from(path[at - 1], call.args[only(lock.indexes) ?? -1], [column]) : undefined;
   };
-  const { file, clause } = path[index] as Link;
   const key = unaliased(file, own());
   if (key && bindingOf(file, key.root)?.source.from !== 'value') return key;
   // The round reads the row itself.
@@ -72,12 +68,7 @@ function keyAt({ trace, table, path, at, lock }: Guard, index: number): Key | un
       step.tables[0] === table && isByKey(step, trace.evidence) && trace.pathTo(step)[index]?.clause === clause && !isPreload(trace, step),
   );
   const condition = read && keyConditionsOf(read).find((each) => each.column === column && each.test === 'parameter');
-  return (condition && unaliased(file, keyOf(trace, trace.pathTo(read), condition, index))) ?? key;
-}
-
-function asUse(file: FileFacts, e: Expr): Expr {
-  const binding = bindingAt(file, e);
-  return (binding && usesOf(file, binding)[0]) ?? e;
+  return (condition && unaliased(file, keyOf(trace, read, condition, index))) ?? key;
 }
 
 /** After `product = item.product`, `product.id` is `item.product.id`. */
@@ -85,9 +76,8 @@ function unaliased(file: FileFacts, key: Key | undefined): Key | undefined {
   if (!key) return undefined;
   const { root, fields } = key;
   if (root.kind === 'field') return unaliased(file, { root: root.subject, fields: [root.name, ...fields] });
-  const source = bindingOf(file, root)?.source;
-  const isAlias = source?.from === 'value' && source.path.length === 0 && /^(?:field|variable)$/.test(source.expr.kind);
-  return isAlias ? unaliased(file, { root: source.expr, fields }) : key;
+  const value = boundTo(file, root);
+  return value?.kind === 'field' || value?.kind === 'variable' ? unaliased(file, { root: value, fields }) : key;
 }
 
 /** A pattern skips the elements without such a row, as the loop may. */

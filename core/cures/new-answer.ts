@@ -2,12 +2,13 @@
 
 import { usesOfPattern } from '../analysis/values/bindings';
 import { clausesOf } from '../analysis/values/data-flow';
-import { isTuple, mayMatch, type Shape } from '../analysis/values/pattern-matching';
+import { isTuple, mayMatch, type Shape, variablesOf } from '../analysis/values/pattern-matching';
 import { isStatement } from '../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, parentOf, textOf } from '../elixir/facts';
 import { type Call, type Clause, callsBelow, descendants, type Expr } from '../elixir/ir';
 import { isRepo } from '../rules/race/analysis/commits';
 import type { Located } from '../rules/race/analysis/row-history';
+import { isTransaction } from '../rules/race/edits/row-lock';
 import { callsOf } from './callers';
 import { isOwnTransaction, transactionAround } from './effects';
 import { definitionCalled, definitionNamed, type Scene } from './scene';
@@ -60,13 +61,7 @@ export function takesChangesetError(scene: Scene, [write, home]: Located): boole
     const pattern = clauses
       .flatMap(({ patterns, guard }) => (guard ? [] : (patterns[index] ?? [])))
       .find((each) => mayMatch(each, shape) && ![...descendants(each)].some(isNarrow));
-    return pattern && byVariables(file, pattern, shape);
-  }
-
-  function byVariables(file: FileFacts, pattern: Expr, shape: Shape): boolean {
-    if (pattern.kind === 'match') return [pattern.pattern, pattern.value].every((side) => byVariables(file, side, shape));
-    if (pattern.kind === 'tuple') return !isTuple(shape) || pattern.items.every((item, at) => byVariables(file, item, shape[at]));
-    return pattern.kind !== 'variable' || usesOfPattern(file, pattern).every((use) => isTaken(file, use, shape));
+    return pattern && variablesOf(pattern, shape).every(([e, part]) => usesOfPattern(file, e).every((use) => isTaken(file, use, part)));
   }
 
   function byCallee(file: FileFacts, call: Call, argument: Expr, shape: Shape): boolean {
@@ -76,8 +71,7 @@ export function takesChangesetError(scene: Scene, [write, home]: Located): boole
       const transaction = transactionAround(file, call)?.call;
       return transaction !== undefined && isTaken(file, transaction, ['error', shape]);
     }
-    if (call.name === 'tap' || call.module === 'Ecto.Multi' || (isRepo(call) && /^transact/.test(call.name)))
-      return isTaken(file, call, shape);
+    if (call.name === 'tap' || call.module === 'Ecto.Multi' || isTransaction(call)) return isTaken(file, call, shape);
     return call.name === 'inspect' || (shape === changeset && !needsText(call));
   }
 

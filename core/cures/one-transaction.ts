@@ -1,13 +1,12 @@
 /** Makes one transaction of the writes between which a call must not die. */
 import type { Evidence } from '../text/race-evidence';
 import { isWrite } from './conflicts';
-import { costs, type Draft, editsIn } from './draft';
-import { effectsSeenIn } from './effects';
+import { type Draft, editsIn } from './draft';
 import { partingOf } from './paths';
 import { movedEffect, nameOf } from './row-lock';
 import { callsLeadingTo, traceOf } from './rows';
-import { repoOf, type Scene } from './scene';
-import { enclose } from './transaction';
+import type { Scene } from './scene';
+import { enclose, settingOf } from './transaction';
 
 export function oneTransaction(scene: Scene, evidence: Evidence): readonly Draft[] {
   const [call] = evidence.calls;
@@ -16,33 +15,12 @@ export function oneTransaction(scene: Scene, evidence: Evidence): readonly Draft
   const trace = traceOf(scene, evidence, call);
   const [path = [], ...others] = writes.map(trace.pathTo);
   const link = path[Math.min(...others.map((other) => partingOf(path, other)))];
-  const repo =
-    link &&
-    repoOf(
-      scene,
-      link.file,
-      path.slice(-1).map((last) => last.call),
-    );
-  if (!link || repo === undefined) return [];
-  const operations = callsLeadingTo(trace, link, writes);
-  const enclosed = enclose(scene, {
-    file: link.file,
-    repo,
-    operations,
-    prelude: [],
-    edits: [],
-    effects: effectsSeenIn(trace, link),
-    isInTransaction: false,
-    keepsFailedWrites: call.writesAndFails,
-  });
+  const setting = link && settingOf([link]);
+  if (!setting) return [];
+  const enclosed = enclose({ ...setting, operations: callsLeadingTo(link, writes), prelude: [], edits: [], isInTransaction: false });
   if (!enclosed) return [];
-  return [
-    {
-      kind: 'transaction',
-      title: `Make the writes of ${nameOf(link)} one transaction`,
-      caveats: enclosed.movesEffect ? [movedEffect(nameOf(link))] : [],
-      edits: editsIn(link.file, enclosed.edits),
-      cost: enclosed.movesEffect ? costs.movesEffect : 0,
-    },
-  ];
+  const title = `Make the writes of ${nameOf(link)} one transaction`;
+  const caveats = enclosed.movesEffect ? [movedEffect(nameOf(link))] : [];
+  // It is the only draft for a crash, so no cost has to rank it.
+  return [{ kind: 'transaction', title, caveats, edits: editsIn(link.file, enclosed.edits), cost: 0 }];
 }

@@ -2,28 +2,25 @@
 
 import { findIn, searchFor } from '../analysis/calls/call-graph';
 import { bindingOf } from '../analysis/values/bindings';
-import { branchesOf, exprsRunBy } from '../analysis/values/data-flow';
+import { bodiesOf, branchesOf, exprsRunBy } from '../analysis/values/data-flow';
 import { type FileFacts, parentOf } from '../elixir/facts';
 import { atomOrTagOf, type Call, descendants, type Expr, tagOf, tupleItems } from '../elixir/ir';
 import { doesAny } from '../libraries/functions';
 import { isRepo, writes } from '../rules/race/analysis/commits';
+import { raises } from '../rules/race/edits/row-lock';
 import { transactionAround } from './effects';
 import { definitionCalled, type Scene } from './scene';
 
 /** `ok` and `error` are pairs. `failure` is any other error, such as that of an `Ecto.Multi`; `:ok` is the atom. */
 export type Result = 'ok' | 'error' | 'failure' | ':ok' | 'other' | 'unknown';
 
+export const isError = (kind: Result): boolean => kind === 'error' || kind === 'failure';
+
 const mostCalls = 6;
 
-interface Reach {
-  readonly hops?: number;
-  /** A branch that is left out. */
-  readonly without?: Expr;
-}
-
-export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined, reach: Reach = {}): readonly Result[] {
-  const { hops = mostCalls, without } = reach;
-  const of = (parts: readonly (Expr | undefined)[]) => [...new Set(parts.flatMap((part) => resultKindsOf(scene, file, part, reach)))];
+/** `without` is a branch that is left out. */
+export function resultKindsOf(scene: Scene, file: FileFacts, e: Expr | undefined, without?: Expr, hops = mostCalls): readonly Result[] {
+  const of = (parts: readonly (Expr | undefined)[]) => [...new Set(parts.flatMap((x) => resultKindsOf(scene, file, x, without, hops)))];
   if (!e) return ['other'];
   if (e === without) return [];
   switch (e.kind) {
@@ -73,12 +70,12 @@ function kindOfLiteral(e: Expr): Result {
 function unmatchedBy(scene: Scene, file: FileFacts, step: Expr, hops: number): readonly Result[] {
   if (step.kind !== 'arrow') return [];
   const matched = step.guard ? undefined : kindOfLiteral(step.pattern);
-  return resultKindsOf(scene, file, step.value, { hops }).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
+  return resultKindsOf(scene, file, step.value, undefined, hops).filter((kind) => kind !== matched || (kind !== 'ok' && kind !== ':ok'));
 }
 
 function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Result[] {
   const { module, name, args } = call;
-  if (module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(name)) return [];
+  if (raises(call)) return [];
   if (name === 'insert' && doesAny(call, 'inserts job')) return ['ok', 'error'];
   if (module === 'Enum' && name === 'each') return [':ok'];
   if (isRepo(call)) {
@@ -88,7 +85,7 @@ function resultKindsOfCall(scene: Scene, call: Call, hops: number): readonly Res
   }
   const callee = hops > 0 ? definitionCalled(scene, call) : undefined;
   if (!callee) return ['unknown'];
-  return [...new Set(callee.def.clauses.flatMap(({ clause }) => resultKindsOf(scene, callee.file, clause.body, { hops: hops - 1 })))];
+  return [...new Set(bodiesOf(callee.def).flatMap((body) => resultKindsOf(scene, callee.file, body, undefined, hops - 1)))];
 }
 
 /** Whether a branch writes and then returns an error, as one that counts failed attempts does. A rollback would undo that. */
@@ -113,4 +110,4 @@ export const ignoresFailure = (scene: Scene, file: FileFacts, code: readonly Exp
   [...code.slice(0, -1), ...code.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'block' ? e.body.slice(0, -1) : []))]
     .map((e) => (e.kind === 'match' && e.pattern.kind === 'variable' && e.pattern.name.startsWith('_') ? e.value : e))
     .filter((e) => e.kind === 'call' && !isExempt(e) && !transactionAround(file, e))
-    .some((e) => resultKindsOf(scene, file, e).some((kind) => kind === 'error' || kind === 'failure') && mayAbort(scene, file, [e]));
+    .some((e) => resultKindsOf(scene, file, e).some(isError) && mayAbort(scene, file, [e]));

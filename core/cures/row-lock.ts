@@ -1,27 +1,28 @@
 /** Locks one row with `FOR UPDATE` in both calls, in a transaction with what they read and write under it. */
+
+import { lastPart } from '../analysis/sources/project-sources';
 import { type Binding, bindingOf, usesOf } from '../analysis/values/bindings';
 import { conditionsOf } from '../analysis/values/control-dependence';
 import { statementOf } from '../analysis/values/result-branches';
 import { type FileFacts, groupBy, parentOf, stepsUpFrom, textOf } from '../elixir/facts';
 import type { Expr } from '../elixir/ir';
 import { insertAt } from '../lint/edits/basic';
-import { codeOf, elixir, indented } from '../lint/edits/code';
+import { codeOf, elixir, indented, insertAbove } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
-import { queryMacro } from '../rules/race/edits/ecto-query';
+import { type Callable, queryMacro } from '../rules/race/edits/ecto-query';
 import { harmOfReload, reloadCode, usesPrefixes } from '../rules/race/edits/reload';
 import { lockedRead } from '../rules/race/edits/row-lock';
-import { contains, indentationAt, type TextEdit } from '../text/positions';
+import { contains, type TextEdit } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
 import { enumerated } from '../text/words';
-import { lockTargetsOf, noTable, otherThan, sharesKeyFirst, waitsByForeignKey, writesTo } from './conflicts';
-import { costs, type Draft, editsIn, type FileEdit, helper, type Snippet } from './draft';
-import { effectsSeenIn } from './effects';
-import { type Guard, guardsOf, keyCode, type Lock } from './guards';
+import { lockTargetsOf, noTable, sharesKeyFirst, waitsByForeignKey, writesTo } from './conflicts';
+import { costs, type Draft, editsIn, type FileEdit, helper } from './draft';
+import { type Guard, guardsOf, keyCode } from './guards';
 import { type Rounds, roundsOf } from './lock-order';
 import type { Link } from './paths';
 import { type Key, reloadFunctionOf, structOf, traceOf } from './rows';
-import { isSqlite, lastPartOf, repoOf, type Scene, schemaOfTable, writtenName } from './scene';
-import { enclose, sectionAround } from './transaction';
+import { type Scene, schemaOfTable, writtenName } from './scene';
+import { enclose, type Setting, settingOf, statementsAround } from './transaction';
 import { wrapClauses } from './wrapper';
 
 const mostTargets = 4;
@@ -51,7 +52,7 @@ export function rowLocks(scene: Scene, failures: readonly Evidence[]): readonly 
     });
     const guards = [option, ...more].flatMap((each) => each?.guards ?? []);
     if (more.includes(undefined)) return [];
-    const hasWeaker = !isSqlite(scene) && guards.some(({ table }) => table !== noTable);
+    const hasWeaker = !scene.isSqlite && guards.some(({ table }) => table !== noTable);
     const weaker = hasWeaker ? draftOf(scene, guards, option.cost, 'FOR NO KEY UPDATE') : undefined;
     if (weaker && guards.some(({ trace, table }) => sharesKeyFirst(trace.call, table, trace.evidence))) return weaker;
     const draft = draftOf(scene, guards, option.cost, 'FOR UPDATE');
@@ -83,8 +84,7 @@ function optionsFor(scene: Scene, evidence: Evidence): readonly Option[] {
 }
 
 /** A new child waits for the lock on its parent, through its foreign key. A call that changes or deletes one without that lock does not. */
-function childrenToLock({ trace: { call, evidence }, table, reads }: Guard, guards: readonly Guard[]): readonly string[] {
-  const other = otherThan(call, evidence);
+function childrenToLock({ trace: { other, evidence }, table, reads }: Guard, guards: readonly Guard[]): readonly string[] {
   if (guards.some(({ trace }) => trace.call === other) || other.steps.some((step) => writesTo(step, table))) return [];
   return [...new Set(reads)].filter((child) => {
     const { references = {}, changed = {} } = evidence.tables[child] ?? {};
@@ -93,17 +93,15 @@ function childrenToLock({ trace: { call, evidence }, table, reads }: Guard, guar
   });
 }
 
-const linkOf = ({ path, at }: Guard): Link => path[at] as Link;
-
 function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: Mode): Draft | undefined {
-  const built = [...groupBy(guards, (guard) => linkOf(guard).clause.def).values()].map((some) => lockedFunction(scene, some, mode));
+  const built = [...groupBy(guards, (guard) => guard.clause.def).values()].map((some) => lockedFunction(some, mode));
   if (built.includes(undefined)) return undefined;
   const moved = built.flatMap((each) => (each?.movesEffect ? each.name : []));
   const tables = [...new Set(guards.flatMap(({ table }) => (table === noTable ? [] : `\`${table}\``)))];
   const rows = `the ${enumerated(tables)} row${tables.length > 1 ? 's' : ''}`;
   const where = `in ${enumerated(built.flatMap((each) => each?.name ?? []))}`;
-  const isKeyless = !isSqlite(scene) && guards.some(({ lock }) => lock.by === 'name' && !lock.key);
-  const ordered = (isSqlite(scene) ? [] : guards).flatMap((guard) => {
+  const isKeyless = !scene.isSqlite && guards.some(({ lock }) => lock.by === 'name' && !lock.key);
+  const ordered = (scene.isSqlite ? [] : guards).flatMap((guard) => {
     const rounds = roundsOf(guard);
     return rounds ? { guard, edits: rounds === 'unknown' ? [] : lockedBefore(scene, guard, rounds, mode) } : [];
   });
@@ -111,12 +109,13 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
   const reloading = guards.filter(({ lock }) => lock.by === 'heads' || lock.by === 'reload');
   const onRows = `${reloading.length > 0 ? 'Reload' : 'Lock'} ${rows} with ${mode}`;
   const how = tables.length > 0 ? onRows : 'Check and write under an advisory lock';
-  const harmAt = ({ file, call }: Link, table: string) => harmOfReload(scene.project.code, file, call, schemaOfTable(scene, table, file));
+  const harmAt = ({ file, call, table }: Guard) =>
+    harmOfReload(scene.project.code, file, call, schemaOfTable(scene, table.replace(/^.*\./, ''), file));
   return {
     kind: 'row-lock',
-    title: `${isSqlite(scene) ? 'Check and write in one immediate transaction,' : how} ${where}`,
+    title: `${scene.isSqlite ? 'Check and write in one immediate transaction,' : how} ${where}`,
     tables: guards.map(({ table }) => table),
-    harm: reloading.map((guard) => harmAt(linkOf(guard), guard.table.replace(/^.*\./, ''))).find(Boolean),
+    harm: reloading.map(harmAt).find(Boolean),
     caveats: [
       ...moved.map(movedEffect),
       ...(isKeyless ? [keyless] : []),
@@ -131,15 +130,12 @@ function draftOf(scene: Scene, guards: readonly Locking[], cost: number, mode: M
 /** Locks the rows of all rounds before the loop. */
 function lockedBefore(scene: Scene, guard: Guard, { link, statement, keys }: Rounds, mode: Mode): readonly FileEdit[] {
   const { file } = link;
-  const repo = repoOf(scene, file, [guard.path.at(-1)?.call ?? link.call]);
-  if (repo === undefined || !schemaOfTable(scene, guard.table, file)) return [];
+  const setting = settingOf([link]);
+  if (!setting || !schemaOfTable(scene, guard.table, file)) return [];
   const needed: FileEdit[] = [];
-  const above = { ...guard, at: guard.path.indexOf(link), children: [] };
   const ids = freshName(file, statement, 'ids');
-  const locks = lockWriter(scene, above, writtenName(file, statement, repo), mode, needed).allOf(ids);
-  const column = indentationAt(file.text, statement.range.start);
-  const code = indented([inOrder, `${ids} = ${keys}`, ...locks].join('\n'), column);
-  return [...editsIn(file, [insertAt(statement.range.start, `${code}\n\n${column}`)]), ...needed];
+  const locks = lockWriter(setting, { ...guard, ...link, children: [] }, mode, needed).allOf(ids);
+  return [...editsIn(file, [insertAbove(file, statement.range.start, [inOrder, `${ids} = ${keys}`, ...locks, ''].join('\n'))]), ...needed];
 }
 
 const inLoopOrder = (table: string): string =>
@@ -152,44 +148,31 @@ const keyless = 'The check compares ranges across the whole table, so all these 
 export const movedEffect = (name: string): string =>
   `A broadcast, mail or request in ${name} now runs before the commit. Move it behind the transaction if it can wait.`;
 
-export const nameOf = ({ clause: { def } }: Link): string => `\`${lastPartOf(def.module.name)}.${def.name}/${def.arity}\``;
+export const nameOf = ({ clause: { def } }: Link): string => `\`${lastPart(def.module.name)}.${def.name}/${def.arity}\``;
 
 /** The guards are those of one function. */
-function lockedFunction(
-  scene: Scene,
-  guards: readonly Locking[],
-  mode: Mode,
-): { name: string; edits: readonly FileEdit[]; movesEffect: boolean } | undefined {
-  const first = guards[0] as Locking;
-  const link = linkOf(first);
-  const { file } = link;
-  const repo = repoOf(scene, file, [first.path.at(-1)?.call ?? link.call]);
-  if (repo === undefined) return undefined;
-  const common = {
-    file,
-    repo,
-    effects: guards.flatMap((guard) => effectsSeenIn(guard.trace, linkOf(guard))),
-    keepsFailedWrites: guards.some(({ trace }) => trace.call.writesAndFails),
-  };
+function lockedFunction(guards: readonly Locking[], mode: Mode) {
+  const [first, setting] = [guards[0] as Locking, settingOf(guards)];
+  if (!setting) return undefined;
+  const { file } = setting;
   const needed: FileEdit[] = [];
-  const writer = (guard: Locking) => lockWriter(scene, guard, writtenName(file, link.call, repo), mode, needed);
+  const writer = (guard: Locking) => lockWriter(setting, guard, mode, needed);
 
   const heads = guards.find(({ lock }) => lock.by === 'heads');
-  const wrapped =
-    heads?.lock.by === 'heads' ? [wrapClauses(scene, common, link.clause.def, heads.lock.indexes, writer(heads).reloads)] : [];
+  const wrapped = heads?.lock.by === 'heads' ? [wrapClauses(setting, first.clause.def, heads.lock.indexes, writer(heads).reloads)] : [];
   const others = guards.filter(({ table }) => table !== heads?.table);
-  const inBodies = groupBy(others, (guard) => linkOf(guard).clause);
+  const inBodies = groupBy(others, (guard) => guard.clause);
   const enclosed = [...inBodies.values()].map((all) => {
     const operations = all.flatMap((guard) => guard.operations);
-    const section = sectionAround(file, operations);
+    const statements = statementsAround(file, operations);
     const ordered = [...groupBy(all, ({ table }) => table).values()].map((same) => ({
       ...(same.find(({ lock }) => lock.by === 'key') ?? (same[0] as Locking)),
       children: [...new Set(same.flatMap(({ children }) => children))],
     }));
-    const locks = section ? ordered.map((guard) => writer(guard).within(section.statements)) : [undefined];
+    const locks = statements ? ordered.map((guard) => writer(guard).within(statements)) : [undefined];
     if (locks.includes(undefined)) return undefined;
-    return enclose(scene, {
-      ...common,
+    return enclose({
+      ...setting,
       operations,
       prelude: locks.flatMap((each) => each?.prelude ?? []),
       edits: locks.flatMap((each) => each?.edits ?? []),
@@ -199,7 +182,7 @@ function lockedFunction(
   const parts = [...wrapped, ...enclosed];
   if (parts.includes(undefined)) return undefined;
   const edits = [...parts.flatMap((part) => editsIn(file, part?.edits ?? [])), ...needed];
-  return { name: nameOf(link), edits, movesEffect: parts.some((part) => part?.movesEffect) };
+  return { name: nameOf(first), edits, movesEffect: parts.some((part) => part?.movesEffect) };
 }
 
 interface Placed {
@@ -208,25 +191,21 @@ interface Placed {
 }
 
 /** Writes the statements that take a guard's lock. What they need of the module is added to `needed`. */
-function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, needed: FileEdit[]) {
-  const link = linkOf(guard);
-  const { file, call: near } = link;
-  const use = ({ code, edits }: Snippet): string => {
+function lockWriter({ scene, repo }: Setting, guard: Locking, mode: Mode, needed: FileEdit[]) {
+  const { file, call: near, lock } = guard;
+  const use = ({ name, edits }: Callable): string => {
     needed.push(...editsIn(file, edits));
-    return code;
+    return name;
   };
-  const macro = (name: 'from' | 'lock') => {
-    const found = queryMacro(file, near, name);
-    return use({ code: found.name, edits: found.edits });
-  };
+  const macro = (name: 'from' | 'lock') => use(queryMacro(file, near, name));
   const key = guard.trace.evidence.tables[guard.table]?.key ?? 'id';
   const module = schemaOfTable(scene, guard.table.replace(/^.*\./, ''), file);
   const schema = module && writtenName(file, near, module);
   const { get, merge } = reloadCode('row', key, guard.table.includes('.') || usesPrefixes(scene.project.code));
-  const locking = (source: string) => (isSqlite(scene) ? source : `${macro('lock')}(${source}, "${mode}")`);
+  const locking = (source: string) => (scene.isSqlite ? source : `${macro('lock')}(${source}, "${mode}")`);
 
   const reload = (name: string) => elixir`
-    # ${isSqlite(scene) ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
+    # ${scene.isSqlite ? 'Reloads the columns of the row' : 'Locks the row until the transaction ends, and reloads its columns'}. Preloads are kept.
     defp ${name}(%schema{} = row) do
       current = ${repo}.${get(locking('schema'))}
       ${merge('current', 'schema')}
@@ -237,14 +216,14 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
   };
   /** `filter` is what the foreign key is compared with. */
   const children = (filter: string): readonly string[] =>
-    (isSqlite(scene) ? [] : guard.children).flatMap((table) => {
+    (scene.isSqlite ? [] : guard.children).flatMap((table) => {
       const child = schemaOfTable(scene, table, file);
       const references = Object.entries(guard.trace.evidence.tables[table]?.references ?? {});
       const [column] = references.find(([, parent]) => parent === guard.table) ?? [];
       return child ? all(writtenName(file, near, child), table, (row) => `where: ${row}.${column} ${filter}`) : [];
     });
   const byKeys = (column: string, value: string, isList: boolean, more: readonly string[] = []): readonly string[] => {
-    if (isSqlite(scene) || !schema) return [];
+    if (scene.isSqlite || !schema) return [];
     const filter = `${isList ? 'in' : '=='} ^${value}`;
     if (column === key && !isList) return [`${repo}.get(${locking(schema)}, ${value})`, ...children(filter)];
     const tests = (row: string) => [`${column} ${filter}`, ...more].map((test) => `${row}.${test}`).join(' and ');
@@ -254,7 +233,7 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
     return [`${ids} = ${all(schema, guard.table, (row) => `${where(row)}, select: ${row}.${key}`)}`, ...children(`in ^${ids}`)];
   };
   const reloads = (names: readonly string[], mayBeNil = false): readonly string[] => [
-    ...(names.length > 1 && schema && !isSqlite(scene)
+    ...(names.length > 1 && schema && !scene.isSqlite
       ? [inOrder, ...byKeys(key, `[${names.map((name) => `${name}.${key}`).join(', ')}]`, true)]
       : []),
     ...names.map(
@@ -264,9 +243,8 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
   ];
 
   function within(statements: readonly Expr[]): Placed | undefined {
-    const lock: Lock = guard.lock;
     if (lock.by === 'heads') return undefined;
-    if (lock.by === 'callee' || (isSqlite(scene) && (lock.by === 'read' || lock.by === 'name'))) return { prelude: [], edits: [] };
+    if (lock.by === 'callee' || (scene.isSqlite && (lock.by === 'read' || lock.by === 'name'))) return { prelude: [], edits: [] };
     if (lock.by === 'read') {
       const { edit, directives } = lockedRead(lock.file, lock.read, mode);
       const isHere = lock.file === file && statements.some(({ range }) => contains(range, lock.read.range));
@@ -279,22 +257,22 @@ function lockWriter(scene: Scene, guard: Locking, repo: string, mode: Mode, need
       return placed(file, statements, lock.rows, code, code);
     }
     if (lock.by === 'name') {
-      const name = lock.key ? `${lock.table}:#{${keyCode(link, lock.key)}}` : lock.table;
+      const name = lock.key ? `${lock.table}:#{${keyCode(guard, lock.key)}}` : lock.table;
       const statement = `${repo}.query!("SELECT pg_advisory_xact_lock(hashtext($1))", ["${name}"])`;
       const roots = [bindingOf(file, lock.key?.root) ?? []].flat();
       return placed(file, statements, roots, [waits, `${statement}\n`], [`_locked = ${statement}`]);
     }
     if (!schema) return undefined;
-    const values = lock.keys.map((each) => keyCode(link, each));
+    const values = lock.keys.map((each) => keyCode(guard, each));
     const narrowing = lock.narrowing.filter((each) => !isOptional(file, each.key));
-    const more = narrowing.map((each) => `${each.column} == ^${keyCode(link, each.key)}`);
+    const more = narrowing.map((each) => `${each.column} == ^${keyCode(guard, each.key)}`);
     const locks = byKeys(lock.column, values.length > 1 ? `[${values.join(', ')}]` : values.join(), lock.isList || values.length > 1, more);
     if (locks.length === 0) return { prelude: [], edits: [] };
     const keys = [...lock.keys, ...narrowing.map((each) => each.key)];
     const roots = keys.flatMap(({ root }) => bindingOf(file, root) ?? []);
     const code = locks.join('\n');
     const tested = keys.slice(values.length > 1 ? values.length : 0).filter((each) => needsNilTest(guard, each, statements));
-    const given = [...new Set(tested.map((each) => keyCode(link, each).replace(/\.id$/, '')))].join(' && ');
+    const given = [...new Set(tested.map((each) => keyCode(guard, each).replace(/\.id$/, '')))].join(' && ');
     const ifGiven = locks.length > 1 || code.length > 60 ? `if ${given} do\n  ${indented(code, '  ')}\nend` : `if ${given}, do: ${code}`;
     const steps = locks.map((each) => each.replace(/^(?:\w+ = )?/, (bound) => (bound || '_locked = ') + (given && `${given} && `)));
     return placed(file, statements, roots, [values.length > 1 ? inOrder : waits, `${given ? ifGiven : code}\n`], steps);
@@ -341,13 +319,13 @@ function mayBeNil(file: FileFacts, row: Binding, [first]: readonly Expr[]): bool
 
 /** Ecto refuses a `nil` key. Only a query that always runs shows that callers pass none. */
 function needsNilTest(guard: Guard, key: Key, statements: readonly Expr[]): boolean {
-  const [link, { call, pathTo }] = [linkOf(guard), guard.trace];
-  const bound = bindingOf(link.file, key.root)?.at ?? key.root;
+  const { call, pathTo } = guard.trace;
+  const bound = bindingOf(guard.file, key.root)?.at ?? key.root;
   const isLocked = ({ id, range }: Expr) => id > bound.id && statements.some((each) => contains(each.range, range));
-  const branches = (each: Link) => conditionsOf(each.file, each.call).some(([test]) => each.clause !== link.clause || isLocked(test));
+  const branches = (each: Link) => conditionsOf(each.file, each.call).some(([test]) => each.clause !== guard.clause || isLocked(test));
   const maySkip = call.steps.some((step) => step.does === 'read' && pathTo(step).slice(guard.at).some(branches));
-  if (key.fields.join() === 'id' && structOf(parentOf(link.file, bound))) return false;
-  return maySkip || (key.fields.at(-1) ?? 'id') !== 'id' || isOptional(link.file, key);
+  if (key.fields.join() === 'id' && structOf(parentOf(guard.file, bound))) return false;
+  return maySkip || (key.fields.at(-1) ?? 'id') !== 'id' || isOptional(guard.file, key);
 }
 
 /** A key that is looked up in parameters may be missing. */

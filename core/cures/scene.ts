@@ -1,4 +1,6 @@
 /** The project in which a race was seen: its files, its schemas, and how code in it names them. */
+
+import { lastPart } from '../analysis/sources/project-sources';
 import { type FileFacts, type FunctionDef, findFunction, findModule, moduleOf, onceFor, parentOf } from '../elixir/facts';
 import { type Call, type Capture, type Expr, isAtom, keywordValue } from '../elixir/ir';
 import { isBefore, type ProjectFacts } from '../project/project';
@@ -13,7 +15,7 @@ export interface Scene {
   lineNow(path: string, line: number): number;
   /** For the version of a migration. */
   readonly now: Date;
-  /** As the run saw it: a project may depend on both adapters. */
+  /** As the run saw it: a project may have both adapters. SQLite has no row locks, but an immediate transaction excludes all others. */
   readonly isSqlite?: boolean;
 }
 
@@ -25,10 +27,6 @@ export function fileAt(scene: Scene, path: string): FileFacts | undefined {
   if (!files.has(path)) files.set(path, scene.project.sources.at(path)?.facts());
   return files.get(path);
 }
-
-export const filesCalling = (scene: Scene, names: readonly string[]): readonly FileFacts[] => [
-  ...new Set(names.flatMap((name) => scene.project.code.callsTo(name).flatMap(({ path }) => fileAt(scene, path) ?? []))),
-];
 
 export interface Definition {
   readonly file: FileFacts;
@@ -55,10 +53,8 @@ export const schemaNamed = (scene: Scene, module: string | undefined) => schemas
 /** Of several schemas of a table, the one that the file names. */
 export function schemaOfTable(scene: Scene, table: string, { text }: FileFacts): string | undefined {
   const all = schemasIn(scene).flatMap(({ module, data }) => (data.table === table ? (module ?? []) : []));
-  return all.find((module) => text.includes(lastPartOf(module))) ?? all[0];
+  return all.find((module) => text.includes(lastPart(module))) ?? all[0];
 }
-
-export const lastPartOf = (module: string): string => module.slice(module.lastIndexOf('.') + 1);
 
 /** A module with the aliases that hold at `near`. */
 export function writtenName(file: FileFacts, near: Expr, module: string): string {
@@ -68,11 +64,11 @@ export function writtenName(file: FileFacts, near: Expr, module: string): string
   return alias ? alias[0] + module.slice(alias[1].length) : module;
 }
 
-/** The writable Repo that one of the calls names; else the only one that the file, or the project, has. */
-export function repoOf(scene: Scene, file: FileFacts, calls: readonly Expr[]): string | undefined {
+/** The writable Repo that the call names; else the only one that the file, or the project, has. */
+export function repoOf(scene: Scene, file: FileFacts, call: Expr): string | undefined {
   const named = (all: readonly Expr[]) => all.flatMap((e) => (e.kind === 'call' && isRepo(e) && !isReadOnly(scene, e) && e.module) || []);
   const sole = (names: readonly string[]) => (new Set(names).size === 1 ? names[0] : undefined);
-  return named(calls)[0] ?? sole(named(file.exprs)) ?? sole(reposOf(scene).flatMap(({ name, isReadOnly }) => (isReadOnly ? [] : name)));
+  return named([call])[0] ?? sole(named(file.exprs)) ?? sole(reposOf(scene).flatMap(({ name, isReadOnly }) => (isReadOnly ? [] : name)));
 }
 
 const reposOf = onceFor(({ project }: Scene) => project.code.gather(['Ecto.Repo'], reposIn));
@@ -92,6 +88,3 @@ export const isOnReplica = (scene: Scene, file: FileFacts, call: Call | Capture)
 
 /** It has neither `on_conflict: {:replace, fields}` nor `:stale_error_field`. */
 export const isEcto2 = ({ project }: Scene): boolean => isBefore(project, 'ecto', '3') === true;
-
-/** SQLite has no row locks. A transaction that begins as the writer excludes all others. */
-export const isSqlite = (scene: Scene): boolean => scene.isSqlite === true;

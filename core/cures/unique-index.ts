@@ -12,6 +12,7 @@ import { elixir } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { passedThrough, wrappedIn } from '../lint/edits/pipes';
 import { isRepo } from '../rules/race/analysis/commits';
+import { atoms, upsertOptions } from '../rules/race/edits/upsert';
 import { elixirString } from '../text/elixir';
 import { contains } from '../text/positions';
 import type { Evidence } from '../text/race-evidence';
@@ -22,19 +23,8 @@ import { costs, type Draft, editsIn, type FileEdit } from './draft';
 import { takesChangesetError } from './new-answer';
 import { type Link, partingOf } from './paths';
 import { nameOf } from './row-lock';
-import { isLiteral, isPreload, keyOf, type Trace, traceOf } from './rows';
-import {
-  definitionCalled,
-  fileAt,
-  filesCalling,
-  isEcto2,
-  isSqlite,
-  repoOf,
-  type Scene,
-  schemaNamed,
-  schemaOfTable,
-  writtenName,
-} from './scene';
+import { isLiteral, isPreload, literalOf, type Trace, traceOf } from './rows';
+import { definitionCalled, fileAt, isEcto2, repoOf, type Scene, schemaNamed, schemaOfTable, writtenName } from './scene';
 import { type Write, withOptions, writeOf } from './writes';
 
 interface Index {
@@ -109,11 +99,12 @@ export function uniqueIndexes(scene: Scene, failures: readonly Evidence[]): read
 
 /** Whether a write that did not race can violate the index, and would then raise or return an error that a caller does not take. */
 function breaksOtherWriter(scene: Scene, raced: readonly Write[], index: Index): boolean {
-  const repo = raced[0] && repoOf(scene, raced[0].link.file, [raced[0].call]);
+  const repo = raced[0] && repoOf(scene, raced[0].link.file, raced[0].call);
   // Whether an update enters a partial index depends on values, so only the caveat covers those.
   const verbs = ['insert', 'insert_or_update', ...(index.where ? [] : ['update'])];
   const names = verbs.flatMap((name) => [`${repo}.${name}`, `${repo}.${name}!`]);
-  return filesCalling(scene, names).some((file) =>
+  const files = names.flatMap((name) => scene.project.code.callsTo(name).flatMap(({ path }) => fileAt(scene, path) ?? []));
+  return [...new Set(files)].some((file) =>
     callsTo(file, names).some((call) => {
       if (raced.some((write) => write.call === call) || keywordValue(call.args[1], 'on_conflict')) return false;
       if (schemaNamed(scene, schemaOf(file, call.args[0]))?.table !== index.table) return false;
@@ -135,7 +126,7 @@ function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | und
   const asking = check.reverse().find(({ file, call }) => usesOfRows(file, call).some(({ kind }) => kind !== 'returned'));
   if (asking ? !usesOfRows(asking.file, asking.call).every((use) => asksOnlyForPresence(use, isList)) : isList) return undefined;
   const compared = keyConditionsOf(read).map((condition) => {
-    const value = path.map((_, at) => keyOf(trace, path, condition, at)?.root).find((root) => root && isLiteral(root));
+    const value = literalOf(trace, read, condition);
     return { ...condition, sql: value && `"${condition.column}" ${value.kind === 'list' ? 'IN' : '='} ${sqlOf(value)}` };
   });
   const keys = compared.filter(({ sql }) => sql === undefined);
@@ -145,7 +136,7 @@ function indexFor(trace: Trace, { read, insert, table }: Duplicate): Index | und
   const suffix = '_unique_index';
   const stem = `${table}_${columns.join('_')}`;
   const name = stem.slice(0, longestName - suffix.length).replace(/_$/, '') + suffix;
-  return { table, columns, where: filters.join(' AND ') || undefined, name, constraint: isSqlite(trace.scene) ? `${stem}_index` : name };
+  return { table, columns, where: filters.join(' AND ') || undefined, name, constraint: trace.scene.isSqlite ? `${stem}_index` : name };
 }
 
 /** Whether anything but the key can skip or overrule the check. `check` leads to the query, from the function that also runs `insert`. */
@@ -199,15 +190,11 @@ function sqlOf(e: Expr): string {
   return `'${(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')).replaceAll("'", "''")}'`;
 }
 
-const atoms = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
-
-/** An update of the key to its own value returns the row that is there, which `on_conflict: :nothing` does not. */
 function returningExisting(write: Write, way: readonly Link[], { columns, where }: Index): readonly FileEdit[] | undefined {
-  const target = where ? `{:unsafe_fragment, ${sqlString(`("${columns.join('", "')}") WHERE ${where}`)}}` : atoms(columns);
-  const options = [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
+  const options = upsertOptions(columns, where && `{:unsafe_fragment, ${sqlString(`("${columns.join('", "')}") WHERE ${where}`)}}`);
   if (isShared(way)) return handedDown(write, way, options);
-  const edits = withOptions(write.link.file, write, options);
-  return edits && editsIn(write.link.file, edits);
+  const edit = withOptions(write, options);
+  return edit && editsIn(write.link.file, [edit]);
 }
 
 /** Code that has not looked for the row may run the insert too. */
@@ -224,9 +211,9 @@ function handedDown(write: Write, way: readonly Link[], options: readonly string
   if (heads.size > 1 || def.callback || findFunction(def.module, def.name, def.arity + 1) || write.call.args.length > write.index + 1)
     return undefined;
   const name = freshName(file, write.call, 'opts');
-  const taken = withOptions(file, write, [name]);
-  const given = withOptions(caller.file, { link: caller, call: caller.call, index: def.arity - 1 }, options);
-  return taken && given && [...editsIn(file, [insertAt(last.range.end, `, ${name} \\\\ []`), ...taken]), ...editsIn(caller.file, given)];
+  const taken = withOptions(write, [name]);
+  const given = withOptions({ link: caller, call: caller.call, index: def.arity - 1 }, options);
+  return taken && given && [...editsIn(file, [insertAt(last.range.end, `, ${name} \\\\ []`), taken]), ...editsIn(caller.file, [given])];
 }
 
 const constraintOf = ({ columns, constraint }: Index): string =>

@@ -1,35 +1,30 @@
 /** For a function whose clause heads decide on a stale row: its clauses become private, and a new one reloads the row and calls them. */
+
+import { lastPart } from '../analysis/sources/project-sources';
+import { snakeCaseOf } from '../analysis/values/name-words';
 import { variablesNaming } from '../analysis/values/pattern-matching';
 import { type FileFacts, type FunctionClause, type FunctionDef, textOf } from '../elixir/facts';
-import { type Expr, isAtom } from '../elixir/ir';
+import type { Expr } from '../elixir/ir';
 import { insertAt, replace } from '../lint/edits/basic';
-import { assigned, codeOf, codeRangeOf, indented } from '../lint/edits/code';
+import { assigned, codeOf, codeRangeOf, indented, insertAbove, replaceCode } from '../lint/edits/code';
 import { freshName } from '../lint/edits/names';
 import { indentationAt, type TextEdit } from '../text/positions';
-import { hasEffect } from './effects';
 import { resultKindsOf } from './results';
 import { structOf } from './rows';
-import { lastPartOf, type Scene } from './scene';
-import { type Enclosed, type Enclosure, transactionCode } from './transaction';
+import { type Enclosed, type Setting, transactionCode } from './transaction';
 
 /** `preludeFor` gets the names of the parameters at `indexes`. */
 export function wrapClauses(
-  scene: Scene,
-  enclosure: Pick<Enclosure, 'file' | 'repo' | 'effects' | 'keepsFailedWrites'>,
+  setting: Setting,
   def: FunctionDef,
   indexes: readonly number[],
   preludeFor: (names: readonly string[]) => readonly string[],
 ): Enclosed | undefined {
-  const { file, effects } = enclosure;
+  const { scene, file, acts } = setting;
   const heads = [...new Set(file.owners.values())].filter((each) => each.def === def);
-  const [first, last] = [heads[0], heads.at(-1)];
+  const [first, last] = [heads[0], heads.at(-1)] as [FunctionClause, FunctionClause];
   // The attributes and the clauses of a callback belong to the public function.
-  if (
-    !first ||
-    !last ||
-    def.callback ||
-    /^[ \t]*@(?:impl|doc|spec)\b/m.test(file.text.slice(first.clause.range.end, last.clause.range.start))
-  )
+  if (def.callback || /^[ \t]*@(?:impl|doc|spec)\b/m.test(file.text.slice(first.clause.range.end, last.clause.range.start)))
     return undefined;
   const inner = freshName(file, first.clause, `do_${def.name}`);
   const names = parameterNames(heads);
@@ -37,11 +32,11 @@ export function wrapClauses(
   const call = `${inner}(${names.join(', ')})`;
   const results = bodies.flatMap((body) => resultKindsOf(scene, file, body));
   const locked = [...preludeFor(indexes.map((index) => names[index] ?? '')), call].join('\n');
-  const transaction = transactionCode(scene, enclosure, bodies, locked, results);
+  const transaction = transactionCode(setting, bodies, locked, results);
   const body = transaction.wrapsResult ? `${assigned('{:ok, result}', transaction.code)}\n\nresult` : transaction.code;
 
   const patternsAt = (index: number) => def.clauses.map(({ clause }) => clause.patterns[index] as Expr);
-  const takesOthers = indexes.some((index) => patternsAt(index).some((pattern) => !structOf(pattern) && !isOnlyRow(pattern)));
+  const takesOthers = indexes.some((index) => patternsAt(index).some((pattern) => !isOnlyRow(pattern)));
   const withDefault = (code: string, index: number) => {
     const value = first.defaults.get(index);
     return value ? `${code} \\\\ ${codeOf(file, value.range)}` : code;
@@ -58,32 +53,27 @@ export function wrapClauses(
   ].join('\n\n');
 
   const { range } = first.clause;
-  const placed = (code: string) => indented(code, indentationAt(file.text, range.start));
-  const added = def.clauses.includes(first)
-    ? insertAt(range.start, `${placed(wrapper)}\n\n${indentationAt(file.text, range.start)}`)
-    : replace(range, placed(wrapper));
+  const added = def.clauses.includes(first) ? insertAbove(file, range.start, `${wrapper}\n`) : replaceCode(file, range, wrapper);
   return {
     edits: [added, ...def.clauses.flatMap((clause) => madePrivate(file, clause, inner)), ...transaction.edits],
-    movesEffect: bodies.some((each) => hasEffect(scene, file, each, effects)),
+    movesEffect: bodies.some(acts),
   };
 }
 
 /** A pattern without a struct may be there for `nil`, which has no row to lock, unless it is a map. */
 const isOnlyRow = (pattern: Expr): boolean =>
-  !isAtom(pattern, 'nil') && (pattern.kind === 'map' || (pattern.kind === 'match' && [pattern.pattern, pattern.value].some(isOnlyRow)));
+  pattern.kind === 'map' || (pattern.kind === 'match' && [pattern.pattern, pattern.value].some(isOnlyRow));
 
 function parameterNames(heads: readonly FunctionClause[]): readonly string[] {
   const names: string[] = [];
   for (const index of heads[0]?.clause.patterns.keys() ?? []) {
     const patterns = heads.map(({ clause }) => clause.patterns[index]);
     const written = patterns.flatMap((pattern) => variablesNaming(pattern).map(({ name }) => name.replace(/^_+/, '')));
-    const structs = patterns.flatMap((pattern) => structOf(pattern) ?? []).map(({ name }) => underscored(lastPartOf(name)));
+    const structs = patterns.flatMap((pattern) => structOf(pattern) ?? []).map(({ name }) => snakeCaseOf(lastPart(name)));
     names.push([...written, ...structs].find((name) => name !== '' && !names.includes(name)) ?? `arg${index + 1}`);
   }
   return names;
 }
-
-const underscored = (name: string): string => name.replace(/(?<=[a-z\d])[A-Z]/g, '_$&').toLowerCase();
 
 /** `defp` is one character longer, and the formatter aligns the further lines of a head with it. */
 function madePrivate(file: FileFacts, { def, clause, nameRange, defaults }: FunctionClause, name: string): readonly TextEdit[] {

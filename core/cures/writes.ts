@@ -2,7 +2,7 @@
 
 import { schemaOf } from '../analysis/stores/queries';
 import { definitionOf } from '../analysis/values/data-flow';
-import { exprsIn, type FileFacts } from '../elixir/facts';
+import { callsTo } from '../elixir/facts';
 import type { Call, Expr } from '../elixir/ir';
 import { appendArgument, appendItem } from '../lint/edits/basic';
 import { codeOf, spliceArguments } from '../lint/edits/code';
@@ -22,29 +22,24 @@ export interface Write {
 }
 
 export function writeOf(trace: Trace, step: SeenStep): Write | undefined {
-  const path = trace.pathTo(step);
-  const link = path.at(-1);
+  const link = trace.pathTo(step).at(-1);
   if (link?.call.kind !== 'call' || !isRepo(link.call)) return undefined;
   if (link.call.name.replace('!', '') === step.does) return { link, call: link.call, index: 0 };
   const isOfTable = (changeset: Expr | undefined): boolean => {
     const made = changeset && definitionOf(link.file, changeset);
     if (made?.kind !== 'call') return false;
-    const table = schemaNamed(trace.scene, schemaOf(link.file, made))?.table ?? tableOfValue(trace, path, path.length - 1, made.args[0]);
+    const table = schemaNamed(trace.scene, schemaOf(link.file, made))?.table ?? tableOfValue(link, made.args[0]);
     return table === step.tables[0];
   };
-  const [call, ...more] = exprsIn(link.file, link.clause).filter(
-    (e): e is Call => e.kind === 'call' && e.module === 'Ecto.Multi' && e.name === step.does && isOfTable(e.args[2]),
-  );
+  const [call, ...more] = callsTo(link.file, [`Ecto.Multi.${step.does}`], link.clause).filter(({ args }) => isOfTable(args[2]));
   return call && more.length === 0 ? { link, call, index: 2 } : undefined;
 }
 
 /** Undefined where the options are not written out, or have one of these already. */
-export function withOptions(file: FileFacts, { call, index }: Write, options: readonly string[]): readonly TextEdit[] | undefined {
+export function withOptions({ link: { file }, call, index }: Write, options: readonly string[]): TextEdit | undefined {
   const given = call.args[index + 1];
   const text = options.join(', ');
-  if (!given) return appendArgument(file, call, text, '')?.edits ?? listed(spliceArguments(file, call, index + 1, 0, [text]));
+  if (!given) return appendArgument(file, call, text, '')?.edits[0] ?? spliceArguments(file, call, index + 1, 0, [text]);
   const isTaken = options.some((option) => codeOf(file, given.range).includes(option.slice(0, option.indexOf(':') + 1)));
-  return given.kind === 'list' && !isTaken ? listed(appendItem(file, given, text)) : undefined;
+  return given.kind === 'list' && !isTaken ? appendItem(file, given, text) : undefined;
 }
-
-const listed = (edit: TextEdit | undefined) => edit && [edit];

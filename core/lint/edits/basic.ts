@@ -14,15 +14,11 @@ export function appendArgument(file: FileFacts, call: Call, argument: string, ti
   const last = call.args.at(-1);
   if (!last || call.applied || (last.kind === 'list' && (last as List).bare) || call.blocks) return undefined;
   if (call.piped && call.args.length === 1) return call.parens ? { title, edits: [insertAt(call.parens.end, argument)] } : undefined;
-  const ownLine = closesOnOwnLine(file, call, last);
+  const ownLine = call.parens !== undefined && /^\s*\n/.test(file.text.slice(last.range.end, call.parens.end));
   // Behind a list over several lines, `[\n  a\n])`, the formatter would put every argument on a line of its own.
   if (!ownLine && file.text.slice(last.range.start, last.range.end).includes('\n')) return undefined;
   const separator = ownLine ? `,${lineEnding(file.text)}${indentationAt(file.text, last.range.start)}` : ', ';
   return { title, edits: [insertAt(last.range.end, separator + argument)] };
-}
-
-function closesOnOwnLine(file: FileFacts, call: Call, last: Expr): boolean {
-  return call.parens !== undefined && /^\s*\n/.test(file.text.slice(last.range.end, call.parens.end));
 }
 
 /** Another item at the end of a list that is not empty: on a line of its own where the list closes on one. */
@@ -46,17 +42,9 @@ function isOnePerLine({ text }: FileFacts, { bare, items }: List): boolean {
     : /^\r?\n *\)/.test(text.slice(before.range.end, before.range.end + 200));
 }
 
-/** `newLines` as whole lines after the line on which `offset` is, with the given indentation. */
-export function insertLinesAfter(file: FileFacts, offset: number, newLines: readonly string[], indentation: string): TextEdit {
-  const next = file.text.indexOf('\n', offset);
-  if (next >= 0) return insertAt(next + 1, indented(file, newLines, indentation));
-  return insertAt(file.text.length, lineEnding(file.text) + indented(file, newLines, indentation).trimEnd());
-}
-
-function indented(file: FileFacts, lines: readonly string[], indentation: string): string {
-  const end = lineEnding(file.text);
-  return lines.map((line) => (line === '' ? end : indentation + line + end)).join('');
-}
+/** `newLines` as whole lines after the line on which `offset` is, which must end with a line break. */
+export const insertLinesAfter = ({ text }: FileFacts, offset: number, newLines: readonly string[], indentation: string): TextEdit =>
+  insertAt(text.indexOf('\n', offset) + 1, newLines.map((line) => indentation + line + lineEnding(text)).join(''));
 
 /** Whether the edits leave a line that `mix format` would break: longer than it writes, and than what stood there, in case the project allows more. */
 export function makesLineTooLong(text: string, edits: readonly TextEdit[]): boolean {

@@ -3,17 +3,16 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, findFunction } from '../../elixir/facts';
 import type { Expr, List } from '../../elixir/ir';
-import { supervisor } from '../../libraries/libcluster';
 import type { ProjectFacts } from '../../project/project';
 import { indentationAt, type Place, type Range } from '../../text/positions';
 import type { SuggestedEdit } from '../rule';
 import { insertAt } from './basic';
-import { addItems, editIn } from './lists';
+import { editIn } from './lists';
 
 interface ChildList extends Place {
   /** The application's module. */
   readonly module: string;
-  readonly items: readonly { readonly range: Range }[];
+  readonly first: Range | undefined;
 }
 
 /** The literal list that the children of `start/2` begin with. */
@@ -22,7 +21,7 @@ function childListsIn(file: FileFacts): readonly ChildList[] {
     const [start] = module.behaviours.includes('Application') ? (findFunction(module, 'start', 2)?.clauses ?? []) : [];
     const children = start && callsTo(file, ['Supervisor.start_link'], start)[0]?.args[0];
     const list = children && leadingList(file, children, 6);
-    return list ? [{ module: module.name, path: file.path, range: list.range, items: list.items.map(({ range }) => ({ range })) }] : [];
+    return list ? [{ module: module.name, path: file.path, range: list.range, first: list.items[0]?.range }] : [];
   });
 }
 
@@ -36,15 +35,11 @@ function leadingList(file: FileFacts, e: Expr, steps: number): List | undefined 
   return first && leadingList(file, first, steps - 1);
 }
 
-/**
- * Adds children at the start of an application's list, or behind the child that connects the nodes if they need the other nodes. `children` gets
- * the application's namespace: `Shop` of `Shop.Application`.
- */
+/** Adds children at the start of an application's list. `children` gets the application's namespace: `Shop` of `Shop.Application`. */
 export function addChildren(
   project: ProjectFacts,
   app: string | undefined,
   children: (namespace: string) => readonly string[],
-  needsNodes = false,
 ): SuggestedEdit | undefined {
   const root = project.apps.find(({ name }) => name === app)?.root ?? '';
   const lists = project.code.gather([/Application\b(?!\.)/, 'Supervisor'], childListsIn);
@@ -53,15 +48,9 @@ export function addChildren(
   const added = children(list.module.replace(/\.Application$/, ''));
   return editIn(project, list.path, (text) => {
     const inside = list.range.start + 1;
-    const [first] = list.items;
-    if (needsNodes) {
-      const last = list.items.findIndex(({ range }) =>
-        [supervisor, 'DNSCluster'].some((name) => text.slice(range.start, range.end).includes(name)),
-      );
-      return last < 0 ? undefined : addItems(text, { ...list, items: list.items.slice(0, last + 1) }, added);
-    }
+    const { first } = list;
     if (!first) return insertAt(inside, added.join(', '));
-    const line = text.slice(inside, first.range.start).includes('\n') && `\n${indentationAt(text, first.range.start)}`;
+    const line = text.slice(inside, first.start).includes('\n') && `\n${indentationAt(text, first.start)}`;
     return insertAt(inside, added.map((child) => (line ? `${line}${child},` : `${child}, `)).join(''));
   });
 }

@@ -42,10 +42,7 @@ export function codeOf(file: FileFacts, { start, end }: Range, edits: readonly T
 }
 
 /** A block's own range includes the whitespace around its statements. */
-export function codeRangeOf(body: Expr): Range {
-  const [first = body, last = first] = body.kind === 'block' ? [body.body[0], body.body.at(-1)] : [];
-  return { start: first.range.start, end: last.range.end };
-}
+export const codeRangeOf = (body: Expr): Range => spanOf(body.kind === 'block' && body.body[0] ? body.body : [body]);
 
 /** The code of an argument, for any position in a call or list: a bare keyword list gets its brackets. */
 export const argumentCodeOf = (file: FileFacts, e: Expr): string =>
@@ -67,6 +64,19 @@ export function endOfLastLine({ text }: FileFacts, { end }: Range): number {
 
 export function insertAfter(file: FileFacts, range: Range, code: string): TextEdit {
   return insertAt(endOfLastLine(file, range), indented(`\n${code}`, indentationAt(file.text, range.start)));
+}
+
+/** Inserts lines before the code at `offset`, which begins its line. */
+export const insertAbove = ({ text }: FileFacts, offset: number, code: string): TextEdit =>
+  insertAt(offset, `${indented(code, indentationAt(text, offset))}\n${indentationAt(text, offset)}`);
+
+/** Widens a range by the comment lines above it. `gap` matches the white space that may follow each. */
+export function withCommentsAbove({ text, comments }: FileFacts, { start, end }: Range, gap = /^\r?\n[ \t]*$/): Range {
+  for (const { range } of comments.filter((comment) => comment.range.end <= start).reverse()) {
+    if (!gap.test(text.slice(range.end, start)) || text.slice(text.lastIndexOf('\n', range.start), range.start).trim() !== '') break;
+    start = range.start;
+  }
+  return { start, end };
 }
 
 /** Whether replacing the range would lose a comment: one that stands in it, outside of the parts that are `kept`. */
@@ -111,6 +121,8 @@ function suggestAs(editClass: EditClass): Suggest {
 export const suggestFix = suggestAs('fix');
 export const suggestTemplate = suggestAs('template');
 export const suggestToLab = suggestAs('lab');
+
+export const doBlock = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 
 /** A clause of `case` or `catch`, with a body of several lines below its head. */
 export const clauseOf = (head: string, body: string): string =>

@@ -3,9 +3,9 @@
 import { bindingsUsedIn } from '../../analysis/values/bindings';
 import { branchesOf, precedes, resultsOf } from '../../analysis/values/data-flow';
 import type { FileFacts } from '../../elixir/facts';
-import { atomOrTagOf, descendants, type Expr, statementsOf } from '../../elixir/ir';
-import { contains, type Range } from '../../text/positions';
-import { assigned, clauseOf, codeOf, indented } from './code';
+import { atomOrTagOf, type Call, descendants, type Expr, statementsOf } from '../../elixir/ir';
+import { contains, type Range, type TextEdit } from '../../text/positions';
+import { assigned, clauseOf, codeOf, doBlock, spanOf } from './code';
 
 /** The statements at the end of a branch, and the term that stands in their place. */
 export interface Tail {
@@ -16,9 +16,15 @@ export interface Tail {
 
 export interface Deferral {
   readonly tails: readonly Tail[];
+  /** They replace each tail by its marker. */
+  readonly edits: readonly TextEdit[];
   /** Runs the tails after the code that returns their markers. `name` is free for a variable. */
   after(result: string, name: string): string;
 }
+
+/** A call that neither holds one of the operations nor is a part of one. */
+export const isCallBeside = (e: Expr, operations: readonly Expr[]): e is Call =>
+  e.kind === 'call' && !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range));
 
 /** `operations` must stay inside. Undefined where an effect comes before one of them. `isOkKnownFree`: no other branch returns `:ok`. */
 export function deferEffects(
@@ -44,7 +50,7 @@ export function deferEffects(
   const isOkFree = isOkKnownFree || (!fallsThrough && passed.every((e) => !/^(?:ok)?$/.test(atomOrTagOf(e) ?? '')));
   let refusals = 0;
   const tails = found.map((each): Tail => {
-    const range = { start: each[0]?.range.start ?? 0, end: each.at(-1)?.range.end ?? 0 };
+    const range = spanOf(each);
     const bound = each
       .flatMap((e) => bindingsUsedIn(file, e))
       .filter(({ at }) => !contains(range, at.range) && statements.some((e) => holds(e, at)));
@@ -57,13 +63,13 @@ export function deferEffects(
     const [only, other] = tails;
     if (!only) return result;
     if (result.includes('\n')) return `${assigned(name, result)}\n\n${after(name, name)}`;
-    if (!other && !only.marker.includes(':unchanged'))
-      return `with ${only.marker} <- ${result} do\n  ${indented(codeOf(file, only.range), '  ')}\nend`;
+    if (!other && !only.marker.includes(':unchanged')) return doBlock(`with ${only.marker} <- ${result}`, codeOf(file, only.range));
     const clauses = [
       ...tails.map(({ marker, range }) => clauseOf(marker, codeOf(file, range))),
       ...(passed[0] || fallsThrough ? [`${name} -> ${name}`] : []),
     ];
-    return `case ${result} do\n  ${indented(clauses.join('\n'), '  ')}\nend`;
+    return doBlock(`case ${result}`, clauses.join('\n'));
   };
-  return new Set(tails.map(({ marker }) => marker)).size === tails.length ? { tails, after } : undefined;
+  const edits = tails.map(({ range, marker }) => ({ range, newText: marker }));
+  return new Set(tails.map(({ marker }) => marker)).size === tails.length ? { tails, edits, after } : undefined;
 }

@@ -14,7 +14,7 @@ import {
 import type { Expr } from '../../elixir/ir';
 import { indentationAt, type TextEdit } from '../../text/positions';
 import { insertAt } from './basic';
-import { indented, insertAfter } from './code';
+import { insertAbove, insertAfter, withCommentsAbove } from './code';
 
 /** Adds a function after the last one of the module around `near`; undefined outside of a function. */
 export function addFunction(file: FileFacts, near: Expr, code: string): TextEdit | undefined {
@@ -52,8 +52,7 @@ export function addDirective(file: FileFacts, module: ModuleDef | undefined, dir
   const head = file.text.slice(module.range.start, firstFunction).replace(/"""[\s\S]*?"""/g, (text) => text.replace(/[^\n]/g, '"'));
   if (head.split('\n').some((line) => line.replace(/#.*/, '').trim() === directive)) return [];
   // Functions without a `defmodule`, as in documentation.
-  if (!/^def(?:module|impl)\b/.test(head))
-    return [insertAt(module.range.start, `${directive}\n\n${indentationAt(file.text, module.range.start)}`)];
+  if (!/^def(?:module|impl)\b/.test(head)) return [insertAbove(file, module.range.start, `${directive}\n`)];
   const indentation = `${indentationAt(file.text, module.range.start)}  `;
   // Directives and the documentation, each with the lines that continue it.
   const opening = new RegExp(
@@ -84,16 +83,8 @@ export function addCallbackClause(
   if (previous) return [insertAfter(file, previous.clause.range, previous.oneLine && !code.includes('\n') ? code : `\n${code}`)];
   if (taker) {
     // `@impl` stays above the first clause, and a comment with the clause that it describes.
-    const { start } = taker.clause.range;
-    let at = start;
-    for (const { range } of file.comments.filter((comment) => comment.range.end <= start).reverse()) {
-      if (file.text.slice(range.end, at).trim() !== '' || !file.text.slice(0, range.start).endsWith(`\n${indentationAt(file.text, start)}`))
-        break;
-      at = range.start;
-    }
-    const gap = taker.oneLine && !code.includes('\n') ? '\n' : '\n\n';
-    const indentation = indentationAt(file.text, start);
-    return [insertAt(at, indented(code, indentation) + gap + indentation)];
+    const at = withCommentsAbove(file, taker.clause.range, /^\s*$/).start;
+    return [insertAbove(file, at, taker.oneLine && !code.includes('\n') ? code : `${code}\n`)];
   }
   const callbacks = module.functions.filter(({ callback }) => callback !== undefined);
   const last = (callbacks.length > 0 ? callbacks : module.functions).at(-1)?.clauses.at(-1);

@@ -32,7 +32,7 @@ export function sectionOf(file: FileFacts, calls: readonly Expr[], mostLines = m
   return textOf(file, spanOf(statements)).split('\n').length > mostLines ? undefined : sectionWith(file, statements);
 }
 
-export function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
+function sectionWith(file: FileFacts, statements: readonly Expr[]): Section {
   const range = spanOf(statements);
   return { statements, range, exports: bindingsUsedOutside(file, statements, range).map(({ name }) => name) };
 }

@@ -1,10 +1,8 @@
-import type { FileFacts } from '../../elixir/facts';
-import { firstFound } from '../../elixir/facts';
+import { type FileFacts, firstFound } from '../../elixir/facts';
 import { statementsOf } from '../../elixir/ir';
 import { isInProduction } from '../../project/environment';
 import { formationOf } from '../../project/formation/formation';
-import type { ProjectFacts } from '../../project/project';
-import { appAt } from '../../project/project';
+import { appAt, type ProjectFacts } from '../../project/project';
 import type { SuggestedEdit, Suggestion } from '../rule';
 import { tabStop } from '../suggestion';
 import { insertAt } from './basic';
@@ -40,7 +38,7 @@ export function mayFixClusterSize(project: ProjectFacts | undefined): boolean {
 }
 
 /** The same for the names of nodes. Nodes that are discovered have no fixed names, except in a StatefulSet. */
-export function mayFixMembers(project: ProjectFacts | undefined): boolean {
+function mayFixMembers(project: ProjectFacts | undefined): boolean {
   if (!project || !mayFixClusterSize(project)) return !project;
   const isDiscovered = formationOf(project).deployments.some(({ discovery }) =>
     discovery.some(({ mechanism, enabled }) => mechanism !== 'hosts' && enabled.kind !== 'unknown' && enabled.value),

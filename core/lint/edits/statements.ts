@@ -2,10 +2,10 @@ import { resultsOfFunction } from '../../analysis/values/data-flow';
 import { endsFunction, statementOf, statementsAfter } from '../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, tagOf } from '../../elixir/ir';
-import { indentationAt, type Range, type TextEdit } from '../../text/positions';
+import type { Range, TextEdit } from '../../text/positions';
 import { tabStop } from '../suggestion';
-import { insertAt, replace } from './basic';
-import { assigned, codeOf, endOfLastLine, indented, insertAfter, replaceCode } from './code';
+import { replace } from './basic';
+import { assigned, codeOf, doBlock, endOfLastLine, insertAbove, insertAfter, replaceCode } from './code';
 import { freshName } from './names';
 
 /** Inserts statements or comments before the statement that holds `e`. Do not combine it with another edit of that statement. */
@@ -26,14 +26,8 @@ export function removeStatement(file: FileFacts, statement: Expr): TextEdit | un
 
 /** Adds a clause to a `case`, before the clause at `index` or else at the end. */
 export function addCaseClause(file: FileFacts, { clauses }: Case, code: string, index = clauses.length): TextEdit | undefined {
-  const [next, last] = [clauses[index], clauses.at(-1)];
-  if (!next) return last && insertAfter(file, last.range, code);
-  const before = clauses[index - 1];
-  if (before) return insertAfter(file, before.range, code);
-  return insertAt(
-    next.range.start,
-    `${indented(code, indentationAt(file.text, next.range.start))}\n${indentationAt(file.text, next.range.start)}`,
-  );
+  const [next, before] = [clauses[index], clauses[index] ? clauses[index - 1] : clauses.at(-1)];
+  return before ? insertAfter(file, before.range, code) : next && insertAbove(file, next.range.start, code);
 }
 
 /** The range from a statement to the end of its block, and the code and comments that follow the statement there; empty if it is the last. */
@@ -54,10 +48,9 @@ export function failureAt(file: FileFacts, statement: Expr, reason: string, mess
   return tabStop(returnsErrors ? `{:error, ${reason}}` : `raise "${message}"`);
 }
 
-/** `case call do … end` for the place of a statement. A call over several lines is bound to a variable first. */
-export function caseOn(file: FileFacts, call: Expr, clauses: readonly string[], edits: readonly TextEdit[] = []): string {
-  const [code, name] = [codeOf(file, call.range, edits), freshName(file, call, 'result')];
-  const body = indented(clauses.join('\n'), '  ');
-  if (!code.includes('\n')) return `case ${code} do\n  ${body}\nend`;
-  return `${assigned(name, code)}\n\ncase ${name} do\n  ${body}\nend`;
-}
+/** `case subject do … end` for the place of a statement. A subject over several lines is bound to `name` first. */
+export const caseCode = (subject: string, name: string, clauses: readonly string[], isBound = subject.includes('\n')): string =>
+  doBlock(isBound ? `${assigned(name, subject)}\n\ncase ${name}` : `case ${subject}`, clauses.join('\n'));
+
+export const caseOn = (file: FileFacts, call: Expr, clauses: readonly string[], edits: readonly TextEdit[] = []): string =>
+  caseCode(codeOf(file, call.range, edits), freshName(file, call, 'result'), clauses);

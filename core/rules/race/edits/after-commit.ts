@@ -8,7 +8,7 @@ import { isWholeOf, statementOf, statementsAfter } from '../../../analysis/value
 import { ancestorsOf, enclosing, type FileFacts, groupBy, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, hasPart, isUnderscored, statementsOf, tagOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, losesComment, replaceCode, suggestToLab, tupleCode } from '../../../lint/edits/code';
+import { assigned, codeOf, doBlock, losesComment, replaceCode, suggestToLab, tupleCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
@@ -23,10 +23,21 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
   const kept = statements.filter((e) => !moved.includes(e as Call));
   if (!holder || kept.length === 0 || moved.some((call) => !statements.includes(call) || findIn(writes, code, file, call))) return [];
   if (moved.some((call) => isReboundIn(file, call, statementsAfter(file, call)))) return [];
+  const move = isRepo(holder) ? outOfFunction(file, holder, statements, moved) : outOfMulti(file, holder, kept);
+  const statement = move && statementOf(file, move.transaction);
+  if (!statement || !isWholeOf(statement, move.transaction)) return [];
+  const { transaction, edits, pattern, returned } = move;
   const calls = moved.map(({ range }) => codeOf(file, range));
-  const edit = isRepo(holder) ? outOfFunction(file, holder, statements, moved, calls) : outOfMulti(file, holder, kept, calls);
-  return suggestToLab('Move it after the commit', edit);
+  const then = returned ? [...calls, returned] : [...calls.slice(0, -1), `{:ok, ${calls.at(-1)}}`];
+  const result = freshName(file, transaction, 'result');
+  const continued = doBlock(`with {:ok, ${pattern}} <- ${result}`, then.join('\n'));
+  const rest = statement.kind === 'match' ? assigned(codeOf(file, statement.pattern.range), continued) : continued;
+  const rewritten = `${assigned(result, codeOf(file, transaction.range, edits))}\n\n${rest}`;
+  return suggestToLab('Move it after the commit', replaceCode(file, statement.range, rewritten));
 }
+
+/** After the `edits`, the transaction's value matches `pattern`. Without `returned`, the last moved call gives the result. */
+type Move = { readonly transaction: Call; readonly edits: readonly TextEdit[]; readonly pattern: string; readonly returned?: string };
 
 /** Whether a variable of the call has another value after these statements. */
 function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): boolean {
@@ -35,13 +46,7 @@ function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): 
   return patterns.some((e) => e.kind === 'variable' && names.has(e.name) && bindingAt(file, e));
 }
 
-function outOfFunction(
-  file: FileFacts,
-  transaction: Call,
-  statements: readonly Expr[],
-  moved: readonly Call[],
-  calls: readonly string[],
-): TextEdit | undefined {
+function outOfFunction(file: FileFacts, transaction: Call, statements: readonly Expr[], moved: readonly Call[]): Move | undefined {
   if (transaction.name !== 'transaction') return undefined;
   const last = statements.at(-1) as Expr;
   const boundInside = (call: Call) =>
@@ -54,7 +59,6 @@ function outOfFunction(
   if (earlier.some((range) => losesComment(file, range))) return undefined;
   const edits = earlier.map((range) => replace(range, ''));
   if (isLastMoved) {
-    const result = `{:ok, ${calls.at(-1)}}`;
     const final = statements.filter((e) => !moved.includes(e as Call)).at(-1) as Expr;
     const tail = { start: final.range.end, end: last.range.end };
     if (losesComment(file, tail)) return undefined;
@@ -62,23 +66,20 @@ function outOfFunction(
     const body = bindsAll ? codeOf(file, final.value.range) : codeOf(file, final.range) + (names.length > 0 ? `\n${tupleCode(names)}` : '');
     const ending = replaceCode(file, { start: final.range.start, end: tail.end }, body);
     const before = edits.filter(({ range }) => range.start < final.range.start);
-    return afterResult(file, transaction, [...before, ending], `{:ok, ${names.length > 0 ? tupleCode(names) : '_'}}`, [
-      ...calls.slice(0, -1),
-      result,
-    ]);
+    return { transaction, edits: [...before, ending], pattern: names.length > 0 ? tupleCode(names) : '_' };
   }
   const value = freshName(file, last, 'value');
   const returned = codeOf(file, last.range);
   if (names.length === 0 || tupleCode(names) === returned) {
     const bound = names.length === 0 ? value : returned;
-    return afterResult(file, transaction, edits, `{:ok, ${bound}}`, [...calls, `{:ok, ${bound}}`]);
+    return { transaction, edits, pattern: bound, returned: `{:ok, ${bound}}` };
   }
   const ending = replaceCode(file, last.range, `${assigned(value, returned)}\n${tupleCode([value, ...names])}`);
-  return afterResult(file, transaction, [...edits, ending], `{:ok, ${tupleCode([value, ...names])}}`, [...calls, `{:ok, ${value}}`]);
+  return { transaction, edits: [...edits, ending], pattern: tupleCode([value, ...names]), returned: `{:ok, ${value}}` };
 }
 
 /** A step that only makes these calls leaves the pipeline, unless something reads its result. */
-function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[], calls: readonly string[]): TextEdit | undefined {
+function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[]): Move | undefined {
   const [multi, name, fun] = step.args;
   const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
   const transaction = [...ancestorsOf(file, step)].find((e): e is Call => e.kind === 'call' && isRepo(e) && e.name === 'transaction');
@@ -87,29 +88,10 @@ function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[], calls: r
   const range = { start: multi.range.end, end: step.range.end };
   const isRead = (keysIn(file).get(name.value)?.length ?? 0) > 1;
   if (isRead || losesComment(file, range)) return undefined;
-  const pattern = `{:ok, ${codeOf(file, changes.range)}}`;
-  return afterResult(file, transaction, [replace(range, '')], pattern, [...calls, freshName(file, transaction, 'result')]);
+  return { transaction, edits: [replace(range, '')], pattern: codeOf(file, changes.range), returned: freshName(file, step, 'result') };
 }
 
 const keysIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => (e.kind === 'atom' ? e.value : e.kind === 'field' ? e.name : '')));
-
-function afterResult(
-  file: FileFacts,
-  transaction: Call,
-  edits: readonly TextEdit[],
-  pattern: string,
-  then: readonly string[],
-): TextEdit | undefined {
-  const statement = statementOf(file, transaction);
-  if (!isWholeOf(statement, transaction)) return undefined;
-  const result = freshName(file, transaction, 'result');
-  const continued = elixir`
-    with ${pattern} <- ${result} do
-      ${then.join('\n')}
-    end`;
-  const rest = statement.kind === 'match' ? assigned(codeOf(file, statement.pattern.range), continued) : continued;
-  return replaceCode(file, statement.range, `${assigned(result, codeOf(file, transaction.range, edits))}\n\n${rest}`);
-}
 
 /** Moves a statement behind the statement that holds the write. */
 export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {

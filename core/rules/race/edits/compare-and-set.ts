@@ -10,7 +10,7 @@ import { ancestorsOf, enclosing, type FileFacts, type FunctionClause, functionCl
 import { atomOrTagOf, type Call, type Expr, onlyClauseOf, tagOf, tupleItems } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, indented, renameCall, replaceCode } from '../../../lint/edits/code';
+import { assigned, codeOf, doBlock, indented, renameCall, replaceCode } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, isBoundTwice, retryOf } from '../../../lint/edits/retries';
 import type { EditClass, Suggestion } from '../../../lint/rule';
@@ -85,12 +85,10 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const pattern = statement.kind === 'match' ? codeOf(file, statement.pattern.range) : undefined;
   const after = codeOf(file, { start: statement.range.end, end: last.range.end }).trimStart();
   const success =
-    rest.length > 0
-      ? `${pattern ?? '_'} ->\n  ${after.replace(/\n(?=.)/g, '\n  ')}`
-      : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
+    rest.length > 0 ? `${pattern ?? '_'} ->\n  ${indented(after, '  ')}` : `${pattern ? `${pattern} = ` : ''}${result} -> ${result}`;
   const computed = piped ? `${assigned(updated, codeOf(file, piped.value.range, reads === statement ? hoisted : []))}\n\n` : '';
   const clauses = `${how.conflict} ->${rest.length > 0 ? `\n  ${retry}\n` : ` ${retry}`}\n${success}`;
-  const written = `${computed}${how.before(expected)}\ncase ${attempt} do\n  ${indented(clauses, '  ')}\nend`;
+  const written = `${computed}${how.before(expected)}\n${doBlock(`case ${attempt}`, clauses)}`;
   const binding = bound ? '' : `${assigned(expected, codeOf(file, read.call.range))}\n`;
   const holders = statementsAfter(file, reads).flatMap(({ range }) => (contains(range, statement.range) ? range.end : []));
   const inner = replaceCode(file, { start: statement.range.start, end: last.range.end }, written);

@@ -13,12 +13,11 @@ import type { TextEdit } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import { schemasDefinedIn } from '../analysis/schemas';
 
-/** The name to call, and the edits that make it available. A new `import … only:` would narrow an import that a `use` brings. */
-export function queryMacro(
-  file: FileFacts,
-  near: Expr,
-  name: 'from' | 'lock' | 'where',
-): { readonly name: string; readonly edits: readonly TextEdit[] } {
+/** The name to call, and the edits that make it available: a directive, or a private function. */
+export type Callable = { readonly name: string; readonly edits: readonly TextEdit[] };
+
+/** A new `import … only:` would narrow an import that a `use` brings. */
+export function queryMacro(file: FileFacts, near: Expr, name: 'from' | 'lock' | 'where'): Callable {
   const module = moduleOf(file, near);
   const arity = name === 'where' ? 3 : 2;
   const imported = module?.imports.find((each) => each.module === 'Ecto.Query');

@@ -21,21 +21,11 @@ import {
   valueOfPair,
 } from '../../../elixir/ir';
 import { appendItem } from '../../../lint/edits/basic';
-import {
-  assigned,
-  clauseOf,
-  codeOf,
-  codeRangeOf,
-  indented,
-  losesComment,
-  prefixOf,
-  replaceCode,
-  suggestFix,
-} from '../../../lint/edits/code';
+import { assigned, clauseOf, codeOf, codeRangeOf, losesComment, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
 import { leavesUnusedVariable, withoutLeftovers } from '../../../lint/edits/leftovers';
 import { freshName } from '../../../lint/edits/names';
 import { passedThrough } from '../../../lint/edits/pipes';
-import { restOfBlock } from '../../../lint/edits/statements';
+import { caseCode, restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { contains, type TextEdit } from '../../../text/positions';
@@ -157,12 +147,7 @@ function onRowCount(
   ];
   const isWhole =
     choice && !before[0] && statementOf(file, choice) === choice && !losesComment(file, choice.range, [rest.range, refused ?? rest.range]);
-  const [binding, subject] = /\n|\|>/.test(counted) ? [`${assigned(name, counted)}\n\n`, name] : ['', counted];
-  return replaceCode(
-    file,
-    isWhole ? choice.range : rest.range,
-    `${binding}case ${subject} do\n  ${indented(clauses.join('\n'), '  ')}\nend`,
-  );
+  return replaceCode(file, isWhole ? choice.range : rest.range, caseCode(counted, name, clauses, /\n|\|>/.test(counted)));
 }
 
 /** Adds the check to the query of an `update_all`. */

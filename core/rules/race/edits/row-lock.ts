@@ -9,9 +9,9 @@ import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, type FunctionDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, descendants, type Expr, hasPart, keywordValue } from '../../../elixir/ir';
 import type { LibraryFunction } from '../../../libraries/library';
-import { insertAt, replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, elixir, indented, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
-import { type Deferral, deferEffects } from '../../../lint/edits/deferred';
+import { insertAt } from '../../../lint/edits/basic';
+import { assigned, codeOf, doBlock, elixir, indented, prefixOf, replaceCode, suggestFix } from '../../../lint/edits/code';
+import { type Deferral, deferEffects, isCallBeside } from '../../../lint/edits/deferred';
 import { freshName } from '../../../lint/edits/names';
 import { exportsOf, exprsOf, type Section, sectionOf, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
@@ -98,7 +98,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   // A response that takes the update as an argument cannot be moved after the commit.
   if (exprsOf(section).some((e) => e.kind === 'call' && isAnswer(e) && contains(e.range, update.range))) return [];
   // The reason of a rollback in a nested transaction would be lost.
-  if (exprsOf(section).some((e) => e.kind === 'call' && isRepo(e) && /^transact/.test(e.name))) return [];
+  if (exprsOf(section).some(isTransaction)) return [];
   // An insert that fails in another branch would abort the transaction, and lose its error. A later `raise` would undo an insert.
   const isAlternative = (e: Expr) => e.kind === 'call' && !precedes(file, e, update) && !precedes(file, update, e) && e !== update;
   const isUndone = (e: Expr) => exprsOf(section).some((later) => raises(later) && precedes(file, e, later));
@@ -106,8 +106,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const operations = [update, ...(read ? [read] : []), ...guarded.filter((e) => !precedes(file, update, e))];
   const mayActLater = (call: Call): boolean => precedes(file, update, call) && leavesModule(code, file, call);
   const isEffect = (e: Expr): boolean =>
-    e.kind === 'call' &&
-    !operations.some(({ range }) => contains(e.range, range) || contains(range, e.range)) &&
+    isCallBeside(e, operations) &&
     (/broadcast|notify|Cache\./.test(`${e.module}.${e.name}`) ||
       findIn(outside, code, file, e, effectDepth) !== undefined ||
       mayActLater(e));
@@ -129,6 +128,8 @@ function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<Fu
 export const refusesLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
+export const isTransaction = (e: Expr): boolean => e.kind === 'call' && isRepo(e) && e.name.startsWith('transact');
+
 export const raises = (e: Expr): boolean => e.kind === 'call' && e.module === 'Kernel' && /^(?:raise|reraise|throw|exit)$/.test(e.name);
 
 export function lockedRead(file: FileFacts, read: Call, lock: string): { edit: TextEdit; directives: readonly TextEdit[] } {
@@ -145,32 +146,21 @@ export function lockedRead(file: FileFacts, read: Call, lock: string): { edit: T
   return { edit, directives };
 }
 
+/** `isImmediate` makes a transaction of SQLite begin as the writer. */
+export const transactionCall = (callee: string, body: string, isImmediate = false): string =>
+  isImmediate
+    ? `${callee}(\n  fn ->\n    ${indented(body, '    ')}\n  end,\n  mode: :immediate\n)`
+    : `${callee}(fn ->\n  ${indented(body, '  ')}\nend)`;
+
 /** The section in a transaction, with the result that it had. */
-function inTransaction(
-  file: FileFacts,
-  section: Section,
-  repo: string,
-  reload: string,
-  edits: readonly TextEdit[],
-  { tails, after }: Deferral,
-): string {
+function inTransaction(file: FileFacts, section: Section, repo: string, reload: string, edits: readonly TextEdit[], deferral: Deferral) {
   const last = section.statements.at(-1) as Expr;
-  const transaction = (body: string) => elixir`
-    ${repo}transaction(fn ->
-      ${reload + body}
-    end)`;
-  if (section.exports.length > 0) {
-    return elixir`
-      {:ok, ${exportsOf(section)}} =
-        ${transaction(`${codeOf(file, section.range, edits)}\n${exportsOf(section)}`)}`;
-  }
-  if (tails.length > 0) {
-    const marked = transaction(codeOf(file, section.range, [...edits, ...tails.map(({ range, marker }) => replace(range, marker))]));
-    const name = freshName(file, last, 'outcome');
-    return `${assigned(name, marked)}\n\nwith {:ok, ${name}} <- ${name} do\n  ${indented(after(name, name), '  ')}\nend`;
-  }
-  const isUsed = isResultUsed(file, last);
-  if (!isUsed) return transaction(codeOf(file, section.range, edits));
+  const transaction = (code: string) => transactionCall(`${repo}transaction`, reload + code);
+  const [body, name] = [codeOf(file, section.range, [...edits, ...deferral.edits]), freshName(file, last, 'outcome')];
+  if (section.exports.length > 0) return assigned(`{:ok, ${exportsOf(section)}}`, transaction(`${body}\n${exportsOf(section)}`));
+  const bound = assigned(name, transaction(body));
+  if (deferral.tails.length > 0) return `${bound}\n\n${doBlock(`with {:ok, ${name}} <- ${name}`, deferral.after(name, name))}`;
+  if (!isResultUsed(file, last)) return transaction(body);
   if (last.kind === 'call' && isRepo(last) && last.name === 'update' && !edits.some(({ range }) => contains(last.range, range))) {
     const code = codeOf(file, last.range);
     const unwrapped = elixir`
@@ -181,6 +171,5 @@ function inTransaction(
     if (section.statements.length === 1) return transaction(unwrapped);
     return transaction(codeOf(file, section.range, [...edits, replaceCode(file, last.range, unwrapped)]));
   }
-  const name = freshName(file, last, 'outcome');
-  return `${assigned(name, transaction(codeOf(file, section.range, edits)))}\n\nwith {:ok, result} <- ${name}, do: result`;
+  return `${bound}\n\nwith {:ok, result} <- ${name}, do: result`;
 }

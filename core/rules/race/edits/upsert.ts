@@ -18,49 +18,39 @@ import { clockOf } from '../../../analysis/values/known-functions';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, keywordPair, pairsOf } from '../../../elixir/ir';
-import { assigned, codeOf, elixir, prefixOf, replaceCode, spliceArguments, suggestToLab } from '../../../lint/edits/code';
+import { codeOf, prefixOf, replaceCode, spliceArguments, suggestToLab } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { effectsIn, retryOf } from '../../../lint/edits/retries';
+import { caseCode } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { isBefore, type ProjectFacts } from '../../../project/project';
 import { contains } from '../../../text/positions';
 import { isRepo } from '../analysis/commits';
 import type { ConditionalInsert } from '../analysis/repo-conditional-inserts';
 
-/** Replacing a column with itself changes nothing, and makes the database return the row. MySQL has neither a conflict target nor `RETURNING`. */
-function upsertSuggestions(
-  file: FileFacts,
-  project: ProjectFacts | undefined,
-  { insert: given, schema }: ConditionalInsert,
-  columns: readonly string[],
-  isIndexed: boolean,
-): readonly Suggestion[] {
-  const helper = isRepo(given) ? undefined : calledFunction(file, given);
-  const [insert, other] = helper ? resultsOfFunction(helper) : [given];
-  if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return [];
-  if (other || (helper && schemaOf(file, insert.args[0]) !== schema) || !/^insert!?$/.test(insert.name)) return [];
-  // Ecto 2 has no `{:replace, fields}`.
-  if (isBefore(project, 'ecto', '3')) return [];
-  // Other callers of the helper may count on its error.
-  if (helper && !onlyCallOf(file, helper)) return [];
-  const options = insert.args[1];
-  if (options && options.kind !== 'list') return [];
-  const names = columns.map((column) => `:${column}`);
-  const own = ['on_conflict', 'conflict_target', 'returning'].map((key) => keywordPair(options, key));
-  const added = [
-    ...pairsOf(options).flatMap((pair) => (own.includes(pair) ? [] : codeOf(file, pair.range))),
-    `on_conflict: {:replace, [${names[0]}]}`,
-    `conflict_target: [${names.join(', ')}]`,
-    'returning: true',
-  ];
-  const caveat = isIndexed ? undefined : indexCaveat(columns);
-  return suggestToLab(
-    { title: 'Upsert, and return the stored row', caveat },
-    spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]),
-  );
+export const atoms = (columns: readonly string[]): string => `[${columns.map((column) => `:${column}`).join(', ')}]`;
+
+/** Replacing a column with itself makes the database return the stored row, which `on_conflict: :nothing` does not. */
+export function upsertOptions(columns: readonly string[], target = atoms(columns)): readonly string[] {
+  return [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
 }
 
-const indexCaveat = (columns: readonly string[]): string => `Check that there is a unique index on exactly \`${columns.join('`, `')}\`.`;
+/** MySQL has neither a conflict target nor `RETURNING`. */
+function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: given, schema, columns = [] }: ConditionalInsert) {
+  const helper = isRepo(given) ? undefined : calledFunction(file, given);
+  const [insert, other] = helper ? resultsOfFunction(helper) : [given];
+  if (insert?.kind !== 'call' || !isRepo(insert) || project?.dependencies.has('myxql')) return undefined;
+  if (other || (helper && schemaOf(file, insert.args[0]) !== schema) || !/^insert!?$/.test(insert.name)) return undefined;
+  // Ecto 2 has no `{:replace, fields}`.
+  if (isBefore(project, 'ecto', '3')) return undefined;
+  // Other callers of the helper may count on its error.
+  if (helper && !onlyCallOf(file, helper)) return undefined;
+  const options = insert.args[1];
+  if (options && options.kind !== 'list') return undefined;
+  const own = ['on_conflict', 'conflict_target', 'returning'].map((key) => keywordPair(options, key));
+  const added = [...pairsOf(options).flatMap((pair) => (own.includes(pair) ? [] : codeOf(file, pair.range))), ...upsertOptions(columns)];
+  return spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]);
+}
 
 /** An upsert lets the loser of the race go on as if it had inserted the row. Where the two branches do different things, it starts over instead. */
 export function firstRowSuggestions(
@@ -71,6 +61,7 @@ export function firstRowSuggestions(
 ): readonly Suggestion[] {
   const [code, { asked, insert, columns }] = [codeAround(file, project), found];
   if (!columns?.[0]) return [];
+  const caveat = isIndexed ? undefined : `Check that there is a unique index on exactly \`${columns.join('`, `')}\`.`;
   const branch = [...ancestorsOf(file, insert)]
     .filter((e) => branchesOf(e).length > 0 && (contains(e.range, asked.range) || e.range.start > asked.range.start))
     .at(-1);
@@ -78,44 +69,28 @@ export function firstRowSuggestions(
   const acts = (call: Call): boolean => !isPureCall(code, call) && !/^(?:preload|reload!?)$/.test(call.name) && !clockOf(call);
   const later = branch ? callsBelow(branch).filter((call) => precedes(file, insert, call)) : [];
   const refuses = others.flatMap(resultsOf).some((e) => /^(?:error|false)$/.test(atomOrTagOf(e) ?? '') || calledName(e) === 'Kernel.raise');
-  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts)) return upsertSuggestions(file, project, found, columns, isIndexed);
+  if (!refuses && ![...others.flatMap(callsBelow), ...later].some(acts))
+    return suggestToLab({ title: 'Upsert, and return the stored row', caveat }, upsertOf(file, project, found));
 
   const clause = functionClauseOf(file, insert);
   const [retry, [row, options], site] = [clause && retryOf(file, clause), insert.args, callSiteOf(file, insert)];
   if (!clause || !retry || !row || options || !site || !isRepo(insert)) return [];
+  if (statementOf(file, insert) !== insert || later[0] || !endsFunction(file, insert) || statementsAfter(file, insert)[0]) return [];
   // A failed insert aborts the transaction around it.
-  if (
-    statementOf(file, insert) !== insert ||
-    later[0] ||
-    !endsFunction(file, insert) ||
-    statementsAfter(file, insert)[0] ||
-    isRunBy(code, site, 'transaction')
-  )
-    return [];
-  if (
-    effectsIn(clause, code, file).some(
-      (call) => call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepo(call),
-    )
-  )
-    return [];
-  const name = freshName(file, insert, 'inserted');
+  if (isRunBy(code, site, 'transaction')) return [];
+  const isRepeated = (call: Call) => call !== asked && precedes(file, call, insert) && !contains(insert.range, call.range) && !isRepo(call);
+  if (effectsIn(clause, code, file).some(isRepeated)) return [];
   const steps = [
     codeOf(file, row.range),
     ...(definitionOf(file, row).kind === 'map' ? ['Ecto.Changeset.change()'] : []),
-    `Ecto.Changeset.unique_constraint([${columns.map((column) => `:${column}`).join(', ')}])`,
+    `Ecto.Changeset.unique_constraint(${atoms(columns)})`,
     `${prefixOf(file, insert)}insert()`,
   ];
   const unwrapped = '{:ok, row} -> row\n{:error, changeset} -> raise Ecto.InvalidChangesetError, action: :insert, changeset: changeset';
-  const retrying = elixir`
-    ${assigned(name, steps.join('\n|> '))}
-
-    case ${name} do
-      # Another request inserted the row first.
-      {:error, %{errors: [${columns[0]}: {_, [{:constraint, :unique} | _]}]}} -> ${retry}
-      ${insert.name === 'insert' ? 'result -> result' : unwrapped}
-    end`;
-  return suggestToLab(
-    { title: 'Start over if another request inserted the row first', caveat: isIndexed ? undefined : indexCaveat(columns) },
-    replaceCode(file, insert.range, retrying),
-  );
+  const retrying = caseCode(steps.join('\n|> '), freshName(file, insert, 'inserted'), [
+    '# Another request inserted the row first.',
+    `{:error, %{errors: [${columns[0]}: {_, [{:constraint, :unique} | _]}]}} -> ${retry}`,
+    insert.name === 'insert' ? 'result -> result' : unwrapped,
+  ]);
+  return suggestToLab({ title: 'Start over if another request inserted the row first', caveat }, replaceCode(file, insert.range, retrying));
 }
