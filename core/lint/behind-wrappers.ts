@@ -164,7 +164,15 @@ function mappedToText(run: Run, finding: Finding): readonly Finding[] {
   const path = origin ? [] : [...new Set(placesOf(finding).flatMap(callsAt))].flatMap((expansion) => pathOf(run, expansion));
   const atCall = inWrittenText(finding, path, opaque);
   const alsoAt = origin ? atCall.range : (range.origin ?? range.usedAt);
-  return [withWrittenEdits(run, { ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
+  const cause = origin ? undefined : sharedCauseOf(finding, callsAt(range));
+  return [withWrittenEdits(run, { ...(cause && { cause }), ...atCall, ...(origin && { range: origin }), ...(alsoAt && { alsoAt }) })];
+}
+
+/** Callers share a cause if their findings involve only the wrapper's code. A race also involves the caller's other step. */
+function sharedCauseOf({ range, related = [], defect, about }: Finding, calls: readonly Expansion[]): string | undefined {
+  const wrapper = calls.find(({ call }) => contains(call.range, range) && overlaps(call.callee, range))?.path.at(-1);
+  if (!wrapper || defect || about) return undefined;
+  return `${wrapper.name}/${wrapper.parameters.length} ${related.map((place) => `${place.path} ${place.range.start}`)}`;
 }
 
 const summaryOf = (code: Code, name: string, arity: number) => code.functionsNamed(name).find((fn) => fn.arity === arity);

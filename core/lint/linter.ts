@@ -1,7 +1,7 @@
 /** Facts → findings: runs the rules, honours comments and severities. */
 
 import { type Settled, settle } from '../analysis/conditions';
-import { callsTo, type FileFacts } from '../elixir/facts';
+import { addToGroup, callsTo, type FileFacts, groupBy } from '../elixir/facts';
 import { OutOfSteps, withBudget } from '../elixir/step-budget';
 import { manifestFacts } from '../project/manifests';
 import type { ProjectFacts } from '../project/project';
@@ -113,9 +113,7 @@ export function lintProject(project: ProjectFacts, rules: readonly Rule[]): Proj
     for (const { path, ...finding } of found) {
       const ofFile = findings.get(path) ?? new Map<Rule, Finding[]>();
       findings.set(path, ofFile);
-      const ofRule = ofFile.get(rule);
-      if (ofRule) ofRule.push(finding);
-      else ofFile.set(rule, [finding]);
+      addToGroup(ofFile, rule, finding);
     }
   }
   return { findings, failures };
@@ -187,24 +185,21 @@ function judged(
     if (answer.failure) failures.push(answer.failure);
     if (answer.decided && own.level !== 'off') decided.add(rule.id);
     if (answer.findings.length === 0) return;
-    const circumstances = {
-      cluster: options.cluster,
-      project: context.project,
-      file,
-    };
-    for (const finding of distinct([...standing(answer.findings, rule, context)])) {
+    const commentsOn = (finding: Finding) => directives.flatMap((directive) => namesFor(directive, rule, finding));
+    for (const same of groupBy([...standing(answer.findings, rule, context)], ({ range }) => `${range.start}-${range.end}`).values()) {
+      // The callers of a wrapper share its place, and a comment at one caller does not speak for the others.
+      const finding = same.find((each) => commentsOn(each).length === 0) ?? (same[0] as Finding);
       if (rule.yieldsTo?.some((id) => said.get(id)?.some(({ range }) => isBeside(file.text, range, finding.range)))) continue;
       const former = finding.formerRule && configuredFormerRules(rule, options).find(({ id }) => id === finding.formerRule);
       const { level, isConfigured } = former ? { level: options.levelOf(former), isConfigured: true } : own;
-      const covering = directives.flatMap((directive) => namesFor(directive, rule, finding));
-      for (const { name } of covering) used.add(name);
+      for (const { name } of same.flatMap(commentsOn)) used.add(name);
       if (level === 'off') continue;
-      const weighed = { ...weigh(finding, rule, { ...circumstances, level, isConfigured }), rule };
+      const weighed = { ...weigh(finding, rule, { cluster: options.cluster, project: context.project, file, level, isConfigured }), rule };
       const first =
-        covering[0] ??
+        commentsOn(finding)[0] ??
         (rule.isAboutLocalStore && purposeOf(context.project?.code, { path: file.path, range: finding.range }, finding.store, file));
       if (finding.strict && !options.strict) continue;
-      said.set(rule.id, [...(said.get(rule.id) ?? []), finding]);
+      addToGroup(said, rule.id, finding);
       if (!first) findings.push(weighed);
       else suppressed.push({ ...weighed, ...(first.reason !== undefined && { reason: first.reason }) });
     }
@@ -212,14 +207,15 @@ function judged(
 
   /** The findings that the project does not settle otherwise, with what it shows of them. */
   function* standing(findings: readonly Finding[], rule: Rule, { project }: Context): Iterable<Finding> {
-    const told = new Set<string>();
+    const told = new Map<string | undefined, Range>();
     for (const finding of findings) {
       if (finding.silencedBy) {
         const { message, range, path = file.path } = finding.silencedBy;
         settled.push({ ...finding, rule, by: { holds: true, message, place: { path, range } } });
         continue;
       }
-      if (finding.about !== undefined && told.has(finding.about)) continue;
+      const first = told.get(finding.about);
+      if (first && (first.start !== finding.range.start || first.end !== finding.range.end)) continue;
       const answers: Settled[] = [];
       for (const condition of finding.unless ?? []) {
         if (!project || answers.at(-1)?.holds) break;
@@ -228,7 +224,7 @@ function judged(
       const by = answers.find(({ holds }) => holds);
       if (by) settled.push({ ...finding, rule, by });
       if (by || (finding.unless && !project)) continue;
-      if (finding.about !== undefined) told.add(finding.about);
+      if (finding.about !== undefined) told.set(finding.about, finding.range);
       const shown = answers.flatMap(({ message, place }) => (message !== undefined && place ? [{ message, ...place }] : []));
       yield shown.length > 0 ? { ...finding, related: [...(finding.related ?? []), ...shown] } : finding;
     }
@@ -260,15 +256,6 @@ function watchProject(context: Context): { readonly context: Context; missed(): 
 /** Whether two ranges are at one place for a reader: they begin in the same line, or overlap. */
 function isBeside(text: string, a: Range, b: Range): boolean {
   return overlaps(a, b) || !text.slice(Math.min(a.start, b.start), Math.max(a.start, b.start)).includes('\n');
-}
-
-/** Without findings that stand where an earlier one does. */
-function distinct(findings: readonly Finding[]): readonly Finding[] {
-  const seen = new Set<string>();
-  return findings.filter(({ range }) => {
-    const key = `${range.start}-${range.end}`;
-    return !seen.has(key) && seen.add(key);
-  });
 }
 
 /** Where a directive names the rule and covers the finding. */

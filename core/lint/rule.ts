@@ -43,7 +43,7 @@ export interface Rule {
   readonly onlyInCluster?: true;
   /** It reports that a store is on one node only, so the comment of `local-on-purpose.ts` turns it off too. */
   readonly isAboutLocalStore?: true;
-  /** Rules that say more where they speak: this one is silent there. */
+  /** Ids of more specific rules. If one reports the same code, this rule's finding is dropped. */
   readonly yieldsTo?: readonly string[];
   /** Of two equally severe findings for one `defect`, the other rule's is shown. */
   readonly isFallback?: true;

@@ -1,8 +1,10 @@
 /** Where a finding behind a wrapper stands, what it points to, and which edits it keeps. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sourceOf } from '../../core/analysis/sources/project-sources';
 import { createExtractor } from '../../core/elixir/extract';
+import { folded } from '../../core/lint/causes';
 import { lint } from '../../core/lint/linter';
 import { createPrefilter, speakingIn } from '../../core/lint/prefilter';
 import { rules } from '../../core/rules';
@@ -33,7 +35,7 @@ function check(id: string, modules: Record<string, string>) {
     })),
   );
   const guards = results.flatMap(({ settled }) => settled.flatMap(({ by: { place } }) => (place ? shown(place.path, place.range) : [])));
-  return { findings, places: findings.map(({ at }) => at), guards };
+  return { findings, places: findings.map(({ at }) => at), guards, shown: results.flatMap((result) => folded(result.findings)).length };
 }
 
 test('a finding stands in the function that makes the mistake, with the wrappers as related places', () => {
@@ -107,4 +109,32 @@ test('a finding that depends on a wrapper’s name is reported in the wrapper', 
     Jobs: 'def run(job), do: send({Jobs, leader()}, job)\ndefp leader, do: Enum.min([node() | Node.list()])',
   });
   assert.deepEqual(places, ['lib/Jobs.ex: Enum.min([node() | Node.list()])']);
+});
+
+test('the callers of one helper are shown as one finding, and a comment silences only its caller', () => {
+  const Mode = 'def get, do: GenServer.call(Mode, :get)\ndef reset, do: GenServer.call(Mode, :reset)';
+  const caller = (name: string, call: string) => `def ${name} do\n${call}\nrescue\n_ -> nil\nend\n`;
+  const counts = (...calls: string[]) => {
+    const { findings, shown } = check('rescue-misses-exit', { Mode, Page: calls.map((call, at) => caller(`f${at}`, call)).join('') });
+    return [findings.length, shown];
+  };
+  assert.deepEqual(counts('Mode.get()', 'Mode.get()', 'Mode.get()'), [3, 1]);
+  assert.deepEqual(counts('Mode.get()', 'Mode.reset()'), [2, 2]);
+  assert.deepEqual(counts('Mode.get() # netsplit:disable-for-this-line rescue-misses-exit', 'Mode.get()'), [1, 1]);
+});
+
+test('a finding inside a wrapper needs a comment there, or at each of its callers', () => {
+  const lines = [
+    'def a, do: up(:global.whereis_name(:a))',
+    'def b, do: up(:global.whereis_name(:b))',
+    'defp up(pid), do: {:ok, Process.alive?(pid)}',
+  ];
+  const countWithCommentsAt = (...commented: number[]) => {
+    const code = lines.map((line, at) => (commented.includes(at) ? `${line} # netsplit:disable-for-this-line remote-process-alive` : line));
+    return check('remote-process-alive', { Peers: code.join('\n') }).findings.length;
+  };
+  assert.deepEqual(
+    [[], [0], [1], [0, 1], [2]].map((commented) => countWithCommentsAt(...commented)),
+    [1, 1, 1, 0, 0],
+  );
 });
