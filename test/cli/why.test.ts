@@ -36,6 +36,45 @@ const cases: readonly [title: string, files: Record<string, string>, line: strin
     'lib/a.ex:5',
     /effect-in-transaction: .*\n {2}No function of this file reaches/,
   ],
+  [
+    'an operand',
+    { 'lib/a.ex': inModule('quorum = div(length(id.members), 2) + 1\n length(id.votes) >= quorum') },
+    'lib/a.ex:3',
+    /quorum-half-is-not-majority: .*\n.* without `\+ 1`/,
+  ],
+  [
+    'a strict comparison',
+    { 'lib/a.ex': 'defmodule Shop do\n def quorum?(votes, members), do: length(votes) > div(length(members), 2)\nend\n' },
+    'lib/a.ex:2',
+    /quorum-half-is-not-majority: .*\n.* with `>=` in place of `>`/,
+  ],
+  [
+    'the monotonic clock',
+    { 'lib/a.ex': 'defmodule Lease do\n def lease_valid?(lease), do: System.monotonic_time(:second) < lease.expires_at\nend\n' },
+    'lib/a.ex:2',
+    /clock-wall-.*\n.* with `system_time` in place of `monotonic_time`/,
+  ],
+  [
+    'a condition',
+    { 'lib/a.ex': inModule('pid = :global.whereis_name(id)\n if node(pid) == node() do\n :pg.join(:shop, id, pid)\n end') },
+    'lib/a.ex:5',
+    /pg-misuse: .*\n.*:4: .* without the condition `node\(pid\) == node\(\)`/,
+  ],
+  [
+    'a word of a script',
+    {
+      Dockerfile: 'FROM elixir\nRUN mix release\nCOPY entrypoint.sh /app/\nCMD ["/app/entrypoint.sh"]\n',
+      'entrypoint.sh': '#!/bin/sh\n/app/bin/migrate\nexec /app/bin/shop start\n',
+    },
+    'entrypoint.sh:3',
+    /shutdown-signal-lost: .*\n.* without `exec`/,
+  ],
+  [
+    'the more specific rule',
+    { 'lib/a.ex': inModule('for n <- Node.list(), do: :rpc.call(n, Shop, :go, [id])'), '.netsplit.json': '{"profile": "strict"}' },
+    'lib/a.ex:3',
+    /rpc-infinite-timeout: not reported.*\n.*:3: It yields to rpc-in-loop/,
+  ],
   ['the profile', { 'lib/a.ex': inModule('Node.spawn(id, Shop, :go, [])\n :ok') }, 'lib/a.ex:3', /Only the strict profile reports it/],
 ];
 

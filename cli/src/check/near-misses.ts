@@ -1,13 +1,13 @@
 /**
  * Finds what stopped each rule that came close to a line. Rules need no code for this: each is run again with one condition lifted,
- * or with one piece of the code removed, until it has a finding there.
+ * or with one piece of the code removed or weakened, until it has a finding there.
  */
 
 import { depth } from '../../../core/analysis/calls/call-graph';
 import { isBeside, roleOf } from '../../../core/analysis/sources/file-role';
 import { type FileFacts, functionsIn } from '../../../core/elixir/facts';
 import { emptyConfiguration } from '../../../core/lint/configuration';
-import { isEnabled, type LintFinding, type LintOptions, lint } from '../../../core/lint/linter';
+import { isEnabled, type LintFinding, type LintOptions, lint, lintProject } from '../../../core/lint/linter';
 import { createPrefilter } from '../../../core/lint/prefilter';
 import type { Finding, Related, Rule, Unparsed } from '../../../core/lint/rule';
 import { levelOf } from '../../../core/lint/severity';
@@ -15,7 +15,7 @@ import { asDeclared } from '../../../core/project/evidence';
 import { contains, overlaps, type Range } from '../../../core/text/positions';
 import { counted } from '../../../core/text/words';
 import type { Linted } from '../../../core/workspace/linting';
-import { blanked, removableParts } from './removable-parts';
+import { type Mutation, mutationsOf, wordMutationsOf } from './mutations';
 
 export interface NearMiss {
   readonly rule: Rule;
@@ -44,22 +44,29 @@ interface Trial extends Pick<NearMiss, 'reason' | 'place'> {
 }
 
 /** Each trial analyses the project again, so their number is limited. */
-const [maxParts, maxFiles] = [30, 10];
+const [maxParts, maxFiles] = [40, 10];
 
 export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
   const { linted, line, ran } = inquiry;
-  if (linted.settings.subject !== 'elixir') return [];
+  if (linted.settings.subject !== 'elixir') return nearMissesInManifest(inquiry);
   const file = linted.facts();
   const rules = inquiry.rules.filter((rule) => !rule.last);
   const scope = scopeOf(file, line);
   const misses = rules.flatMap((rule) => stoppedByLinter(inquiry, rule, scope) ?? []);
   const isOpen = (rule: Rule): boolean => isEnabled(rule, linted.settings) && misses.every((miss) => miss.rule !== rule);
-  const close = createPrefilter(rules)(file.text.slice(scope.start, scope.end));
+  const prefilter = createPrefilter(rules);
+  const written = prefilter(file.text);
+  const close = prefilter(file.text.slice(scope.start, scope.end));
   const tried = rules.filter((rule) => ran.includes(rule) || close.includes(rule));
+  const known = findingsAfter({ texts: new Map(), reason: '' }, linted, tried);
   for (const trial of trialsFor(inquiry, scope)) {
-    if (!tried.some(isOpen)) break;
-    for (const finding of findingsAfter(trial, linted, tried.filter(isOpen))) {
-      if (touches(finding, scope) && isOpen(finding.rule))
+    // Code on the line may protect another function, and its replacement may trigger another rule.
+    const isOnLine =
+      trial.place !== undefined && !trial.place.path && contains(line, { ...trial.place.range, end: trial.place.range.start });
+    const triggered = isOnLine ? prefilter(trial.texts.get(file.path) ?? '').filter((rule) => !written.includes(rule)) : [];
+    const asked = [...new Set([...tried, ...triggered])].filter(isOpen);
+    for (const finding of asked.length > 0 ? findingsAfter(trial, linted, asked) : []) {
+      if ((isOnLine || touches(finding, scope)) && (trial.path || isNew(finding, known)) && isOpen(finding.rule))
         misses.push({ rule: finding.rule, finding, reason: trial.reason, place: trial.place });
     }
   }
@@ -72,6 +79,29 @@ export function nearMissesAt(inquiry: Inquiry): readonly NearMiss[] {
   }));
   return [...misses, ...unmatched];
 }
+
+/** A word of a script may prevent a finding in another file, such as the Dockerfile that runs it, so all new findings count. */
+function nearMissesInManifest({ linted: { project, settings, text }, line, rules }: Inquiry): readonly NearMiss[] {
+  if (!project) return [];
+  const findingsWith = (texts: Trial['texts'], asked: readonly Rule[]) =>
+    [...lintProject(asDeclared(project.supposing(texts), settings.cluster), asked).findings.values()]
+      .flatMap((byRule) => [...byRule].flatMap(([rule, findings]) => findings.map((finding) => ({ ...finding, rule }))))
+      .filter(({ silencedBy, strict }) => !silencedBy && (!strict || settings.strict));
+  const open = new Set(rules.filter((rule) => rule.checkProject && isEnabled(rule, settings)));
+  const known = findingsWith(new Map(), [...open]);
+  return wordMutationsOf(text, line)
+    .slice(0, maxParts)
+    .flatMap((mutation) => {
+      const { texts, reason, place } = trialOf(settings.path, mutation);
+      const added = findingsWith(texts, [...open]).filter((finding) => isNew(finding, known));
+      return added.flatMap((finding) => (open.delete(finding.rule) ? { rule: finding.rule, finding, reason, place } : []));
+    });
+}
+
+type Placed = Pick<LintFinding, 'rule' | 'range'>;
+
+const isNew = ({ rule, range }: Placed, known: readonly Placed[]): boolean =>
+  !known.some((other) => other.rule === rule && overlaps(other.range, range));
 
 /** Names the part of a rule's triggers that the file does not meet. */
 function whySkipped(rule: Rule, { text, project }: Linted): string {
@@ -125,6 +155,12 @@ function stoppedByLinter({ linted, line, ran }: Inquiry, rule: Rule, scope: Rang
   return winner && because(`It yields to ${winner.rule.id}, which covers the same defect.`, { range: winner.range });
 }
 
+const trialOf = (path: string, { range, change, apply }: Mutation): Trial => ({
+  texts: new Map([[path, apply()]]),
+  reason: `It would be reported ${change}.`,
+  place: { range },
+});
+
 function* trialsFor({ linted, line, parsed }: Inquiry, scope: Range): Iterable<Trial> {
   const file = linted.facts();
   if (isBeside(file.path)) {
@@ -139,12 +175,8 @@ function* trialsFor({ linted, line, parsed }: Inquiry, scope: Range): Iterable<T
       reason,
     };
   }
-  const parts = removableParts(file, line).filter((range) => !contains(range, scope));
-  for (const range of parts.slice(0, maxParts)) {
-    const [first = '', ...more] = file.text.slice(range.start, range.end).split(/\r?\n/);
-    const reason = `It would be reported without \`${first.slice(0, 80)}${more.length > 0 || first.length > 80 ? ' …' : ''}\`.`;
-    yield { texts: new Map([[file.path, blanked(file.text, range)]]), reason, place: { range } };
-  }
+  const mutations = mutationsOf(file, line).filter(({ range }) => !contains(range, scope));
+  for (const mutation of mutations.slice(0, maxParts)) yield trialOf(file.path, mutation);
   const others = [...new Set(parsed)].filter((path) => path !== file.path && !path.endsWith('mix.exs') && linted.project?.sources.at(path));
   for (const path of others.slice(-maxFiles)) {
     const place = { path, range: { start: 0, end: 0 } };

@@ -1,0 +1,111 @@
+/** The small changes that `--why` makes to a file, one at a time, to find the code that silences a rule. All offsets stay valid. */
+
+import type { FileFacts } from '../../../core/elixir/facts';
+import { type Expr, statementsOf } from '../../../core/elixir/ir';
+import type { Range } from '../../../core/text/positions';
+
+export interface Mutation {
+  /** The code that may be the protection. */
+  readonly range: Range;
+  /** Completes "It would be reported …". */
+  readonly change: string;
+  /** The whole file after the change. */
+  apply(): string;
+}
+
+/** The nearest to the line come first, and of those the shortest. */
+export function mutationsOf({ exprs, text }: FileFacts, line: Range): readonly Mutation[] {
+  // Without its only clause a `fn` or `case` does not compile.
+  const needed = new Set(
+    exprs.flatMap((e) => ((e.kind === 'fn' || e.kind === 'case') && e.clauses.length === 1 ? e.clauses[0]?.range : [])),
+  );
+  const all = exprs.flatMap((e) => [...partsOf(e, text).map((range) => removal(text, range)), ...weakeningsOf(e, text)]);
+  return nearestFirst(
+    all.filter(({ range }) => !needed.has(range)),
+    line,
+  );
+}
+
+/** For a script or a deployment file: removes each word of the line, then the line. */
+export function wordMutationsOf(text: string, line: Range): readonly Mutation[] {
+  const words = [...text.slice(line.start, line.end).matchAll(/\S+/g)];
+  const ranges = words.map(({ 0: word, index }) => ({ start: line.start + index, end: line.start + index + word.length }));
+  return [...ranges, line].map((range) => removal(text, range));
+}
+
+function nearestFirst(mutations: readonly Mutation[], line: Range): readonly Mutation[] {
+  const distanceOf = ({ start, end }: Range): number => Math.max(0, start - line.end, line.start - end);
+  return [...mutations].sort(({ range: a }, { range: b }) => distanceOf(a) - distanceOf(b) || a.end - a.start - (b.end - b.start));
+}
+
+const removal = (text: string, range: Range): Mutation => ({
+  range,
+  change: `without ${quoted(text, range)}`,
+  apply: () => blanked(text, range),
+});
+
+/** Replaces a construct by its weaker form: a branch without its condition, `>=` for `>`, the wall clock for the monotonic one. */
+function weakeningsOf(e: Expr, text: string): readonly Mutation[] {
+  if (e.kind === 'binary' && text.startsWith('> ', e.operatorRange.start)) {
+    const range = e.operatorRange;
+    return [{ range, change: 'with `>=` in place of `>`', apply: () => `${text.slice(0, range.end)}=${text.slice(range.end + 1)}` }];
+  }
+  if (e.kind === 'call' && e.name === 'monotonic_time') {
+    // A duration has two readings, so all of the file change together.
+    const apply = () => text.replace(/(System|:erlang)\.monotonic_time/g, '   $1.system_time');
+    return [{ range: e.callee, change: 'with `system_time` in place of `monotonic_time`', apply }];
+  }
+  if (e.kind !== 'if') return [];
+  return [e.consequent, e.alternative]
+    .filter((branch) => branch !== undefined)
+    .map((branch) => {
+      const statements = statementsOf(branch);
+      const [start, end] = [(statements[0] ?? branch).range.start, (statements.at(-1) ?? branch).range.end];
+      return {
+        range: e.condition.range,
+        change: `without the condition ${quoted(text, e.condition.range)}`,
+        apply: () => spaces(spaces(text, { start: e.range.start, end: start }), { start: end, end: e.range.end }),
+      };
+    });
+}
+
+function quoted(text: string, { start, end }: Range): string {
+  const code = text.slice(start, Math.min(end, start + 200)).trim();
+  const shown = /^.{0,80}/.exec(code)?.[0];
+  return `\`${shown}${shown === code ? '' : ' …'}\``;
+}
+
+/** Statements, clauses, guards, operands, pipeline steps, list items and options. */
+function partsOf(e: Expr, text: string): readonly Range[] {
+  switch (e.kind) {
+    case 'clause':
+      return e.guard ? [e.range, { start: text.lastIndexOf('when', e.guard.range.start), end: e.guard.range.end }] : [e.range];
+    case 'binary': {
+      const right = { start: e.operatorRange.start, end: e.range.end };
+      if (e.operator === 'and' || e.operator === '&&') return [right, { start: e.range.start, end: e.operatorRange.end }];
+      return e.operator === '+' || e.operator === '-' ? [right] : [];
+    }
+    case 'block':
+      // Removing a binding leaves its variable undefined, which explains nothing.
+      return e.body.flatMap(({ kind, range }) => (kind === 'call' && e.body.length > 1 ? range : []));
+    case 'list':
+      // Options may protect only together, as `on_conflict:` and `conflict_target:` do.
+      return [...e.items, ...(e.items.length > 1 && text[e.range.start] !== '[' ? [e] : [])].map(({ range }) => range);
+    case 'call':
+      return e.piped ? [{ start: text.lastIndexOf('|>', e.callee.start), end: e.range.end }] : [];
+    default:
+      return [];
+  }
+}
+
+/** Replaces a part and its separating comma by spaces. */
+function blanked(text: string, part: Range): string {
+  let { start, end } = part;
+  const before = text.slice(0, start).trimEnd();
+  if (text[end] === ',' && !/^(?:\|>|&&|(?:[-+]|and|when)\s)/.test(text.slice(start, end))) end++;
+  else if (before.endsWith(',')) start = before.length - 1;
+  return spaces(text, { start, end });
+}
+
+const spaces = (text: string, { start, end }: Range): string =>
+  text.slice(0, start) + text.slice(start, end).replace(/[^\r\n]/g, ' ') + text.slice(end);
