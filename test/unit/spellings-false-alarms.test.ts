@@ -154,7 +154,10 @@ testVariations(
     },
     'ids from the supervisor': {
       ...application('Depot.Auditor, {Depot.Peers, [«Depot.Mailer¦Depot.Auditor»]}'),
-      ...peers('for id <- state, do: Supervisor.restart_child(Depot.Supervisor, id)'),
+      ...peers(
+        'for id <- state, do: Supervisor.restart_child(Depot.Supervisor, id)',
+        'def start_link(ids), do: GenServer.start_link(__MODULE__, ids)\ndef init(ids), do: {:ok, ids}',
+      ),
     },
     start_child: peers('DynamicSupervisor.start_child(Depot.Singletons, {«Mailer¦Auditor», []})'),
     'on a timer, not by hand': server(

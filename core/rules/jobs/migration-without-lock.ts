@@ -1,4 +1,5 @@
 import { roleOf } from '../../analysis/sources/file-role';
+import { constantOf } from '../../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts, moduleOf } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Related, Rule } from '../../lint/rule';
@@ -31,12 +32,17 @@ export default {
     const start = !child && run && startOf(file, run, context);
     const isAtStart = child !== undefined || start !== undefined;
     if (!isAtStart && (project.migrations.once || evidenceOf(project) !== 'signs')) return;
+    const repo = constantOf(file, run?.args[0]);
+    const locks = project.code.filesWith(['advisory_lock', /migration_lock|Ecto\.Migrator/]);
+    const settings = project.config.filter(({ value }) => isAtom(value, 'pg_advisory_lock'));
+    const isOfOtherRepo = repo !== undefined && settings.length > 0 && settings.every(({ keys }) => keys[0] !== repo);
+    if (locks.some(({ path }) => !isOfOtherRepo || roleOf(path) !== 'setting')) return;
     yield {
       range: child?.range ?? (run as Call).callee,
       message: isAtStart
         ? 'Migration without a lock: two starting instances can both run it. Remove `@disable_migration_lock`; give the Repo `migration_lock: :pg_advisory_lock`.'
         : 'Migration without a lock: two instances can run it at once. Remove `@disable_migration_lock`; give the Repo `migration_lock: :pg_advisory_lock`.',
-      ...(!(isAtStart && runsSeveral(project)) && { severity: 'info' }),
+      ...(!(isAtStart && runsSeveral(project) && locks.length === 0) && { severity: 'info' }),
       related: [...(start ? [start] : []), { message: 'This migration has `@disable_migration_lock true`.', ...unlocked }],
       suggestions: () => migrationLockSuggestions(project),
     };
@@ -46,7 +52,6 @@ export default {
 /** The last migration that turns the lock off: of those before it most have run everywhere. */
 function newestWithoutLock(file: FileFacts, run: Call | undefined, project: ProjectFacts): Place | undefined {
   const { code } = project;
-  if (code.filesWith(['advisory_lock', /migration_lock|Ecto\.Migrator/]).length > 0) return undefined;
   const unlocked = code.filesWith(['@disable_migration_lock true']);
   const newest = unlocked.length > 0 ? unlocked.filter(migrationsRunBy(file, run, project)).at(-1) : undefined;
   const [first] = newest?.functions ?? [];

@@ -4,7 +4,7 @@ import { notFoundBranches } from '../../analysis/values/not-found-branches';
 import { mayMatch } from '../../analysis/values/pattern-matching';
 import { isStatement } from '../../analysis/values/result-branches';
 import { callsTo, enclosing, type FileFacts, functionClauseOf, parentOf } from '../../elixir/facts';
-import { type Call, statementsOf } from '../../elixir/ir';
+import { type Call, type Expr, statementsOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { sharesRequester } from './analysis/requesters';
 import { refusalSuggestions } from './edits/global-lock';
@@ -33,13 +33,7 @@ export default {
           call.name === 'trans'
             ? `Unhandled lock failure: when retries run out, \`:global.trans/4\` skips the function and returns \`:aborted\`${lacks}. Handle \`:aborted\`.`
             : `Unhandled lock failure: \`:global.set_lock/3\` returns \`false\` without the lock when retries run out${lacks}. Continue only on \`true\`.`,
-        suggestions: () =>
-          refusalSuggestions(
-            file,
-            call,
-            call.name === 'set_lock' && isOnlyLogged(file, call) ? notFoundBranches(file, { call, absent: 'false' })[0] : undefined,
-            project,
-          ),
+        suggestions: () => refusalSuggestions(file, call, loggedRefusalOf(file, call), project),
       };
     }
   },
@@ -47,7 +41,7 @@ export default {
 
 /** What the message adds where a refusal is not noticed; undefined where it is. */
 function unnoticed(file: FileFacts, call: Call): string | undefined {
-  if (call.name === 'set_lock' && isOnlyLogged(file, call)) return ', but the work still runs';
+  if (loggedRefusalOf(file, call)) return ', but the work still runs';
   const refusal = call.name === 'trans' ? 'aborted' : 'false';
   const parent = parentOf(file, call);
   if (isStatement(file, call)) return '';
@@ -56,12 +50,12 @@ function unnoticed(file: FileFacts, call: Call): string | undefined {
   return ', which no clause matches';
 }
 
-/** Whether the branch for a refusal only writes to the log, and what stands after the branches runs all the same. */
-function isOnlyLogged(file: FileFacts, call: Call): boolean {
-  const refused = notFoundBranches(file, { call, absent: 'false' });
+/** The branch for a refused `set_lock`, if it only writes to the log and the code after the branches runs all the same. */
+function loggedRefusalOf(file: FileFacts, call: Call): Expr | undefined {
+  const refused = call.name === 'set_lock' ? notFoundBranches(file, { call, absent: 'false' }) : [];
   const branching = refused[0] && enclosing(file, refused[0], 'if', 'case');
-  if (!branching || !isStatement(file, branching)) return false;
-  return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger');
+  if (!branching || !isStatement(file, branching)) return undefined;
+  return refused.flatMap(statementsOf).every((e) => e.kind === 'call' && e.module === 'Logger') ? refused[0] : undefined;
 }
 
 const leftToHolder = 'This callback tries once and has no caller to answer, so it leaves the work to the holder of the lock.';

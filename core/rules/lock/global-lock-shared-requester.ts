@@ -5,7 +5,7 @@ import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
 import { type Call, callsBelow, tupleItems } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Fix, Rule } from '../../lint/rule';
-import { clusterNameOf } from '../../project/usage/cluster-names';
+import { nameBehind } from '../../project/usage/cluster-names';
 import { contains } from '../../text/positions';
 import { sharesRequester } from './analysis/requesters';
 import { requesterFix, requesterSuggestions } from './edits/requester';
@@ -25,7 +25,7 @@ export default {
     for (const call of callsTo(file, [':global.trans', ':global.set_lock'])) {
       const [id] = call.args;
       const pair = id && definitionOf(file, id);
-      if (!id || pair?.kind !== 'tuple' || !sharesRequester(file, call, project?.code) || startsSingleton(file, call)) continue;
+      if (!id || pair?.kind !== 'tuple' || !sharesRequester(file, call, project?.code)) continue;
       const requester = pair.items[1];
       if (!requester) continue;
       const isHere = contains(id.range, pair.range);
@@ -34,6 +34,9 @@ export default {
       const fix = fixes.get(written);
       yield {
         range: isHere ? requester.range : id.range,
+        silencedBy: startsSingleton(file, call)
+          ? { message: 'The start under this lock takes a unique name.', range: call.callee }
+          : undefined,
         message:
           'No mutual exclusion: all callers share one requester, so they can all hold this `:global` lock at once. ' +
           'Use `{resource, self()}` as the lock id.',
@@ -48,7 +51,8 @@ export default {
 
 /** Whether the lock is held to start a process under a name of the cluster, which only one can have, with a lock or without. */
 function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
-  const calls = work?.kind === 'fn' ? callsBelow(work) : [];
+  // A task takes no name. It is the standby that a node starts if the name is taken.
+  const calls = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.module !== 'Task' || e.name !== 'start_link') : [];
   const starts = calls.filter((e) => e.name === 'start_link' || (calls.length === 1 && doesAny(e, 'starts child')));
   return starts.length > 0 && starts.every((start) => hasClusterName(file, start));
 }
@@ -58,5 +62,5 @@ function hasClusterName(file: FileFacts, { args }: Call): boolean {
   // A child is `{module, options}`.
   const options = last && (tupleItems(definitionOf(file, last), 2)[1] ?? last);
   const name = options && optionsIn(file, options).get('name');
-  return name !== undefined && clusterNameOf(file, name) !== undefined;
+  return name !== undefined && nameBehind(file, name)?.isConditional === false;
 }

@@ -1,5 +1,5 @@
 import { functionWords, namesLease, wordsIn, wordsOf } from '../../analysis/values/name-words';
-import { type FileFacts, functionClauseOf, groupBy, moduleOf } from '../../elixir/facts';
+import { type FileFacts, functionClauseOf, groupBy, moduleOf, onceFor } from '../../elixir/facts';
 import { descendants, type Expr } from '../../elixir/ir';
 import type { Finding, Rule } from '../../lint/rule';
 import type { ProjectFacts } from '../../project/project';
@@ -34,7 +34,11 @@ export default {
         suggestions: () => expirySuggestions(file, lock, project),
       };
     }
-    const byModule = groupBy(commands, (command) => moduleOf(file, command.list));
+    const evals = commands.filter(({ verb }) => verb.startsWith('EVAL'));
+    const scripts = groupBy(evals, ({ list }) => moduleOf(file, list));
+    const scriptFor = onceFor(({ list, key }: RedisCommand) =>
+      scripts.get(moduleOf(file, list))?.find(({ rest: [, ...keys] }) => keys.length === 0 || keys.some((e) => isSameKey(file, e, key))),
+    );
     const expiring = groupBy(
       locks.filter((lock) => expires(file, lock) === true),
       (lock) => moduleOf(file, lock.list),
@@ -43,10 +47,12 @@ export default {
       if (verb !== 'DEL' && verb !== 'UNLINK') continue;
       const module = moduleOf(file, list);
       const lock = expiring.get(module)?.find((l) => isSameKey(file, l.key, key));
-      if (!lock || byModule.get(module)?.some((c) => c.verb.startsWith('EVAL'))) continue;
+      if (!lock) continue;
+      const script = scriptFor(lock);
       yield {
         range: list.range,
-        severity: 'warning',
+        severity: scripts.has(module) ? 'info' : 'warning',
+        silencedBy: script && { message: 'This script may release the same key.', range: script.list.range },
         message:
           'Unsafe Redis lock release: if the lock has expired, this deletes the next holder’s lock. ' +
           'Use a Lua script that deletes it only if it still holds your token.',

@@ -1,7 +1,7 @@
 import { exitTrapOf } from '../../analysis/processes/entry-points';
-import { resultsOf } from '../../analysis/values/data-flow';
+import { isLogging } from '../../analysis/values/logging';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../elixir/facts';
-import type { Expr } from '../../elixir/ir';
+import { type Expr, statementsOf } from '../../elixir/ir';
 import type { Finding, Related, Rule } from '../../lint/rule';
 import { isSharedClusterName, namedStartsIn, ownRegistration, registrationsIn } from '../../project/usage/cluster-names';
 
@@ -41,7 +41,7 @@ function finding(range: Finding['range'], end: Related | undefined): Finding {
 /** What shows that the process counts on being stopped in order. */
 function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
   const terminate = findFunction(module, 'terminate', 2);
-  if (terminate?.clauses.some(({ clause }) => resultsOf(clause.body).length > 1 || !isPlain(clause.body))) {
+  if (terminate?.clauses.some(({ clause }) => !statementsOf(clause.body).every(isPlain))) {
     return { message: '`terminate/2` does not run when the process is killed.', range: terminate.nameRange };
   }
   const trap = exitTrapOf(file, module);
@@ -49,9 +49,4 @@ function cleanEndOf(file: FileFacts, module: ModuleDef): Related | undefined {
 }
 
 /** Nothing is done: `:ok`, or only something is logged. */
-function isPlain(e: Expr): boolean {
-  if (e.kind === 'block') return e.body.every(isPlain);
-  return (
-    e.kind === 'atom' || e.kind === 'variable' || (e.kind === 'call' && (e.module === 'Logger' || (e.module === 'IO' && e.name === 'puts')))
-  );
-}
+const isPlain = (e: Expr): boolean => e.kind === 'atom' || e.kind === 'variable' || isLogging(e);

@@ -1,6 +1,6 @@
 import { codeAround } from '../../analysis/summaries/project-code';
-import { collect, type FileFacts } from '../../elixir/facts';
-import { type Expr, isAlias } from '../../elixir/ir';
+import type { FileFacts } from '../../elixir/facts';
+import { isAlias } from '../../elixir/ir';
 import { hordeOptions, ignoredOptions } from '../../libraries/horde';
 import { basisOf, forVersion } from '../../lint/coverage';
 import { replace } from '../../lint/edits/basic';
@@ -86,7 +86,8 @@ function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
   const old = 'Horde.Supervisor';
   if (codeAround(file, project).moduleNamed(old)) return;
   const places: Range[] = file.exprs.filter((e) => isAlias(e, old)).map((e) => e.range);
-  places.push(...collect(file.exprs, (e) => (isCallOf(e, old) ? [{ start: e.callee.start, end: e.callee.end - e.name.length - 1 }] : [])));
+  const calls = [...file.calls.values()].flat().filter((call) => call.module === old && !call.local && !call.applied);
+  places.push(...calls.map(({ callee, name }) => ({ start: callee.start, end: callee.end - name.length - 1 })));
   for (const { uses } of file.modules) for (const use of uses) if (use.module === old) places.push(use.range);
   for (const range of places.sort((a, b) => a.start - b.start)) {
     const at = range.start + file.text.slice(range.start, range.end).indexOf(old);
@@ -99,8 +100,4 @@ function* renamed(file: FileFacts, { project }: Context): Iterable<Finding> {
       }),
     };
   }
-}
-
-function isCallOf(e: Expr, module: string): e is Extract<Expr, { kind: 'call' }> {
-  return e.kind === 'call' && e.module === module && !e.local && !e.applied;
 }

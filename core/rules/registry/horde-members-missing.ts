@@ -12,18 +12,19 @@ export default {
 
   *check(file, context) {
     const { project } = context;
-    if (!project || (project.children.get('Horde.NodeListener') ?? []).length > 0) return;
+    if (!project) return;
     const around = { file, project };
-    const set = gatherAround(around, ['Horde', /set_members|join_hordes/], settersIn).map(({ given }) => given[0]?.constants[0]);
+    const setters = [...gatherAround(around, ['Horde', /set_members|join_hordes/], settersIn), ...startsOf('Horde.NodeListener', around)];
     for (const start of [...startsOf('Horde.Registry', around), ...startsOf('Horde.DynamicSupervisor', around)]) {
       if (start.path !== file.path || !start.hasAllOptions || isElsewhere(start) || start.given.members) continue;
       const name = start.given.name?.constants[0];
       // Somewhere the members of this name, or of one that is not known, are set.
-      if (set.some((other) => !name || !other || name === other)) continue;
+      const setter = setters.find(({ given }) => !name || (given[0]?.constants[0] ?? name) === name);
       const isRegistry = start.what === 'Horde.Registry';
       const other = withMembers(isRegistry ? 'Horde.DynamicSupervisor' : 'Horde.Registry', around);
       yield {
         range: start.range,
+        silencedBy: setter && { message: 'The members are set here.', path: setter.path, range: setter.range },
         message: (other ? halfJoined : alone)[isRegistry ? 'registry' : 'supervisor'],
         ...(other && { severity: 'warning', related: [other] }),
       };

@@ -20,8 +20,10 @@ export default {
       const flag = exitTrapOf(file, module);
       const registration = flag && ownRegistration(file, module, project);
       if (!flag || registration?.registry !== 'Horde.Registry' || mayHaveHiddenClauses(module)) continue;
-      const taker = takerOf(module);
-      if (taker === 'crash' || (taker && isHandled(taker))) continue;
+      const handler = findFunction(module, 'handle_info', 2);
+      const taker = clauseMatching(handler, conflict);
+      // Without `handle_info` the message is only logged. With only other clauses the process crashes, which ends the conflict.
+      if (handler && (!taker || isHandled(taker))) continue;
       yield {
         range: flag.range,
         ...(!hearsOthers(file, module) && { severity: 'info' as const }),
@@ -43,12 +45,6 @@ function relatedTo(registration: Expr, taker: FunctionClause | undefined): reado
     { message: 'It registers with Horde here.', range: registration.range },
     ...(swallowing ? [{ message: 'This clause matches the message and does not stop.', range: swallowing.range }] : []),
   ];
-}
-
-/** The first clause that takes the message; undefined where there is none at all and it is logged, `crash` where there are only others. */
-function takerOf(module: ModuleDef): FunctionClause | 'crash' | undefined {
-  const handler = findFunction(module, 'handle_info', 2);
-  return handler && (clauseMatching(handler, conflict) ?? 'crash');
 }
 
 /** `{:EXIT, from, {:name_conflict, key, registry, winner}}` */

@@ -1,7 +1,9 @@
-import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { defineFlow } from '../../analysis/solver/flow';
+import { resultsOf } from '../../analysis/values/data-flow';
+import { everything } from '../../analysis/values/flow/parts';
 import { isStatement, isUnread } from '../../analysis/values/result-branches';
-import { type FileFacts, parentOf, stepsUpFrom } from '../../elixir/facts';
-import { atomOrTagOf, type Call, callsBelow, type Expr } from '../../elixir/ir';
+import { enclosing, type FileFacts, parentOf } from '../../elixir/facts';
+import { atomOrTagOf, type Call, calledName } from '../../elixir/ir';
 import { libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
@@ -17,13 +19,14 @@ export default {
   yieldsTo: ['election-without-quorum'],
   triggers: { calls: registrars },
 
-  *check(file) {
-    for (const { call } of registrationsIn(file)) {
+  *check(file, { project }) {
+    for (const { call, name } of registrationsIn(file, undefined, project)) {
       const taken = libraryFunctionOf(call)?.taken;
-      if (!taken || call.args.slice(0, 2).some((name) => isFresh(file, name)) || !(isDropped(file, call) || isBesideError(file, call)))
-        continue;
+      if (!taken || !(isDropped(file, call) || isBesideError(file, call))) continue;
+      const [fresh] = freshNames.into(file, name, undefined, [everything]).sources;
       yield {
         range: call.callee,
+        silencedBy: fresh && { message: 'The name is made of this unique value.', ...fresh.at },
         message: `Unchecked registration: a taken name returns \`${taken}\`, and this process runs on unregistered. Use the name’s holder instead.`,
       };
     }
@@ -31,11 +34,10 @@ export default {
 } satisfies Rule;
 
 /** A name that nobody else can have: made of a UUID, a reference or a unique integer. */
-function isFresh(file: FileFacts, name: Expr): boolean {
-  return callsBelow(definitionOf(file, name)).some(
-    (e) => idFunctions.test(`${e.module}.${e.name}`) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name),
-  );
-}
+const freshNames = defineFlow('fresh names', {
+  from: (_file, e) =>
+    e.kind === 'call' && (idFunctions.test(calledName(e)) || /^(?:unique_integer|make_ref|uuid\d?|strong_rand_bytes)$/.test(e.name)),
+});
 
 function isDropped(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
@@ -44,13 +46,7 @@ function isDropped(file: FileFacts, call: Call): boolean {
 
 /** The answer is the result of one branch, and another branch results in `:error` or `{:error, …}`. */
 function isBesideError(file: FileFacts, call: Call): boolean {
-  for (const [parent, at] of stepsUpFrom(file, call)) {
-    if (parent.kind === 'case' || parent.kind === 'if' || parent.kind === 'cond') {
-      const results = resultsOf(parent);
-      return results.includes(call) && results.some((result) => result !== call && atomOrTagOf(result) === 'error');
-    }
-    if (parent.kind === 'block' && parent.body.at(-1) !== at) return false;
-    if (parent.kind !== 'block' && parent.kind !== 'clause') return false;
-  }
-  return false;
+  const branch = enclosing(file, call, 'case', 'if', 'cond');
+  const results = branch ? resultsOf(branch) : [];
+  return results.includes(call) && results.some((result) => atomOrTagOf(result) === 'error');
 }

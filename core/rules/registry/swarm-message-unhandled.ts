@@ -1,12 +1,12 @@
 import { mayHaveHiddenClauses } from '../../analysis/processes/received-messages';
 import { described, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
-import { definitionOf } from '../../analysis/values/data-flow';
-import { callsTo, type FileFacts } from '../../elixir/facts';
-import type { Call } from '../../elixir/ir';
+import { definitionOf, resultsOf } from '../../analysis/values/data-flow';
+import { clauseMatching } from '../../analysis/values/pattern-matching';
+import { callsTo, type FileFacts, findFunction, type ModuleDef } from '../../elixir/facts';
+import { type Call, tagOf, tupleItems } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { startedOnDemand } from '../../project/on-demand';
-import { type MissingClauses, missingClausesOf } from './analysis/swarm';
 
 const starting = ['Swarm.register_name', 'Swarm.whereis_or_register_name', ':swarm.register_name'];
 
@@ -46,7 +46,7 @@ function startedBy(file: FileFacts, { args: [, given, name] }: Call, code: Code)
 const serversIn = (file: FileFacts) =>
   perModule(file, (module) => {
     if (!module.behaviours.includes('GenServer')) return undefined;
-    const message = mayHaveHiddenClauses(module) ? undefined : messageFor(missingClausesOf(module));
+    const message = mayHaveHiddenClauses(module) ? undefined : messageFor(module);
     return {
       message,
       place: { path: file.path, range: module.nameRange },
@@ -54,14 +54,20 @@ const serversIn = (file: FileFacts) =>
   });
 
 /** What the first message does that the process does not take. */
-function messageFor({ handoff, die, conflict }: MissingClauses): string | undefined {
-  if (handoff) {
+function messageFor(module: ModuleDef): string | undefined {
+  const handoff = clauseMatching(findFunction(module, 'handle_call', 3), ['swarm', 'begin_handoff'])?.clause;
+  if (!handoff) {
     return 'Unhandled Swarm handoff: when a node joins, `{:swarm, :begin_handoff}` crashes this process. Reply `{:resume, state}` or `:restart` in `handle_call`.';
   }
-  if (die === 'ignores') {
+  const onMessage = findFunction(module, 'handle_info', 2);
+  const die = clauseMatching(onMessage, ['swarm', 'die'])?.clause;
+  // A process that has only other clauses crashes, which stops it too.
+  if (die ? resultsOf(die.body).every((result) => tagOf(result) === 'noreply') : !onMessage) {
     return 'Unhandled `{:swarm, :die}`: Swarm sends it to stop a duplicate process, so both copies keep running. Add a `handle_info` clause that stops.';
   }
-  if (conflict) {
+  // Only a process that hands its state over is told of a conflict.
+  const isResumed = resultsOf(handoff.body).some((result) => tagOf(tupleItems(result)[1]) === 'resume');
+  if (isResumed && !clauseMatching(findFunction(module, 'handle_cast', 2), ['swarm', 'resolve_conflict', undefined])) {
     return 'Unhandled Swarm conflict: after a netsplit, the cast `{:swarm, :resolve_conflict, state}` crashes the surviving process. Add a `handle_cast` clause.';
   }
   return undefined;

@@ -1,13 +1,16 @@
+import { roleOf } from '../../analysis/sources/file-role';
 import { bindingOf } from '../../analysis/values/bindings';
 import { calledFunction, exprsRunBy } from '../../analysis/values/data-flow';
+import { textOf } from '../../analysis/values/evaluation/value';
 import { originsOf } from '../../analysis/values/origins';
-import { callsTo, type FileFacts, type FunctionClause, parentOf } from '../../elixir/facts';
+import { callsTo, collect, type FileFacts, type FunctionClause } from '../../elixir/facts';
 import { type Call, type Expr, valueOfPair } from '../../elixir/ir';
 import { registries } from '../../libraries/functions';
 import { compareVersions } from '../../libraries/versions';
 import type { Finding, Rule } from '../../lint/rule';
+import { isInProduction } from '../../project/environment';
 import { type ProjectFacts, versionOf } from '../../project/project';
-import { clusterNameOf, nameOfStart } from '../../project/usage/cluster-names';
+import { nameBehind, nameOfStart } from '../../project/usage/cluster-names';
 import { answersOf, conflictResolvers, decidingOf, endingsOnEveryNode, raisesWhenGone } from './analysis/syn';
 import { tieBreakSuggestions } from './edits/syn';
 
@@ -24,22 +27,30 @@ export default {
     for (const resolver of conflictResolvers(file)) for (const clause of resolver.clauses) yield* judged(file, clause);
     const { project } = context;
     const version = versionOf(project, 'syn');
-    if (!project || (version !== undefined && compareVersions(version, '3') < 0) || hasResolver(file, project)) return;
+    if (!project || (version !== undefined && compareVersions(version, '3') < 0)) return;
     const place = registration(file);
     const isFirst = place && !project.code.gather([/:syn\b/], pathIfRegistering).some((path) => path < file.path);
     if (!place || !isFirst) return;
     yield {
       range: place.kind === 'call' ? place.callee : place.range,
       about: 'the project',
+      silencedBy: installedResolver(project),
       message:
         'Name conflicts resolved by wall clock: `:syn` keeps the later registration, so clock skew can pick the survivor. Define `resolve_registry_conflict/4`.',
     };
   },
 } satisfies Rule;
 
-function hasResolver(file: FileFacts, { code }: ProjectFacts): boolean {
-  const functions = code.filesWith(['resolve_registry_conflict']).flatMap((each) => each.functions);
-  return conflictResolvers(file).length > 0 || functions.some(({ name, arity }) => name === 'resolve_registry_conflict' && arity === 4);
+/** `:syn` calls only the resolver of its event handler. If the project does not show which module that is, any resolver counts. */
+function installedResolver({ code, config }: ProjectFacts): Finding['silencedBy'] {
+  const settings = config.filter((entry) => entry.app === 'syn' && isInProduction(entry));
+  const handlers = settings.filter(({ keys }) => keys[0] === 'event_handler').map(({ evaluated }) => textOf(evaluated));
+  const isSetInCode = code.filesWith([/set_event_handler|:syn,\s*:event_handler/]).some(({ path }) => roleOf(path) === 'production');
+  const isKnown = settings.length > 0 && !isSetInCode && !handlers.includes(undefined);
+  const files = code.filesWith(['resolve_registry_conflict']).filter(({ path }) => roleOf(path) !== 'test');
+  const functions = isKnown ? handlers.flatMap((name = '') => code.functionsOf(name)) : files.flatMap((each) => each.functions);
+  const fn = functions.find(({ name, arity }) => name === 'resolve_registry_conflict' && arity === 4);
+  return fn && { message: 'This resolver replaces the default one.', path: fn.path, range: fn.places.name };
 }
 
 const pathIfRegistering = (file: FileFacts) => (registration(file) ? [file.path] : []);
@@ -48,15 +59,11 @@ const pathIfRegistering = (file: FileFacts) => (registration(file) ? [file.path]
 function registration(file: FileFacts): Expr | undefined {
   const [call] = callsTo(file, [':syn.register']);
   if (call || !file.text.includes(':syn')) return call;
-  const named = [...file.calls.values()]
-    .flat()
-    .map((start) => nameOfStart(file, start))
-    .find((name) => name?.registry === ':syn');
-  if (named) return named.at;
-  return file.exprs.find(
-    (e) =>
-      e.kind === 'tuple' && e.items.length === 3 && clusterNameOf(file, e)?.registry === ':syn' && valueOfPair(parentOf(file, e), 'name'),
-  );
+  const names = collect(file.exprs, (e) => {
+    const option = valueOfPair(e, 'name');
+    return (e.kind === 'call' ? nameOfStart(file, e) : option?.kind === 'tuple' && nameBehind(file, option)) || [];
+  });
+  return names.find(({ registry }) => registry === ':syn')?.at;
 }
 
 function* judged(file: FileFacts, clause: FunctionClause): Iterable<Finding> {

@@ -2,11 +2,12 @@
 
 import { entrySetBy, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
 import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
-import { type Expr, isAtom, tupleItems } from '../../../elixir/ir';
+import { isAtom } from '../../../elixir/ir';
 import { addressOptions, listeners, poolerNames, poolerPorts } from '../../../libraries/postgres';
 import { makeupInProject } from '../../../project/child-arguments';
 import { isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
+import { startsIn } from '../../../project/sites';
 
 /** The repo's `prepare: :unnamed`, unless it is the only sign of a pooler and the application's own `LISTEN` contradicts it. `isNamed`: its address names a pooler. */
 export function poolerOf(project: ProjectFacts, repo: string | undefined): (ConfigEntry & { readonly isNamed: boolean }) | undefined {
@@ -33,9 +34,8 @@ function listensThrough(project: ProjectFacts, repo: string): boolean {
 }
 
 const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string | undefined; readonly options: Makeup }[] =>
-  collect(file.exprs, (e) => {
-    const options = listenerOptionsOf(e);
-    if (!options) return [];
+  startsIn(file).flatMap(({ module: started, whole: e, args: options }) => {
+    if (!listeners.includes(started)) return [];
     const module = moduleOf(file, e);
     const given = makeupOf(file, options);
     // Options that a callback takes from its state were put there by another function of the module.
@@ -45,13 +45,6 @@ const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string 
     const ownKeys = addressOptions.filter((key) => all.ownKeys.includes(key) && !isBuiltFromRepo(file, key));
     return { within: module?.name, options: { ...all, ownKeys } };
   });
-
-/** Of a call that starts a listener, its child specification, or the `start:` of one. */
-function listenerOptionsOf(e: Expr): readonly Expr[] | undefined {
-  if (e.kind === 'call') return listeners.includes(e.module ?? '') && /^(?:start_link|child_spec)$/.test(e.name) ? e.args : undefined;
-  const [module, ...options] = tupleItems(e);
-  return module?.kind === 'alias' && listeners.includes(module.name) ? options : undefined;
-}
 
 /** Whether each value of an option in the file is put together from the settings of a repo, as a URL may be. */
 function isBuiltFromRepo(file: FileFacts, key: string): boolean {

@@ -4,8 +4,9 @@ import { isOnlyUse } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { hasRealRequester } from '../../../analysis/values/lock-arguments';
+import { overlap, type Shape } from '../../../analysis/values/pattern-matching';
 import { callsTo, enclosing, type FileFacts, functionClauseOf, onceFor, textOf } from '../../../elixir/facts';
-import type { Call, Expr, Tuple } from '../../../elixir/ir';
+import { type Call, type Expr, type Tuple, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import { codeOf, suggestFix } from '../../../lint/edits/code';
 import type { Fix, Suggestion } from '../../../lint/rule';
@@ -25,24 +26,24 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
     const [id] = args;
     const other = id && definitionOf(file, id);
     if (other?.kind !== 'tuple' || textOf(file, other.range) !== written) {
-      if (mayEqual(resourceOf(file, other), resource)) return undefined;
+      if (overlap(resourceOf(file, other), resource)) return undefined;
       continue;
     }
     const isOwn = id === other || isOnlyUse(file, id);
     if (name !== 'trans' || args.length > 3 || !isOwn) return undefined;
     edits.push(replace(other.range, `{${written}, self()}`));
   }
-  if (lockedElsewhere(file, project).some((other) => mayEqual(other, resource))) return undefined;
+  if (lockedElsewhere(file, project).some((other) => overlap(other, resource))) return undefined;
   return { title: 'Use self() as the requester', edits };
 }
 
 /** The same edit at every use of the id in the file, where it changes what callers have to do. None if other code locks the same resource. */
 export function requesterSuggestions(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): readonly Suggestion[] {
   const resource = resourceOf(file, pair);
-  const isSame = (other: Shape) => other !== null && mayEqual(other, resource);
+  const isSame = (other: Shape) => other !== undefined && overlap(other, resource);
   const users = callsTo(file, locking).flatMap((call) => {
     const [id] = call.args;
-    return id && isSame(resourceOf(file, definitionOf(file, id))) ? { call, id } : [];
+    return id && isSame(resourceOf(file, id)) ? { call, id } : [];
   });
   if (users.some(({ call }) => hasRealRequester(file, call)) || lockedElsewhere(file, project).some(isSame)) return [];
   // Only the requester can release the lock, so each release must run in the process that took it.
@@ -61,11 +62,7 @@ export function requesterSuggestions(file: FileFacts, pair: Tuple, project: Proj
 
 const locking = [':global.trans', ':global.set_lock', ':global.del_lock'];
 
-/** A constant or a tuple; `null` where it is not known. */
-type Shape = string | null | { readonly items: readonly Shape[] };
-
-const locksIn = (file: FileFacts) =>
-  callsTo(file, locking).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id && definitionOf(file, id)) }));
+const locksIn = (file: FileFacts) => callsTo(file, locking).map(({ args: [id] }) => ({ path: file.path, resource: resourceOf(file, id) }));
 
 const lockedElsewhere = (file: FileFacts, project: ProjectFacts | undefined): readonly Shape[] =>
   locking
@@ -73,29 +70,24 @@ const lockedElsewhere = (file: FileFacts, project: ProjectFacts | undefined): re
     .filter(({ path }) => path !== file.path)
     .map(({ resource }) => resource);
 
-const resourceOf = (file: FileFacts, id: Expr | undefined): Shape =>
-  id?.kind === 'tuple' && id.items[0] ? shapeOf(file, id.items[0]) : null;
+function resourceOf(file: FileFacts, id: Expr | undefined): Shape {
+  const [resource] = tupleItems(id && definitionOf(file, id));
+  return resource && shapeOf(file, resource);
+}
 
 function shapeOf(file: FileFacts, written: Expr, depth = 3): Shape {
   const e = definitionOf(file, written);
-  if (e.kind === 'tuple' && depth > 0) return { items: e.items.map((item) => shapeOf(file, item, depth - 1)) };
-  return constantOf(file, e) ?? null;
-}
-
-function mayEqual(a: Shape, b: Shape): boolean {
-  if (a === null || b === null) return true;
-  if (typeof a === 'string' || typeof b === 'string') return a === b;
-  return a.items.length === b.items.length && a.items.every((item, i) => mayEqual(item, b.items[i] ?? null));
+  return e.kind === 'tuple' && depth > 0 ? e.items.map((item) => shapeOf(file, item, depth - 1)) : constantOf(file, e);
 }
 
 const releasesIn = onceFor((file: FileFacts): readonly Shape[] =>
-  callsTo(file, [':global.del_lock']).map(({ args: [id] }) => resourceOf(file, id && definitionOf(file, id))),
+  callsTo(file, [':global.del_lock']).map(({ args: [id] }) => resourceOf(file, id)),
 );
 
 /** Whether some `del_lock` may be for the resource of this `set_lock`. One in a file that does not parse may be for any. */
 export function mayBeDeleted(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
   const released = [...releasesIn(file), ...(project?.code.gatherCalling(':global.del_lock', releasesIn) ?? [])];
   if (released.length === 0) return project?.code.mayCall(':global.del_lock') === true;
-  const locked = resourceOf(file, id && definitionOf(file, id));
-  return released.some((resource) => mayEqual(resource, locked));
+  const locked = resourceOf(file, id);
+  return released.some((resource) => overlap(resource, locked));
 }

@@ -17,7 +17,7 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { type Code, onceForName } from '../../../analysis/summaries/project-code';
 import type { Summary, Term } from '../../../analysis/summaries/summary';
 import { isTuple, type Shape } from '../../../analysis/values/pattern-matching';
-import { addToGroup } from '../../../elixir/facts';
+import { groupBy } from '../../../elixir/facts';
 import { apart, step } from '../../../elixir/step-budget';
 import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
@@ -100,37 +100,23 @@ const byTopic = onceForName<ReadonlyMap<string, readonly Broadcast[]>>();
 
 /** All messages that the project broadcasts to a topic, as far as it is written what they are. */
 export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
-  const all = byTopic(code, 'all', () =>
-    apart(() => {
-      const found = new Map<string, Broadcast[]>();
-      for (const file of code.filesWith([broadcastWords])) {
-        for (const site of libraryCallsIn(file)) {
-          const each = stepAt(site);
-          const known = libraryOf(code, each);
-          if (known?.does !== 'tells all nodes') continue;
-          const [topic = unknown, message = unknown] = [each.args[known.topic ?? -1], each.args[known.value ?? -1]];
-          for (const one of broadcastsAt(code, { at: site, topic, message }, known.isEvent === true))
-            addToGroup(found, one.topic, { ...one, server: serverOf(each.args, known) });
-        }
-      }
-      return found;
-    }),
-  );
-  return all.get(topic) ?? [];
-}
-
-/** A broadcast as one of its callers sees it. */
-interface Sent {
-  readonly at: CallSite;
-  readonly topic: Term;
-  readonly message: Term;
+  const all = () =>
+    code
+      .filesWith([broadcastWords])
+      .flatMap(libraryCallsIn)
+      .flatMap((site) => [...broadcastsAt(code, site)]);
+  return byTopic(code, 'all', () => groupBy(apart(all), (each) => each.topic)).get(topic) ?? [];
 }
 
 const callersOfClause = (code: Code, at: CallSite): readonly CallSite[] =>
   callersOfFunction(code, at.function).filter((caller) => isClauseFor(at.function, stepAt(at).clause, stepAt(caller).args));
 
 /** What a call sends. Where its topic or message is a parameter, each caller sends its own. */
-function* broadcastsAt(code: Code, call: Sent, isEvent: boolean): Iterable<Broadcast> {
+function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
+  const known = libraryOf(code, stepAt(origin));
+  if (known?.does !== 'tells all nodes') return;
+  const { args } = stepAt(origin);
+  const call = { at: origin, topic: args[known.topic ?? -1] ?? unknown, message: args[known.value ?? -1] ?? unknown };
   const ways = waysTo([call], {
     callers: ({ at, topic, message }) =>
       callersOfClause(code, at).map((site) => ({
@@ -146,10 +132,10 @@ function* broadcastsAt(code: Code, call: Sent, isEvent: boolean): Iterable<Broad
     if (end !== 'found' && end !== 'limit') continue;
     const { at, topic, message } = site;
     const to = topicOf(code, topic);
-    const what = isEvent ? eventOf(message) : messageOf(message);
+    const what = known.isEvent ? eventOf(message) : messageOf(message);
     if (to === undefined || !what) continue;
     const hasId = topic.answerOf === undefined ? topic.template?.includes('{id}') : to.includes('*');
-    if (!hasId || !(announcesRow(what, to) || isOfNewRow(code, at))) yield { topic: to, message: what, at };
+    if (!hasId || !(announcesRow(what, to) || isOfNewRow(code, at))) yield { topic: to, message: what, at, server: serverOf(args, known) };
   }
 }
 

@@ -1,14 +1,14 @@
 /** Whether a child is started again: by its supervisor, or by another process through that. */
 
-import { type CallSite, callersOf, callSiteOf, stepAt } from '../../../analysis/calls/call-graph';
-import { type Makeup, makeupOf } from '../../../analysis/calls/value-composition';
+import { type CallSite, callersOf, callSiteOf, keyOf, stepAt } from '../../../analysis/calls/call-graph';
+import { defineFlow } from '../../../analysis/solver/flow';
 import { someWayTo } from '../../../analysis/solver/ways';
-import type { Summary } from '../../../analysis/summaries/summary';
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
+import { constantOf } from '../../../analysis/values/evaluation/evaluate';
+import { everything } from '../../../analysis/values/flow/parts';
 import { callsTo, collect, type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
-import { type Expr, keywordValue } from '../../../elixir/ir';
-import { makeupInProject } from '../../../project/child-arguments';
-import { restartIn } from '../../../project/on-demand';
+import { keywordValue } from '../../../elixir/ir';
+import { childOf, restartIn } from '../../../project/on-demand';
 import type { ProjectFacts } from '../../../project/project';
 
 const restarting = ['Supervisor.restart_child/2', ':supervisor.restart_child/2'];
@@ -21,78 +21,57 @@ export function restartOf(module: ModuleDef): string | undefined {
   return written.map((options) => restartIn(options).restart).find((restart) => restart !== undefined);
 }
 
-interface Restart extends Pick<Summary, 'module' | 'name' | 'arity'> {
-  /** The index of the call among the steps of its function. */
-  readonly at: number;
-  /** It relies on the specification that the supervisor kept. */
-  readonly needsSpec: boolean;
-  readonly supervisor: Makeup;
-  readonly child: Makeup;
-}
+/** The modules and atoms that name a child or a supervisor. `all` is the result of `which_children`. */
+const names = defineFlow<string>('names of children', {
+  from(file, e) {
+    if (e.kind !== 'call') return (e.kind === 'alias' || e.kind === 'atom') && constantOf(file, e);
+    return e.name === 'which_children' ? 'all' : e.name === 'child_spec' && e.module !== 'Supervisor' && e.module;
+  },
+});
 
-const restartsIn = (file: FileFacts): readonly Restart[] =>
+const restartsIn = (file: FileFacts) =>
   callsTo(file, [...restarting, ...starting]).flatMap((call) => {
     const site = callSiteOf(file, call);
-    if (!site) return [];
-    const { module, name, arity } = site.function;
-    const [supervisor, child] = [makeupOf(file, call.args.slice(0, 1)), makeupOf(file, call.args.slice(1))];
-    return { module, name, arity, at: site.at, needsSpec: call.name === 'restart_child', supervisor, child };
+    return site ? { within: site.function.module, key: keyOf(site.function), at: site.at, args: call.args.map(({ id }) => id) } : [];
   });
 
-/** The atoms that stand as `id:` in child specifications, with the modules that these name. */
-function childIdsIn(file: FileFacts): readonly { readonly id: string; readonly modules: readonly string[] }[] {
-  const idsOf = (options: Expr | undefined): readonly string[] => {
-    const id = keywordValue(options, 'id');
-    return id ? makeupOf(file, [id]).atoms : [];
-  };
-  const written = collect(file.exprs, (e) => {
-    const isOverride = e.kind === 'call' && e.name === 'child_spec';
-    const [spec, options] = isOverride ? e.args : [keywordValue(e, 'start'), e];
-    return spec ? idsOf(options).map((id) => ({ id, modules: makeupOf(file, [spec]).modules })) : [];
+/** The `id:` of each child specification, with its module. */
+const childIdsIn = (file: FileFacts) =>
+  collect(file.exprs, (e) => {
+    const id = keywordValue(e.kind === 'call' ? e.args[1] : e, 'id');
+    return id ? { id: constantOf(file, id), child: childOf(file, e)?.module } : [];
   });
-  const used = file.modules.flatMap(({ name, uses }) =>
-    uses.flatMap(({ options }) => idsOf(options)).map((id) => ({ id, modules: [name] })),
-  );
-  return [...written, ...used];
-}
 
-/** The names under which the file's modules start a supervisor. */
-const supervisorNamesIn = (file: FileFacts): readonly { readonly module: string | undefined; readonly names: readonly string[] }[] =>
-  callsTo(file, ['Supervisor.start_link']).map((call) => {
-    const { modules, atoms } = makeupOf(file, call.args.slice(1));
-    return { module: moduleOf(file, call)?.name, names: [...modules, ...atoms] };
-  });
+const supervisorsIn = (file: FileFacts) =>
+  callsTo(file, ['Supervisor.start_link']).flatMap(({ args }) => args.slice(1).map((e) => ({ within: moduleOf(file, e)?.name, id: e.id })));
 
 /** Whether a process that reacts to messages, such as node events or a timer, restarts the module's child. */
 export function isRestartedElsewhere(project: ProjectFacts, module: string): boolean {
   const { code } = project;
+  const namesAt = (path: string, id: number): readonly string[] => names.at(code, path, id, [everything]).map(({ found }) => found);
   const places = project.children.get(module) ?? [];
-  const ids = [...code.gatherAt(module, childIdsIn), ...places.flatMap(({ path }) => code.gatherIn(path, childIdsIn))]
-    .filter(({ modules }) => modules.includes(module))
-    .map(({ id }) => id);
+  const options = code.moduleNamed(module)?.uses.map((use) => use.options) ?? [];
+  const specs = [...code.gatherAt(module, childIdsIn), ...places.flatMap(({ path }) => code.gatherIn(path, childIdsIn))];
+  const ids = [module, ...[...options, ...specs.filter(({ child }) => child === module)].flatMap(({ id }) => id ?? [])];
   const supervisors = places.flatMap(({ path, supervisor }) =>
-    code.gatherIn(path, supervisorNamesIn).flatMap((each) => (each.module === supervisor ? each.names : [])),
+    code.gatherIn(path, supervisorsIn).flatMap(({ within, id }) => (within === supervisor ? namesAt(path, id) : [])),
   );
   // The supervisor drops the specification of a temporary child that returns `:ignore`.
-  const isTemporary = code.moduleNamed(module)?.uses.some(({ options }) => options.restart === ':temporary');
-  const isPassed = (caller: CallSite): boolean =>
-    stepAt(caller).args.some(({ constant }) => constant === module || ids.some((id) => constant === `:${id}`));
+  const isTemporary = options.some(({ restart }) => restart === ':temporary');
   const reacts = ({ function: fn }: CallSite): true | undefined =>
     /\.handle_(?:info|event)\//.test(fn.callback ?? '') ||
     code.functionsOf(fn.module).some(({ steps, callback }) => !callback && steps.some(({ calls }) => watching.test(calls))) ||
     undefined;
 
-  return code.gather([/start_child\b/], restartsIn).some((restart) => {
-    const fn = code.functionsOf(restart.module).find(({ name, arity }) => name === restart.name && arity === restart.arity);
-    if (!fn?.steps[restart.at] || (restart.needsSpec && isTemporary)) return false;
-    const site = { function: fn, at: restart.at };
-    const child = makeupInProject(project, restart.module, restart.child);
-    const { modules, atoms } = makeupInProject(project, restart.module, restart.supervisor);
-    const isAnyChild =
-      child.calls.some((name) => name.endsWith('.which_children')) && [...modules, ...atoms].some((name) => supervisors.includes(name));
-    const isNamed =
-      child.modules.includes(module) || child.calls.includes(`${module}.child_spec`) || ids.some((id) => child.atoms.includes(id));
-    const ways = isAnyChild || isNamed ? [site] : child.isGiven ? callersOf(code, site).filter(isPassed) : [];
-    return ways.some((way) => someWayTo(code, way, reacts));
+  return code.gather([/start_child\b/], restartsIn).some(({ within, key, at, args }) => {
+    const fn = code.functionsOf(within).find((each) => keyOf(each) === key);
+    if (!fn?.steps[at] || (isTemporary && fn.steps[at].calls.endsWith('restart_child'))) return false;
+    const site = { function: fn, at };
+    const [supervisor = [], child = []] = args.map((id) => namesAt(fn.path, id));
+    const isAnyChild = child.includes('all') && supervisor.some((name) => supervisors.includes(name));
+    if (!isAnyChild && !child.some((name) => ids.includes(name))) return false;
+    // A helper may restart several children, so only the callers that pass this one count.
+    const passing = callersOf(code, site).filter((caller) => stepAt(caller).args.some(({ constant = '' }) => ids.includes(constant)));
+    return (passing.length > 0 ? passing : [site]).some((way) => someWayTo(code, way, reacts));
   });
 }
