@@ -1,13 +1,13 @@
-import { type CallSite, calleesOf, callSitesInFunction, libraryOf, placeOf } from '../../analysis/calls/call-graph';
-import { someWayTo } from '../../analysis/solver/ways';
+import { type CallSite, calleesOf, callSitesInFunction, depth, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
+import { someWayTo, waysTo } from '../../analysis/solver/ways';
 import { roleOf } from '../../analysis/sources/file-role';
 import { lastPart } from '../../analysis/sources/project-sources';
 import { described, perModule } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
-import type { Step } from '../../analysis/summaries/summary';
+import type { Summary } from '../../analysis/summaries/summary';
 import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../analysis/values/evaluation/evaluate';
-import { addToGroup, ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
+import { addToGroup, ancestorsOf, exprsAt, type FileFacts, functionClauseOf, groupBy, onceFor } from '../../elixir/facts';
 import { calledName, type Expr, isAlias, tupleItems } from '../../elixir/ir';
 import { suggestFix } from '../../lint/edits/code';
 import type { Finding, Rule, Suggestion } from '../../lint/rule';
@@ -31,14 +31,12 @@ export default {
   *check(file, context) {
     if (!context.project || roleOf(file.path) !== 'production') return;
     const code = codeAround(file, context.project);
-    const beginnings = new Map<string, readonly Use[]>();
     for (const children of listsOf(file)) {
       yield* registriesStoppedFirst(code, file, children);
       const owners = new Map<string, number>();
       for (const [at, { module }] of children.entries()) for (const name of [module, ...namedTablesOf(code, module)]) owners.set(name, at);
       for (const [at, { module, range }] of children.entries()) {
-        const uses = beginnings.get(module) ?? usesAtStart(code, module);
-        beginnings.set(module, uses);
+        const uses = usesAtStart(code, module);
         const found = uses.find(({ name }) => (owners.get(name) ?? at) > at && children[owners.get(name) ?? at]?.module !== module);
         const other = found && children[owners.get(found.name) ?? at];
         if (!found || !other) continue;
@@ -49,7 +47,6 @@ export default {
           suggestions: () => (isNeeded ? [] : startAfter(file, range, other.range)),
           // Starting the later child first fixes all that use it.
           cause: String(other.range.start),
-          ...(found.isLater && { severity: 'info' }),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
           related: [{ message: 'The later child is used here.', ...placeOf(found.site) }],
         };
@@ -118,62 +115,40 @@ function listsOf(file: FileFacts): readonly (readonly Child[])[] {
 interface Use {
   readonly name: string;
   readonly site: CallSite;
-  /** Not at once: mostly the other one is there by then. */
-  readonly isLater: boolean;
 }
 
-function usesAtStart(code: Code, module: string): readonly Use[] {
+const known = onceInCode<string, readonly Use[]>();
+const usesAtStart = (code: Code, module: string): readonly Use[] => known(code, module, () => findUses(code, module));
+
+function findUses(code: Code, module: string): readonly Use[] {
   const functions = code.functionsOf(module);
   const callbacks = functions.filter(({ callback = '' }) => /^GenServer\.(?:init\/1|handle_(?:continue|info)\/2)$/.test(callback));
-  const messages = callbacks.length > 0 ? firstMessages(code, module) : new Map<string, number>();
-  return callbacks.flatMap((fn) =>
-    fn.steps.flatMap(({ clause }, at): readonly Use[] => {
-      const after = fn.name === 'handle_info' ? messages.get(fn.heads[clause]?.[0] ?? '') : 0;
-      if (after === undefined) return [];
-      return [...usesOf(code, { function: fn, at }, 3)].map(([name, site]) => ({ name, site, isLater: after > 0 }));
-    }),
-  );
+  const messages = callbacks.length > 0 ? firstMessages(code, module) : [];
+  const isEarly = (site: CallSite): boolean =>
+    site.function.name !== 'handle_info' || messages.includes(site.function.heads[stepAt(site).clause]?.[0] ?? '');
+  // Code that catches exits, or looks the process up first, is prepared for its absence.
+  const unprepared = (fn: Summary) => callSitesInFunction(fn).filter((site) => !stepAt(site).under.includes('catch'));
+  const inside = onceFor((fn: Summary) => (looksFirst(fn) ? [] : unprepared(fn)));
+  const callees = (site: CallSite) => (libraryOf(code, stepAt(site)) ? [] : calleesOf(code, stepAt(site)).flatMap((fn) => inside(fn)));
+  const starts = callbacks.flatMap(unprepared).filter(isEarly);
+  const ways = groupBy([...waysTo(starts, { callers: callees, limits: { hops: depth } })], ({ path }) => path.at(-1));
+  return [...ways.values()].flat().flatMap(({ site }) => {
+    const [call, library] = [stepAt(site), libraryOf(code, stepAt(site))];
+    const name = library && call.args[library.store ?? 0]?.constant;
+    const isUse = library?.does === 'calls a server' || (call.calls.startsWith(':ets.') && library?.does !== 'starts cache');
+    return isUse && name !== undefined ? { name, site } : [];
+  });
 }
 
 /** Milliseconds in which the children behind one may not have been started yet. */
 const moments = 5000;
 
-/** What a process sends itself when it starts, and after how many milliseconds it gets it, where those are few. */
-function firstMessages(code: Code, module: string): ReadonlyMap<string, number> {
-  const messages = new Map<string, number>();
-  for (const fn of code.functionsOf(module)) {
-    for (const [at, { calls, args }] of fn.steps.entries()) {
-      const message = args[1]?.constant;
-      if (message === undefined || !/^(?:Kernel\.send|Process\.send(?:_after)?)$/.test(calls)) continue;
-      const after = calls.endsWith('_after') ? Number(args[2]?.constant) : 0;
-      if (after <= moments && someWayTo(code, { function: fn, at }, isAtStart)?.function.module === module) messages.set(message, after);
-    }
-  }
-  return messages;
-}
-
-const known = onceInCode<string, ReadonlyMap<string, CallSite>>();
-const none: ReadonlyMap<string, CallSite> = new Map();
-
-/** The servers and tables that a call gets to, by their names. */
-function usesOf(code: Code, site: CallSite, hops: number): ReadonlyMap<string, CallSite> {
-  const call = site.function.steps[site.at] as Step;
-  // Who catches exits, or looks first, is prepared.
-  if (call.under.includes('catch')) return none;
-  const library = libraryOf(code, call);
-  if (library) {
-    const name = call.args[library.store ?? 0]?.constant;
-    const isUse = library.does === 'calls a server' || (call.calls.startsWith(':ets.') && library.does !== 'starts cache');
-    return isUse && name !== undefined ? new Map([[name, site]]) : none;
-  }
-  if (hops === 0) return none;
-  const found = new Map<string, CallSite>();
-  for (const callee of calleesOf(code, call)) {
-    const inside = known(code, `${callee.module}.${callee.name}/${callee.arity} ${hops}`, () => {
-      const sites = looksFirst(callee) ? [] : callSitesInFunction(callee);
-      return new Map(sites.flatMap((inner) => [...usesOf(code, inner, hops - 1)]).reverse());
-    });
-    for (const [name, at] of inside) if (!found.has(name)) found.set(name, at);
-  }
-  return found;
+/** The messages that a process sends itself when it starts, to arrive at once or soon. */
+function firstMessages(code: Code, module: string): readonly string[] {
+  const sites = code.functionsOf(module).flatMap(callSitesInFunction);
+  return sites.flatMap((site) => {
+    const { calls, args } = stepAt(site);
+    const isSoon = calls === 'Process.send_after' ? Number(args[2]?.constant) <= moments : /^(?:Kernel|Process)\.send$/.test(calls);
+    return (isSoon && someWayTo(code, site, isAtStart)?.function.module === module && args[1]?.constant) || [];
+  });
 }

@@ -3,6 +3,7 @@
 import {
   type CallSite,
   calleesOf,
+  callSitesInFunction,
   depth,
   isClauseFor,
   libraryOf,
@@ -12,13 +13,13 @@ import {
   stepsIn,
 } from '../../../analysis/calls/call-graph';
 import { acrossFiles, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
+import { someWay } from '../../../analysis/solver/ways';
 import type { Code } from '../../../analysis/summaries/project-code';
-import type { Summary } from '../../../analysis/summaries/summary';
 import { conditionsAt } from '../../../analysis/values/control-dependence';
 import { collect, exprsIn, type FileFacts, functionClauseOf, groupBy, type ModuleDef, onceFor, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { environmentOf, environmentsAt } from '../../../project/environment';
-import { contains, type Range } from '../../../text/positions';
+import { contains, type Place, type Range } from '../../../text/positions';
 
 /** Code that only runs if a value passes a test. */
 interface Guard {
@@ -42,52 +43,44 @@ const guardsIn = (file: FileFacts): readonly Guard[] =>
     return { range: branch.range, tested: makeupOf(file, tested), skipsProduction: environment === 'dev' || environment === 'test' };
   });
 
-/** Whether one of the calls reads something that outlives the process: a table of another process, a flag, or the other nodes. */
-function readsLastingState(code: Code, process: string, calls: readonly string[]): boolean {
+/** Whether the value comes from something that outlives the process: a table of another process, a flag, or the other nodes. */
+function readsLastingState(code: Code, process: string, value: Makeup): boolean {
   const creates = stepsIn(code, process).filter(({ calls }) => calls === ':ets.new');
   const losesTable = creates.length > 0 && !code.gatherAt(process, heirsIn).includes(true);
-  return calls.some((name) =>
+  return acrossFiles(code, value).calls.some((name) =>
     readsTable.test(name) ? !losesTable : readsOtherState.test(name) || libraryOf(code, { calls: name })?.visible,
   );
 }
 
 const heirsIn = (file: FileFacts): readonly boolean[] => [file.exprs.some((e) => isAtom(e, 'heir'))];
 
-function isGuarded(code: Code, process: string, path: string, range: Range, isGivenState = false): boolean {
+function isGuarded(code: Code, process: string, { path, range }: Place, isGivenState = false): boolean {
   return code
     .gatherIn(path, guardsIn)
     .filter((guard) => contains(guard.range, range))
-    .some(
-      ({ tested, skipsProduction }) =>
-        skipsProduction || (isGivenState && tested.isGiven) || readsLastingState(code, process, acrossFiles(code, tested).calls),
-    );
+    .some(({ tested, skipsProduction }) => skipsProduction || (isGivenState && tested.isGiven) || readsLastingState(code, process, tested));
 }
 
 /** What the search finds from a call in a start callback, on a path that no test for a first start guards. */
 export function findOnEveryStart(search: Search, code: Code, start: CallSite): CallSite | undefined {
   const process = start.function.module;
-  const visit = (site: CallSite, hops: number, isGivenState: boolean): CallSite | undefined => {
-    const found = search(code, site, hops);
-    const { path, range } = placeOf(site);
-    if (!found || isGuarded(code, process, path, range, isGivenState)) return undefined;
-    if (found.function === site.function && found.at === site.at) return found;
+  const first = { site: start, hops: depth, isGivenState: false };
+  const stopAt = ({ site, hops, isGivenState }: typeof first): boolean | undefined => {
+    if (!search(code, site, hops) || isGuarded(code, process, placeOf(site), isGivenState)) return false;
+    return search(code, site, 0) ? true : undefined;
+  };
+  const callees = ({ site, hops }: typeof first) => {
     const { args } = stepAt(site);
     const calls = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
-    const given = acrossFiles(code, { ...merged([]), calls });
-    const passesState = readsLastingState(code, process, given.calls);
-    for (const fn of calleesOf(code, stepAt(site))) {
-      if (passesState && choosesClause(fn)) continue;
-      for (const [at, { clause }] of fn.steps.entries()) {
-        const inner = (fn.callback || isClauseFor(fn, clause, args)) && visit({ function: fn, at }, hops - 1, passesState);
-        if (inner) return inner;
-      }
-    }
-    return undefined;
+    const isGivenState = readsLastingState(code, process, { ...merged([]), calls });
+    // A function with several clauses tests the state in its heads.
+    return calleesOf(code, stepAt(site))
+      .flatMap((fn) => (isGivenState && fn.heads.length > 1 ? [] : callSitesInFunction(fn)))
+      .filter((inner) => inner.function.callback || isClauseFor(inner.function, stepAt(inner).clause, args))
+      .map((inner) => ({ site: inner, hops: hops - 1, isGivenState }));
   };
-  return visit(start, depth, false);
+  return someWay(first, { callers: callees, stopAt }).found?.site;
 }
-
-const choosesClause = ({ heads }: Summary): boolean => heads.length > 1;
 
 /** Whether the call stands in a `handle_continue/2` clause that is only asked for behind such a test, or on request. */
 export function isContinuedConditionally(code: Code, file: FileFacts, call: Call): boolean {
@@ -97,7 +90,7 @@ export function isContinuedConditionally(code: Code, file: FileFacts, call: Call
   const { module } = own.def;
   const isOnRequest = (e: Expr): boolean => /^handle_(?:call|cast)$/.test(functionClauseOf(file, e)?.def.name ?? '');
   const requests = continuationsIn(module, file).get(tag);
-  return requests?.every((e) => isOnRequest(e) || isGuarded(code, module.name, file.path, e.range)) ?? false;
+  return requests?.every((e) => isOnRequest(e) || isGuarded(code, module.name, { path: file.path, range: e.range })) ?? false;
 }
 
 /** The `{:continue, message}` tuples of a module, by the tag of the message. */

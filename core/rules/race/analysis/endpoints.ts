@@ -133,12 +133,7 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
   // Sockets are closed at once, but a request may run until the web server's drain ends.
   return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
     const isClient = (fn: Summary): boolean => (onlyRequests ? clientOf(served, fn) === 'request' : clientOf(served, fn) !== undefined);
-    const found = firstRunFor(
-      code,
-      uses.map(([fn]) => fn),
-      isClient,
-    );
-    const place = uses.find(([fn]) => fn === found)?.[1];
+    const place = firstRunFor(code, uses, isClient);
     return place && { ...place, name, isVital: onlyRequests || isRepo || spec.module === web.pubSubChild };
   });
 }
@@ -156,15 +151,17 @@ export const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }
 const isPrepared = (call: Step): boolean =>
   runsElsewhere(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
 
-/** The first of the functions that a client runs, on a way that is not prepared for a missing process. */
-function firstRunFor(code: Code, functions: readonly Summary[], isClient: (fn: Summary) => boolean): Summary | undefined {
+/** The place in the first of the functions that a client runs, on a way that is not prepared for a missing process. */
+function firstRunFor(code: Code, uses: readonly (readonly [Summary, Place])[], isClient: (fn: Summary) => boolean): Place | undefined {
   const isUnprepared = (site: CallSite): boolean =>
     !runsElsewhere(stepAt(site)) && !stepAt(site).under.includes('catch') && !looksFirst(site.function);
   const followed = new Set<Summary>();
   const mayFollow = (fn: Summary): boolean =>
     !followed.has(fn) && followed.add(fn).size <= 4 * maxFunctions && fn.callback === undefined && fn.name !== '';
   const callers = (fn: Summary) => callersOfFunction(code, fn).flatMap((site) => (isUnprepared(site) ? site.function : []));
-  return functions.find((start) => someWay(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found);
+  return uses.find(
+    ([start]) => someWay(start, { callers, stopAt: (fn) => isClient(fn) || (mayFollow(fn) ? undefined : false) }).found,
+  )?.[1];
 }
 
 const reaches = (code: Code, module: string, names: readonly string[], word: RegExp, hops = 3): boolean =>
