@@ -105,15 +105,11 @@ test('a baseline for either rule knows the finding, and none of its entries is s
   }
 });
 
-test('Redis commands in ~w are reported, and their words are not edited', () => {
+test('Redis locks in ~w are reported, and their words are not edited', () => {
   const release = 'def unlock(id), do: Redix.command(:r, ~w(DEL lock:#{id}))';
   for (const [body, message] of [
     [`def lock(id, ttl), do: Redix.command(:r, ~w(SET lock:#{id} 1 NX PX #{ttl}))\n${release}`, /^Unsafe Redis lock release/],
     [`def lock(id), do: Redix.command(:r, ~w[SET lock:#{id} 1 NX])\n${release}`, /without a TTL/],
-    [
-      'def add(k) do\nn = Redix.command!(:r, ~w(GET #{k}))\nRedix.command!(:r, ~w(SET #{k} #{String.to_integer(n) + 1}))\nend',
-      /^Lost update/,
-    ],
   ] as const) {
     const [finding] = check(body, '', [kv, 'redis-lock-unsafe']).findings;
     assert.match(finding?.message ?? '', message);
@@ -122,6 +118,27 @@ test('Redis commands in ~w are reported, and their words are not edited', () => 
       [],
     );
   }
+});
+
+test('a lost update in ~w gets the edits of a list, unless an option is interpolated', () => {
+  const editFor = (words: string): string | undefined => {
+    const [finding] = check(
+      `def add(k, o) do\nn = Redix.command!(:r, ~w(GET n:#{k}))\nRedix.command!(:r, ~w(SET n:#{k} ${words}))\nend`,
+    ).findings;
+    assert.match(finding?.message ?? '', /^Lost update/);
+    return finding
+      ?.suggestions?.()[0]
+      ?.edits.map(({ newText }) => newText)
+      .join();
+  };
+  assert.match(editFor('#{String.to_integer(n) + 1} EX 9') ?? '', /\["INCRBY", "n:#\{k\}", 1\].*\["EXPIRE", "n:#\{k\}", "9"\]/s);
+  assert.match(editFor('#{n},x') ?? '', /\["EVAL", set_if_unchanged, 1, "n:#\{k\}", n \|\| "", "#\{n\},x"\]/);
+  assert.equal(editFor('#{n},x #{o}'), undefined);
+});
+
+test('a comment after the read moves into the Agent with its statement', () => {
+  const [finding] = check('def add do\nn = Agent.get(B, & &1)\n# One more.\nAgent.update(B, fn _ -> n + 1 end)\nend').findings;
+  assert.match(finding?.suggestions?.()[0]?.edits[0]?.newText ?? '', /fn n ->\s+# One more\.\s+n \+ 1/);
 });
 
 test('a timer prunes a cache on every node, unless it takes the keys from the rows that it deletes', () => {

@@ -70,14 +70,8 @@ function selects(file: FileFacts, e: Expr, key: Expr, { given }: Site): boolean 
   const name = key.kind === 'atom' ? key.value : key.kind === 'field' ? key.name : undefined;
   const isKey = (other: Expr | undefined) => other && sameValue(file, given((other.kind === 'list' && other.items.at(-1)) || other), key);
   if (e.kind === 'field') return e.name === name;
-  const asked =
-    e.kind === 'list'
-      ? e.items[0]
-      : e.kind === 'access'
-        ? e.key
-        : /\.(?:get|fetch!?|get_in)$/.test(calledName(e))
-          ? children(e)[1]
-          : undefined;
+  if (e.kind === 'list' || e.kind === 'access') return isKey(e.kind === 'list' ? e.items[0] : e.key) === true;
+  const asked = /\.(?:get|fetch!?|get_in)$/.test(calledName(e)) ? children(e)[1] : undefined;
   return isKey(asked) ?? pathOf(file, e).some((step) => step.step === 'key' && step.key === name);
 }
 

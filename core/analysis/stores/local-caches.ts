@@ -45,10 +45,11 @@ interface Touch extends CallSite {
   readonly does: Doing;
 }
 
+const isChange = (call: { readonly does: Doing } | undefined): boolean => call?.does === 'fills cache' || call?.does === 'clears cache';
+
 /** The cache that a call changes, where its name is written in the code: `Cachex :users`, `Shop.Cache`. */
 export function cacheChangedBy(code: Code, site: CallSite): string | undefined {
-  const library = libraryOf(code, stepAt(site));
-  return library?.does === 'fills cache' || library?.does === 'clears cache' ? cacheOf(code, site) : undefined;
+  return isChange(libraryOf(code, stepAt(site))) ? cacheOf(code, site) : undefined;
 }
 
 function cacheOf(code: Code, site: CallSite): string | undefined {
@@ -194,9 +195,6 @@ function nearCallers(code: Code, site: CallSite): readonly Summary[] {
   );
 }
 
-const changes = ({ touches }: Cache): readonly Touch[] =>
-  touches.filter((touch) => touch.does === 'fills cache' || touch.does === 'clears cache');
-
 /** From here on whoever is shown the old row calls it a bug, not a delay; milliseconds. */
 const tooLong = 3_600_000;
 
@@ -268,7 +266,7 @@ export function isRenewedElsewhere(code: Code, name: string, by?: readonly Touch
   const unread = filesNaming(code, name).find(({ broken }) => broken);
   if (unread) return { holds: true, because: `${unread.path} names the cache and does not parse.` };
   const cache = contentsOf(code, name);
-  for (const touch of by ?? changes(cache)) {
+  for (const touch of by ?? cache.touches.filter(isChange)) {
     const at = fillsByItself(touch) ? undefined : heardFrom(code, touch, cache);
     if (at) return { holds: true, because: 'Other nodes refresh it here.', at };
   }

@@ -86,13 +86,9 @@ function isSamePlace(file: FileFacts, { via, name, args, call }: Operation, plac
   if (place.length > 0)
     return !/^(?:variable|field|string)$/.test(extra.kind) || (extra.kind === 'variable' && /default|opt/.test(extra.name));
   const record = definitionOf(file, value);
-  const changed =
-    record.kind === 'map'
-      ? record.base
-      : record.kind === 'call' && plain.has(record.module ?? '') && /^(?:put|update)/.test(record.name)
-        ? record.args[0]
-        : undefined;
-  return changed !== undefined && dependsOn(file, changed, call) && isSumOf(file, value, call);
+  const isUpdate = record.kind === 'call' && plain.has(record.module ?? '') && /^(?:put|update)/.test(record.name);
+  const changed = record.kind === 'map' ? record.base : isUpdate && record.args[0];
+  return !!changed && dependsOn(file, changed, call) && isSumOf(file, value, call);
 }
 
 /** `get_balance` or `balance` goes with `set_balance`. Other names need a sum, and so does `update`, which may change other fields only. */

@@ -9,7 +9,7 @@ import { isCounter, isRate, losesEntries } from './analysis/ets-counters';
 import { etsApi, isWritableByMany } from './analysis/stores';
 import { mayHaveOneWriter } from './analysis/writers';
 import { lostUpdateSuggestions } from './edits/lost-update';
-import { isWholeCounter, updateCounter } from './edits/update-counter';
+import { updateCounter } from './edits/update-counter';
 
 export default {
   id: 'ets-read-modify-write',
@@ -29,8 +29,8 @@ export default {
       const sum = counter ?? ofRead.find(({ read, write }) => isSumOf(file, write.value, read.call));
       const update = sum ?? (ofRead[0] as LostUpdate);
       const { read, write } = update;
-      const counting = updateCounter(code, file, update);
-      const fix = counting?.isPlain && isWholeCounter(code, file, update, updates) && { title: counting.title, edits: counting.edits };
+      const counting = updateCounter(code, file, update, updates);
+      const fix = counting?.isPlain && counting.class === 'fix' && { title: counting.title, edits: counting.edits };
       const swap = `\`:ets.select_replace/2\` with a retry, or ${counter ? '`:ets.update_counter/4`' : 'serialise the writers'}`;
       const remedy = counting ? '`:ets.update_counter/4`, or let one process write' : swap;
       const mayLoseData = !sum && losesEntries(file, update, shared) && !mayHaveOneWriter(code, file, write.call);

@@ -1,13 +1,14 @@
 /** ETS: which column of a row a value is, and which row a call writes, also through a function that only reads or only writes it. */
 
+import { findNamed } from '../../../analysis/solver/flow';
 import type { Api } from '../../../analysis/stores/lost-updates';
-import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingOf, boundTo, type Path, parameterOf } from '../../../analysis/values/bindings';
 import { calledFunction, clausesCalledBy, definitionOf, dependenciesOf, dependsOn, partOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
-import { argumentsFor, asOperand, defaultsOf, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
-import { callsIn, type FileFacts, type FunctionDef, moduleOf, textOf } from '../../../elixir/facts';
+import { parametersAt } from '../../../analysis/values/flow/backward';
+import { asOperand, filled, parameterSlots, slot, templateOf } from '../../../analysis/values/templates';
+import { callsIn, type FileFacts, type FunctionClause, findFunction, findModule, moduleOf, onceFor, textOf } from '../../../elixir/facts';
 import {
   atomOrTagOf,
   type Call,
@@ -40,7 +41,7 @@ export interface Reading {
   readonly file: FileFacts;
   readonly read: Call;
   /** How a default is written down. */
-  readonly codeFor?: (e: Expr) => string;
+  readonly codeFor?: (e: Expr) => string | undefined;
 }
 
 /** Of the part `path` of `e`. */
@@ -91,15 +92,13 @@ export function columnOf(reading: Reading, e: Expr | undefined, path: Path = [])
   }
 }
 
-function columnRead({ code, file, read }: Reading, path: Path, codeFor: (e: Expr) => string): Column | undefined {
+function columnRead({ code, file, read }: Reading, path: Path, codeFor: (e: Expr) => string | undefined): Column | undefined {
   const [[, , position, otherwise], [first, second, more]] = [read.args, path];
   if (calledName(read) === ':ets.lookup')
     return first?.step === 'list' && second?.step === 'tuple' && !more ? { at: second.index } : undefined;
   if (calledName(read) === ':ets.lookup_element')
     return position?.kind === 'integer' && !first ? { at: position.value - 1, missing: otherwise && codeFor(otherwise) } : undefined;
-  const helper = helperOf(code, file, read);
-  const found = helper?.columns.find((each) => each.path === JSON.stringify(path));
-  return found && { at: found.at, missing: found.missing && helper?.here(found.missing) };
+  return helperOf(code, file, read, path)?.column;
 }
 
 /** The clause of a `case` on a lookup that is there for a missing row, and for nothing else. */
@@ -119,73 +118,46 @@ export function beforeStep(file: FileFacts, initial: Expr, { by, subtracts }: St
   return `${first} ${subtracts ? '+' : '-'} ${asOperand(amount)}`;
 }
 
-/** Where a value may stand in what a function returns: alone, in a tuple, or in a list of rows. */
-const paths: readonly Path[] = [
-  [],
-  ...[2, 3, 4].flatMap((size) =>
-    Array.from({ length: size }, (_, index): Path[] => [
-      [{ step: 'tuple', index, size }],
-      [
-        { step: 'list', index: 0 },
-        { step: 'tuple', index, size },
-      ],
-    ]).flat(),
-  ),
-];
+const etsCallsIn = onceFor((own: FunctionClause, file: FileFacts) => callsIn(file, own).filter(({ module }) => module === ':ets'));
 
-/** Templates over its parameters. `constants` has the values of the attributes in them, for callers in other modules. */
-function describeHelper(file: FileFacts, { clauses: [own, other] }: FunctionDef) {
-  const calls = own && !other ? callsIn(file, own) : [];
-  const [call, second] = calls.filter(({ module }) => module === ':ets');
-  const [table, given] = call?.args ?? [];
-  if (!own || !call || !table || !given || second) return undefined;
-  const codeFor = (e: Expr): string => templateOf(file, boundTo(file, e) ?? e, parameterSlots(file));
-  const attributes = [...own.def.module.attributes].map(([name, [value]]) => [`@${name}`, constantOf(file, value)] as const);
-  const shared = {
-    table: codeFor(table.kind === 'call' && !table.args[0] ? definitionOf(file, table) : table),
-    defaults: defaultsOf(file, own),
-    constants: new Map([...attributes, ['__MODULE__', own.def.module.name]]),
+/** A call with the code of its arguments, and the part of its result that is asked about. */
+type Question = Pick<Call, 'module' | 'name'> & { readonly args: readonly string[]; readonly path: Path; readonly isLocal: boolean };
+
+/** The row that the called function only reads or only writes, as code for the place of the call. */
+function rowsBehind(file: FileFacts, { module, name, args, path, isLocal }: Question) {
+  const home = findModule(file, module);
+  const [own, other] = (home && findFunction(home, name, args.length))?.clauses ?? [];
+  const [call, second] = own && !other ? etsCallsIn(own, file) : [];
+  const [store, given] = call?.args ?? [];
+  if (!home || !own || !call || !store || !given || second) return [];
+  const { patterns, body } = own.clause;
+  const positionOf = (index = -1) => args.findIndex((_, at) => parametersAt(own.def, at, args.length)[0] === patterns[index]);
+  const constant = (word: string) => (word === '__MODULE__' ? home.name : constantOf(file, home.attributes.get(word.slice(1))?.[0]));
+  const codeFor = (e: Expr | undefined): string | undefined => {
+    const template = e && templateOf(file, boundTo(file, e) ?? e, parameterSlots(file));
+    const moved = isLocal ? template : template?.replace(/@\w+|__MODULE__/g, (word) => constant(word) ?? slot('unknown'));
+    const callsOwnFunction = !isLocal && /(?<![\w.])[a-z_]\w*[?!]?\(/.test(moved ?? '');
+    return moved && !callsOwnFunction ? filled(moved, (at) => args[positionOf(+at)] ?? codeFor(own.defaults.get(+at))) : undefined;
   };
-  if (call.name === 'insert') {
-    const [key, value] = tupleItems(given, 2);
-    const [first, result, more] = statementsOf(own.clause.body);
-    const at = value && parameterOf(file, value);
-    if (!key || at === undefined || first !== call || more || (result && result.kind !== 'atom')) return undefined;
-    return { ...shared, key: codeFor(key), columns: [], writes: { at, result: result ? codeFor(result) : 'true' } };
-  }
-  if (!/^lookup(?:_element)?$/.test(call.name) || !dependenciesOf(file, own.clause.body).has(call)) return undefined;
-  const last = statementsOf(own.clause.body).at(-1);
-  const columns = paths.flatMap((path) => {
+  const table = codeFor(store.kind === 'call' && !store.args[0] ? definitionOf(file, store) : store);
+  if (/^lookup(?:_element)?$/.test(call.name) && dependsOn(file, body, call)) {
     // A helper of the helper is not followed.
-    const found = columnOf({ code: undefined, file, read: call, codeFor }, last, path);
-    return found && !found.step ? { path: JSON.stringify(path), at: found.at, missing: found.missing } : [];
-  });
-  return { ...shared, key: codeFor(given), columns, writes: undefined };
+    const column = columnOf({ code: undefined, file, read: call, codeFor }, statementsOf(body).at(-1), path);
+    return [{ table, key: codeFor(given), column: column?.step ? undefined : column, writes: undefined }];
+  }
+  const [[key, value], [first, result, more]] = [tupleItems(given, 2), statementsOf(body)];
+  if (call.name !== 'insert' || !value || first !== call || more || (result && result.kind !== 'atom')) return [];
+  const writes = { at: positionOf(parameterOf(file, value)), result: codeFor(result) ?? 'true' };
+  return [{ table, key: codeFor(key), column: undefined, writes }];
 }
 
-const helpersIn = (file: FileFacts) => perFunction(file, (def) => describeHelper(file, def));
-
-function helperOf(code: Code | undefined, file: FileFacts, call: Call) {
-  const isWorthReading = calledFunction(file, call) || code?.mayReach(`${call.module}.${call.name}`, /:ets\b/, 0);
-  const helper = isWorthReading ? described(file, code, calleeOf(call), helpersIn) : undefined;
-  if (!helper) return undefined;
-  const args = argumentsFor(call, helper.defaults);
-  const isOwn = moduleOf(file, call)?.name === call.module;
-  const resolved = (template: string): string => template.replace(/@\w+|__MODULE__/g, (name) => helper.constants.get(name) ?? '\0');
-  const texts = args.map((arg, at) => (arg ? textOf(file, arg.range) : isOwn ? helper.defaults[at] : resolved(helper.defaults[at] ?? '')));
-  /** The code of a template at the place of the call. */
-  const here = (template: string): string | undefined => {
-    const moved = isOwn ? template : resolved(template);
-    const namesFunction = !isOwn && /(?<![\w.])[a-z_]\w*[?!]?\(/.test(moved);
-    return moved.includes('\0') || namesFunction ? undefined : filled(moved, (at) => texts[+at]);
-  };
-  return { ...helper, args, here };
-}
-
-/** The table and the key of a call, as code. */
-function placeOf(code: Code, file: FileFacts, call: Call): readonly (string | undefined)[] | undefined {
-  const helper = helperOf(code, file, call);
-  return helper && !helper.writes ? [helper.here(helper.table), helper.here(helper.key)] : undefined;
+function helperOf(code: Code | undefined, file: FileFacts, call: Call, path: Path = []) {
+  const { module = '', name } = call;
+  if (!calledFunction(file, call) && !code?.mayReach(calledName(call), /:ets\b/, 0)) return undefined;
+  const args = call.args.map(({ range }) => textOf(file, range));
+  const question = { module, name, args, path, isLocal: moduleOf(file, call)?.name === module };
+  const rows = findModule(file, module) ? rowsBehind(file, question) : code?.gatherAt(module, findNamed('ETS row', question, rowsBehind));
+  return rows?.[0] as ReturnType<typeof rowsBehind>[number] | undefined;
 }
 
 /** The calls of helpers that read the row which one of the writes stores. */
@@ -195,8 +167,8 @@ export function helperReads(code: Code, file: FileFacts, direct: Api): Api {
     const isWritten = (e: Expr, text: string | undefined): boolean =>
       text !== undefined && [textOf(file, e.range), textOf(file, definitionOf(file, e).range), constantOf(file, e)].includes(text);
     return [...dependenciesOf(file, value)].flatMap((call) => {
-      const [table, readKey] = (call.kind === 'call' && call.module !== ':ets' && placeOf(code, file, call)) || [];
-      return call.kind === 'call' && isWritten(store, table) && isWritten(key, readKey) ? { call, store, key } : [];
+      const row = call.kind === 'call' && helperOf(code, file, call);
+      return row && !row.writes && isWritten(store, row.table) && isWritten(key, row.key) ? { call, store, key } : [];
     });
   });
 }
@@ -218,10 +190,9 @@ export function rowWrittenBy(code: Code, file: FileFacts, call: Call): Row | und
   const [store, second, third] = call.args;
   const codeFor = (e: Expr): string => textOf(file, e.range);
   if (call.module !== ':ets') {
-    const helper = helperOf(code, file, call);
-    const [table, key] = helper ? [helper.here(helper.table), helper.here(helper.key)] : [];
-    const value = helper?.writes && helper.args[helper.writes.at];
-    return table && key && value ? { table, key, columns: new Map([[1, value]]), inserts: true, result: helper.writes.result } : undefined;
+    const { table, key, writes } = helperOf(code, file, call) ?? {};
+    const value = writes && call.args[writes.at];
+    return table && key && value ? { table, key, columns: new Map([[1, value]]), inserts: true, result: writes.result } : undefined;
   }
   if (!store || !second) return undefined;
   if (call.name === 'insert') {

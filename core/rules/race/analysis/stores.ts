@@ -33,6 +33,12 @@ const tablesCreated = onceFor((file: FileFacts) =>
 export const hasTableOption = (file: FileFacts, { args: [, options] }: Call, name: string): boolean =>
   options !== undefined && listOf(evaluate(file, options)).items.some(({ expr }) => resultsOf(expr).map(atomOrTagOf).includes(name));
 
+/** False if the file creates the table as a bag, or with its key in another column. */
+export function isKeyedSet(file: FileFacts, table: Expr | undefined): boolean {
+  const known = table && tableOf(file, table);
+  return !known || !['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, known, option));
+}
+
 /** Whether any process may write to the table: a public one, or one with a name that somebody else creates. Undefined where neither is known. */
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
   const known = tableOf(file, table);

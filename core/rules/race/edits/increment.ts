@@ -5,12 +5,12 @@ import { bindingsUsedOutside } from '../../../analysis/values/bindings';
 import { dependenciesOf, dependsOn, inputsOf } from '../../../analysis/values/data-flow';
 import { isResultUsed } from '../../../analysis/values/result-branches';
 import type { FileFacts } from '../../../elixir/facts';
-import { type Expr, statementsOf, stringValue } from '../../../elixir/ir';
-import { codeOf, commentLinesIn, losesComment, replaceCode } from '../../../lint/edits/code';
-import type { Section } from '../../../lint/edits/sections';
+import { type Expr, soleStatementOf, statementsOf, stringValue } from '../../../elixir/ir';
+import { codeOf, commentLinesIn, losesComment, replaceCode, spanOf } from '../../../lint/edits/code';
 import type { EditClass, Suggestion } from '../../../lint/rule';
 import { type Label, labelOf } from '../../../text/labels';
 import { amountOf } from './update-counter';
+import type { Subject } from './update-function';
 
 export interface Increment {
   readonly subtracts: boolean;
@@ -23,65 +23,36 @@ export interface Increment {
   readonly isResultUsed: boolean;
 }
 
-/** `build` writes the statements that take the place of the section, where that does nothing but add to the stored number. */
-export function incrementSuggestion(
-  file: FileFacts,
-  update: LostUpdate,
-  { statements, range, exports }: Section,
-  build: (increment: Increment) => (Label & { readonly code: string; readonly class?: EditClass }) | undefined,
-): Suggestion | undefined {
-  const addition = additionOf(file, update);
-  if (!addition) return undefined;
-  const { read, write } = update;
+/** Writes the `code` that replaces statements. A `command` returns `{:ok, sum}`, so it can also replace steps of a `with`. */
+type Build = (increment: Increment) => (Label & { code: string; command?: string | undefined; class?: EditClass }) | undefined;
+
+/** Undefined unless the statements from the read to the write do nothing but add to the stored number. */
+export function incrementSuggestion({ file, update, section }: Subject, build: Build): Suggestion | undefined {
+  const [{ read, write }, [head, more]] = [update, section.statements];
+  const chain = head?.kind === 'with' && !more ? head : undefined;
+  const all = chain ? [...chain.steps, ...statementsOf(chain.body)] : section.statements;
+  const indexOf = (call: Expr): number => all.findIndex((e) => e === call || (e.kind === 'arrow' && e.value === call));
+  const steps = chain ? all.slice(indexOf(read.call), indexOf(write.call) + 1) : all;
+  const [addition, last, range] = [additionOf(file, update), steps.at(-1), spanOf(steps)];
+  if (!addition || !last || (chain && (steps[0]?.kind !== 'arrow' || losesComment(file, range)))) return undefined;
   const inputs = dependenciesOf(file, write.value);
-  const last = statements.at(-1);
   const isStep = (e: Expr): boolean =>
-    e.kind === 'match' && (inputs.has(e.value) || e.value.kind === 'case') && dependsOn(file, e.value, read.call);
-  const bindsSum = statements.find((e) => e.kind === 'match' && e.value === addition.sum);
-  const name = bindsSum?.kind === 'match' && bindsSum.pattern.kind === 'variable' ? bindsSum.pattern.name : undefined;
-  const isAsserted = last?.kind === 'match' && last.value === write.call && last.pattern.kind !== 'variable';
-  if ((last !== write.call && !isAsserted) || !statements.slice(0, -1).every(isStep) || exports.some((each) => each !== name))
-    return undefined;
+    e.kind === 'match' && (inputs.has(e.value) || (!chain && e.value.kind === 'case')) && dependsOn(file, e.value, read.call);
+  const isEnd = last === write.call && last === all.at(-1);
+  const isAsserted = last.kind === 'arrow' || (last.kind === 'match' && last.value === write.call && last.pattern.kind !== 'variable');
+  const usedLater = bindingsUsedOutside(file, steps, range);
+  const isOnlySumUsed = usedLater.every(({ at }) => steps.some((e) => e.kind === 'match' && e.pattern === at && e.value === addition.sum));
+  if (!(isEnd || isAsserted) || !steps.slice(chain ? 1 : 0, -1).every(isStep) || !isOnlySumUsed) return undefined;
 
-  const built = build({ ...addition, sum: exports[0], isResultUsed: isResultUsed(file, last as Expr) });
-  return (
-    built && { ...labelOf(built), class: built.class ?? 'fix', edits: [replaceCode(file, range, commentLinesIn(file, range) + built.code)] }
-  );
-}
-
-/** The same where the read and the write are steps of a `with`, or the write is its body. `command` returns `{:ok, sum}`. */
-export function incrementInWith(
-  file: FileFacts,
-  update: LostUpdate,
-  { statements: [e, more] }: Section,
-  build: (increment: Increment) => { readonly title: string; readonly command: string } | undefined,
-): Suggestion | undefined {
-  const { read, write } = update;
-  const addition = additionOf(file, update);
-  if (!addition || more || e?.kind !== 'with' || write.call.name.endsWith('!')) return undefined;
-  const all = [...e.steps, ...statementsOf(e.body)];
-  const [from, to] = [read.call, write.call].map((call) =>
-    all.findIndex((step) => step === call || (step.kind === 'arrow' && step.value === call)),
-  );
-  const [first, last, lastStep] = [all[from ?? -1], all[to ?? -1], e.steps.at(-1)];
-  const isBody = last === write.call && last === all.at(-1);
-  if (first?.kind !== 'arrow' || !last || !lastStep || !(isBody || last.kind === 'arrow')) return undefined;
-  const between = all.slice(all.indexOf(first) + 1, to);
-  const inputs = dependenciesOf(file, write.value);
-  if (!between.every((step) => step.kind === 'match' && inputs.has(step.value) && dependsOn(file, step.value, read.call))) return undefined;
-  const range = { start: first.range.start, end: last.range.end };
-  const usedLater = bindingsUsedOutside(file, [first, ...between, last], range).map(({ at }) => at);
-  const bindsSum = (each: Expr) => between.some((step) => step.kind === 'match' && step.pattern === each && step.value === addition.sum);
-  if (!usedLater.every(bindsSum) || losesComment(file, range)) return undefined;
-  const sum = usedLater[0] && codeOf(file, usedLater[0].range);
-  const built = build({ ...addition, sum, isResultUsed: isBody });
-  if (!built) return undefined;
-  const steps = replaceCode(
-    file,
-    isBody ? { start: range.start, end: lastStep.range.end } : range,
-    `{:ok, ${sum ?? '_count'}} <- ${built.command}`,
-  );
-  return { title: built.title, class: 'fix', edits: isBody ? [steps, replaceCode(file, e.body.range, '{:ok, "OK"}')] : [steps] };
+  const sum = usedLater[0]?.name;
+  const built = build({ ...addition, sum, isResultUsed: chain ? isEnd : isResultUsed(file, last) });
+  if (!built || (chain && !built.command)) return undefined;
+  const code = chain ? `{:ok, ${sum ?? '_count'}} <- ${built.command}` : commentLinesIn(file, range) + built.code;
+  const edits =
+    chain && isEnd
+      ? [replaceCode(file, { ...range, end: spanOf(chain.steps).end }, code), replaceCode(file, chain.body.range, '{:ok, "OK"}')]
+      : [replaceCode(file, range, code)];
+  return { ...labelOf(built), class: built.class ?? 'fix', edits };
 }
 
 /** The written value as the stored number plus or minus an amount. */
@@ -92,30 +63,24 @@ export function additionOf(file: FileFacts, { read, write }: LostUpdate) {
   };
   const isStored = (given: Expr | undefined): boolean => {
     const e = given && through(given, /^to_integer$/);
-    const [value, otherwise, ...more] =
-      e?.kind === 'case'
-        ? e.clauses.map((c) => c.body).sort((a, b) => +isZero(a) - +isZero(b))
-        : e?.kind === 'binary' && e.operator === '||'
-          ? [e.left, e.right]
-          : [];
-    if (!otherwise) return e === read.call;
-    return more.length === 0 && isZero(otherwise) && isStored(value);
+    if (e?.kind === 'binary') return e.operator === '||' && isZero(e.right) && isStored(e.left);
+    if (e?.kind !== 'case' || e.clauses.length !== 2) return e === read.call;
+    return [isZero, isStored].every((is) => e.clauses.some(({ body }) => is(body)));
   };
-  const sum = through(write.value, /^to_string$/);
+  const sum = through(interpolatedIn(write.value) ?? write.value, /^to_string$/);
   if (sum.kind !== 'binary' || !/^[-+]$/.test(sum.operator)) return undefined;
   const [stored, by] = sum.operator === '+' && dependsOn(file, sum.right, read.call) ? [sum.right, sum.left] : [sum.left, sum.right];
   if (!isStored(stored) || dependsOn(file, by, read.call) || by.kind === 'float') return undefined;
 
   const step = { by, subtracts: sum.operator === '-' };
-  const isSum = (e: Expr | undefined): boolean => e !== undefined && through(e, /^$/) === sum;
-  return {
-    ...step,
-    sum,
-    amount: codeOf(file, by.range),
-    signed: amountOf(file, step),
-    isSum,
-    isOld: (e: Expr | undefined) => through(stored, /^$/) === (e && through(e, /^$/)),
-  };
+  const isSame = (a: Expr) => (b: Expr | undefined) => b !== undefined && through(a, /^$/) === through(b, /^$/);
+  return { ...step, sum, amount: codeOf(file, by.range), signed: amountOf(file, step), isSum: isSame(sum), isOld: isSame(stored) };
+}
+
+/** `n` of `"#{n}"`. */
+function interpolatedIn(e: Expr): Expr | undefined {
+  const [only, more] = e.kind === 'string' ? e.parts.filter((part) => part !== '') : [];
+  return typeof only === 'object' && !more ? soleStatementOf(only) : undefined;
 }
 
 const isZero = (e: Expr): boolean => (e.kind === 'integer' && e.value === 0) || stringValue(e) === '0';

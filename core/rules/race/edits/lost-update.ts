@@ -2,6 +2,7 @@
 
 import { callSiteOf, findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
+import { sitesLeadingTo } from '../../../analysis/solver/ways';
 import { backingOf, isExternal } from '../../../analysis/stores/backing';
 import { type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { isNamed, type NamedUpdate } from '../../../analysis/stores/named-updates';
@@ -12,7 +13,7 @@ import { isResultUsed } from '../../../analysis/values/result-branches';
 import { ancestorsOf, type FileFacts, functionClauseOf, functionsIn, parentOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { codeOf, indented, prefixOf, writtenModuleOf } from '../../../lint/edits/code';
-import { exprsOf, isKnownBefore, type Section, sectionOf, wrap } from '../../../lint/edits/sections';
+import { exprsOf, isKnownBefore, sectionOf, wrap } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
 import { evidenceOf } from '../../../project/evidence';
 import type { ProjectFacts } from '../../../project/project';
@@ -26,15 +27,8 @@ import { oneRequestSuggestion } from './one-request';
 import { redisSuggestion } from './redis';
 import { selectReplaceSuggestion } from './select-replace';
 import { requestOf } from './state-requests';
-import { isWholeCounter, updateCounter } from './update-counter';
-import { updateFunctionSuggestion } from './update-function';
-
-interface Subject {
-  readonly code: Code;
-  readonly file: FileFacts;
-  readonly update: LostUpdate;
-  readonly section: Section;
-}
+import { updateCounter } from './update-counter';
+import { type Subject, updateFunctionSuggestion } from './update-function';
 
 /** `all` are the lost updates of the file: those that overlap, as in a transfer between two keys, need one lock together. */
 export function lostUpdateSuggestions(
@@ -56,18 +50,9 @@ export function lostUpdateSuggestions(
   const isWrapped = isNamed(update) && (update.reading.isWrapped || update.writing.isWrapped);
   const own = isAlone && !isWrapped ? atomicSuggestion(subject) : undefined;
   if (own && !own.caveat) return [own];
-  const counted = updateCounter(code, file, update);
-  const atomic = [
-    own,
-    counted && {
-      title: counted.title,
-      caveat: counted.caveat,
-      class: isWholeCounter(code, file, update, all) ? ('fix' as const) : ('lab' as const),
-      edits: counted.edits,
-    },
-    counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update),
-    oneRequestSuggestion(code, file, [update, ...together.filter((each) => each !== update)], section),
-  ].flatMap((each) => each ?? []);
+  const counted = updateCounter(code, file, update, all);
+  const swap = counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update);
+  const atomic = [own, counted, swap, oneRequestSuggestion(subject, together)].flatMap((each) => each ?? []);
   // Where the store has an atomic step that cannot be written here, a lock is still the wrong remedy.
   const { call } = update.write;
   const hasAtomicStep = call.module === ':ets' ? isCounter(file, update) : atomicRemedyOf(file, update) || requestOf(code, file, call);
@@ -120,15 +105,15 @@ const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }
 );
 
 /** Whether it runs for each element of a collection: in the loop itself, or in a function that a loop of this file calls. */
-function isPerElement(file: FileFacts, e: Expr, hops = 3): boolean {
+function isPerElement(file: FileFacts, e: Expr): boolean {
   const isLoopBody = (part: Expr): boolean => {
     const loop = parentOf(file, part);
     if (loop?.kind !== 'call') return loop?.kind === 'for' && loop.body === part;
     return /^(?:fn|capture)$/.test(part.kind) && (/^(?:Enum|Stream|:lists)$/.test(loop.module ?? '') || loop.name === 'async_stream');
   };
-  const def = functionClauseOf(file, e)?.def;
-  const callers = def && hops > 0 ? [...localCallsOf(file, def), ...capturesOf(file, def)] : [];
-  return [e, ...ancestorsOf(file, e)].some(isLoopBody) || callers.some((caller) => isPerElement(file, caller, hops - 1));
+  const callers = (site: Expr, def = functionClauseOf(file, site)?.def) =>
+    def ? [...localCallsOf(file, def), ...capturesOf(file, def)] : [];
+  return sitesLeadingTo([e], { callers, limits: { hops: 3 } }).some((site) => [site, ...ancestorsOf(file, site)].some(isLoopBody));
 }
 
 function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, mayBeApart = false): Suggestion | undefined {
@@ -147,23 +132,16 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   if (section.statements.some((statement) => isPerElement(file, statement))) return undefined;
   // These arrays are chosen to avoid locks.
   if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
-  const isFunction = isNamed(update) && update.writing.via === 'function';
   const isLocal = /^(?::ets|:persistent_term|Application|Registry)$/.test(call.module ?? '');
-  const owner = isFunction && !call.local ? writtenModuleOf(file, call) : '__MODULE__';
-  const isServer = isNamed(update) ? /^(?:message|raft)$/.test(update.writing.via) : call.module === 'Agent' || call.module === ':ets';
-  const store = isServer
-    ? write.store
-    : isNamed(update) && update.writing.via === 'rpc' && !update.writing.isWrapped
-      ? call.args[1]
-      : undefined;
+  const writing = isNamed(update) ? update.writing : undefined;
+  const isServer = writing ? /^(?:message|raft)$/.test(writing.via) : call.module === 'Agent' || call.module === ':ets';
+  const remoteModule = writing?.via === 'rpc' && !writing.isWrapped ? call.args[1] : undefined;
+  const store = isServer ? write.store : remoteModule;
+  const owner = writing?.via === 'function' && !call.local ? writtenModuleOf(file, call) : '__MODULE__';
   const known = (e: Expr | undefined) => (e && isKnownBefore(file, e, section) ? codeOf(file, e.range) : undefined);
   // The path of `put_in(state.count, n)` means nothing outside of the agent.
-  const keys =
-    isOneKey && call.module !== 'Agent'
-      ? keysOf(update)
-          .filter((key) => key !== store && key !== (isNamed(update) && update.writing.target))
-          .map(known)
-      : [];
+  const place = isOneKey && call.module !== 'Agent' ? keysOf(update) : [];
+  const keys = place.filter((key) => key !== store && key !== writing?.target).map(known);
   const holder = known(store) ?? owner;
   const resource = keys.length === 0 || keys.includes(undefined) ? holder : `{${[...new Set([holder, ...keys])].join(', ')}}`;
   return lockSuggestion(code, file, section, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
@@ -176,7 +154,6 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
   const { call } = write;
   const [store, key] = [write.store, write.key].map((e) => e && codeOf(file, e.range));
   if ([write.store, write.key].some((e) => e && !isKnownBefore(file, e, section))) return undefined;
-  const increment = (build: Parameters<typeof incrementSuggestion>[3]) => incrementSuggestion(file, update, section, build);
   const within = (name: string, head: string, tail = ')'): Suggestion => ({
     class: 'fix',
     title: `Read and write in ${name === 'ConCache.isolated' ? name : 'one transaction of the cache'}`,
@@ -185,7 +162,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
   switch (call.module) {
     case 'Cachex':
       return (
-        increment(({ subtracts, amount, sum, isResultUsed }) => {
+        incrementSuggestion(subject, ({ subtracts, amount, sum, isResultUsed }) => {
           const name = `Cachex.${subtracts ? 'decr' : 'incr'}`;
           if (isResultUsed || call.args.length > 3) return undefined;
           return { title: `Use ${name}`, code: `{:ok, ${sum ?? '_'}} = ${name}(${store}, ${key}, ${amount})` };
@@ -200,21 +177,17 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
     case 'CubDB': {
       const fallback = read.call.args[2] && codeOf(file, read.call.args[2].range);
       if (code.versions?.('cubdb', '2.0.0') || read.call.name !== 'get') return undefined;
-      return updateFunctionSuggestion(code, file, update, section, {
-        place: call.args.slice(0, 2),
-        getAndUpdate: 'CubDB.get_and_update',
-        ...(fallback && { read: (current) => `if(is_nil(${current}), do: ${fallback}, else: ${current})` }),
-      });
+      return updateFunctionSuggestion(subject, { place: call.args.slice(0, 2), getAndUpdate: 'CubDB.get_and_update', fallback });
     }
     case ':atomics':
     case ':counters':
-      return increment(({ subtracts, amount, sum }) => {
+      return incrementSuggestion(subject, ({ subtracts, amount, sum }) => {
         const name = `${call.module}.${subtracts ? 'sub' : 'add'}${sum ? '_get' : ''}`;
         if (sum && call.module === ':counters') return undefined;
         return { title: `Use ${name}`, code: `${sum ? `${sum} = ` : ''}${name}(${store}, ${key}, ${amount})` };
       });
   }
-  if (!isNamed(update)) return redisSuggestion(code, file, update, section);
+  if (!isNamed(update)) return redisSuggestion(subject);
   if (update.writing.via !== 'function') return undefined;
   if (!code.moduleNamed(update.writing.module)?.uses.some(({ module }) => module === 'Nebulex.Cache')) return ownFunction(subject, update);
   const prefix = prefixOf(file, call);
@@ -228,8 +201,8 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
 }
 
 /** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
-function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Suggestion | undefined {
-  const { reading, writing, place } = update;
+function ownFunction(subject: Subject, { reading, writing, place }: NamedUpdate): Suggestion | undefined {
+  const { code, file } = subject;
   if (writing.args.length !== place.length + 1 || reading.args.length !== place.length || writing.name.includes('_')) return undefined;
   const own = functionClauseOf(file, writing.call)?.def;
   const defined = (names: RegExp, extra = 1): string | undefined => {
@@ -249,29 +222,16 @@ function ownFunction({ code, file, section }: Subject, update: NamedUpdate): Sug
   const [plain, returning] = ['update', 'get_and_update'].map((name) =>
     takesFunction.includes(name) ? defined(new RegExp(`^${name}$`)) : undefined,
   );
-  return (
-    incrementSuggestion(file, update, section, ({ subtracts, amount, signed, sum, isResultUsed }) => {
-      const exact = subtracts ? /^decr(?:ement)?$/ : /^incr(?:ement)?$/;
-      const [byOne, byAmount] = [amount === '1' ? defined(exact, 0) : undefined, defined(exact)];
-      const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
-      const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
-      return name && !sum
-        ? {
-            title: `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`,
-            caveat,
-            // Callers get the increment's result in place of the write's.
-            class: isResultUsed ? 'template' : 'fix',
-            code: `${name}(${args.join(', ')})`,
-          }
-        : undefined;
-    }) ??
-    updateFunctionSuggestion(code, file, update, section, {
-      place,
-      update: plain,
-      getAndUpdate: returning,
-      caveat,
-    })
-  );
+  const increment = incrementSuggestion(subject, ({ subtracts, amount, signed, sum, isResultUsed }) => {
+    const exact = subtracts ? /^decr(?:ement)?$/ : /^incr(?:ement)?$/;
+    const [byOne, byAmount] = [amount === '1' ? defined(exact, 0) : undefined, defined(exact)];
+    const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
+    const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
+    const title = `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`;
+    // Callers get the increment's result in place of the write's.
+    return name && !sum ? { title, caveat, class: isResultUsed ? 'template' : 'fix', code: `${name}(${args.join(', ')})` } : undefined;
+  });
+  return increment ?? updateFunctionSuggestion(subject, { place, update: plain, getAndUpdate: returning, caveat });
 }
 
 const functionsTakingFunction = (file: FileFacts): readonly string[] =>

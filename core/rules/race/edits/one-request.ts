@@ -2,7 +2,6 @@
 
 import { backingOf, isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
-import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
 import { branchesOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
@@ -13,68 +12,65 @@ import { insertAt } from '../../../lint/edits/basic';
 import { assigned, codeOf, elixir, fnOf, indented, placedIn, prefixOf, replaceCode } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
 import { withoutHelpers } from '../../../lint/edits/leftovers';
-import { exportsOf, exprsOf, type Section, withResult } from '../../../lint/edits/sections';
+import { exportsOf, exprsOf, withResult } from '../../../lint/edits/sections';
 import type { SuggestedEdit, Suggestion } from '../../../lint/rule';
-import type { Label } from '../../../text/labels';
 import { contains } from '../../../text/positions';
 import { bodyOf, fill, handled, hasWord, impossible, portable, replying, type Scope, scopeOf } from './state-callback';
 import { type Opening, type Request, requestOf, serverOf } from './state-requests';
-import { updateFunctionSuggestion } from './update-function';
+import { type Subject, updateFunctionSuggestion } from './update-function';
 
 /** `updates` are those of the section: a transfer has two. */
-export function oneRequestSuggestion(code: Code, file: FileFacts, updates: readonly LostUpdate[], given: Section): Suggestion | undefined {
+export function oneRequestSuggestion(subject: Subject, updates: readonly LostUpdate[]): Suggestion | undefined {
+  const { code, file, update, section: given } = subject;
   const section = branchesOf(given.statements.at(-1) as Expr)[0] ? given : withResult(file, given);
   const requests = exprsOf(section).flatMap((e) => (e.kind === 'call' && requestOf(code, file, e)) || []);
-  const write = requests.find(({ call }) => call === updates[0]?.write.call);
-  const [update, other] = updates;
-  if (!write || !update) return undefined;
-  const targetOf = (request: Request) => fill(file, request, request.target)?.replaceAll('__MODULE__', request.front);
+  const write = requests.find(({ call }) => call === update.write.call);
+  const [, other] = updates;
+  if (!write) return undefined;
+  const targetOf = (request: Request) =>
+    fill(request, request.target, (e) => codeOf(file, e.range))?.replaceAll('__MODULE__', request.front);
   const isSameOwner = (request: Request): boolean =>
     request.home === write.home &&
     (targetOf(request) === targetOf(write) || (!other && request.call === update.read.call && request.front !== write.front));
   if (!requests.every(isSameOwner)) return undefined;
-  const generic = () => (other ? undefined : withFunction(code, file, update, section, requests, write));
+  const generic = () => (other ? undefined : withFunction({ ...subject, section }, requests, write));
   // A store for any value gets none of its callers' logic.
   const isGeneric = /^(?:put|set|write|store|save)$/.test(write.call.name) && section.statements.some((e) => isWholeOf(e, write.call));
-  return (isGeneric ? generic() : undefined) ?? moved(code, file, updates, section, requests, write) ?? generic();
+  return (isGeneric ? generic() : undefined) ?? moved({ ...subject, section }, updates, requests, write) ?? generic();
 }
-
-const added = (file: FileFacts, { path, at, indentation }: Opening, code: string): SuggestedEdit =>
-  placedIn(file, path, insertAt(at, indented(`\n\n${code}`, indentation)));
 
 const block = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 
-/** The request for a body, and the clause of the server that has it. */
-function sending(
-  { kind }: Request,
-  target: string,
-  timeout: string | undefined,
-  message: string,
-  scope: Scope,
-  body: string,
-  isUpdate = false,
-) {
-  const state = hasWord(body, scope.state) ? scope.state : `_${scope.state}`;
-  const name = kind === 'GenServer' ? 'GenServer.call' : isUpdate ? 'Agent.update' : 'Agent.get_and_update';
-  const call = `${name}(${[target, kind === 'Agent' ? fnOf(state, body) : message, timeout ?? []].flat().join(', ')})`;
-  const from = hasWord(body, scope.from) ? scope.from : '_from';
-  return { name, call, handler: kind === 'Agent' ? undefined : block(`def handle_call(${message}, ${from}, ${state})`, body) };
+/** The code that the process is to run. `isUpdate`: it returns only the new state. */
+type Callback = { readonly scope: Scope; readonly body: string; readonly isUpdate?: boolean };
+
+const parameterFor = (name: string, body: string): string => (hasWord(body, name) ? name : `_${name}`);
+
+function requestCode({ kind }: Request, target: string, message: string, { scope, body, isUpdate }: Callback, timeout?: string): string {
+  const name = kind === 'Agent' ? `Agent.${isUpdate ? 'update' : 'get_and_update'}` : 'GenServer.call';
+  return `${name}(${[target, kind === 'Agent' ? fnOf(parameterFor(scope.state, body), body) : message, timeout ?? []].flat().join(', ')})`;
 }
 
-const labelFor = ({ kind }: Request, name: string): Label => ({
-  title: `Read and write in one ${kind === 'Agent' ? name : 'call to the server'}`,
+/** Adds the `client` function and the server's clause. `requests` begin with the write; undefined if the clause has no place. */
+function definitions(file: FileFacts, requests: readonly Request[], message: string, { scope, body }: Callback, client?: string) {
+  const { kind, afterClient } = requests[0] as Request;
+  const added = ({ path, at, indentation }: Opening, code: string) =>
+    placedIn(file, path, insertAt(at, indented(`\n\n${code}`, indentation)));
+  const edits = client && afterClient ? [added(afterClient, client)] : [];
+  const opening = requests.find(({ afterHandler }) => afterHandler)?.afterHandler;
+  const head = `def handle_call(${message}, ${hasWord(body, scope.from) ? scope.from : '_from'}, ${parameterFor(scope.state, body)})`;
+  return kind === 'Agent' ? edits : opening && [...edits, added(opening, block(head, body))];
+}
+
+const suggestionOf = (request: string, edits: readonly SuggestedEdit[]): Suggestion => ({
+  title: `Read and write in one ${/^Agent\.\w+/.exec(request)?.[0] ?? 'call to the server'}`,
   caveat: 'The computation then runs in that process, so an exception in it stops the process.',
+  class: 'fix',
+  edits,
 });
 
 /** The section itself runs in the process. */
-function moved(
-  code: Code,
-  file: FileFacts,
-  updates: readonly LostUpdate[],
-  section: Section,
-  requests: readonly Request[],
-  write: Request,
-): Suggestion | undefined {
+function moved({ code, file, section }: Subject, updates: readonly LostUpdate[], requests: readonly Request[], write: Request) {
   const own = functionClauseOf(file, write.call)?.def;
   const last = section.statements.at(-1) as Expr;
   // `result = if … do write end`
@@ -85,45 +81,28 @@ function moved(
   if (hasOwnStruct && write.home !== own.module.name) return undefined;
   const statements = bound ? [...section.statements.slice(0, -1), bound.value] : section.statements;
   const reads = updates.map(({ read }) => read.call);
+  const calls = requests.map(({ call }) => call);
   // The server can read its own table.
   const isOwnTable = (call: Call): boolean =>
     call.module === write.front &&
     [...backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length })].join() === 'table';
-  const isForeign = (e: Expr): boolean =>
-    e.kind === 'call'
-      ? !requests.some(
-          ({ call }) =>
-            call === e ||
-            (call.module === 'Agent' && contains(call.range, e.range)) ||
-            (call.args[0] === e && !call.local && call.module === 'GenServer'),
-        ) &&
-        !(reads.includes(e) && isOwnTable(e)) &&
-        (/^(?:raise|throw|exit|self|node)$/.test(e.name) || (e.local && e.name.endsWith('!')) || !(isPureCall(code, e) || clockOf(e)))
-      : e.kind === 'apply' || e.kind === 'receive';
-  const deferral = deferEffects(file, statements, [...reads, ...requests.map(({ call }) => call)], write.call, isForeign);
+  const isPartOf = (call: Call, e: Expr): boolean =>
+    call.module === 'Agent' ? contains(call.range, e.range) : call === e || (call.module === 'GenServer' && call.args[0] === e);
+  const isForeign = (e: Expr): boolean => {
+    if (e.kind !== 'call') return e.kind === 'apply' || e.kind === 'receive';
+    if (calls.some((call) => isPartOf(call, e)) || (reads.includes(e) && isOwnTable(e))) return false;
+    return /^(?:raise|throw|exit|self|node)$/.test(e.name) || (e.local && e.name.endsWith('!')) || !(isPureCall(code, e) || clockOf(e));
+  };
+  const deferral = deferEffects(file, statements, [...reads, ...calls], write.call, isForeign);
   const exports = section.exports.length > 0 && !bound ? exportsOf(section) : undefined;
   if (!deferral || (deferral.tails.length > 0 && (exports || bound))) return undefined;
 
-  const writes = new Set([
-    ...updates.map((each) => each.write.call),
-    ...requests.flatMap(({ call, handling }) => (handling.state ? call : [])),
-  ]);
-  const moving = {
-    file,
-    requests,
-    writes,
-    deferral,
-    exports,
-    from: own.module.name,
-    home: write.home,
-    attributes: new Map<string, string>(),
-  };
+  const writes = new Set([...updates.map((each) => each.write), ...requests.filter(({ handling }) => handling.state)].map((e) => e.call));
+  const moving = { file, requests, writes, tails: deferral.tails, exports, from: own.module.name, attributes: new Map<string, string>() };
   const first = bodyOf(moving, statements, write, false);
-  const made = first?.isUpdate && write.kind === 'Agent' ? bodyOf(moving, statements, write, true) : first;
+  const made = first?.repliesOk && write.kind === 'Agent' ? bodyOf(moving, statements, write, true) : first;
   const isLocal = write.front === own.module.name;
-  const [target, timeout] = [write.target, write.timeout].map(
-    (each) => each && fill(file, write, each, isLocal ? undefined : (e) => portable(moving, e, write.front)),
-  );
+  const [target, timeout] = [write.target, write.timeout].map((each) => each && fill(write, each, (e) => portable(moving, e, write.front)));
   if (!made || !target) return undefined;
 
   const outer = exprsOf(section)
@@ -139,46 +118,24 @@ function moved(
   const outside = (name: string): string => moving.attributes.get(name) ?? name;
   const sent = variables.filter((name) => hasWord(made.body, name));
   const messageOf = (names: readonly string[]): string => (names.length > 0 ? `{:${tag}, ${names.join(', ')}}` : `:${tag}`);
-  const { handler } = sending(write, target, timeout, messageOf(sent), made.scope, made.body);
-  const { name, call } = sending(
-    write,
-    target,
-    timeout,
-    messageOf(isLocal ? sent.map(outside) : sent),
-    made.scope,
-    made.body,
-    made.isUpdate,
-  );
-  const opening = write.afterHandler ?? requests.find(({ afterHandler }) => afterHandler)?.afterHandler;
-  if (!tag || (handler && !opening) || variables.some((each) => each.startsWith('&'))) return undefined;
-
+  const call = requestCode(write, target, messageOf(isLocal ? sent.map(outside) : sent), made, timeout);
   const parameters = variables.filter((each) => hasWord(call, each));
+  const client = isLocal ? undefined : block(`def ${tag}${parameters[0] ? `(${parameters.join(', ')})` : ''}`, call);
+  const added = definitions(file, [write, ...requests], messageOf(sent), made, client);
+  if (!tag || !added || variables.some((each) => each.startsWith('&'))) return undefined;
+
   const asked = isLocal ? call : `${prefixOf(file, write.call)}${tag}(${parameters.map(outside).join(', ')})`;
   const result = deferral.after(asked, made.scope.fresh('result'));
   const pattern = bound ? codeOf(file, bound.pattern.range) : exports;
-  const path = (opening ?? write.afterClient)?.path ?? file.path;
   const logs = write.home !== own.module.name && /\bLogger\./.test(made.body);
-  const edits = [
-    replaceCode(file, section.range, pattern ? assigned(pattern, result) : result),
-    ...(isLocal || !write.afterClient
-      ? []
-      : [added(file, write.afterClient, block(`def ${tag}${parameters[0] ? `(${parameters.join(', ')})` : ''}`, call))]),
-    ...(handler && opening ? [added(file, opening, handler)] : []),
-    ...(logs ? (server?.logging ?? []).map((edit) => placedIn(file, path, edit)) : []),
-  ];
-  const calls = requests.map((each) => each.call);
-  return { ...labelFor(write, name), class: 'fix', edits: [...edits, ...withoutHelpers(file, calls, edits)] };
+  const logging = logs ? (server?.logging ?? []).map((edit) => placedIn(file, added.at(-1)?.path ?? file.path, edit)) : [];
+  const edits = [replaceCode(file, section.range, pattern ? assigned(pattern, result) : result), ...added, ...logging];
+  return suggestionOf(call, [...edits, ...withoutHelpers(file, calls, edits)]);
 }
 
 /** A store in another module gets a `get_and_update` that takes the section as a function. */
-function withFunction(
-  code: Code,
-  file: FileFacts,
-  update: LostUpdate,
-  section: Section,
-  requests: readonly Request[],
-  write: Request,
-): Suggestion | undefined {
+function withFunction(subject: Subject, requests: readonly Request[], write: Request): Suggestion | undefined {
+  const { code, file, update, section } = subject;
   const read = requests.find(({ call }) => call === update.read.call);
   const place = write.call.args.slice(0, -1);
   const isFree =
@@ -189,42 +146,21 @@ function withFunction(
   const nameOf = (e: Expr): string => write.parameters[write.given.indexOf(e)] ?? impossible;
   const names = place.map(nameOf);
   const scope = scopeOf(new Set([...names, 'fun', 'result', 'value']), read.handling.stateName);
-  const run = (request: Request, render: (e: Expr) => string) =>
-    handled(
-      request,
-      request.args.map((each) => fill(file, request, each, render)),
-      scope,
-    );
   const readName = (e: Expr): string => names[read.call.args.indexOf(e)] ?? impossible;
-  const [got, put] = [run(read, readName), run(write, (e) => (e === update.write.value ? 'value' : nameOf(e)))];
-  const current = got && fill(file, read, read.result, readName, got.reply);
-  const target = fill(file, write, write.target, nameOf);
+  const [got, put] = [handled(read, readName, scope), handled(write, (e) => (e === update.write.value ? 'value' : nameOf(e)), scope)];
+  const current = got && fill(read, read.result, readName, got.reply);
+  const target = fill(write, write.target, nameOf);
+  if (!got || !put || !current || !target || put.reply !== ':ok') return undefined;
   // A branch that writes nothing stores again what it has read.
   const isAlways = section.statements.some((e) => isWholeOf(e, write.call));
-  if (
-    !got ||
-    !put ||
-    !current ||
-    !target ||
-    put.reply !== ':ok' ||
-    !(isAlways || (put.before.length === 0 && !/fetch\(|\{:/.test(current)))
-  )
-    return undefined;
+  if (!isAlways && (put.before.length > 0 || /fetch\(|\{:/.test(current))) return undefined;
   const body = [...got.before, `{result, value} = fun.(${current})`, ...put.before, replying(write.kind, 'result', put.state)].join('\n');
   const message = `{:get_and_update, ${[...names.filter((name) => hasWord(body, name)), 'fun'].join(', ')}}`;
-  const { name, call, handler } = sending(write, target, undefined, message, scope, body);
-  const opening = write.afterHandler ?? read.afterHandler;
-  const client = updateFunctionSuggestion(code, file, update, section, {
-    place,
-    getAndUpdate: `${prefixOf(file, write.call)}get_and_update`,
-  });
+  const call = requestCode(write, target, message, { scope, body });
+  const client = updateFunctionSuggestion(subject, { place, getAndUpdate: `${prefixOf(file, write.call)}get_and_update` });
   const definition = elixir`
     @doc "Reads and writes in one step. The function returns a result and the new value."
     ${block(`def get_and_update(${[...names, 'fun'].join(', ')})`, call)}`;
-  if (!client || (handler && !opening)) return undefined;
-  return {
-    ...labelFor(write, name),
-    class: 'fix',
-    edits: [...client.edits, added(file, write.afterClient, definition), ...(handler && opening ? [added(file, opening, handler)] : [])],
-  };
+  const added = definitions(file, [write, read], message, { scope, body }, definition);
+  return client && added && suggestionOf(call, [...client.edits, ...added]);
 }

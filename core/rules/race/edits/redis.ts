@@ -1,36 +1,37 @@
 /** Redis: `INCRBY` for a counter, and a script that compares and sets for any other value. */
 
-import type { LostUpdate } from '../../../analysis/stores/lost-updates';
-import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { branchesOf, dependsOn } from '../../../analysis/values/data-flow';
-import { isStatement, statementOf } from '../../../analysis/values/result-branches';
+import { isStatement, isWholeOf, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
 import { callsBelow, type Expr, hasPart, statementsOf } from '../../../elixir/ir';
 import { isSigil, replace } from '../../../lint/edits/basic';
-import { codeOf, elixir, losesComment, removeWithSpaceAfter, replaceCode, spanOf } from '../../../lint/edits/code';
+import { codeOf, codeRangeOf, elixir, losesComment, removeWithSpaceAfter, replaceCode, spanOf } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
-import type { Section } from '../../../lint/edits/sections';
 import { insertBefore } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains } from '../../../text/positions';
 import { redisCommandOf } from '../analysis/stores';
 import { compareAndSetSuggestion } from './compare-and-set';
-import { additionOf, type Increment, incrementInWith, incrementSuggestion } from './increment';
+import { additionOf, type Increment, incrementSuggestion } from './increment';
 import { undone } from './update-counter';
+import type { Subject } from './update-function';
 
-export function redisSuggestion(code: Code, file: FileFacts, update: LostUpdate, section: Section): Suggestion | undefined {
+export function redisSuggestion(subject: Subject): Suggestion | undefined {
+  const { code, file, update } = subject;
   const { call } = update.write;
   const { verb = '', words = [] } = redisCommandOf(file, call) ?? {};
   const list = call.args.find(({ kind }) => kind === 'list');
-  const [, key = '', ...rest] = words.map(({ range }) => codeOf(file, range));
+  const isWords = list !== undefined && isSigil(file, list);
+  const [, key = '', ...rest] = words.map((word) => (isWords ? quoted(file, word) : codeOf(file, word.range)));
   // A condition changes the reply.
-  if (!list || isSigil(file, list) || !verb || call.name.startsWith('noreply') || rest.some((word) => /^"(?:NX|XX|GET)"$/i.test(word)))
-    return undefined;
+  if (!list || !verb || call.name.startsWith('noreply') || rest.some((word) => /^"(?:NX|XX|GET)"$/i.test(word))) return undefined;
   const send = (items: readonly string[]): string => codeOf(file, call.range, [replace(list.range, `[${items.join(', ')}]`)]);
   const place = verb === 'HSET' ? [key, rest[0] ?? ''] : [key];
   const [option, seconds, more] = verb === 'SETEX' ? ['"EX"', rest[0]] : rest.slice(place.length);
+  // In `~w`, an interpolated option may be several words, and an escape may split one.
+  if (isWords && (option?.includes('#{') || more?.includes('#{') || codeOf(file, list.range).includes('\\'))) return undefined;
   const expire = { '"EX"': '"EXPIRE"', '"PX"': '"PEXPIRE"' }[option?.toUpperCase() ?? ''];
   const commands: Commands = {
     raises: call.name.endsWith('!'),
@@ -44,7 +45,7 @@ export function redisSuggestion(code: Code, file: FileFacts, update: LostUpdate,
     },
     expiry: expire && seconds ? [send([expire, key, seconds])] : [],
   };
-  const counted = !more && (expire || !option || /KEEPTTL/i.test(option)) ? countingSuggestion(file, update, section, commands) : undefined;
+  const counted = !more && (expire || !option || /KEEPTTL/i.test(option)) ? countingSuggestion(subject, commands) : undefined;
   const script = freshName(file, call, 'set_if_unchanged');
   return (
     counted ??
@@ -62,6 +63,13 @@ export function redisSuggestion(code: Code, file: FileFacts, update: LostUpdate,
   );
 }
 
+/** A word of `~w` as a string literal. */
+function quoted(file: FileFacts, word: Expr): string {
+  const partCode = (part: string | Expr) =>
+    typeof part === 'string' ? part.replaceAll('"', '\\"') : `#{${codeOf(file, codeRangeOf(part))}}`;
+  return word.kind === 'string' ? `"${word.parts.map(partCode).join('')}"` : codeOf(file, word.range);
+}
+
 interface Commands {
   readonly raises: boolean;
   readonly isHash: boolean;
@@ -70,32 +78,20 @@ interface Commands {
   readonly expiry: readonly string[];
 }
 
-function countingSuggestion(file: FileFacts, update: LostUpdate, section: Section, commands: Commands): Suggestion | undefined {
+function countingSuggestion(subject: Subject, commands: Commands): Suggestion | undefined {
   const { raises, isHash, add, expiry } = commands;
   const plain = ({ subtracts, amount, sum, isResultUsed }: Increment) => {
     const { title, command } = add(subtracts, amount);
     const bound = raises ? `${sum ? `${sum} = ` : ''}${command}` : `{:ok, ${sum ?? '_count'}} = ${command}`;
-    const steps = [command, ...expiry]
-      .map((each) => `{:ok, _} <- ${each}`)
-      .join(',\n     ')
-      .replace('_', '_count');
+    const steps = [`{:ok, _count} <- ${command}`, ...expiry.map((each) => `{:ok, _} <- ${each}`)].join(',\n     ');
     const code = !isResultUsed ? [bound, ...expiry] : raises ? [bound, ...expiry, '"OK"'] : [`with ${steps} do\n  {:ok, "OK"}\nend`];
-    return isHash && isResultUsed ? undefined : { title, command, code: code.join('\n') };
+    return isHash && isResultUsed ? undefined : { title, command: raises || expiry[0] ? undefined : command, code: code.join('\n') };
   };
-  return (
-    incrementSuggestion(file, update, section, plain) ??
-    (expiry[0] ? undefined : incrementInWith(file, update, section, plain)) ??
-    reservingSuggestion(file, update, section, commands)
-  );
+  return incrementSuggestion(subject, plain) ?? reservingSuggestion(subject, commands);
 }
 
 /** Where an `if` decides the write: adds first, so that each caller checks another number, and takes the amount back on a refusal. */
-function reservingSuggestion(
-  file: FileFacts,
-  update: LostUpdate,
-  { statements, exports }: Section,
-  commands: Commands,
-): Suggestion | undefined {
+function reservingSuggestion({ file, update, section: { statements, exports } }: Subject, commands: Commands): Suggestion | undefined {
   const [{ read, write }, { raises, add, expiry }] = [update, commands];
   const [addition, steps, choice] = [additionOf(file, update), statements.slice(0, -1), statements.at(-1)];
   const written = statementOf(file, write.call);
@@ -105,10 +101,7 @@ function reservingSuggestion(
   const range = spanOf(steps);
   const isStep = (e: Expr): boolean => e.kind === 'match' && dependsOn(file, e.value, read.call);
   const isFixed = !hasPart(addition.by, 'call') && !usesVariableBoundIn(file, addition.by, spanOf(statements));
-  const isDropped =
-    written === write.call
-      ? isStatement(file, written)
-      : written.kind === 'match' && isStatement(file, written) && !bindingsUsedOutside(file, [written], written.range)[0];
+  const isDropped = isWholeOf(written, write.call) && isStatement(file, written) && !bindingsUsedOutside(file, [written], written.range)[0];
   const isAlone = callsBelow(choice).every(
     (call) => call === write.call || !redisCommandOf(file, call) || call.module !== write.call.module,
   );

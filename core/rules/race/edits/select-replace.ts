@@ -17,7 +17,7 @@ import { restOfBlock } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy } from '../analysis/ets-columns';
-import { hasTableOption, tableOf } from '../analysis/stores';
+import { isKeyedSet } from '../analysis/stores';
 
 const swapMissing = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
 
@@ -31,9 +31,7 @@ const swapFound = elixir`
 export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { call: read }, write }: LostUpdate): Suggestion | undefined {
   const [clause, own] = [functionClauseOf(file, read), rowWrittenBy(code, file, write.call)];
   const retry = clause && retryOf(file, clause);
-  const table = write.store && tableOf(file, write.store);
-  if (!retry || !own || (table && ['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, table, option))))
-    return undefined;
+  if (!retry || !own || !isKeyedSet(file, write.store)) return undefined;
   const inserts = callsIn(file, clause).filter(
     (call) => call.name === write.call.name || /^:ets\.(?:insert|update_\w+)$/.test(calledName(call)),
   );

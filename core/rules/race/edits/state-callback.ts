@@ -1,23 +1,17 @@
 import { bindingAt, bindingsUsedIn, boundTo } from '../../../analysis/values/bindings';
 import { branchesOf, calledFunction } from '../../../analysis/values/data-flow';
 import { isWholeOf, statementOf } from '../../../analysis/values/result-branches';
-import { asOperand, filled, slotsIn } from '../../../analysis/values/templates';
+import { asOperand, filled, slot, slotsIn } from '../../../analysis/values/templates';
 import { type FileFacts, parentOf, textOf } from '../../../elixir/facts';
 import { calledName, children, descendants, type Expr, hasPart, isAtom, onlyClauseOf, statementsOf } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
-import { assigned, codeOf, codeRangeOf, replaceCode } from '../../../lint/edits/code';
-import type { Deferral } from '../../../lint/edits/deferred';
+import { assigned, codeOf, codeRangeOf, commentLinesIn, replaceCode } from '../../../lint/edits/code';
+import type { Tail } from '../../../lint/edits/deferred';
 import { contains, type TextEdit } from '../../../text/positions';
-import type { Request } from './state-requests';
+import type { Access } from './state-requests';
 
 /** A template of the request, with the code of its call. */
-export function fill(
-  file: FileFacts,
-  { given }: Request,
-  template: string,
-  render = (e: Expr) => codeOf(file, e.range),
-  reply?: string,
-): string | undefined {
+export function fill({ given }: Access, template: string, render: (e: Expr) => string, reply?: string): string | undefined {
   return filled(template, (name) => {
     const value = name === 'reply' ? reply : given[+name];
     return typeof value === 'object' ? render(value) : value;
@@ -47,13 +41,14 @@ interface Handled {
   readonly state: string;
 }
 
-/** What the process does for a request with these arguments. One that is needed twice is bound first. */
-export function handled({ handling }: Request, args: readonly (string | undefined)[], scope: Scope): Handled | undefined {
+/** What the process does for a request. An argument that is needed twice is bound first. */
+export function handled(request: Access, render: (e: Expr) => string, scope: Scope): Handled | undefined {
+  const { handling, args = request.given.map((_, at) => slot(at)) } = request;
   const templates = [...handling.before, handling.reply, handling.state ?? ''];
   const uses = templates.flatMap(slotsIn);
   const before: string[] = [];
   const values = new Map<string, string | undefined>([['from', scope.from]]);
-  for (const [at, arg] of args.entries()) {
+  for (const [at, arg] of args.map((each) => fill(request, each, render)).entries()) {
     const isRepeated = arg && /[( ]/.test(arg) && (uses.filter((name) => name === `${at}`).length > 1 || arg.includes('\n'));
     const name = isRepeated ? scope.fresh(handling.names?.[at] ?? 'value') : arg;
     if (isRepeated && name) before.push(assigned(name, arg));
@@ -70,7 +65,7 @@ export function handled({ handling }: Request, args: readonly (string | undefine
   return { before: [...before, ...codes.slice(0, -2).flatMap((each) => each ?? [])], reply, state: state || scope.state };
 }
 
-export const replying = (kind: Request['kind'], reply: string, state: string): string =>
+export const replying = (kind: Access['kind'], reply: string, state: string): string =>
   kind === 'Agent' ? `{${reply}, ${state}}` : `{:reply, ${reply}, ${state}}`;
 
 export const hasWord = (code: string, word: string): boolean =>
@@ -78,16 +73,15 @@ export const hasWord = (code: string, word: string): boolean =>
 
 interface Moving {
   readonly file: FileFacts;
-  readonly requests: readonly Request[];
+  readonly requests: readonly Access[];
   readonly writes: ReadonlySet<Expr>;
-  readonly deferral: Deferral;
+  readonly tails: readonly Tail[];
   /** The reply, where later code needs variables of the section. */
   readonly exports: string | undefined;
-  /** The module of the section, and the one that it moves to. */
-  readonly from: string;
-  readonly home: string;
+  /** The module of the section, if it may move to another one. */
+  readonly from?: string;
   /** The attributes that it uses, by the variable that takes their value along. */
-  readonly attributes: Map<string, string>;
+  readonly attributes?: Map<string, string>;
 }
 
 /** Stands for code that cannot be written. */
@@ -95,11 +89,11 @@ export const impossible = '\0';
 
 /** The edits that make a name mean the same in another module. */
 function requalified({ file, from, attributes }: Moving, e: Expr, to: string): readonly TextEdit[] {
-  if (from === to) return [];
+  if (!from || from === to) return [];
   if (e.kind === 'alias') return [replace(e.range, e.name)];
   if (e.kind === 'capture') return [replace(e.range, impossible)];
   if (e.kind === 'attribute') {
-    attributes.set(e.name, `@${e.name}`);
+    attributes?.set(e.name, `@${e.name}`);
     return [replace(e.range, e.name)];
   }
   if (e.kind !== 'call' || e.receiver || (e.local && e.module === 'Kernel')) return [];
@@ -114,21 +108,17 @@ export const portable = (moving: Moving, e: Expr, to: string): string =>
   );
 
 /** The statements as the body of a callback: requests become what the process does for them, and each way out returns the state too. */
-export function bodyOf(moving: Moving, all: readonly Expr[], write: Request, isUpdate: boolean) {
-  const { file, requests, writes, deferral, exports } = moving;
-  const names = all.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'variable' && !isOfAgent(e) ? e.name : []));
+export function bodyOf(moving: Moving, all: readonly Expr[], write: Access, isUpdate: boolean) {
+  const { file, requests, writes, tails, exports } = moving;
+  const variables = all.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'variable' && !isOfAgent(e) ? e : []));
+  const names = variables.map(({ name }) => name);
   const [reads, next] = all;
   const reading =
     reads?.kind === 'match' && reads.pattern.kind === 'variable' && next ? requests.find(({ call }) => call === reads.value) : undefined;
   // `n = Agent.get(agent, & &1)` names the state.
-  const isWhole =
-    reading?.handling.before.length === 0 &&
-    filled(reading.handling.reply, (name) => name) === 'state' &&
-    slotsIn(reading.result)[0] === 'reply' &&
-    !reading.result.includes(' ');
+  const isWhole = reading?.handling.before.length === 0 && reading.handling.reply === slot('state') && reading.result === slot('reply');
   const named = isWhole && reads?.kind === 'match' && writes.size === 1 ? textOf(file, reads.pattern.range) : undefined;
-  const isBoundOnce =
-    all.flatMap((e) => [...descendants(e)]).filter((e) => bindingAt(file, e)?.name === named && !isOfAgent(e)).length === 1;
+  const isBoundOnce = variables.filter((e) => bindingAt(file, e)?.name === named).length === 1;
   const isNamed = named !== undefined && isBoundOnce && !write.handling.before[0];
   const scope = scopeOf(new Set(names), isNamed ? named : requests.map(({ handling }) => handling.stateName).find(Boolean), isNamed);
   const replies: string[] = [];
@@ -140,17 +130,12 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Request, isU
   }
   const holdsWrite = (e: Expr): boolean => [...writes].some(({ range }) => contains(e.range, range));
   const render = (e: Expr): string => codeOf(file, e.range, editsIn(e));
-  function run(request: Request): Handled {
+  const storing = (state: string): readonly string[] => (state === scope.state ? [] : [assigned(scope.state, state)]);
+  function run(request: Access): Handled {
     const isPortable =
-      request.front === request.home || ![request.result, ...request.args].some((each) => /@|(?<![\w.])[a-z_]\w*\(/.test(each));
-    const done =
-      isPortable &&
-      handled(
-        request,
-        request.args.map((each) => fill(file, request, each, render)),
-        scope,
-      );
-    const reply = done && fill(file, request, request.result, render, request.result.includes(' ') ? asOperand(done.reply) : done.reply);
+      request.front === request.home || ![request.result, ...(request.args ?? [])].some((each) => /@|(?<![\w.])[a-z_]\w*\(/.test(each));
+    const done = isPortable && handled(request, render, scope);
+    const reply = done && fill(request, request.result, render, request.result.includes(' ') ? asOperand(done.reply) : done.reply);
     return done && reply ? { ...done, reply } : { before: [], reply: impossible, state: impossible };
   }
   /** Of a part that is not the last of its way. */
@@ -159,10 +144,10 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Request, isU
     // `value |> then(&set(key, &1))`
     const piped = boundTo(file, e);
     if (piped && writeOf(parentOf(file, piped))) return [replaceCode(file, e.range, render(piped))];
-    if (!request) return [...requalified(moving, e, moving.home), ...children(e).flatMap(editsIn)];
+    if (!request) return [...requalified(moving, e, write.home), ...children(e).flatMap(editsIn)];
     const { before, reply, state } = run(request);
     const [statement, parent] = [statementOf(file, e), parentOf(file, e)];
-    const changes = state === scope.state ? [] : [assigned(scope.state, state)];
+    const changes = storing(state);
     const isFirst = isWholeOf(statement, e) || (parent === statement && parent.kind === 'case');
     const isKnown = !bindingsUsedIn(file, e).some(({ at }) => contains(statement.range, at.range) && !contains(e.range, at.range));
     if (changes[0] ? !isFirst || hasWord(reply, scope.state) : before[0] && !(isFirst || isKnown)) return [replace(e.range, impossible)];
@@ -179,52 +164,38 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Request, isU
     return isUpdate ? state : replying(write.kind, exports ?? value, state);
   }
   const lines = (statement: Expr, ...code: readonly string[]): string => [...(hoisted.get(statement) ?? []), ...code].join('\n');
-  const writeOf = (e: Expr | undefined): Request | undefined => {
+  const writeOf = (e: Expr | undefined): Access | undefined => {
     const value = e?.kind === 'match' && (isAtom(e.pattern, 'ok') || textOf(file, e.pattern.range) === '_') ? e.value : e;
     const call = value?.kind === 'call' && calledName(value) === 'Kernel.then' ? onlyClauseOf(value.args[1])?.body : value;
     return requests.find((each) => each.call === call && writes.has(each.call));
   };
 
   function returning(given: readonly Expr[]): string {
-    const tail = deferral.tails.find(({ statements }) => given.includes(statements[0] as Expr));
+    const tail = tails.find(({ statements }) => given.includes(statements[0] as Expr));
     const statements = tail ? given.slice(0, given.indexOf(tail.statements[0] as Expr) + 1) : given;
     const [start, end] = [statements[0] as Expr, statements.at(-1) as Expr];
     const isLeaf = tail !== undefined || ![...descendants(end)].some((e) => requests.some(({ call }) => call === e));
     const closing = isLeaf && !(exports && hasPart(end, 'call')) ? writeOf(statements.at(-2)) : undefined;
     const leaf = (): string => tail?.marker ?? render(end);
-    const edits = statements.slice(0, closing ? -2 : -1).map((e) => {
-      const request = writeOf(e);
-      if (!request) {
-        const code = holdsWrite(e) && !(e.kind === 'match' && writes.has(e.value)) ? impossible : render(e);
-        return replaceCode(file, e.range, lines(e, code));
-      }
-      const { before, state } = run(request);
-      return replaceCode(
-        file,
-        e.range,
-        isNamed ? impossible : lines(e, ...before, ...(state === scope.state ? [] : [assigned(scope.state, state)])),
-      );
-    });
+    const last = closing ? (statements.at(-2) as Expr) : statementOf(file, end);
+    const range = { start: last.range.start, end: (tail ?? end).range.end };
+    const edits = statements.slice(0, closing ? -2 : -1).map((e) => replaceCode(file, e.range, continuing(e)));
     const ending = closing ?? (tail ? undefined : writeOf(end));
-    const range = { start: (closing ? (statements.at(-2) as Expr) : statementOf(file, end)).range.start, end: (tail ?? end).range.end };
+    let code: string;
     if (ending) {
       const { before, reply, state } = run(ending);
-      const comments = file.comments.flatMap((each) =>
-        closing && contains({ start: range.start, end: end.range.start }, each.range) ? each.text : [],
-      );
-      edits.push(
-        replaceCode(
-          file,
-          range,
-          lines(closing ? (statements.at(-2) as Expr) : end, ...before, ...comments, replyWith(closing ? leaf() : reply, state)),
-        ),
-      );
-    } else {
-      const code =
-        !tail && holdsWrite(end) ? branching(end) : exports && hasPart(end, 'call') ? `${leaf()}\n${replyWith('')}` : replyWith(leaf());
-      edits.push(replaceCode(file, range, lines(statementOf(file, end), code)));
-    }
-    return codeOf(file, { start: Math.min(start.range.start, range.start), end: range.end }, edits);
+      const comments = closing ? commentLinesIn(file, { start: range.start, end: end.range.start }) : '';
+      code = lines(last, ...before, comments + replyWith(closing ? leaf() : reply, state));
+    } else if (!tail && holdsWrite(end)) code = lines(last, branching(end));
+    else code = lines(last, exports && hasPart(end, 'call') ? `${leaf()}\n${replyWith('')}` : replyWith(leaf()));
+    return codeOf(file, { start: Math.min(start.range.start, range.start), end: range.end }, [...edits, replaceCode(file, range, code)]);
+  }
+
+  function continuing(e: Expr): string {
+    const request = writeOf(e);
+    if (!request) return holdsWrite(e) && !(e.kind === 'match' && writes.has(e.value)) ? impossible : lines(e, render(e));
+    const { before, state } = run(request);
+    return isNamed ? impossible : lines(e, ...before, ...storing(state));
   }
 
   function branching(e: Expr): string {
@@ -245,25 +216,19 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Request, isU
       ...branches.map((branch) => replaceCode(file, codeRangeOf(branch), returning(statementsOf(branch)))),
     ];
     const code = branches[0] ? codeOf(file, e.range, edits) : impossible;
-    const otherwise =
-      e.kind === 'if' && !branches[1]
-        ? replyWith('nil')
-        : e.kind === 'with' && !e.otherwise[0]
-          ? `other -> ${replyWith('other')}`
-          : undefined;
-    if (!otherwise) return code;
+    if (!((e.kind === 'if' && !branches[1]) || (e.kind === 'with' && !e.otherwise[0]))) return code;
+    const otherwise = e.kind === 'if' ? replyWith('nil') : `other -> ${replyWith('other')}`;
     if (/\bend$/.test(textOf(file, e.range))) return code.replace(/end$/, () => `else\n  ${otherwise}\nend`);
     const keyword = /,\s+do:\s+/.exec(code);
     const [head, body] = keyword ? [code.slice(0, keyword.index), code.slice(keyword.index + keyword[0].length)] : ['', ''];
     return head && !body.startsWith('(') ? `${head} do\n  ${body}\nelse\n  ${otherwise}\nend` : impossible;
   }
 
-  const body = returning(isNamed ? all.slice(1) : all)
+  const comments = isNamed && reads && next ? commentLinesIn(file, { start: reads.range.end, end: next.range.start }) : '';
+  const body = (comments + returning(isNamed ? all.slice(1) : all))
     .replace(/^( *)\{:ok, (\w+)\} = \{:ok, (.*)\}$/gm, '$1$2 = $3')
     .replace(/\{:reply, (\w+), \w+\} = /g, (match, reply, _, whole) =>
       hasWord(whole.replace(match, ''), reply) ? match : match.replace(`, ${reply},`, ', _,'),
     );
-  return body.includes(impossible)
-    ? undefined
-    : { body, scope, isUpdate: write.kind === 'Agent' && replies.every((each) => each === ':ok') };
+  return body.includes(impossible) ? undefined : { body, scope, isUpdate, repliesOk: replies.every((each) => each === ':ok') };
 }

@@ -1,13 +1,12 @@
 /** What a call asks of a GenServer or an Agent of the project, and what that process then does with its state, as templates. */
 
-import { isArgumentOf } from '../../../analysis/stores/agent-updates';
 import { calleeOf, described, perFunction, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
 import { bindingAt, bindingOf, boundTo, parameterOf, usesOfPattern } from '../../../analysis/values/bindings';
 import { ingredientsOf, resultsOf } from '../../../analysis/values/data-flow';
 import { nameInPattern } from '../../../analysis/values/pattern-matching';
-import { argumentsFor, defaultsOf, filled, type Slots, slot, templateOf } from '../../../analysis/values/templates';
+import { argumentsFor, defaultsOf, type Slots, slot, slotsIn, templateOf } from '../../../analysis/values/templates';
 import {
   type FileFacts,
   type FunctionClause,
@@ -59,7 +58,8 @@ const openingAfter = (file: FileFacts, range: Range): Opening => ({
   indentation: indentationAt(file.text, range.start),
 });
 
-export interface Request {
+/** A read or a write of a state, as a callback can do it in place of the call. */
+export interface Access {
   readonly call: Call;
   readonly kind: 'GenServer' | 'Agent';
   /** The module whose code names the process, and the one whose code that process runs. */
@@ -67,16 +67,19 @@ export interface Request {
   readonly home: string;
   /** The values for the slots of `target`, `timeout`, `args` and `result`. */
   readonly given: readonly (Expr | string | undefined)[];
-  readonly target: string;
-  readonly timeout: string | undefined;
-  /** The arguments of `handling`. */
-  readonly args: readonly string[];
+  /** The arguments of `handling`; by default those that are `given`. */
+  readonly args?: readonly string[] | undefined;
   /** What the call returns, with the slot `reply`. */
   readonly result: string;
   readonly handling: Handling;
+}
+
+export interface Request extends Access {
+  readonly target: string;
+  readonly timeout: string | undefined;
   /** Behind the client function that makes the request, and behind the clauses that answer it with a reply. */
   readonly afterClient: Opening | undefined;
-  readonly afterHandler: Opening | undefined;
+  readonly afterHandler?: Opening | undefined;
   readonly parameters: readonly (string | undefined)[];
 }
 
@@ -89,28 +92,14 @@ export function requestOf(code: Code, file: FileFacts, call: Call): Request | un
   const sent = isRequest(call) ? sentBy(file, call, () => undefined) : client?.sent;
   const front = client ? call.module : functionClauseOf(file, call)?.def.module.name;
   if (!sent || front === undefined) return undefined;
-  const items = client ? [] : messageOf(file, call).slice(1);
-  const given = client ? argumentsFor(call, client.defaults).map((arg, at) => arg ?? client.defaults[at]) : items;
-  const shared = {
-    ...sent,
-    call,
-    front,
-    given,
-    result: client?.result ?? slot('reply'),
-    afterClient: client?.after,
-    parameters: client?.names ?? [],
-  };
-  if (sent.handling) {
-    const args = given.map((_, at) => slot(at));
-    return { ...shared, kind: 'Agent', home: front, args, handling: sent.handling, afterHandler: undefined };
-  }
-  for (const home of [...sent.named, front]) {
-    const handler = serverOf(code, file, home)?.handlers.find(({ message }) => message === sent.message);
-    const args = client ? sent.args : items.map((_, at) => slot(at));
-    if (handler)
-      return handler.handling && { ...shared, kind: 'GenServer', home, args, handling: handler.handling, afterHandler: handler.after };
-  }
-  return undefined;
+  const { defaults, result = slot('reply'), after: afterClient, names: parameters = [] } = client ?? {};
+  const given = defaults ? argumentsFor(call, defaults).map((arg, at) => arg ?? defaults[at]) : messageOf(file, call).slice(1);
+  const shared = { target: sent.target, timeout: sent.timeout, call, front, given, result, afterClient, parameters };
+  if (sent.handling) return { ...shared, kind: 'Agent', home: front, handling: sent.handling };
+  const handlerIn = (home: string) => serverOf(code, file, home)?.handlers.find(({ message }) => message === sent.message);
+  const home = sent.named.find(handlerIn) ?? front;
+  const { handling, after: afterHandler } = handlerIn(home) ?? {};
+  return handling && { ...shared, kind: 'GenServer', home, args: client?.sent?.args, handling, afterHandler };
 }
 
 function messageOf(file: FileFacts, { module, args: [, given] }: Call): readonly Expr[] {
@@ -159,11 +148,12 @@ function describeClient(file: FileFacts, { clauses: [own, other] }: FunctionDef)
 
 const clientsIn = (file: FileFacts) => perFunction(file, (def) => describeClient(file, def));
 
-/** The slots of a clause that takes the state in this pattern. */
-function slotsOf(file: FileFacts, clause: Clause, isState: (variable: Expr) => boolean, outer: Slots): Slots {
+/** The slots of a clause whose last parameter is the state. */
+function slotsOf(file: FileFacts, clause: Clause, outer: Slots): Slots {
+  const state = new Set(clause.patterns.slice(-1).flatMap((pattern) => [...descendants(pattern)]));
   return (variable) => {
     const binding = bindingOf(file, variable) ?? bindingAt(file, variable);
-    if (!binding || !isState(variable)) {
+    if (!binding || !state.has(binding.at)) {
       const isOwn = binding && contains(clause.body.range, binding.at.range) && !/^[_&]/.test(binding.name);
       return isOwn ? `=${binding.name}` : outer(variable);
     }
@@ -183,8 +173,7 @@ function agentHandling(file: FileFacts, { name, args: [, fun, called, list] }: C
   if (fun?.kind === 'alias' && called?.kind === 'atom' && list?.kind === 'list')
     return done([], `${fun.name}.${called.value}(${[slot('state'), ...list.items.map((e) => templateOf(file, e, outer))].join(', ')})`);
   if (!clause) return undefined;
-  const isState = (variable: Expr): boolean => isArgumentOf(file, variable, clause);
-  const statements = statementsOf(clause.body).map((e) => templateOf(file, e, slotsOf(file, clause, isState, outer)));
+  const statements = statementsOf(clause.body).map((e) => templateOf(file, e, slotsOf(file, clause, outer)));
   return done(statements.slice(0, -1), statements.at(-1) ?? 'nil');
 }
 
@@ -201,7 +190,7 @@ function describeServer(file: FileFacts, module: ModuleDef) {
     const handling = (own.length === 1 ? inlined(file, last) : undefined) ?? delegated(own);
     return { message, handling, after: last.def.name === 'handle_call' ? openingAfter(file, last.clause.range) : undefined };
   });
-  return { handlers, functions: module.functions.map(({ name }) => name), logging: requireLogger(file, module) };
+  return { handlers, logging: requireLogger(file, module) };
 }
 
 /** The reply and the new state of each way out; undefined if one is anything else, such as a reply that is sent later. */
@@ -219,19 +208,11 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
   const [outcomes, items, statements] = [outcomesOf(own), tupleItems(clause.patterns[0]).slice(1), statementsOf(clause.body)];
   const last = statements.at(-1);
   if (!outcomes || !last || !checksTypes(clause) || items.some(({ kind }) => kind !== 'variable')) return undefined;
-  const parameter = (variable: Expr) => {
-    const source = bindingOf(file, variable)?.source;
-    return source?.from === 'parameter' ? source : undefined;
-  };
-  const slots = slotsOf(
-    file,
-    clause,
-    (variable) => parameter(variable)?.index === def.arity - 1,
-    (variable) => {
-      const [source, at] = [parameter(variable), items.indexOf(bindingOf(file, variable)?.at as Expr)];
-      return source && (at >= 0 ? at : 'unknown');
-    },
-  );
+  const slots = slotsOf(file, clause, (variable) => {
+    const binding = bindingOf(file, variable);
+    if (binding?.source.from !== 'parameter') return undefined;
+    return items.includes(binding.at) ? items.indexOf(binding.at) : 'unknown';
+  });
   // `value = …` just before `{:reply, value, state}` needs no name.
   const step = statements.at(-2);
   const [use, other] = step?.kind === 'match' ? usesOfPattern(file, step.pattern) : [];
@@ -247,10 +228,7 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
   const [only] = outcomes;
   if (!isKept && only?.at !== last) return undefined;
   const handling = { ...shared, reply: templateOf(file, last, slots, replies), state: isKept || !only ? undefined : template(only.state) };
-  const isKnown = (name: string): string | undefined => (name === 'unknown' ? undefined : 'name');
-  return [...handling.before, handling.reply, handling.state ?? ''].every((each) => filled(each, isKnown) !== undefined)
-    ? handling
-    : undefined;
+  return [...handling.before, handling.reply, handling.state ?? ''].flatMap(slotsIn).includes('unknown') ? undefined : handling;
 }
 
 /** A call of the callback itself, where it has several clauses, guards or patterns. */
@@ -259,14 +237,7 @@ function delegated(clauses: readonly FunctionClause[]): Handling | undefined {
   if (clauses.some((each) => !outcomesOf(each))) return undefined;
   const items = tupleItems(clause.patterns[0]).slice(1);
   const [message, state] = [tupleCode([`:${atomOrTagOf(clause.patterns[0])}`, ...items.map((_, at) => slot(at))]), slot('state')];
-  const isCall = def.arity === 3;
-  return {
-    before: [
-      isCall
-        ? `{:reply, ${slot('=reply')}, ${state}} = handle_call(${message}, ${slot('from')}, ${state})`
-        : `{:noreply, ${state}} = handle_cast(${message}, ${state})`,
-    ],
-    reply: isCall ? slot('=reply') : ':ok',
-    stateName: nameInPattern(clause.patterns.at(-1)),
-  };
+  const [reply, stateName] = [slot('=reply'), nameInPattern(clause.patterns.at(-1))];
+  if (def.name === 'handle_cast') return { before: [`{:noreply, ${state}} = handle_cast(${message}, ${state})`], reply: ':ok', stateName };
+  return { before: [`{:reply, ${reply}, ${state}} = handle_call(${message}, ${slot('from')}, ${state})`], reply, stateName };
 }

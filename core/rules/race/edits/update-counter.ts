@@ -28,9 +28,9 @@ import type { Suggestion } from '../../../lint/rule';
 import { contains, type TextEdit } from '../../../text/positions';
 import { beforeStep, columnOf, missingClauseOf, type Reading, type Row, rowWrittenBy, type Step } from '../analysis/ets-columns';
 import { mirrored, negated } from '../analysis/row-checks';
-import { hasTableOption, tableOf } from '../analysis/stores';
+import { isKeyedSet } from '../analysis/stores';
 
-export interface CounterEdit extends Omit<Suggestion, 'class'> {
+export interface CounterEdit extends Suggestion {
   /** It adds a constant, and nothing uses what was read. */
   readonly isPlain: boolean;
 }
@@ -41,7 +41,7 @@ interface Counter extends Reading {
   readonly row: Row;
   readonly section: Section;
   /** The columns that are added to, and those that get a value of their own. */
-  readonly sums: readonly [Sum, ...Sum[]];
+  readonly sums: readonly Sum[];
   readonly sets: readonly (readonly [at: number, value: Expr])[];
   /** The first of the sums. */
   readonly sum: Sum;
@@ -58,7 +58,8 @@ interface Sum extends Step {
   readonly at: number;
 }
 
-export function updateCounter(code: Code, file: FileFacts, update: LostUpdate): CounterEdit | undefined {
+/** `all` are the lost updates of the file. Without them, or if one would undo the count, the edit is only for the lab. */
+export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, all?: readonly LostUpdate[]): CounterEdit | undefined {
   const counter = counterOf(code, file, update);
   const tests = counter && testsBefore(counter);
   if (!counter || !tests || tests.length > 1) return undefined;
@@ -69,18 +70,15 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate): 
   const helpers = withoutHelpers(file, replaced, edits);
   return {
     title: 'Use :ets.update_counter',
+    class: all && isKeyedSet(file, update.write.store) && isWholeCounter(counter, all) ? 'fix' : 'lab',
     caveat: tests[0] ? 'A stored number beyond the limit becomes the limit.' : isConstant ? undefined : 'The amount must be an integer.',
     edits: [...edits, ...helpers],
     isPlain: isConstant && helpers.length === 0 && edits.every(({ newText }) => /^(?::ets\.update_counter\(.*\))?$/.test(newText)),
   };
 }
 
-/** Whether the table allows the count, and no other writer undoes it or stores a float. `all` are the lost updates of the file. */
-export function isWholeCounter(code: Code, file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
-  const counter = counterOf(code, file, update);
-  const table = update.write.store && tableOf(file, update.write.store);
-  if (!counter || (table && ['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, table, option)))) return false;
-  const { row, sums } = counter;
+/** Whether no other writer undoes the count or stores a float. */
+function isWholeCounter({ code, file, row, sums }: Counter, all: readonly LostUpdate[]): boolean {
   const mayBeSame = (other: Row): boolean => {
     const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
     return other.table === row.table && (own === undefined || theirs === undefined || own === theirs);
@@ -89,7 +87,7 @@ export function isWholeCounter(code: Code, file: FileFacts, update: LostUpdate, 
 }
 
 /** The rows of the lost updates that no `update_counter` can replace, and the columns that are given a float. */
-const obstaclesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>) => {
+const obstaclesIn = onceFor((all: readonly LostUpdate[], { code, file }: Pick<Counter, 'code' | 'file'>): readonly Row[] => {
   const rowsOf = (calls: readonly Call[]): readonly Row[] => calls.flatMap((call) => rowWrittenBy(code, file, call) ?? []);
   const fractional = rowsOf(callsTo(file, [':ets.insert/2'])).flatMap((row) => {
     const columns = new Map([...row.columns].filter(([, value]) => isFractional(definitionOf(file, value))));
@@ -103,8 +101,9 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
   if (!row || !section || !isWholeOf(statementOf(file, write), write)) return undefined;
   const columns = [...row.columns].map(([at, value]) => ({ at, value, old: columnOf(reading, value) }));
   if (columns.some(({ at, value, old }) => (old ? old.at !== at : dependsOn(file, value, read)))) return undefined;
-  const [sum, ...more] = columns.flatMap(({ at, old }) => (old?.step ? { at, ...old.step } : []));
-  if (!sum || [sum, ...more].some(({ by }) => ingredientsOf(file, by).some(isFractional))) return undefined;
+  const sums = columns.flatMap(({ at, old }) => (old?.step ? { at, ...old.step } : []));
+  const [sum] = sums;
+  if (!sum || sums.some(({ by }) => ingredientsOf(file, by).some(isFractional))) return undefined;
 
   const parent = parentOf(file, read);
   const lookup = parent?.kind === 'case' && contains(parent.range, write.range) ? parent : undefined;
@@ -118,7 +117,7 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
 
   const defaults = isFirst
     ? [...initial.columns].map(([at, value]) => {
-        const step = [sum, ...more].find((each) => each.at === at);
+        const step = sums.find((each) => each.at === at);
         return step ? beforeStep(file, value, step) : codeOf(file, value.range);
       })
     : columns.map(({ value, old }) => (old ? old.missing : codeOf(file, value.range)));
@@ -127,19 +126,7 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
   if (hasDefault && (defaults.includes(undefined) || !(isFirst || row.inserts) || /^nil$|\d\.\d/.test(start ?? ''))) return undefined;
   const sets = columns.flatMap(({ at, value, old }) => (old ? [] : [[at, value] as const]));
   const ifMissing = hasDefault ? [`{${[row.key, ...defaults].join(', ')}}`] : [];
-  return {
-    ...reading,
-    write,
-    row,
-    section,
-    sums: [sum, ...more],
-    sum,
-    sets,
-    lookup,
-    first: isFirst ? missing : undefined,
-    ifMissing,
-    start,
-  };
+  return { ...reading, write, row, section, sums, sum, sets, lookup, first: isFirst ? missing : undefined, ifMissing, start };
 }
 
 const isFractional = (e: Expr): boolean => e.kind === 'float' || (e.kind === 'binary' && e.operator === '/');
@@ -192,7 +179,7 @@ function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
 
 /** The count takes the place of the write, and binds what later code uses. The statements that led up to the sum go. */
 function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
-  const { file, read, write, row, section, sums, lookup, first } = counter;
+  const { file, read, write, row, section, sums, sum, lookup, first } = counter;
   const own = lookup?.clauses.find(({ body }) => contains(body.range, write.range));
   const statements = own ? statementsOf(own.body) : section.statements;
   const written = statementOf(file, write);
@@ -207,9 +194,9 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
     usesOf(file, binding).filter(({ range }) => ![...steps, written].some((e) => contains(e.range, range)));
   const bindings = [...steps, ...(own?.patterns ?? [])].flatMap((e) => [...descendants(e)].flatMap((part) => bindingAt(file, part) ?? []));
   const uses = bindings.flatMap(remaining);
-  const [sum, second] = sums;
   const isSum = (e: Expr | undefined): boolean => isSumOf(counter, e);
-  if (uses.some((use) => second || use.range.start < written.range.start || columnOf(counter, use)?.at !== sum.at)) return undefined;
+  if (uses.some((use) => sums.length > 1 || use.range.start < written.range.start || columnOf(counter, use)?.at !== sum.at))
+    return undefined;
   const repeated = uses.map((use) => parentOf(file, use)).filter((e): e is Expr => e?.kind === 'binary' && isSum(e));
   const olds = uses.filter((use) => !isSum(use) && !repeated.includes(parentOf(file, use) as Expr));
   const named = uses.find(isSum)?.name;
@@ -274,22 +261,21 @@ function endsAlike(counter: Counter): boolean {
 
 /** Whether `e` is the new value of the first sum. */
 function isSumOf(counter: Counter, e: Expr | undefined): boolean {
-  const [{ at, step } = { at: 0, step: undefined }, [sum]] = [columnOf(counter, e), counter.sums];
+  const [{ at, step } = { at: 0, step: undefined }, { sum }] = [columnOf(counter, e), counter];
   return at === sum.at && step?.subtracts === sum.subtracts && sameValue(counter.file, step.by, sum.by);
 }
 
 /** Where the first call does something of its own, the `case` stays and matches on the old number. */
 function countInCase(counter: Counter): readonly TextEdit[] | undefined {
-  const [sum, second] = counter.sums;
-  if (second || sum.by.kind !== 'integer') return undefined;
+  const { sum, sums } = counter;
+  if (sums.length > 1 || sum.by.kind !== 'integer') return undefined;
   return caseOnOld(counter, undone(counter.file, adding(counter), sum), (old) => old);
 }
 
 /** A step of one towards a limit. `update_counter` stops at that limit itself, and returns the old number for the check that follows. */
 function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefined {
-  const { code, file, read, write, section, sums, sets, lookup, start } = counter;
-  const [sum, second] = sums;
-  const limit = !second && sets.length === 0 && sum.by.kind === 'integer' && sum.by.value === 1 ? limitOf(counter, test) : undefined;
+  const { code, file, read, write, section, sums, sum, sets, lookup, start } = counter;
+  const limit = !sums[1] && sets.length === 0 && sum.by.kind === 'integer' && sum.by.value === 1 ? limitOf(counter, test) : undefined;
   // A missing row that is refused would be inserted.
   if (limit === undefined || limit === start) return undefined;
   const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${amountOf(file, sum)}, ${limit}, ${limit}}]`;

@@ -3,15 +3,24 @@
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingAt } from '../../../analysis/values/bindings';
-import { branchesOf } from '../../../analysis/values/data-flow';
+import { branchesAround, branchesOf } from '../../../analysis/values/data-flow';
+import { statementOf } from '../../../analysis/values/result-branches';
+import { slot } from '../../../analysis/values/templates';
 import type { FileFacts } from '../../../elixir/facts';
-import { type Expr, isAtom, isVariable, statementsOf } from '../../../elixir/ir';
-import { assigned, codeOf, commentLinesIn, fnOf, replaceCode } from '../../../lint/edits/code';
-import { freshName } from '../../../lint/edits/names';
+import { type Expr, isAtom } from '../../../elixir/ir';
+import { assigned, codeOf, fnOf, replaceCode } from '../../../lint/edits/code';
 import { exportsOf, exprsOf, isKnownBefore, type Section, withResult } from '../../../lint/edits/sections';
 import type { Suggestion } from '../../../lint/rule';
-import { contains, type TextEdit } from '../../../text/positions';
+import { contains } from '../../../text/positions';
+import { bodyOf } from './state-callback';
+
+/** A lost update, and the statements from its read to its write. */
+export interface Subject {
+  readonly code: Code;
+  readonly file: FileFacts;
+  readonly update: LostUpdate;
+  readonly section: Section;
+}
 
 export interface UpdateFunctions {
   /** Both return what the write returns, or else what their function does. */
@@ -19,67 +28,39 @@ export interface UpdateFunctions {
   readonly getAndUpdate?: string | undefined;
   /** The arguments before the function. */
   readonly place: readonly Expr[];
-  /** The code for what was read, given the function's argument, where that is not the argument itself. */
-  read?(argument: string): string;
+  /** Code for what the read returns where the function is given `nil`. */
+  readonly fallback?: string | undefined;
   readonly caveat?: string;
 }
 
 /** Withheld where the code would block or crash the process that then runs it. */
-export function updateFunctionSuggestion(
-  code: Code,
-  file: FileFacts,
-  { read, write }: LostUpdate,
-  given: Section,
-  how: UpdateFunctions,
-): Suggestion | undefined {
+export function updateFunctionSuggestion({ code, file, update, section: given }: Subject, how: UpdateFunctions): Suggestion | undefined {
+  const { read, write } = update;
   const section = withResult(file, given);
   const { statements, range } = section;
-  const [first, last] = [statements[0] as Expr, statements.at(-1) as Expr];
-  const exprs = exprsOf(section);
   const isForeign = (e: Expr) =>
     e.kind === 'call' && e !== read.call && e !== write.call && (!isPureCall(code, e) || /^(?:raise|throw|exit|self)$/.test(e.name));
-  if (exprs.some(isForeign) || !how.place.every((e) => isKnownBefore(file, e, section))) return undefined;
+  if (exprsOf(section).some(isForeign) || !how.place.every((e) => isKnownBefore(file, e, section))) return undefined;
 
-  // `n = Store.get(key)` names the argument.
-  const named = first.kind === 'match' && first.value === read.call && first.pattern.kind === 'variable' ? first.pattern.name : undefined;
-  const isBoundOnce = exprs.filter((e) => isVariable(e, named) && bindingAt(file, e)).length === 1;
-  const next = named && isBoundOnce && !how.read ? statements[1] : undefined;
-  const argument = next && named ? named : freshName(file, read.call, 'current');
-  const [current, written] = [how.read?.(argument) ?? argument, codeOf(file, write.value.range)];
-  const stored = written.replace(codeOf(file, read.call.range), () => current);
+  // Only `:ok` is known to be what the write returns, and a branch that is not written out must not store anything.
+  const written = statementOf(file, write.call);
+  if (written !== write.call && !(written.kind === 'match' && written.value === write.call && isAtom(written.pattern, 'ok')))
+    return undefined;
+  const isPartial = (e: Expr): boolean => e.kind === 'with' || (e.kind === 'if' && !branchesOf(e)[1]);
+  if ([...branchesAround(file, written)].some(({ branch }) => contains(range, branch.range) && isPartial(branch))) return undefined;
 
-  const commentsIn = (from: Expr, to: Expr): string => commentLinesIn(file, { start: from.range.end, end: to.range.start });
-  const isWrite = (e: Expr): boolean => e === write.call || (e.kind === 'match' && e.value === write.call && isAtom(e.pattern, 'ok'));
-  const isPlain = isWrite(last) && section.exports.length === 0 && how.update !== undefined;
-  const results = isWrite(last)
-    ? [replaceCode(file, last.range, isPlain ? stored : `{${section.exports.length > 0 ? exportsOf(section) : ':ok'}, ${stored}}`)]
-    : section.exports.length === 0 && resultEdits(statements);
+  // The function is written like that of an Agent whose state is the stored value.
+  const [state, agent] = [slot('state'), { kind: 'Agent', front: '', home: '', result: slot('reply') } as const];
+  const reply = how.fallback ? `if(is_nil(${state}), do: ${how.fallback}, else: ${state})` : state;
+  const get = { ...agent, call: read.call, given: [], handling: { before: [], reply, stateName: 'current' } };
+  const put = { ...agent, call: write.call, given: [write.value], handling: { before: [], reply: ':ok', state: slot(0) } };
+  const exports = section.exports[0] && exportsOf(section);
+  const isLast = written === statements.at(-1);
+  const isPlain = isLast && !exports && how.update !== undefined;
   const name = isPlain ? how.update : how.getAndUpdate;
-  if (!results || !name) return undefined;
-
-  /** Each way out returns its result together with the new value, or with the old one. */
-  function resultEdits(body: readonly Expr[]): readonly TextEdit[] | undefined {
-    const [end, before] = [body.at(-1) as Expr, body.at(-2)];
-    const pair = (value: string) => `{${codeOf(file, end.range)}, ${value}}`;
-    if (isWrite(end)) return [replaceCode(file, end.range, `{:ok, ${stored}}`)];
-    if (before && isWrite(before))
-      return [replaceCode(file, { start: before.range.start, end: end.range.end }, commentsIn(before, end) + pair(stored))];
-    if (!body.some((e) => contains(e.range, write.call.range))) return [replaceCode(file, end.range, pair(argument))];
-    const branches =
-      end.kind === 'if' ? [end.consequent, end.alternative] : /^(?:case|cond)$/.test(end.kind) ? branchesOf(end) : [undefined];
-    const edits = branches.map((branch) => branch && resultEdits(statementsOf(branch)));
-    return contains(end.range, write.call.range) && edits.every(Boolean) ? edits.flatMap((each) => each ?? []) : undefined;
-  }
-  const reads = next || contains(write.call.range, read.call.range) ? [] : [replaceCode(file, read.call.range, current)];
-  const body =
-    (next ? commentsIn(first, next) : '') + codeOf(file, { start: (next ?? first).range.start, end: range.end }, [...reads, ...results]);
-  const args = [...how.place.map((e) => codeOf(file, e.range)), fnOf(argument, body)];
-  const call = `${name}(${args.join(', ')})`;
-  const bound = section.exports.length === 0 ? call : assigned(exportsOf(section), call);
-  return {
-    title: `Read and write in one ${name.replace(/^.*\./, '')}`,
-    caveat: how.caveat,
-    class: 'fix',
-    edits: [replaceCode(file, range, bound)],
-  };
+  const made = bodyOf({ file, requests: [get, put], writes: new Set([write.call]), tails: [], exports }, statements, put, isPlain);
+  if (!made || !name || (exports && !isLast)) return undefined;
+  const call = `${name}(${[...how.place.map((e) => codeOf(file, e.range)), fnOf(made.scope.state, made.body)].join(', ')})`;
+  const edits = [replaceCode(file, range, exports ? assigned(exports, call) : call)];
+  return { title: `Read and write in one ${name.replace(/^.*\./, '')}`, caveat: how.caveat, class: 'fix', edits };
 }
