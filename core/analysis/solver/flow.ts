@@ -77,15 +77,22 @@ interface Way<Found> {
 const legLimit = 40;
 const callLimit = 3;
 
+interface Linking<Found> {
+  /** Whether a function of another file is worth parsing for this part. By default each is. */
+  enters?(code: Code, name: string, path: Selectors): boolean;
+  /** Tells apart the sources at one expression. By default only the first is kept. */
+  keyOf?(found: Found): string;
+}
+
 /** The name tells flows apart in the cache, so define each once, at the top level. */
-export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<Found> {
+export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Found>): ProjectFlow<Found> {
   function legsIn(file: FileFacts, [port, path]: Question, local = flow): readonly Leg<Found>[] {
     if (port.kind === 'expression') return [legOf(file, flow, each([file.byId[port.id]], path), [])];
     const call = port.kind === 'resumed' ? file.byId[port.call] : undefined;
     const [parts, frames] =
       port.kind === 'resumed'
         ? [each([call?.kind === 'call' ? call.args[port.index] : undefined], path), port.frames]
-        : partsAt(file, port, path);
+        : partsAt(file, port, path, flow);
     return parts.length > 0 ? [legOf(file, local, parts, frames)] : [];
   }
 
@@ -109,13 +116,14 @@ export function defineFlow<Found>(name: string, flow: Flow<Found>): ProjectFlow<
     for (const { leg, before, exit, callers } of ways) {
       const exprOf = ({ id }: Reached) => (leg.file === file?.path ? file.byId[id] : undefined);
       for (const source of leg.sources) {
-        const [expr, key, path] = [exprOf(source), `${leg.file} ${source.id}`, [...before, ...source.path]];
+        const [expr, key, path] = [exprOf(source), `${leg.file} ${source.id} ${flow.keyOf?.(source.found)}`, [...before, ...source.path]];
         if (!sources.has(key)) sources.set(key, { found: source.found, at: path.at(-1) as Place, expr, exit: exit ?? expr, path });
       }
       for (const end of leg.ends) {
         step();
         const [port, path = []] = end.port ?? [];
-        const isCut = ways.length > legLimit || (port?.kind === 'result' && callers.length >= callLimit);
+        if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) continue;
+        const isCut = ways.length > legLimit || (port?.kind === 'result' && callers.length >= Math.max(callLimit, flow.frames ?? 0));
         if (!port || !code || isCut || flow.crosses?.includes(port.kind) === false) {
           if (!end.isSupplied || isCut) ends.add(end.kind);
           continue;

@@ -36,8 +36,8 @@ export interface Section {
   readonly write: Call;
   /** The write is a dirty operation, which a transaction of Mnesia does not cover. */
   readonly isDirty?: boolean;
-  /** Whether a lock on rows of this schema protects the write. By default any does. */
-  readonly isProtectedBy?: ((schema: string) => boolean) | undefined;
+  /** Whether a lock on rows of this schema protects the write. By default any does. `lock` is given if the write's own clause takes it. */
+  readonly isProtectedBy?: ((schema: string, lock?: Expr) => boolean) | undefined;
 }
 
 export interface Around {
@@ -80,7 +80,10 @@ function lockBefore(code: Code, file: FileFacts, clause: Part, section: Section)
   const { reads, write } = section;
   const alike = [undefined, ...ancestorsOf(file, write)].flatMap((transaction) => candidatesIn(clause, file).get(transaction) ?? []);
   const isBeforeRead = (e: Expr): boolean => reads.some((read) => e === read || precedes(file, e, read));
-  const locks = alike.flatMap((all) => (all[0] && protects(section, taken(code, file, all[0], 'held')) && all.find(isBeforeRead)) || []);
+  const locks = alike.flatMap((all) => {
+    const scopes = all[0] ? taken(code, file, all[0], 'held') : [];
+    return (protects(section, scopes) && all.find((e) => protects(section, scopes, e) && isBeforeRead(e))) || [];
+  });
   return locks.sort((a, b) => a.id - b.id)[0];
 }
 
@@ -136,8 +139,8 @@ function taken(code: Code, file: FileFacts, e: Expr, kind: LockKind, hops?: numb
   return e.kind === 'call' || e.kind === 'capture' ? locksBehind(code, askedBy(file, e), [kind], hops) : [];
 }
 
-const protects = ({ isProtectedBy }: Section, scopes: readonly string[]): boolean =>
-  scopes.some((scope) => scope === '' || (isProtectedBy?.(scope) ?? true));
+const protects = ({ isProtectedBy }: Section, scopes: readonly string[], lock?: Expr): boolean =>
+  scopes.some((scope) => scope === '' || (isProtectedBy?.(scope, lock) ?? true));
 
 function isolates(code: Code, file: FileFacts, runner: Call, isDirty: boolean): boolean {
   const kind = lockKindOf(file, runner);

@@ -3,8 +3,9 @@ import { requests } from '../../analysis/calls/external-effects';
 import { ownProcessOf, ranked } from '../../analysis/ranking';
 import { guardAt } from '../../analysis/stores/guards';
 import { transactionAround } from '../../analysis/stores/locks';
-import { described } from '../../analysis/summaries/descriptions';
+import { described, perFunction } from '../../analysis/summaries/descriptions';
 import { type Code, codeAround, onceInCode } from '../../analysis/summaries/project-code';
+import { bodiesOf, exprsRunBy } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
@@ -12,6 +13,7 @@ import { type Uniqueness, uniquenessIn } from '../../project/indexes';
 import type { ProjectFacts } from '../../project/project';
 import { stakeOfInsert } from './analysis/repeated-steps';
 import { type ConditionalInsert, conditionalInserts, insertText, searchText } from './analysis/repo-conditional-inserts';
+import { fieldOf } from './analysis/row-checks';
 import { schemasDefinedIn } from './analysis/schemas';
 import { firstRowSuggestions } from './edits/upsert';
 
@@ -28,12 +30,16 @@ export default {
       const clause = functionClauseOf(file, insert);
       if (!clause) continue;
       const { table, key } = described(file, project?.code, found.schema, schemasDefinedIn) ?? {};
-      const index = uniquenessOf(project, table, found, key?.name);
+      const added = described(file, project?.code, { module: found.repo, name: 'prepare_query', arity: 3 }, columnsNamedIn);
+      const index = uniquenessOf(project, table, found, key?.name, added);
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, refusal(isSafe)) : undefined;
-      const isLong = isSafe === false && !isByQuery && waitsMeanwhile(codeAround(file, project), file, clause.clause.body, found);
-      const stake = isSafe === false && !isByQuery ? stakeOfInsert(file, project, found) : undefined;
+      // `prepare_query/3` may add the index's other columns through code that is out of sight.
+      const isCertain =
+        isSafe === false && !isByQuery && !(index?.kind === 'wider' && project?.code.functionsNamed(`${found.repo}.prepare_query`)[0]);
+      const isLong = isCertain && waitsMeanwhile(codeAround(file, project), file, clause.clause.body, found);
+      const stake = isCertain ? stakeOfInsert(file, project, found) : undefined;
       // `FOR UPDATE` locks nothing where the lookup finds no row.
       const race = { write: insert, checked: [asked], stake, isProtectedBy: (locked: string) => locked !== found.schema };
       yield ranked(file, project, race, {
@@ -69,18 +75,24 @@ function waitsMeanwhile(code: Code, file: FileFacts, body: Expr, { asked, insert
 
 const knownRequests = onceInCode<Expr, readonly number[]>();
 
+/** The fields and keys that each function names, itself or in the file's functions that it calls. */
+const columnsNamedIn = (file: FileFacts) =>
+  perFunction(file, (def) => exprsRunBy(file, bodiesOf(def)).flatMap((e) => fieldOf(file, e) ?? (e.kind === 'atom' ? e.value : [])));
+
 /** `id` is the primary key as `Repo.get` calls it, and `key` that of `@primary_key {:code, :string, []}`. */
 function uniquenessOf(
   project: ProjectFacts | undefined,
   table: string | undefined,
   { columns, isNarrowed }: ConditionalInsert,
   key: string | undefined,
+  added: readonly string[] = [],
 ): Uniqueness | undefined {
   if (table === undefined || !columns) return undefined;
   if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique', columns: [key ?? 'id'] };
   const found = project && uniquenessIn(project, table, columns);
+  if (!project || found?.kind !== 'wider') return found;
   // A query, or the repository itself, may ask for the other columns of the index.
-  return found?.kind === 'wider' && (isNarrowed || project?.code.mentions('prepare_query')) ? { kind: 'other' } : found;
+  return isNarrowed || uniquenessIn(project, table, [...columns, ...added])?.columns ? { kind: 'other' } : found;
 }
 
 function consequenceOf(index: Uniqueness | undefined, isByQuery: boolean): string {

@@ -22,15 +22,17 @@ import { childOptionsIn, keyOf, type Place, placeRead, storedBy, tagIn, writesTo
 
 /**
  * What a rule says of its values. Each function is asked about the part `path` of `e`, for every expression on the way, in this order. A parameter or
- * a received message is visited as its whole pattern.
+ * a received message is visited as its whole pattern. `isEntered` is true inside a call that the way has entered.
  */
 export interface Flow<Found> {
   /** A barrier: the value is not followed past it. */
   stopAt?(file: FileFacts, e: Expr, path: Selectors): boolean;
   /** A source: what there is to say of it. It is not followed further. */
-  from?(file: FileFacts, e: Expr, path: Selectors): Found | false | undefined;
+  from?(file: FileFacts, e: Expr, path: Selectors, isEntered?: boolean): Found | false | undefined;
   /** A step of the rule's own, in place of the usual one. */
   through?(file: FileFacts, e: Expr, path: Selectors): readonly Part[] | undefined;
+  /** Where a way goes on in a function that it enters, in place of the function's results. */
+  inside?(file: FileFacts, def: FunctionDef, path: Selectors): readonly Part[];
   /** Where a way would end, except at a barrier: the parts with which it goes on. */
   beyond?(file: FileFacts, end: End): readonly Part[] | undefined;
   /** The kinds of ports through which it is followed into other files. All by default; each costs the parsing of those files. */
@@ -122,12 +124,13 @@ export const parametersAt = (def: FunctionDef, position: number, arity: number):
   def.clauses.flatMap(({ clause }) => clause.patterns.filter((_, index) => positionOf(def, index, arity) === position));
 
 /** What a file passes into a port, and the frame in which that stands. */
-export function partsAt(file: FileFacts, port: Port, path: Selectors): readonly [readonly Part[], Frame[]] {
+export function partsAt(file: FileFacts, port: Port, path: Selectors, flow?: Flow<unknown>): readonly [readonly Part[], Frame[]] {
   if (port.kind === 'caller') return [[], []];
   if (port.kind === 'result') {
     const module = findModule(file, port.module);
     const def = module && findFunction(module, port.name, port.arity);
-    return [each(bodiesOf(def), path), def ? [{ def: idOf(def), call: undefined, arity: port.arity }] : []];
+    if (!def) return [[], []];
+    return [flow?.inside?.(file, def, path) ?? each(bodiesOf(def), path), [{ def: idOf(def), call: undefined, arity: port.arity }]];
   }
   if (port.kind === 'argument') {
     const passed = callsTo(file, [`${port.module}.${port.name}/${port.arity}`]).map(({ args }) => args[port.index]);
@@ -169,7 +172,7 @@ class Tracer<Found> {
       else if (this.hasTooManyPaths(at)) this.widen(at);
       else if (flow.stopAt?.(file, e, path)) this.end('barrier', at);
       else {
-        const found = flow.from?.(file, e, path);
+        const found = flow.from?.(file, e, path, at.frames.length > 0);
         if (found !== undefined && found !== false) sources.push({ found, at });
         else this.add([...(flow.through?.(file, e, path) ?? this.inputsOf(at)), ...(flow.besides?.(file, e, path) ?? [])], at, at.frames);
       }
@@ -312,7 +315,7 @@ class Tracer<Found> {
       const frame = { def: idOf(def), call: call.id, arity: call.args.length };
       const isNew = frames.length < (this.flow.frames ?? 3) && frames.every((other) => other.def !== frame.def);
       const bodies = clausesCalledBy(file, call).map(({ body }) => body);
-      return this.add(each(bodies, path), at, isNew ? [...frames, frame] : frames);
+      return this.add(this.flow.inside?.(file, def, path) ?? each(bodies, path), at, isNew ? [...frames, frame] : frames);
     }
     const read = placeRead(file, call, path);
     if (read) return [...this.ofPlace(at, read.place, read.path), ...(read.fallback ?? [])];

@@ -6,6 +6,7 @@ import {
   findIn,
   isCall,
   libraryOf,
+  type Search,
   schemasIn,
   schemasNamed,
   schemasOf,
@@ -16,7 +17,7 @@ import { sourceOf } from '../../../analysis/sources/project-sources';
 import { cacheChangedBy, contentsOf } from '../../../analysis/stores/local-caches';
 import { schemaOf } from '../../../analysis/stores/queries';
 import { type Code, codeAround, onceForName } from '../../../analysis/summaries/project-code';
-import { behaviourTaking, type Step } from '../../../analysis/summaries/summary';
+import { behaviourTaking, type Step, type Summary } from '../../../analysis/summaries/summary';
 import { type Binding, bindingOf } from '../../../analysis/values/bindings';
 import { calledFunction, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { collect, type FileFacts, findFunction, functionClauseOf, functionsIn, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
@@ -90,11 +91,11 @@ const tells = searchFor(broadcastWords, (code, step, at) => step.args.at(-1)?.on
 export const writes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing));
 const changes = searchFor(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changing));
 
-/** Writes that a transaction of this Repo holds back, and those of them that change a row which others may know. */
-const heldBy = onceByName((repo) => ({
-  writes: searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing, repo)),
-  changes: searchFor(/[Rr]epo/, (_, step) => isWrite(step, changing, repo)),
-}));
+const heldSearches = onceForName<Search>();
+
+/** The writes that a transaction of this Repo holds back. */
+const heldBy = (code: Code, repo: string, does: typeof writing): Search =>
+  heldSearches(code, `${repo} ${does === writing}`, () => searchFor(/[Rr]epo/, (_, step) => isWrite(step, does, repo)));
 
 /** To follow every call costs time, and most projects have no such cache. */
 const clearedBy = (code: Code, file: FileFacts, e: Expr) => (cacheWords.some(code.mentions) ? findIn(clears, code, file, e) : undefined);
@@ -114,17 +115,18 @@ export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): re
   const found = [...clearedBeforeWrite(file, code)];
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
   for (const { body, steps, repo } of transactionsIn(file)) {
-    const held = heldBy(repo);
     // A message that only names a row is the stronger evidence.
     const telling = findIn(tells, code, file, body) ? tells : broadcasts;
     for (const at of statementsIn(body)) {
-      if (isAnswer(at) && findIn(held.writes, code, file, body)) found.push({ kind: 'answered in transaction', body, at });
+      if (isAnswer(at) && findIn(heldBy(code, repo, writing), code, file, body)) found.push({ kind: 'answered in transaction', body, at });
       const does = clearedBy(code, file, at) ?? findIn(clearsOwn, code, file, at);
       const told = does ? undefined : findIn(telling, code, file, at);
       if (!does && !told) continue;
       // A row that is new was in no cache.
-      const isHeld = (e: Expr) => findIn(does ? held.changes : held.writes, code, file, e);
-      const isEarly = findIn(writes, code, file, at) ? isHeld(at) : isHeld(body) || steps.some((step) => writesInStep(step, isHeld, !does));
+      const matters = does ? changing : writing;
+      const isHeld = (e: Expr | undefined) => e && findIn(heldBy(code, repo, matters), code, file, e);
+      const writesInStep = (step: Call) => (step.name === 'run' ? isHeld(step.args[2]) : matters(step));
+      const isEarly = findIn(writes, code, file, at) ? isHeld(at) : isHeld(body) || steps.some(writesInStep);
       if (!isEarly || (does && reported.has(calledFunction(file, at)))) continue;
       if (does) found.push({ kind: 'cleared in transaction', body, at, does });
       else if (told) found.push({ kind: 'told in transaction', body, at, does: told });
@@ -176,12 +178,6 @@ export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Captur
 
 const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
 
-/** Whether a step of an `Ecto.Multi` writes: `Ecto.Multi.update`, or the function of `Ecto.Multi.run`. */
-function writesInStep({ module, name, args }: Call, isHeld: (e: Expr) => unknown, orInserts: boolean): boolean {
-  if (name === 'run') return args[2] !== undefined && isHeld(args[2]) !== undefined;
-  return (orInserts ? writing : changing)({ module, name });
-}
-
 /** The outermost calls in the code. */
 export function statementsIn(code: Expr): readonly Call[] {
   return code.kind === 'call' ? [code] : children(code).flatMap(statementsIn);
@@ -195,19 +191,17 @@ function clearedBeforeWrite(file: FileFacts, code: Code): readonly Early[] {
       const clearing = calls.flatMap((at) => {
         const does = clearedBy(code, file, at);
         // What writes a row of its own clears the cache for that one.
-        return does && !findIn(writes, code, file, at) && !clearsOwnEntry(at, does) ? [{ at, does }] : [];
+        return does && !findIn(writes, code, file, at) && !clearsOwnEntry(at, does) ? { at, does, cache: cacheChangedBy(code, does) } : [];
       });
       const writing =
         clearing.length > 0 ? calls.filter((call) => findIn(changes, code, file, call, 1) && !clearedBy(code, file, call)) : [];
       const last = writing.at(-1);
-      const after = last ? clearing.filter(({ at }) => at === last || precedes(file, last, at)) : [];
-      const writesFor = onceByName((cache) => writing.filter((write) => mayHoldRowsOf(code, file, cache, write)));
+      const after = clearing.filter(({ at }) => last && precedes(file, last, at));
+      const caches = new Set(clearing.map(({ cache }) => cache));
+      const writesFor = new Map([...caches].map((cache) => [cache, writing.filter((write) => mayHoldRowsOf(code, file, cache, write))]));
       const early = clearing.find(
         (each) =>
-          last !== undefined &&
-          writesFor(cacheChangedBy(code, each.does) ?? '').some(
-            (write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write),
-          ) &&
+          writesFor.get(each.cache)?.some((write) => precedes(file, each.at, write) && ofOneThing(file, each.at, write)) &&
           !after.some((late) => clearsAgain(file, each, late)),
       );
       return early ? [{ kind: 'cleared before write', ...early, write: last }] : [];
@@ -228,15 +222,9 @@ function clearsOwnEntry(at: Call, does: CallSite): boolean {
 
 /** Whether the later one does the same: through the same function, or for the same cache. */
 function clearsAgain(file: FileFacts, early: Clearing, late: Clearing): boolean {
-  if (isSame(early.does, late.does)) return true;
-  const [[cache], [other]] = [early.at.args, late.at.args];
-  return (
-    isCall(early.does, early.at) &&
-    isCall(late.does, late.at) &&
-    cache !== undefined &&
-    other !== undefined &&
-    sameValue(file, cache, other)
-  );
+  if (early.does.function === late.does.function && early.does.at === late.does.at) return true;
+  const [cache, other] = [early, late].map(({ does, at }) => (isCall(does, at) ? at.args[0] : undefined));
+  return cache !== undefined && other !== undefined && sameValue(file, cache, other);
 }
 
 /** Those that the callee names, and the one that its first argument is built from: `Visit |> where(…) |> Repo.delete_all()`. */
@@ -249,13 +237,9 @@ function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet
 const schemasHeld = onceForName<readonly string[]>();
 
 /** False if the schemas of the write and those that fill the cache are known, and differ. */
-function mayHoldRowsOf(code: Code, file: FileFacts, cache: string, write: Call): boolean {
-  const held =
-    cache === ''
-      ? []
-      : schemasHeld(code, cache, () => [
-          ...new Set(contentsOf(code, cache).fillers.flatMap((fn) => [...schemasIn(code, fn, new Set(['reads rows']))])),
-        ]);
+function mayHoldRowsOf(code: Code, file: FileFacts, cache: string | undefined, write: Call): boolean {
+  const schemasRead = (fn: Summary) => [...schemasIn(code, fn, new Set(['reads rows']))];
+  const held = cache ? schemasHeld(code, cache, () => [...new Set(contentsOf(code, cache).fillers.flatMap(schemasRead))]) : [];
   if (held.length === 0) return true;
   const written = schemasChangedBy(code, file, write);
   return written.size === 0 || held.some((schema) => written.has(schema));
@@ -273,14 +257,3 @@ const bindingsBehind = onceFor((call: Call, file: FileFacts): ReadonlySet<Bindin
   const parts = [...reachedFrom(call.args, (e) => (refers(e) ? [] : inputsOf(file, e)))];
   return new Set(parts.flatMap((e) => (e.kind === 'variable' && !behaviourTaking(e) && bindingOf(file, e)) || []));
 });
-
-function onceByName<Answer>(answer: (name: string) => Answer): (name: string) => Answer {
-  const known = new Map<string, Answer>();
-  return (name) => {
-    const before = known.get(name) ?? answer(name);
-    known.set(name, before);
-    return before;
-  };
-}
-
-const isSame = (a: CallSite, b: CallSite): boolean => a.function === b.function && a.at === b.at;

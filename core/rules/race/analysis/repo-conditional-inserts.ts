@@ -14,8 +14,20 @@ import { functionsWhere, namesOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo, readsOneRow } from './commits';
 
+interface Search {
+  readonly repo: string | undefined;
+  readonly schema: string;
+  /** The columns that are searched by, where they are known. */
+  readonly columns: readonly string[] | undefined;
+  /** It searches a query, which may ask for more columns. */
+  readonly isNarrowed: boolean;
+  /** The columns are those of a `where`. Such a lookup may tolerate duplicates. */
+  readonly isByQuery: boolean;
+  readonly absent: 'nil' | 'false';
+}
+
 /** A search for a row, and the insert of one of the same schema where it finds none. */
-export interface ConditionalInsert {
+export interface ConditionalInsert extends Search {
   /** What is written in the function: the search itself, or a function of the project that only does that. */
   readonly asked: Call;
   readonly insert: Call;
@@ -25,17 +37,6 @@ export interface ConditionalInsert {
   readonly raises: boolean;
   /** It says what to do about a conflict, or may do so in options that are not known. */
   readonly isUpsert: boolean;
-  readonly schema: string;
-  /** The columns that are searched by, where they are known. */
-  readonly columns: readonly string[] | undefined;
-  /** It searches a query, which may ask for more columns. */
-  readonly isNarrowed: boolean;
-  /** The columns are those of a `where`. Such a lookup may tolerate duplicates. */
-  readonly isByQuery: boolean;
-}
-
-interface Search extends Pick<ConditionalInsert, 'schema' | 'columns' | 'isNarrowed' | 'isByQuery'> {
-  readonly absent: 'nil' | 'false';
 }
 
 export const searchText = new RegExp(String.raw`epo\.(?:${namesOf(functionsWhere(({ oneRow }) => oneRow)).join('|')}|exists)\b(?!!)`);
@@ -97,7 +98,7 @@ function searchOf(file: FileFacts, call: Call, code?: Code): Search | undefined 
   const { schema, columns: tested } = queryOf(file, queryable, code);
   const given = call.name === 'get' ? ['id'] : keys.length > 0 ? [...optionsIn(file, by).keys()] : undefined;
   const [isByQuery, isNarrowed] = [!call.name.startsWith('get'), !queryable || definitionOf(file, queryable).kind !== 'alias'];
-  return schema ? { schema, columns: isByQuery ? tested : given, absent, isNarrowed, isByQuery } : undefined;
+  return schema ? { repo: call.module, schema, columns: isByQuery ? tested : given, absent, isNarrowed, isByQuery } : undefined;
 }
 
 function insertOf(file: FileFacts, call: Call, code?: Code) {

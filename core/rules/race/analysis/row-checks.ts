@@ -12,6 +12,7 @@ import {
   ingredientsOf,
   inputsOf,
   reachedFrom,
+  resultsOf,
 } from '../../../analysis/values/data-flow';
 import { collect, exprsIn, type FileFacts, functionClauseOf, textOf } from '../../../elixir/facts';
 import {
@@ -28,7 +29,6 @@ import {
   valueOfPair,
 } from '../../../elixir/ir';
 import { isRepo } from './commits';
-import { leaves } from './row-transitions';
 
 /** The conditions on the way to a write that compare the field, themselves or in a function of the project. */
 export function checksOf(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {
@@ -40,6 +40,10 @@ export function checksOf(code: Code, file: FileFacts, write: Call, field: string
     (e.kind === 'call' && !isRepo(e) && described(file, code, calleeOf(e), comparedIn)?.includes(field) === true);
   return [...conditionsOf(file, write).map(([test]) => test), ...exits].filter((test) => [...partsOf(file, test)].some(compares));
 }
+
+/** Whether code ends the function or the transaction. */
+export const leaves = (code: Expr): boolean =>
+  resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
 const partsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
 
@@ -89,14 +93,10 @@ export function guardOf(file: FileFacts, write: Call, test: Expr, field: string)
     const choice = branch?.kind === 'if' && bounds.length === parts.length ? branch : undefined;
     return bounds[0] && bounds.every((bound) => bound !== undefined) ? { bounds, refusal, choice, body } : undefined;
   };
-  if (branch?.kind === 'if' && within)
-    return branch.condition === test
-      ? made(
-          within === branch.consequent,
-          branchesOf(branch).find((e) => e !== within),
-          within,
-        )
-      : undefined;
+  if (branch?.kind === 'if' && within) {
+    const holds = within === branch.consequent;
+    return branch.condition === test ? made(holds, holds ? branch.alternative : branch.consequent, within) : undefined;
+  }
   const clauses = branch ? (branch.kind === 'case' || branch.kind === 'cond' ? branch.clauses : []) : clausesOf(own?.def);
   const tested = clauses.find(({ guard, patterns }) => (branch?.kind === 'cond' ? patterns[0] : guard) === test);
   const other = tested === within && tested ? clauses[clauses.indexOf(tested) + 1] : tested;
@@ -118,7 +118,7 @@ export const readsField = (file: FileFacts, e: Expr, field: string): boolean =>
   [...dependenciesOf(file, e)].some((part) => fieldOf(file, part) === field);
 
 /** The parts that must all be true, or false, for the condition to be. */
-function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, boolean])[] {
+export function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, boolean])[] {
   if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return conjunctsOf(e.operand, !holds);
   const isSplit = e.kind === 'binary' && (holds ? /^(?:and|&&)$/ : /^(?:or|\|\|)$/).test(e.operator);
   return isSplit ? [e.left, e.right].flatMap((part) => conjunctsOf(part, holds)) : [[e, holds]];
@@ -136,17 +136,8 @@ const ofDecimal: Readonly<Record<string, string>> = {
 function boundOf(file: FileFacts, e: Expr, holds: boolean, field: string): Bound | undefined {
   const call = e.kind === 'binary' ? e.left : e;
   const isDecimal = call.kind === 'call' && /^(?:compare|cmp)$|\?$/.test(call.name);
-  const written =
-    e.kind === 'binary'
-      ? [
-          e.operator,
-          ...(isDecimal
-            ? valuesIn(e.right)
-                .map(({ range }) => textOf(file, range))
-                .sort()
-            : []),
-        ].join(' ')
-      : '';
+  const outcomes = isDecimal && e.kind === 'binary' ? valuesIn(e.right).map(({ range }) => textOf(file, range)) : [];
+  const written = e.kind === 'binary' ? [e.operator, ...outcomes.sort()].join(' ') : '';
   const given = isDecimal ? ofDecimal[written || call.name] : written;
   const [left, right] = children(isDecimal ? call : e);
   const operator = negated[holds ? (negated[given ?? ''] ?? '') : (given ?? '')];

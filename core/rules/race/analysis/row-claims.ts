@@ -2,7 +2,7 @@
 
 import { queryClausesOf } from '../../../analysis/stores/queries';
 import { boundTo, parameterOf } from '../../../analysis/values/bindings';
-import { clausesCalledBy, resultsOf, sameValue } from '../../../analysis/values/data-flow';
+import { clausesCalledBy, reachedFrom, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { type FileFacts, stepsUpFrom } from '../../../elixir/facts';
 import {
   atomOrTagOf,
@@ -17,7 +17,8 @@ import {
 } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import { isRepo } from './commits';
-import { isEndedBy, leaves, type Transition } from './row-transitions';
+import { conjunctsOf, leaves } from './row-checks';
+import { isEndedBy, type Transition } from './row-transitions';
 import { textOf } from './row-updates';
 
 interface Search extends Pick<Transition, 'field' | 'value'> {
@@ -97,24 +98,17 @@ function isClaim({ file, field, value: last, isRow }: Search, { name, args: [que
   if (!set) return false;
   const parts = pipelineOf(file, query).flatMap(queryClausesOf);
   if (parts.some(({ kind }) => kind !== 'where' && kind !== 'select')) return false;
-  const conditions = parts.flatMap(({ kind, value }) => (kind === 'where' ? conjunctsOf(value) : []));
+  const conditions = parts.flatMap(({ kind, value }) => (kind === 'where' ? conjunctsOf(value, true) : []));
   const isOwnId = ([column, pinned]: readonly [Expr, Expr]): boolean => {
     const id = pinned.kind === 'unary' && pinned.operator === '^' ? (boundTo(file, pinned.operand) ?? pinned.operand) : undefined;
     return column.kind === 'field' && column.name === 'id' && id?.kind === 'field' && id.name === 'id' && isRow(id.subject);
   };
   return (
-    conditions.some((e) => e.kind === 'binary' && e.operator === '==' && bothOrders(e).some(isOwnId)) &&
-    [textOf(set), last].every((state) => conditions.some((e) => isEndedBy(file, e, field, state)))
+    conditions.some(([e, holds]) => holds && e.kind === 'binary' && e.operator === '==' && bothOrders(e).some(isOwnId)) &&
+    [textOf(set), last].every((state) => parts.some(({ kind, value }) => kind === 'where' && isEndedBy(file, value, field, state)))
   );
 }
 
-const conjunctsOf = (e: Expr): readonly Expr[] =>
-  e.kind === 'binary' && e.operator === 'and' ? [e.left, e.right].flatMap(conjunctsOf) : [e];
-
 /** The calls that a value went through as the first argument, the last first. */
-function pipelineOf(file: FileFacts, value: Expr | undefined): readonly Call[] {
-  const calls: Call[] = [];
-  for (let e = boundTo(file, value) ?? value; e?.kind === 'call'; e = boundTo(file, e.args[0]) ?? e.args[0]) calls.push(e);
-  step(calls.length);
-  return calls;
-}
+const pipelineOf = (file: FileFacts, value: Expr | undefined): readonly Call[] =>
+  [...reachedFrom([value], (e) => [e?.kind === 'call' ? e.args[0] : boundTo(file, e)])].filter((e) => e?.kind === 'call');

@@ -3,12 +3,12 @@
 import { callersOfFunction } from '../../../analysis/calls/call-graph';
 import { defineFlow } from '../../../analysis/solver/flow';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { bindingOf, pathOf } from '../../../analysis/values/bindings';
 import { conditionsOf } from '../../../analysis/values/control-dependence';
-import { capturesOf, ingredientsOf, inputsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
-import { parametersAt } from '../../../analysis/values/flow/backward';
-import { accessPathOf, below, each } from '../../../analysis/values/flow/parts';
-import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionsIn, parentOf } from '../../../elixir/facts';
+import { capturesOf, ingredientsOf, inputsOf } from '../../../analysis/values/data-flow';
+import { parameterAt, parametersAt } from '../../../analysis/values/flow/backward';
+import { returnedBy } from '../../../analysis/values/flow/containers';
+import { accessPathOf, below, each, type Selectors, unnamed } from '../../../analysis/values/flow/parts';
+import { callsTo, type FileFacts, type FunctionDef, fullNameOf, parentOf } from '../../../elixir/facts';
 import { type Call, type Capture, calledName, callsBelow, type Expr, isAtom, keywordValue, pairsOf, valueOfPair } from '../../../elixir/ir';
 import { isRepo } from './commits';
 import { checksOf, readsField } from './row-checks';
@@ -47,8 +47,9 @@ export function argumentsOf(code: Code, home: FileFacts, def: FunctionDef, index
 /** The calls and captures of a function in production code, also through an import. */
 export function referencesTo(code: Code, home: FileFacts, def: FunctionDef): readonly Located[] {
   const name = fullNameOf(def);
-  const callers = code.functionsNamed(name).flatMap((fn) => callersOfFunction(code, fn).map((site) => site.function));
-  return filesAt(code, home, callers).flatMap((file) =>
+  const callers = code.functionsNamed(name).flatMap((fn) => callersOfFunction(code, fn).map((site) => site.function.path));
+  const files = [...new Set([home.path, ...callers])].flatMap((path) => (path === home.path ? home : (code.factsAt(path) ?? [])));
+  return files.flatMap((file) =>
     [...callsTo(file, [name, `?.${def.name}`]), ...capturesOf(file, def)].filter((e) => takes(def, e)).map((e): Located => [e, file]),
   );
 }
@@ -58,32 +59,57 @@ function takes(def: FunctionDef, e: Call | Capture): boolean {
   return def.minArity <= arity && arity <= def.arity;
 }
 
-function filesAt(code: Code, own: FileFacts, places: readonly { readonly path: string }[]): readonly FileFacts[] {
-  const others = new Set(places.map(({ path }) => path).filter((path) => path !== own.path));
-  return [own, ...[...others].flatMap((path) => code.factsAt(path) ?? [])];
-}
-
-/** The rows, and every expression that they come from, back to their queries. */
+/** The rows, the arguments as which they are passed, and the expressions that change them, back to their queries. */
 function historyOf(code: Code, rows: readonly Located[]): readonly Located[] {
   const keyOf = ([e, file]: Located): string => `${file.path} ${e.id}`;
   const reached = new Map(rows.map((row) => [keyOf(row), row]));
-  for (const row of reached.values()) {
-    const direct = sourcesOf(code, row);
-    for (const source of direct.length > 0 ? direct : settersOf(code, row)) reached.set(keyOf(source), source);
+  for (const [e, file] of reached.values()) {
+    for (const { found, at } of changes.into(file, baseOf(e) ?? e, code, [unnamed]).sources) {
+      const home = at.path === file.path ? file : code.factsAt(at.path);
+      const source = home?.byId[found];
+      if (!home || !source) continue;
+      const parameter = parameterAt(home, source);
+      const next = parameter ? argumentsOf(code, home, parameter.owner.def, parameter.index) : [[source, home] as const];
+      for (const row of next) reached.set(keyOf(row), row);
+    }
   }
   return [...reached.values()];
 }
 
-/** A new struct is no source here: a form keeps one under the same key as the stored row, and never updates it. */
-const setters = defineFlow('row setters', {
-  from(_file, e, path) {
-    const way = accessOf(e)?.[1];
-    const sets = way ? below(path, way)?.length : path.length === 0 && (e.kind !== 'map' || e.base) && fieldsSetBy(e).length > 0;
-    return sets ? e.id : undefined;
+const isInMap = (path: Selectors): boolean => path.some((selector) => selector.startsWith('.'));
+
+/**
+ * Finds the nearest changes of a row, and parameters, since an edit must consider more callers than the solver follows. A way through a map loses its
+ * wildcard, and a new struct is then no source: a form keeps one under the same key as the stored row, and never updates it.
+ */
+const changes = defineFlow('row changes', {
+  frames: 8,
+  from(file, e, path) {
+    const [way, parameter, isDirect] = [accessOf(e)?.[1], parameterAt(file, e), path.at(-1) === unnamed];
+    if (isInMap(path)) return way && below(path, way)?.length ? e.id : undefined;
+    if (parameter) return isDirect && parameter.owner.def.callback === undefined && e.id;
+    return (isDirect || e.kind !== 'map' || e.base) && fieldsSetBy(e).length > 0 && e.id;
   },
-  through: (_file, e, path) => (e.kind === 'call' && e.name === 'preload' ? each(e.args.slice(0, 1), path) : undefined),
-  besides: (file, _e, [first, key, ...rest]) => (first === '.assigns' && key ? each(assignedIn(file, key.slice(1)), rest) : []),
+  through(file, e, path) {
+    if (isInMap(path) && path.at(-1) === unnamed) return [[e, path.slice(0, -1)]];
+    if (e.kind === 'call' && e.name === 'preload') return each([e.args[0]], path);
+    if (e.kind !== 'call' || !isRepo(e) || !/^(?:get|one|all)/.test(e.name)) return undefined;
+    // A query can select another value into a field than its column has.
+    const query = ingredientsOf(file, e.args[0] ?? e, (at) => at.kind === 'unary');
+    return query.filter((at) => (at.kind === 'map' ? at.base : mergedBy(at))).map((at) => [at, path]);
+  },
+  besides(file, e, path) {
+    if (path[0] === '.assigns' && path[1]) return each(assignedIn(file, path[1].slice(1)), path.slice(2));
+    const mayHoldRow = e.kind === 'fn' || e.kind === 'apply' || /^(?:Enum|Stream|List)\./.test(calledName(e));
+    return mayHoldRow && !isInMap(path) ? inputsOf(file, e).flatMap((input) => each(returnedBy(file, input), [unnamed])) : [];
+  },
 });
+
+/** The struct in which `e` sets a field. */
+function baseOf(e: Expr): Expr | undefined {
+  if (e.kind === 'map') return e.base;
+  return e.kind === 'call' && fieldsSetBy(e).length > 0 ? (accessOf(e)?.[0] ?? e.args[0]) : undefined;
+}
 
 /** The values that any callback or plug of the file assigns to a key. */
 const assignedIn = (file: FileFacts, key: string): readonly Expr[] =>
@@ -93,44 +119,7 @@ const assignedIn = (file: FileFacts, key: string): readonly Expr[] =>
     return value?.kind === 'fn' ? inputsOf(file, value) : (value ?? []);
   });
 
-/** The changes of a row that comes out of a map, a preload, a message or the state of a process. */
-const settersOf = (code: Code, [e, file]: Located): readonly Located[] =>
-  setters.into(file, e, code).sources.flatMap(({ found, at }): Located[] => {
-    const home = at.path === file.path ? file : code.factsAt(at.path);
-    return home ? [[home.byId[found] as Expr, home]] : [];
-  });
-
 const accessOf = (e: Expr) => (e.kind === 'call' && /^Kernel\.(?:put|update)_in$/.test(calledName(e)) ? accessPathOf(e) : undefined);
-
-function sourcesOf(code: Code, [e, file]: Located): readonly Located[] {
-  const here = (all: readonly Expr[]) => all.map((each): Located => [each, file]);
-  // A map that holds the row has fields of its own.
-  if (pathOf(file, e).some(({ step }) => step === 'key')) return [];
-  const source = bindingOf(file, e)?.source;
-  if (source?.from === 'parameter') return argumentsOf(code, file, source.clause.def, source.index);
-  if (e.kind === 'map') return here(e.base ? [e.base] : []);
-  if (e.kind === 'match') return here([e.value]);
-  if (e.kind === 'field' || e.kind === 'access') return [];
-  if (e.kind === 'capture') return returnedBy(code, file, e);
-  if (e.kind !== 'call') return here(inputsOf(file, e));
-  if (e.name === 'preload' || fieldsSetBy(e).length > 0) return here([accessOf(e)?.[0] ?? e.args[0] ?? e]);
-  // A query can select another value into a field than its column has.
-  if (isRepo(e) && /^(?:get|one|all)/.test(e.name))
-    return here(
-      ingredientsOf(file, e.args[0] ?? e, (at) => at.kind === 'unary').filter((at) => (at.kind === 'map' ? at.base : mergedBy(at))),
-    );
-  if (/^(?:Enum|Stream|List)\.|^Kernel\.(?:then|tap|hd)$/.test(calledName(e))) return here(e.args);
-  return isRepo(e) ? [] : returnedBy(code, file, e);
-}
-
-function returnedBy(code: Code, file: FileFacts, e: Call | Capture): readonly Located[] {
-  return filesAt(code, file, code.functionsNamed(calledName(e))).flatMap((home) =>
-    functionsIn(home)
-      .filter((def) => fullNameOf(def) === calledName(e) && takes(def, e))
-      .flatMap(resultsOfFunction)
-      .map((result): Located => [result, home]),
-  );
-}
 
 const mergedBy = (e: Expr) => (e.kind === 'call' && e.name === 'select_merge' ? e.args.at(-1) : valueOfPair(e, 'select_merge'));
 

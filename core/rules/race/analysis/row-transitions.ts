@@ -1,14 +1,15 @@
 /** Ecto: updates that move a row on from the state in which it was read, and do not ask whether it is still in it. */
 
 import { type Callee, calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
-import { bindingOf } from '../../../analysis/values/bindings';
-import { branchesAround, dependenciesOf, precedes, resultsOf } from '../../../analysis/values/data-flow';
+import { bindingOf, parameterOf } from '../../../analysis/values/bindings';
+import { branchesAround, dependenciesOf, precedes, resultsOf, sameValue } from '../../../analysis/values/data-flow';
 import { ancestorsOf, collect, type FileFacts, functionClauseOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Block, type Call, type Clause, descendants, type Expr, type If } from '../../../elixir/ir';
 import { step } from '../../../elixir/step-budget';
 import type { ProjectFacts } from '../../../project/project';
 import { isRepo, readsOneRow } from './commits';
-import { type Reference, referenceTo, refersTo, textOf, updatesBy } from './row-updates';
+import { leaves } from './row-checks';
+import { resolve, textOf, updatesBy } from './row-updates';
 
 export interface Transition {
   readonly row: Expr;
@@ -31,18 +32,23 @@ export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined
     for (const { row, changes } of updatesBy(file, update, project)) {
       if (!row) continue;
       const tests = changes.length > 0 ? [...testsBefore(file, update, row)] : [];
-      for (const { field, value } of changes) {
-        const isRow = (of: Reference): boolean => refersTo(file, of, row);
+      for (const { field, text } of changes) {
+        const isRow = ({ id }: Reference): boolean => id !== undefined && sameValue(file, file.byId[id] as Expr, row);
         // In a query each row has the field.
         const isQueried = ({ id = -1 }: Reference): boolean => file.byId[id]?.kind === 'variable';
-        const ends = endedBy(file, project, field, value.text);
+        const ends = endedBy(file, project, field, text);
         const test = tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow)));
-        if (test) return [{ row, update, field, value: value.text, ...test }];
+        if (test) return [{ row, update, field, value: text, ...test }];
       }
     }
     return [];
   });
 }
+
+/** Which value is meant: a parameter of its function, or by its id an expression of the file that is looked at. */
+type Reference = Partial<ReturnType<typeof referenceTo>>;
+
+const referenceTo = (file: FileFacts, e: Expr) => ({ id: resolve(file, e).id, parameter: parameterOf(file, resolve(file, e)) });
 
 /** What must hold of rows for code to run: that a field has a value or has not, that a function answers so, or several such things. */
 type Demand =
@@ -187,10 +193,6 @@ const demandOfClause = (file: FileFacts, { patterns, guard, body }: Clause, isYe
     guard ? demandOf(file, guard, true) : nothing,
     body.kind === 'if' ? demandOf(file, body.condition, body.consequent !== undefined && resultsOf(body.consequent).some(isYes)) : nothing,
   ]);
-
-/** Whether code ends the function or the transaction. */
-export const leaves = (code: Expr): boolean =>
-  resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
 /** The conditions in a block on which it is left. */
 const exitsOf = onceFor((block: Block) =>

@@ -1,17 +1,39 @@
 /** Ecto schemas: their tables, primary keys and associations. */
 
+import type { Section } from '../../../analysis/stores/guards';
 import { queryOf } from '../../../analysis/stores/queries';
 import { described, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
-import type { FileFacts, ModuleDef } from '../../../elixir/facts';
-import { type Call, callsBelow, type Expr, isAtom, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
+import { bindingOf } from '../../../analysis/values/bindings';
+import { inputsOf, reachedFrom } from '../../../analysis/values/data-flow';
+import { enclosing, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
+import { type Call, callsBelow, type Expr, isAtom, isVariable, keywordValue, stringValue, tupleItems } from '../../../elixir/ir';
+import { readOf } from './row-updates';
 
-/** Returns a test of whether a lock on rows of a schema protects `row`: the schema is its own or its parent's. Undefined if `row` has no known schema. */
-export function protectorsOf(code: Code, file: FileFacts, row: Expr): ((locked: string) => boolean) | undefined {
+/** Returns a test of whether a lock protects `row`: it is on that row, or on its parent's schema. Undefined if `row` has no known schema. */
+export function protectorsOf(code: Code, file: FileFacts, row: Expr): Section['isProtectedBy'] {
   const { schema, isSeen } = queryOf(file, row, code);
   if (!schema || !isSeen) return undefined;
-  return (locked) => locked === schema || described(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
+  const read = readOf(code, file, row);
+  const own = read && functionClauseOf(file, read) === functionClauseOf(file, row) ? keysOf(read, file) : [];
+  return (locked, lock) => {
+    if (locked !== schema) return described(file, code, schema, schemasDefinedIn)?.parents.includes(locked) === true;
+    const other = lock ? keysOf(lock, file) : [];
+    return !own[0] || !other[0] || own.some((a) => other.some((b) => a.startsWith(b) || b.startsWith(a)));
+  };
 }
+
+/** The parameters and fields, or else the constants, by which the query around `part` selects. Empty if they are unknown. `order.` is a prefix of its fields. */
+const keysOf = onceFor((part: Expr, file: FileFacts): readonly string[] => {
+  let query = part.kind === 'call' ? part : (enclosing(file, part, 'call') ?? part);
+  for (let at = parentOf(file, query); at?.kind === 'call' && at.args[0] === query; at = parentOf(file, at)) query = at;
+  const isField = (e: Expr) => (e.kind === 'access' || (e.kind === 'field' && e.name !== 'id')) && bindingOf(file, e.subject);
+  const inputs = [...reachedFrom([query], (e) => (isField(e) ? [] : inputsOf(file, e)))];
+  if (inputs.some((e) => bindingOf(file, e)?.source.from === 'argument' && !isVariable(e, 'repo'))) return [];
+  const given = inputs.filter((e) => isField(e) || bindingOf(file, e)?.source.from === 'parameter');
+  const keys = given[0] ? given : inputs.filter((e) => e.kind === 'integer');
+  return keys.map((e) => `${textOf(file, e.range).replace('[', '.')}.`);
+});
 
 /** The table and the primary key of each schema, as its module says. */
 export const schemasDefinedIn = (file: FileFacts) =>
