@@ -1,8 +1,10 @@
 /** The modules that supervisors start: what stands in their child lists, however those are put together in the file. */
 
-import { branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
-import { type FileFacts, functionsIn, moduleOf, onceFor } from '../elixir/facts';
-import { type Call, type Expr, keywordValue, type MapExpr, pairsOf, statementsOf, type Tuple, tupleItems } from '../elixir/ir';
+import { bodiesOf, branchEndsOf, definitionsOf } from '../analysis/values/data-flow';
+import { type Flow, traceBack } from '../analysis/values/flow/backward';
+import { each, type Part } from '../analysis/values/flow/parts';
+import { collect, type FileFacts, functionsIn, moduleOf, onceFor } from '../elixir/facts';
+import { calledName, type Expr, keywordValue, pairsOf, statementsOf, tupleItems } from '../elixir/ir';
 import { singletons, takesOver } from '../libraries/functions';
 import type { Range } from '../text/positions';
 
@@ -14,147 +16,83 @@ export interface Child {
 }
 
 /** The children of the file's supervisors, in the order of the text; not what is started on demand with `start_child`. */
-export const childrenIn = onceFor((file: FileFacts): readonly Child[] => (/Supervisor|Application/.test(file.text) ? collect(file) : []));
-
-/** An expression, and whether it is a list of children or one child. */
-type Work = readonly [Expr, 'list' | 'child'];
+export const childrenIn = onceFor((file: FileFacts): readonly Child[] => {
+  const visits = /Supervisor|Application/.test(file.text) ? traceBack(file, childFlow, rootsIn(file)).visits : [];
+  const children = visits.flatMap(({ e, path }) => {
+    const module = path.length === 0 && specPartsOf(e)?.module;
+    return module ? { module, range: e.range } : [];
+  });
+  return children.sort((a, b) => a.range.start - b.range.start || b.range.end - a.range.end);
+});
 
 /** The functions that are given a list of children. */
 export const supervising: readonly string[] = ['Supervisor.start_link', 'Supervisor.init', 'Supervisor.Spec.supervise', '?.supervise'];
 
-function collect(file: FileFacts): readonly Child[] {
-  const children = new Map<string, Child>();
-  const seen = { list: new Set<number>(), child: new Set<number>() };
-  const work: Work[] = starts(file);
-  const to: Collector = { file, work, add };
-  for (let next = work.pop(); next; next = work.pop()) {
-    const [e, as] = next;
-    if (seen[as].has(e.id)) continue;
-    seen[as].add(e.id);
-    if (as === 'list') listed(to, e);
-    else child(to, e);
-  }
-  return [...children.values()].sort((a, b) => a.range.start - b.range.start || b.range.end - a.range.end);
-
-  function add(module: string, range: Range): void {
-    children.set(`${module} ${range.start}`, { module, range });
-  }
+/** The module that a child specification starts, and its argument. A map and `worker/2` give a list of arguments instead. */
+export function specPartsOf(spec: Expr): { readonly module: string; readonly argument: Expr | undefined } | undefined {
+  if (spec.kind === 'call' && spec.name === 'child_spec')
+    return spec.module && spec.module !== 'Supervisor' ? { module: spec.module, argument: spec.args[0] } : undefined;
+  const [module, argument] = headOf(spec);
+  return module?.kind === 'alias' ? { module: module.name, argument } : undefined;
 }
 
-interface Collector {
-  readonly file: FileFacts;
-  readonly work: Work[];
-  add(module: string, range: Range): void;
+function headOf(spec: Expr): readonly Expr[] {
+  if (spec.kind === 'map') return tupleItems(keywordValue(spec, 'start')).filter((_, at) => at !== 1);
+  if (spec.kind !== 'call') return spec.kind === 'tuple' ? spec.items : [spec];
+  return /^(?:worker|supervisor)$/.test(spec.name) && (spec.module ?? 'Supervisor.Spec') === 'Supervisor.Spec' ? spec.args : [];
 }
+
+const asLists = (...lists: readonly (Expr | undefined)[]): readonly Part[] => each(lists, ['item']);
 
 /** What supervisors are given, and what is called children. */
-function starts(file: FileFacts): Work[] {
-  const work: Work[] = [];
+function rootsIn(file: FileFacts): readonly Part[] {
   const isName = (name: string): boolean => /^(?:\w+_)?(?:children|child_specs|workers)$/.test(name);
-  for (const name of supervising) for (const call of file.calls.get(name) ?? []) if (call.args[0]) work.push([call.args[0], 'list']);
-  for (const e of file.exprs) {
-    if (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name)) work.push([e.value, 'list']);
-  }
-  for (const { def, clause } of functionsIn(file).flatMap(({ clauses }) => clauses)) {
-    if (isName(def.name)) work.push([clause.body, 'list']);
-    // A module's own specification says how it is started, not that anyone does.
-    else if (def.name === 'child_spec' && !names(clause.body, def.module.name)) work.push([clause.body, 'child']);
-  }
-  return work;
+  const given = supervising.flatMap((name) => file.calls.get(name) ?? []).flatMap(({ args }) => asLists(args[0]));
+  const named = collect(file.exprs, (e) => (e.kind === 'match' && e.pattern.kind === 'variable' && isName(e.pattern.name) ? e.value : []));
+  const returned = functionsIn(file).flatMap((def) => {
+    if (isName(def.name)) return asLists(...bodiesOf(def));
+    return each(def.name === 'child_spec' ? bodiesOf(def).filter((body) => startsOther(body, def.module.name)) : [], []);
+  });
+  return [...given, ...asLists(...named), ...returned];
 }
 
-function names(spec: Expr, module: string): boolean {
-  const last = statementsOf(spec).at(-1);
-  const started = last?.kind === 'map' ? startedBy(last) : last?.kind === 'call' ? last.args[0] : undefined;
-  return started?.kind !== 'alias' || started.name === module;
+/** A module's own specification says how it is started, not that anyone starts it. */
+function startsOther(body: Expr, module: string): boolean {
+  const last = statementsOf(body).at(-1);
+  const started = last?.kind === 'map' ? headOf(last)[0] : last?.kind === 'call' && last.args[0];
+  return !!started && started.kind === 'alias' && started.name !== module;
 }
 
-/** `Module` of `%{start: {Module, :start_link, []}}`. */
-const startedBy = (spec: MapExpr): Expr | undefined => tupleItems(keywordValue(spec, 'start'))[0];
+/** Unlike the usual steps, these flatten nested lists and assume that a helper keeps the lists that it is given. */
+const childFlow: Flow<never> = {
+  limit: Number.POSITIVE_INFINITY,
+  through(file, e, path) {
+    // Each value of an attribute counts: it may be set in branches, or accumulate.
+    const written = e.kind === 'attribute' ? moduleOf(file, e)?.attributes.get(e.name) : undefined;
+    const values = written ?? branchEndsOf(e) ?? definitionsOf(file, e);
+    return [...each(values, path), ...(path.length > 0 ? partsOfList(e, values.length > 0) : partsOfChild(e))];
+  },
+};
 
-/** What an expression comes to, by its branches and names: the same in both readings. */
-function passed({ file, work }: Collector, e: Expr, as: Work[1]): boolean {
-  // Each value of an attribute counts: it may be set in branches, or collect.
-  const written = e.kind === 'attribute' ? moduleOf(file, e)?.attributes.get(e.name) : undefined;
-  const parts = written ?? branchEndsOf(e) ?? definitionsOf(file, e);
-  for (const part of parts) work.push([part, as]);
-  return parts.length > 0;
-}
-
-function listed(to: Collector, e: Expr): void {
-  const isOwn = passed(to, e, 'list');
-  const { work } = to;
-  switch (e.kind) {
-    case 'list':
-      for (const item of e.items) work.push([item, 'child']);
-      if (e.tail) work.push([e.tail, 'list']);
-      return;
-    case 'binary':
-      work.push([e.right, 'list']);
-      if (e.operator !== '&&' && e.operator !== 'and') work.push([e.left, 'list']);
-      return;
-    case 'for':
-      work.push([e.body, 'child']);
-      return;
-    case 'call':
-      if (!isOwn && !isListCall(e) && !(e.piped && e.local)) return;
-      for (const arg of e.args) {
-        if (arg.kind === 'fn') for (const clause of arg.clauses) work.push([clause.body, 'child']);
-        else if (arg.kind !== 'alias' && arg.kind !== 'tuple' && arg.kind !== 'map') work.push([arg, 'list']);
-      }
-      return;
-  }
+function partsOfList(e: Expr, isDefinedHere: boolean): readonly Part[] {
+  if (e.kind === 'list') return [...each(e.items, []), ...asLists(e.tail)];
+  if (e.kind === 'binary') return e.operator === '&&' || e.operator === 'and' ? asLists(e.right) : asLists(e.left, e.right);
+  if (e.kind === 'for') return each([e.body], []);
+  if (e.kind !== 'call' || !(isDefinedHere || isListCall(e) || (e.piped && e.local))) return [];
+  return e.args.flatMap((arg) => (arg.kind === 'fn' ? arg.clauses.map(({ body }): Part => [body, []]) : asLists(arg)));
 }
 
 /** Calls whose value is a list made of their arguments. */
-function isListCall(e: Call): boolean {
-  return e.module === 'Enum' || e.module === 'List' || (e.module === 'Kernel' && e.name === '++');
-}
+const isListCall = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Enum' || e.module === 'List' || calledName(e) === 'Kernel.++');
 
-function child(to: Collector, e: Expr): void {
-  passed(to, e, 'child');
-  switch (e.kind) {
-    case 'alias':
-      to.add(e.name, e.range);
-      return;
-    case 'tuple':
-      tuple(to, e);
-      return;
-    case 'map': {
-      const started = startedBy(e);
-      if (started?.kind === 'alias') to.add(started.name, e.range);
-      return;
-    }
-    // A list among the children is one that is flattened.
-    case 'list':
-    case 'for':
-      to.work.push([e, 'list']);
-      return;
-    case 'binary':
-      to.work.push(e.operator === '++' ? [e, 'list'] : [e.right, 'child']);
-      return;
-    case 'call': {
-      const [first] = e.args;
-      if (isListCall(e)) to.work.push([e, 'list']);
-      else if (e.module === 'Supervisor' && e.name === 'child_spec') {
-        if (first) to.work.push([first, 'child']);
-      } else if (e.name === 'child_spec' && e.module !== undefined) to.add(e.module, e.range);
-      else if ((e.module === undefined || e.module === 'Supervisor.Spec') && (e.name === 'worker' || e.name === 'supervisor')) {
-        if (first?.kind === 'alias') to.add(first.name, e.range);
-      }
-      return;
-    }
-  }
-}
-
-function tuple(to: Collector, e: Tuple): void {
-  const [module, argument] = e.items;
-  if (module?.kind !== 'alias') return;
-  to.add(module.name, e.range);
-  if (!argument) return;
+function partsOfChild(e: Expr): readonly Part[] {
+  if (e.kind === 'list' || e.kind === 'for' || isListCall(e)) return asLists(e);
+  if (e.kind === 'binary') return e.operator === '++' ? asLists(e) : each([e.right], []);
+  if (e.kind === 'call') return calledName(e) === 'Supervisor.child_spec' ? each([e.args[0]], []) : [];
+  const [module, argument] = e.kind === 'tuple' ? e.items : [];
+  if (module?.kind !== 'alias' || !argument) return [];
   // Where an unknown module runs its `children` is not known either.
   const keys = singletons.includes(module.name) || takesOver(module.name) ? /^child(?:_spec|ren)?$/ : /^child(?:_spec)?$/;
-  const inside = pairsOf(argument).filter((p) => p.key.kind === 'atom' && keys.test(p.key.value));
-  for (const each of inside) to.work.push([each.value, 'child']);
-  if (singletons.includes(module.name) && inside.length === 0) to.work.push([argument, 'child']);
+  const inside = pairsOf(argument).flatMap(({ key, value }) => (key.kind === 'atom' && keys.test(key.value) ? value : []));
+  return each(singletons.includes(module.name) && inside.length === 0 ? [argument] : inside, []);
 }

@@ -5,9 +5,10 @@ import { parameterOf } from '../analysis/values/bindings';
 import { definitionOf, resultsOf } from '../analysis/values/data-flow';
 import { constantOf } from '../analysis/values/evaluation/evaluate';
 import { callsTo, type FileFacts, functionClauseOf, moduleOf, onceFor } from '../elixir/facts';
-import { type Call, type Expr, keywordValue, tupleItems } from '../elixir/ir';
+import { type Call, calledName, type Expr, keywordValue, tupleItems } from '../elixir/ir';
 import { functionsThat, takesOver } from '../libraries/functions';
 import type { Place, Range } from '../text/positions';
+import { specPartsOf } from './children';
 
 /** It stands at the call of `start_child`, or of the function around it that is given the specification. */
 export interface StartedChild extends Place {
@@ -67,25 +68,19 @@ const functionAround = (file: FileFacts, e: Expr): string => `${moduleOf(file, e
 
 /** What a child specification starts: `Module`, `{Module, argument}`, a map, or one that is made of another. */
 export function childOf(file: FileFacts, spec: Expr): Pick<StartedChild, 'module' | 'argument' | 'restart'> | undefined {
-  if (spec.kind === 'alias') return { module: spec.name };
-  if (spec.kind === 'tuple') {
-    const [module, argument] = tupleItems(spec, 2);
-    return module?.kind === 'alias' && argument ? { module: module.name, argument: argument.range } : undefined;
+  if (spec.kind === 'call' && calledName(spec) === 'Supervisor.child_spec' && spec.args[0]) {
+    const child = childOf(file, definitionOf(file, spec.args[0]));
+    return child && { ...child, ...restartIn(spec.args[1]) };
   }
-  if (spec.kind === 'map') {
-    const [module, , given] = tupleItems(keywordValue(spec, 'start'));
-    const argument = given?.kind === 'list' ? given.items[0] : undefined;
-    const restart = keywordValue(spec, 'restart') ? restartIn(spec) : { restart: 'permanent' };
-    return module?.kind === 'alias' ? { module: module.name, ...(argument && { argument: argument.range }), ...restart } : undefined;
-  }
-  const [first, second] = spec.kind === 'call' ? spec.args : [];
-  if (spec.kind !== 'call' || !first) return undefined;
-  if (spec.module === 'Supervisor' && spec.name === 'child_spec') {
-    const child = childOf(file, definitionOf(file, first));
-    return child && { ...child, ...restartIn(second) };
-  }
-  if (spec.name === 'child_spec' && spec.module !== undefined) return { module: spec.module, argument: first.range };
-  return undefined;
+  const { module, argument } = specPartsOf(spec) ?? {};
+  if (!module || (spec.kind === 'call' && spec.name !== 'child_spec') || tupleItems(spec).length > 2) return undefined;
+  if (spec.kind !== 'map') return { module, ...(argument && { argument: argument.range }) };
+  const first = argument?.kind === 'list' ? argument.items[0] : undefined;
+  return {
+    module,
+    ...(first && { argument: first.range }),
+    ...(keywordValue(spec, 'restart') ? restartIn(spec) : { restart: 'permanent' }),
+  };
 }
 
 /** `restart: :temporary` of a specification or of what `use GenServer` is given. */

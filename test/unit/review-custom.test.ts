@@ -270,6 +270,11 @@ def handle_info({:put, row}, s), do: {:ets.insert(:rows, row), s}`,
     { A: 'def start_link(all?), do: Agent.start_link(fn -> 1 end, name: if(all?, do: {:global, A}, else: A))' },
     'global-name A',
   ],
+  [
+    'a name in an attribute, behind a default',
+    { A: '@name {:global, :a}\ndef child(opts), do: {Reader, register: opts[:as] || @name}' },
+    'global-name :a in A',
+  ],
   ['a tuple that names no process', { A: 'def f, do: Limits.count(Scopes.all())', Scopes: 'def all, do: {:global, :requests}' }],
 
   [

@@ -4,14 +4,13 @@ import { callSiteOf, depth, searchFor } from '../../analysis/calls/call-graph';
 import { type Makeup, makeupOf, merged } from '../../analysis/calls/value-composition';
 import type { Code } from '../../analysis/summaries/project-code';
 import { bodiesOf } from '../../analysis/values/data-flow';
-import { evaluate } from '../../analysis/values/evaluation/evaluate';
-import { flattened, lookUp, type Value } from '../../analysis/values/evaluation/value';
 import { callsTo, type FileFacts, functionsIn, moduleOf } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import type { Call } from '../../elixir/ir';
 import { splitName } from '../../libraries/functions';
 import { supervisor } from '../../libraries/libcluster';
 import { dnsClusterChild } from '../../libraries/phoenix';
 import type { ProjectFacts } from '../project';
+import { orderOf, specOf } from '../start-order';
 
 const discoveryChildren: readonly string[] = [supervisor, dnsClusterChild];
 
@@ -34,25 +33,10 @@ export function startsDiscovery(code: Code, module: string, hops = depth - 1): b
   return [...named].some((each) => each !== module && startsDiscovery(code, each, isSupervisor ? hops - 1 : 0));
 }
 
-/** The module that a child specification starts, or the module whose function returns it. */
-function moduleOfSpec(spec: Value | undefined): string | undefined {
-  if (spec?.kind === 'module') return spec.name;
-  if (spec?.kind === 'tuple') return moduleOfSpec(spec.items[0]);
-  if (spec?.kind === 'either') return spec.options.map(moduleOfSpec).find(Boolean);
-  if (spec?.kind === 'map') return moduleOfSpec(lookUp(spec, 'start'));
-  return undefined;
-}
-
-/** The modules that a supervisor starts, in their order. Children whose place is not known are left out. */
+/** The modules that a supervisor starts, in their order. A function of another file that returns children counts as its module. */
 export function startOrderOf(file: FileFacts, { args: [list] }: Call): readonly string[] {
-  if (!list) return [];
-  const value = evaluate(file, list);
-  const items = value.kind === 'list' && !value.items.some(({ kind }) => kind === 'list') ? value.items : flattened(list, value).items;
-  const ofCall = (e: Expr): string | undefined => {
-    const [spec] = e.kind === 'call' && e.module === 'Supervisor' ? e.args : [];
-    return spec ? moduleOfSpec(evaluate(file, spec)) : e.kind === 'call' && !e.local ? e.module : undefined;
-  };
-  return items.flatMap((item) => moduleOfSpec(item) ?? ofCall(item.expr) ?? []);
+  const specs = list ? [...orderOf(file, list).later.keys()] : [];
+  return specs.map((spec) => specOf(file, spec).module.replace(/\.[a-z].*/, ''));
 }
 
 const startOrdersIn = (file: FileFacts): readonly { readonly module: string | undefined; readonly order: readonly string[] }[] =>

@@ -59,10 +59,8 @@ export function copiesOf(code: Code): readonly Sighting[] {
   const functions = (words: RegExp) => code.filesWith([words]).flatMap((file) => file.functions);
   const called = functions(remoteWords).flatMap((fn) => callSitesInFunction(fn).filter((site) => runsOnAllNodes(code, site)));
   const heard = functions(/handle_(?:info|cast)/).flatMap((fn) => heardSites(code, fn));
-  const wrapped = functions(wrapperWords).flatMap((fn) => wrappedCallsOf(code, fn));
-  const passed = functions(remoteWords).flatMap((wrapper) => (fansOut(code, wrapper) ? sitesPassedTo(code, wrapper) : []));
+  const passed = functions(remoteWords).flatMap((wrapper) => sitesFannedOutBy(code, wrapper));
   const found: readonly Sighting[] = [
-    ...wrapped.flatMap(({ start, runs }) => changesFrom(code, start, 'by a call on the other nodes', runs)),
     ...[...called, ...passed].flatMap((start) => changesFrom(code, start, 'by a call on the other nodes')),
     ...heard.filter(countsHit).map((start) => ({ kind: syncedLimit, name: quoted(start.function.module), ...placeOf(start) })),
     ...heard.flatMap((start) => changesFrom(code, start, `on a message to ${quoted(start.function.module)}`)),
@@ -112,8 +110,6 @@ function resyncedBy(code: Code, fn: Summary, copies: readonly Sighting[]): reado
 
 const toMany = /multi_?call|multicast|[as]bcast|eval_everywhere/;
 const remoteWords = new RegExp(`${toMany.source}|rpc|Node\\.spawn`);
-/** A module and the name of a function, as arguments. */
-const wrapperWords = /(?:__MODULE__|\b[A-Z]\w{0,60}),\s{0,40}:[a-z]\w{0,80}[?!]?,\s{0,40}\[/;
 const remote = new Set(functionsThat('runs on other nodes'));
 
 const answers = onceForSummary<boolean>();
@@ -136,22 +132,6 @@ const goesThroughNodes = (code: Code, fn: Summary): boolean =>
   answers(code, fn, 'goes through', () => listsNodes(code, fn) && !fn.steps.some(({ calls }) => picksOne.test(calls)));
 const picksOne = /^(?:Enum\.(?:random|at|find|m(?:in|ax)\w*)|Kernel\.hd|List\.first)$/;
 
-/** The function that a wrapper of the project runs on all nodes: `Cluster.multicast(Cache, :drop, [id])`. */
-function wrappedCallsOf(code: Code, fn: Summary): readonly { readonly start: CallSite; readonly runs: Step }[] {
-  return callSitesInFunction(fn).flatMap((start) => {
-    const step = stepAt(start);
-    const at = step.args.findIndex(
-      ({ constant }, index) => /^[A-Z]/.test(constant ?? '') && step.args[index + 1]?.constant?.startsWith(':'),
-    );
-    const isWrapper = (callee: Summary): boolean =>
-      callee.steps.some(
-        ({ calls }) => remote.has(calls) && (toMany.test(calls) || goesThroughNodes(code, callee) || goesThroughNodes(code, fn)),
-      );
-    if (at < 0 || !calleesOf(code, step).some(isWrapper)) return [];
-    return { start, runs: { ...step, calls: `${step.args[at]?.constant}.${step.args[at + 1]?.constant?.slice(1)}`, args: [] } };
-  });
-}
-
 const running: ReadonlySet<Doing> = new Set(['runs on other nodes']);
 
 /** Whether a function of the project makes a remote call to each of several nodes. */
@@ -160,12 +140,16 @@ function fansOut(code: Code, fn: Summary): boolean {
   return fn.arity > 0 && fn.steps.some((step) => (isForAll || toMany.test(step.calls)) && does(code, step, running, 2));
 }
 
-/** The calls in the functions that are passed to it: `Cluster.on_all_nodes(fn -> Cache.drop(id) end)`. */
-const sitesPassedTo = (code: Code, wrapper: Summary): readonly CallSite[] =>
-  code
+/** The calls that a wrapper runs on all nodes: `Cluster.on_all_nodes(fn -> Cache.drop(id) end)`, `Cluster.multicast(Cache, :drop, [id])`. */
+function sitesFannedOutBy(code: Code, wrapper: Summary): readonly CallSite[] {
+  const isForAll = fansOut(code, wrapper);
+  if (!isForAll && !wrapper.steps.some(({ calls }) => remote.has(calls))) return [];
+  return code
     .filesCalling(wrapper)
     .flatMap(({ functions }) => functions.flatMap(callSitesInFunction))
-    .filter((site) => stepAt(site).under.includes(`${wrapper.module}.${wrapper.name}`));
+    .filter((site) => stepAt(site).under.includes(`${wrapper.module}.${wrapper.name}`))
+    .filter((site) => isForAll || goesThroughNodes(code, site.function));
+}
 
 const listening: ReadonlySet<Doing> = new Set(['listens']);
 const telling: ReadonlySet<Doing> = new Set(['tells all nodes']);
@@ -213,10 +197,8 @@ const sendsToPeers = (code: Code, fn: Summary): boolean =>
 /** Functions that are followed from the message to the change. */
 const hops = 3;
 
-/** `runs` is the call that the other nodes make, where that is not the one at `start`. */
-function changesFrom(code: Code, start: CallSite, how: string, runs?: Step): readonly Sighting[] {
-  const first = runs ? code.functionsNamed(runs.calls).flatMap(callSitesInFunction) : [start];
-  const names = new Set(sitesReachedFrom(code, first).flatMap((site) => changedBy(code, site, start) ?? []));
+function changesFrom(code: Code, start: CallSite, how: string): readonly Sighting[] {
+  const names = new Set(sitesReachedFrom(code, [start]).flatMap((site) => changedBy(code, site, start) ?? []));
   return [...names].map((name) => ({ kind: syncedCopy, name, note: `Changed ${how}.`, ...placeOf(start) }));
 }
 

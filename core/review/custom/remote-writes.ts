@@ -1,30 +1,20 @@
 /** Database writes that are sent to another node, and so need that node as well as the database. */
 
+import { callSitesInFunction, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import type { Code } from '../../analysis/summaries/project-code';
-import type { FileFacts } from '../../elixir/facts';
-import { type Call, descendants } from '../../elixir/ir';
 import { remoteWrites } from '../../libraries/fly-rpc';
-import { doesAny } from '../../libraries/functions';
-import { ownerOf, type Sighting } from './sighting';
+import type { Doing } from '../../libraries/library';
+import { code as quoted } from '../../text/markdown';
+import type { Sighting } from './sighting';
 
-export const remoteWritesOf = (code: Code): readonly Sighting[] =>
-  code.gather([/rpc|Node\.spawn/], remoteWritesIn).map((found) => ({ ...found, kind: remoteWrites }));
+const writing = new Set<Doing | undefined>(['inserts rows', 'changes rows', 'inserts job']);
 
-const remoteWritesIn = (file: FileFacts) =>
-  file.exprs.flatMap((e) =>
-    e.kind === 'call' && doesAny(e, 'runs on other nodes') && callsGivenTo(e).some(writes)
-      ? { name: ownerOf(file, e), path: file.path, range: e.callee }
-      : [],
-  );
-
-const writes = (call: Call): boolean => doesAny(call, 'inserts rows', 'changes rows', 'inserts job');
-
-/** The calls in a function that is passed, and the one that a module, a name and a list stand for. */
-const callsGivenTo = (call: Call): readonly Call[] =>
-  call.args.flatMap((arg, at): readonly Call[] => {
-    if (arg.kind === 'fn') return [...descendants(arg)].filter((e) => e.kind === 'call');
-    const [name, args] = call.args.slice(at + 1);
-    return arg.kind === 'alias' && name?.kind === 'atom' && args?.kind === 'list'
-      ? [{ ...call, module: arg.name, name: name.value, args: args.items }]
-      : [];
+export function remoteWritesOf(code: Code): readonly Sighting[] {
+  const sites = code.filesWith([/rpc|Node\.spawn/]).flatMap(({ functions }) => functions.flatMap(callSitesInFunction));
+  return sites.flatMap((site) => {
+    const isRemote = stepAt(site).under.some((calls) => libraryOf(code, { calls })?.does === 'runs on other nodes');
+    if (!isRemote || !writing.has(libraryOf(code, stepAt(site))?.does)) return [];
+    const { module, name, arity, path } = site.function;
+    return { kind: remoteWrites, name: quoted(name ? `${module}.${name}/${arity}` : path), ...placeOf(site) };
   });
+}
