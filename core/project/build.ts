@@ -6,12 +6,13 @@ import { supposedSources } from '../analysis/sources/supposed-sources';
 import { type Code, codeOf } from '../analysis/summaries/project-code';
 import { memoOf, once, withLazy } from '../incremental/reads';
 import { packageOf } from '../libraries/functions';
+import { supervisor } from '../libraries/libcluster';
 import { readLock } from '../libraries/versions';
 import type { Place } from '../text/positions';
 import { mergeConfig } from './config';
-import { childrenOf, cookiesIn, hasSignsInCode, signsInCode, sizesInCode, topologiesOf } from './contribution';
-import { isForProduction } from './environment';
-import { isElixir, isNeighbour } from './manifests';
+import { childrenOf, cookiesIn, hasSignsInCode, nodeListsInCode, signsInCode, topologiesOf } from './contribution';
+import { isForProduction, isInProduction } from './environment';
+import { isElixir, isForTrial, isManifest, isNeighbour } from './manifests';
 import { migrationsOf } from './migrations';
 import { lowestVersion, type MixFacts, otpForElixir, readMix } from './mix';
 import { readToolVersions } from './platforms/release';
@@ -72,6 +73,7 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     clusterSize: () => clusterSizeOf(code, workloads(), appNames),
     signs: (): ProjectFacts['signs'] => signsOf(signsInCode(code), dependencies, facts.release, facts.replicas),
     hasSigns: (): boolean => signsOf([], dependencies, facts.release, []).length > 0 || hasSignsInCode(code),
+    package: (): Place | undefined => libraryIn(mixes, facts),
     children: () => childrenOf(code),
   };
   const facts: Omit<ProjectFacts, 'read'> = withLazy(lazy, {
@@ -84,7 +86,6 @@ function factsOf(input: ProjectInput): Omit<ProjectFacts, 'read'> {
     releases: releaseNames.map((name) => own?.releaseOptions.find((each) => each.name === name) ?? { name }),
     deploymentFiles,
     neighbours: [...input.texts].flatMap(([path, text]) => (isNeighbour(path) ? text : [])),
-    ...publishedIn(mixes),
     textOf(path: string) {
       const source = input.texts.has(path) ? undefined : sources.at(path);
       source?.note?.(wholeText);
@@ -258,7 +259,7 @@ function clusterSizeOf(
   workloads: readonly (Workload & { readonly path: string })[],
   apps: readonly string[],
 ): ProjectFacts['clusterSize'] {
-  const sizes = [...sizesInCode(code)];
+  const sizes = nodeListsInCode(code).map(({ nodes, ...place }) => ({ size: nodes.length, ...place }));
   const scaled = new Set(workloads.filter((w) => w.kind === 'HorizontalPodAutoscaler').map((w) => w.name));
   const sets = workloads.filter((w) => w.kind === 'StatefulSet' && !scaled.has(w.name));
   for (const { count, path, range } of sets.filter((w) => isNamedLike(w, apps))) {
@@ -268,9 +269,15 @@ function clusterSizeOf(
   return first && sizes.every(({ size }) => size === first.size) ? first : undefined;
 }
 
-function publishedIn(mixes: readonly MixFile[]): Pick<ProjectFacts, 'package'> {
-  for (const { mix, path } of mixes) if (mix.packageRange) return { package: { path, range: mix.packageRange } };
-  return {};
+/** A project with a release, an image or replicas is an application, whatever `package:` says. So is an umbrella that forms a cluster. */
+function libraryIn(mixes: readonly MixFile[], project: Omit<ProjectFacts, 'read'>): Place | undefined {
+  const [published] = mixes.flatMap(({ mix, path }) => (mix.packageRange ? { path, range: mix.packageRange } : []));
+  if (!published || mixes[0]?.mix.releases.length) return undefined;
+  const isDeployed =
+    project.deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isForTrial(path)) ||
+    project.replicas.some(({ path }) => !isForTrial(path.replace('templates/', ''))) ||
+    (project.umbrella && project.topologies.some(isInProduction) && project.code.names(supervisor));
+  return isDeployed ? undefined : published;
 }
 
 function signsOf(

@@ -57,10 +57,10 @@ export const hasSignsInCode = (code: Code): boolean => code.gather([signWords], 
 
 const hasSignsIn = (file: FileFacts): readonly boolean[] => [signsIn(file).length > 0];
 
-/** How many nodes or voting members literals name. */
-export const sizesInCode = (code: Code): readonly Size[] => code.gather([sizeWords], sizesIn);
+/** Literal lists of hosts or of voting members. */
+export const nodeListsInCode = (code: Code): readonly NodeList[] => code.gather([sizeWords], nodeListsIn);
 
-type Size = Place & { readonly size: number };
+type NodeList = Place & { readonly nodes: readonly string[] };
 
 const distributed = new Set([...functionsThat('runs on other nodes'), ...functionsThat('needs a cluster')]);
 
@@ -84,7 +84,7 @@ function signsIn(file: FileFacts): ProjectFacts['signs'] {
 const voterStarts = functionsThat('starts voters');
 const sizeWords = new RegExp([String.raw`\bhosts:`, ...namesOf(voterStarts)].join('|'));
 
-function sizesIn(file: FileFacts): readonly Size[] {
+function nodeListsIn(file: FileFacts): readonly NodeList[] {
   if (isBeside(file.path)) return [];
   const hosts = topologiesIn(file)
     .filter(isInProduction)
@@ -92,7 +92,7 @@ function sizesIn(file: FileFacts): readonly Size[] {
   return [...hosts, ...callsTo(file, voterStarts).map((call) => membersOf(file, call))].flatMap((named) => {
     // Several nodes of one machine are how a cluster is tried out, not how it runs.
     const local = named?.nodes.every((node) => /@(?:localhost|127\.|::1|nohost)/.test(node));
-    return named && named.nodes.length > 1 && !local ? { size: named.nodes.length, path: file.path, range: named.range } : [];
+    return named && named.nodes.length > 1 && !local ? { ...named, path: file.path } : [];
   });
 }
 

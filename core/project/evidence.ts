@@ -1,9 +1,7 @@
-import { type FileFacts, groupBy, onceFor } from '../elixir/facts';
+import { groupBy, onceFor } from '../elixir/facts';
 import { distributionModules } from '../libraries/functions';
 import { launchesOf } from './formation/launch';
 import { isOneOff } from './formation/problem';
-import { isForTrial, isManifest } from './manifests';
-import { readMix } from './mix';
 import type { ProjectFacts } from './project';
 
 /** `signs`: its nodes talk to each other. `package`: others run it, perhaps in clusters. `none`: nothing tells of a second node. */
@@ -40,14 +38,6 @@ const hasSeveralRoles = onceFor((project: ProjectFacts): boolean => {
   const groups = [...groupBy(all, ({ platform, environment }) => `${platform} ${environment}`).values()];
   return project.hasSigns && groups.some((group) => new Set(group.map(({ names }) => names[0])).size > 1);
 });
-
-/** With a release, an image or replicas of its own, a project is an application, whatever `package:` says. */
-export const isDeployed = ({ code, deploymentFiles, replicas }: ProjectFacts): boolean =>
-  deploymentFiles.some(({ path, facts }) => facts.release && isManifest(path) && !isForTrial(path)) ||
-  replicas.some(({ path }) => !isForTrial(path.replace('templates/', ''))) ||
-  code.gatherIn('mix.exs', releasesIn).length > 0;
-
-const releasesIn = (file: FileFacts): readonly string[] => readMix(file)?.releases ?? [];
 
 /** Whether the release has a name at which no other host can reach it, or no distribution. */
 export const isUnreachable = ({ release }: Pick<ProjectFacts, 'release'>): boolean =>

@@ -52,8 +52,8 @@ export interface ProjectFacts {
   readonly migrations: MigrationsOfDeployment;
   /** Voting members or nodes, where the project says how many. */
   readonly clusterSize: (Place & { readonly size: number }) | undefined;
-  /** Where it is described as a package: others run it, in clusters that its own files know nothing of. */
-  readonly package?: Place;
+  /** The `package:` of a library: others run it, in clusters that its own files know nothing of. A deployed project is no library. */
+  readonly package: Place | undefined;
   /** Evidence that this project's nodes talk to each other; empty: no sign of a cluster. */
   readonly signs: readonly (Place & { readonly what: string })[];
   /** Whether there are any. Whoever asks only this is not linted again when one moves. */

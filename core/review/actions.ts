@@ -79,6 +79,7 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
   const doubts = checks.filter(({ id }) =>
     id === 'rbac-missing' ? hasManifests : id !== 'discovery-off' || cluster.connects.length === 0,
   );
+  const ofChecks = (wanted: CheckId) => checks.filter(({ id }) => id === wanted).flatMap(ofCheck);
   const ranked: readonly Priority[] = [
     ...(splits.length > 0 ? splits.slice(0, 1) : ofParts('bad', hazardsIn(untold))),
     ...under(
@@ -88,11 +89,8 @@ export function prioritiesOf(facts: ReviewFacts, { causes, others }: SortedFindi
     ),
     ...splits,
     ...under('bad', 'As configured, the nodes can have different views of the cluster.', causes.filter(isAboutViews).flatMap(ofFinding)),
-    ...under(
-      'bad',
-      'The files configure discovery, but do not turn distribution on.',
-      checks.filter(({ id }) => id === 'not-distributed').flatMap(ofCheck),
-    ),
+    ...under('bad', 'The files configure discovery, but do not turn distribution on.', ofChecks('not-distributed')),
+    ...under('caution', 'Discovery cannot find the Raft members by their names.', ofChecks('raft-members-not-discovered')),
     ...untold.flatMap(ofPerNode),
     ...toFix(found.filter((finding) => splits.length > 0 || finding.severity === 'error' || ofCluster.includes(finding))),
     ...ofParts('caution', concerns.filter(isOwnProtocol).slice(0, 1)),
@@ -161,6 +159,7 @@ function ofDiscovery({ cluster: { evidence, package: itself, topologies, discove
 /** The other checks say only that a value was not worked out, which is no reason to act. */
 const checkTitles: Readonly<Partial<Record<CheckId, string>>> = {
   'not-distributed': 'Confirm that distribution is on in production',
+  'raft-members-not-discovered': 'Make the Raft members match the node names',
   'discovery-off': 'If you run several nodes, confirm that discovery is on',
   'cookie-per-build': 'Confirm that the cookie survives a deploy',
   'rbac-missing': 'Confirm that an RBAC role allows discovery',
@@ -169,7 +168,8 @@ const checkTitles: Readonly<Partial<Record<CheckId, string>>> = {
 
 function ofCheck({ id, message, confirm, ...at }: ReviewedCheck): readonly Action[] {
   const title = checkTitles[id];
-  const fix = id === 'not-distributed' ? message : `Run this in production. If all is well, ${continued(confirm.expect)}`;
+  const hasRemedy = id === 'not-distributed' || id === 'raft-members-not-discovered';
+  const fix = hasRemedy ? message : `Run this in production. If all is well, ${continued(confirm.expect)}`;
   const why = id === 'discovery-off' && { why: 'Without it the nodes do not connect, so broadcasts stay on one node.' };
   return title ? [{ title, ...why, fix, command: confirm.command, at: placeOf(at) }] : [];
 }

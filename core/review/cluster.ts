@@ -7,7 +7,7 @@ import { fullMeshLimit, meshConnections } from '../libraries/erlang';
 import { packageOf } from '../libraries/functions';
 import { hasQuorum, majority, toleratedFailures } from '../libraries/quorum';
 import { settingOf } from '../project/config';
-import { isDeployed, runsAlone } from '../project/evidence';
+import { runsAlone } from '../project/evidence';
 import { formationOf } from '../project/formation/formation';
 import type { ProjectFacts } from '../project/project';
 import { discoveryOf } from './discovery';
@@ -24,7 +24,7 @@ export function clusterOf(
   inferred: ReviewedCluster['signs'],
 ): ReviewedCluster {
   const { project, spotOf } = own;
-  const { elixir, otp } = project;
+  const { elixir, otp, package: published } = project;
   const discovery = discoveryOf(readings);
   const found = [
     ...(declared ? [{ path: '.netsplit.json', line: 1, what: '"cluster": true' }] : []),
@@ -33,8 +33,6 @@ export function clusterOf(
     ...(readings.every((each) => each.project.signs.length === 0) ? inferred : []),
   ];
   const signs = found.filter(({ what }, at) => found.findIndex((sign) => sign.what === what) === at);
-  const formsCluster = project.umbrella && discovery.some(({ state }) => state === 'started');
-  const published = isDeployed(project) || formsCluster ? undefined : project.package;
   const isCluster = declared ?? (signs.length > 0 && !runsAlone(project));
   const notMeshed = settingsOf(project).find(
     ({ name, value }) => name === '-hidden' || (name.endsWith('connect_all') && value === 'false'),

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createExtractor } from '../../core/elixir/extract';
+import { evidenceOf } from '../../core/project/evidence';
 import { documentOf } from '../../core/review/document';
 import { reviewMarkdown } from '../../core/review/markdown';
 import { reviewProject } from '../../core/review/review';
@@ -219,4 +220,40 @@ def init(options) do\n${init}\nHorde.Registry.init(options)\nend\ndef find(id), 
   assert.match(verdict('[keys: :unique, members: :auto]', ''), /both sides/);
   assert.match(verdict('given', ''), /both sides/);
   assert.match(verdict('[keys: :unique]', 'options = options ++ more()'), /both sides/);
+});
+
+test('a deployed package is an application for both the rules and the review', () => {
+  const evidence = (options: string, texts: Files = {}) => {
+    const project = parsedProject({
+      texts: new Map(Object.entries(texts)),
+      facts: [extract('mix.exs', mix('', `, package: []${options}`))],
+    });
+    return [evidenceOf(project), reviewProject({ project, name: 'app', findings: [], textOf: project.textOf }).cluster.evidence];
+  };
+  const image = 'FROM elixir:1.17\nRUN mix release\n';
+  assert.deepEqual(evidence(''), ['package', 'package']);
+  assert.deepEqual(evidence('', { 'examples/Dockerfile': image }), ['package', 'package']);
+  assert.deepEqual(evidence('', { Dockerfile: image }), ['none', 'none']);
+  assert.deepEqual(evidence(', releases: [app: []]'), ['none', 'none']);
+});
+
+test('Raft members with host names beside discovery by address are an action', () => {
+  const dnsPoll = 'Cluster.Strategy.DNSPoll, config: [query: "app.internal", node_basename: "app"]';
+  const configured = 'Enum.map(Application.fetch_env!(:app, __MODULE__)[:nodes], &{:kv, &1})';
+  const actionAt = (settings: string, strategy = dnsPoll, servers = configured) =>
+    review(`[{Cluster.Supervisor, [[app: [strategy: ${strategy}]]]}, App.Raft]`, {
+      'mix.exs': mix('{:libcluster, "~> 3.3"}, {:ra, "~> 2.0"}'),
+      'config/runtime.exs': `import Config\n${settings}`,
+      'lib/raft.ex': module('App.Raft', `def form, do: :ra.start_cluster(:default, :kv, machine(), ${servers})`),
+    }).actions.find(({ fix }) => fix.startsWith('Raft members'))?.at.path;
+  const named = 'config :app, App.Raft, nodes: [:app@a, :app@b, :app@c]';
+  assert.equal(
+    actionAt(`if config_env() in [:dev, :test] do\nconfig :app, App.Raft, nodes: [node()]\nelse\n${named}\nend`),
+    'config/runtime.exs',
+  );
+  assert.equal(actionAt('', dnsPoll, '[{:kv, :app@a}, {:kv, :app@b}, {:kv, :app@c}]'), 'lib/raft.ex');
+  assert.equal(actionAt(named, 'Cluster.Strategy.Gossip'), undefined);
+  assert.equal(actionAt(`if config_env() == :dev do\n${named}\nend`), undefined);
+  assert.equal(actionAt(named.replace('nodes:', 'admins:')), undefined);
+  assert.equal(actionAt('config :app, App.Raft, nodes: [:"app@10.0.0.1", :"app@10.0.0.2"]'), undefined);
 });

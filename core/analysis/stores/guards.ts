@@ -42,7 +42,7 @@ export interface Section {
 
 export interface Around {
   readonly code: Code;
-  readonly package?: Place;
+  readonly package?: Place | undefined;
 }
 
 export const guardAt = (file: FileFacts, e: Expr, message: string): Guard => ({

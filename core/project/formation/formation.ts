@@ -23,8 +23,9 @@ import { testNames } from './names';
 import { testNetwork } from './network';
 import { type Dialer, type Node, nodeOf } from './node';
 import { type Doubt, onNode, type Problem, placeOf, related, rpcOn, type Subject, type Test } from './problem';
+import { testRaftMembers } from './raft-members';
 
-const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testChannel, testEnabled];
+const tests: readonly Test[] = [testNames, testNetwork, testCookies, testKubernetes, testChannel, testEnabled, testRaftMembers];
 
 /** With the nodes that it holds for. */
 export type Found<Item> = Item & { readonly nodes: readonly [Node, ...Node[]] };

@@ -132,6 +132,7 @@ export type CheckId =
   | 'rbac-missing'
   | 'channel-from-cookie'
   | 'multicast-unknown'
+  | 'raft-members-not-discovered'
   | 'ports-blocked';
 
 export interface Check {

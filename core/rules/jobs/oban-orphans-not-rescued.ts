@@ -7,7 +7,7 @@ import { coverageOf } from '../../lint/coverage';
 import type { Rule } from '../../lint/rule';
 import { isUnconditional } from '../../project/config';
 import { isInProduction } from '../../project/environment';
-import { isApplication, isDeployed } from '../../project/evidence';
+import { isApplication } from '../../project/evidence';
 import { related } from '../../project/formation/problem';
 import { type ConfigEntry, type ProjectFacts, versionOf } from '../../project/project';
 import type { Place, Range } from '../../text/positions';
@@ -25,7 +25,7 @@ export default {
   *check(file, { project }) {
     // Before 2.11 there is no such plugin. What a package configures is for its own development.
     if (!project || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
-    if (coverageOf(project, 'oban') === 'incompatible' || (project.package && !isDeployed(project))) return;
+    if (coverageOf(project, 'oban') === 'incompatible' || project.package) return;
     const production = project.config.filter(isInProduction);
     const instances = [...groupBy(production, ({ app, keys }) => `${app} ${keys[0]}`).values()];
     for (const settings of instances.filter((each) => each.some(isSetting('queues')))) {
