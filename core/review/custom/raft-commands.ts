@@ -2,28 +2,22 @@
 
 import type { Code } from '../../analysis/summaries/project-code';
 import { resultsOf } from '../../analysis/values/data-flow';
-import { callsTo, type FileFacts, functionClauseOf } from '../../elixir/facts';
+import { callsTo, type FileFacts } from '../../elixir/facts';
 import type { Expr } from '../../elixir/ir';
 import { commands, membership, unawaitedCommands } from '../../libraries/ra';
 import { code as quoted } from '../../text/markdown';
 import { ownerOf, type Sighting } from './sighting';
 
 export function unawaitedCommandsOf(code: Code): readonly Sighting[] {
-  const wrappers = code.gather([membership.words], wrappersIn);
+  const functions = code.filesWith([membership.words]).flatMap((file) => file.functions);
+  const wrappers = functions.filter(({ steps }) => steps.some(({ calls }) => commands.includes(calls)));
   if (wrappers.length === 0) return [];
-  const senders = new Set([...commands, ...wrappers]);
+  const senders = new Set([...commands, ...wrappers.map(({ module, name }) => `${module}.${name}`)]);
   return code
     .gather([/Task|spawn/], discardedCallsIn)
     .filter(({ callee }) => senders.has(callee))
     .map(({ callee, ...at }) => ({ ...at, kind: unawaitedCommands, note: `Calls ${quoted(callee)} in a process that nothing awaits.` }));
 }
-
-/** The functions that send a command. */
-const wrappersIn = (file: FileFacts): readonly string[] =>
-  callsTo(file, commands).flatMap((call) => {
-    const def = functionClauseOf(file, call)?.def;
-    return def ? `${def.module.name}.${def.name}` : [];
-  });
 
 const detaching = ['Task.start', 'Task.start_link', 'Task.Supervisor.start_child', 'Kernel.spawn', 'Kernel.spawn_link'];
 
