@@ -1,5 +1,6 @@
 /** How long a field lives: in this run of the program only, or also in a row, a file or a message of somebody else. */
 
+import { defineFlow } from '../../../analysis/solver/flow';
 import { writersOf } from '../../../analysis/summaries/field-writes';
 import { mayComeFrom, originsOf } from '../../../analysis/values/origins';
 import { collect, type FileFacts, fullNameOf, functionClauseOf, isProcess, moduleOf } from '../../../elixir/facts';
@@ -7,20 +8,31 @@ import { type Call, calledName, callsBelow, type Expr, valueOfPair } from '../..
 import { ectoFunctions } from '../../../libraries/ecto';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
-import { isStandard } from './time-flow';
+import { isStandard, shiftedTime, wallReadingIn } from './time-flow';
 
 /**
- * Whether the field that `read` reads lives in this run only: in the state of a process, in a struct of this module, or in something that no other
- * module makes. What is a column, or is made elsewhere, may be stored, sent and shown, and its times have to stay dates.
+ * Whether the field that `read` reads lives in this run only. A column, or a field that another module sets, may be stored, sent and shown, so its
+ * times have to stay dates. Such a field of the same name counts only if the value that is read may be that one.
  */
 export function livesInThisRun(file: FileFacts, read: Expr, name: string, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, read);
   if (!module || timestamps.has(name)) return false;
-  if (isProcess(module) && !mayComeFrom(file, read, 'call', 'unknown')) return true;
-  if (!project) return true;
-  if (project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name)) return false;
-  return writersOf(project.code, name).every((writer) => writer.module === module.name);
+  if (!project || (isProcess(module) && !mayComeFrom(file, read, 'call', 'unknown'))) return true;
+  const isColumn = project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name);
+  if (!isColumn && writersOf(project.code, name).every((writer) => writer.module === module.name)) return true;
+  const { sources, ends } = recorders.into(file, read, project.code);
+  // A function that nobody calls yet is taken to get the module's own struct.
+  const isTraced = [...ends].every((end) => end === 'literal' || (end === 'parameter' && module.struct?.has(name)));
+  return isTraced && (sources.length > 0 || ends.has('parameter')) && sources.every(({ found }) => found === module.name);
 }
+
+const recorders = defineFlow<string>('modules that record a time', {
+  from: (file, e) => wallReadingIn(file, e) && moduleOf(file, e)?.name,
+  through(file, e, path) {
+    const time = shiftedTime(file, e);
+    return time && [[time, path]];
+  },
+});
 
 /** Whether the project stores a lease: a schema or table of that name has the field, or a caller of the function uses a database or a store. */
 export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly string[], project: ProjectFacts | undefined): boolean {

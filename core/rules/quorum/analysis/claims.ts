@@ -1,5 +1,8 @@
 /** Where a node makes itself the leader. */
 
+import { maxFunctions } from '../../../analysis/calls/call-graph';
+import { someWay } from '../../../analysis/solver/ways';
+import { type Callee, calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { plain } from '../../../analysis/summaries/summary';
@@ -11,9 +14,7 @@ import { comesOnlyFrom } from '../../../analysis/values/origins';
 import {
   atomsIn,
   type FileFacts,
-  fullNameOf,
   functionClauseOf,
-  functionsIn,
   isProcess,
   type ModuleDef,
   moduleOf,
@@ -21,8 +22,8 @@ import {
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, calledName, type Expr, isVariable, tagOf } from '../../../elixir/ir';
-import { clients, libraryFunctionOf } from '../../../libraries/functions';
+import { atomOrTagOf, type Call, type Expr, isVariable, tagOf } from '../../../elixir/ir';
+import { clients, doesAny, libraryFunctionOf } from '../../../libraries/functions';
 import { type Field, fieldsSetBy, namesOf, storeWriteOf, type Write, writesIn } from './state-writes';
 
 export const role = /^(?:leader(?:ship)?|master|primary|coordinator)$/;
@@ -69,22 +70,34 @@ function isKept(file: FileFacts, e: Expr): boolean {
 /** Whether a call is named like a claim, while its code is in the project and makes nobody the leader. */
 export function isOnlyNamed(file: FileFacts, claim: Expr, code: Code): boolean {
   if (claim.kind !== 'call' || claim.args.some((arg) => isRole(file, arg) || isThisNode(file, arg))) return false;
-  if (calledFunction(file, claim)) return !takesLead(file, [claim]);
-  const name = calledName(claim);
-  return code.functionsNamed(name).length > 0 && !code.gatherAt(claim.module ?? '', leadingFunctionsIn).includes(name);
+  const effectsOfCall = (callee: Callee) => described(file, code, callee, effectsIn);
+  const own = calledFunction(file, claim) ? effectsOf(file, [claim]) : effectsOfCall(calleeOf(claim));
+  const { answer } = someWay(own, {
+    callers: (effects) => effects?.delegates.map(effectsOfCall) ?? [],
+    // State that changes in another module may switch on the leader's work.
+    stopAt: (effects) => !effects || effects.takesLead || (effects !== own && effects.changesState) || undefined,
+    limits: { functions: maxFunctions },
+  });
+  return answer === 'no';
 }
 
-const leadingFunctionsIn = (file: FileFacts): readonly string[] =>
-  functionsIn(file).flatMap((def) => (takesLead(file, bodiesOf(def)) ? fullNameOf(def) : []));
+const effectsIn = (file: FileFacts) => perFunction(file, (def) => effectsOf(file, bodiesOf(def)));
 
-/** Whether the code records the role, takes a name, starts work or heartbeats, or hands over to a server or module that may do so. */
-const takesLead = (file: FileFacts, code: readonly Expr[]): boolean =>
-  exprsRunBy(file, code).some((e) => {
-    if (patternIds(file).has(e.id) || (e.kind === 'call' && calledFunction(file, e))) return false;
-    if (claimsIn(file).includes(e) || isRole(file, e) || atomOrTagOf(e) === 'heartbeat') return true;
-    if (e.kind === 'call' && !isOfLibrary(e) && !clients.includes(e.module ?? '')) return true;
-    return e.kind === 'call' && (/^start|register_name$/.test(e.name) || (storedBy(file, e).length > 0 && claimsIn(file).length > 0));
+/** `takesLead`: the code records the role, takes a name, or starts work or heartbeats. `delegates` are the functions of other files that may do so. */
+function effectsOf(file: FileFacts, code: readonly Expr[]) {
+  const run = exprsRunBy(file, code).filter((e) => !patternIds(file).has(e.id) && !(e.kind === 'call' && calledFunction(file, e)));
+  const isDelegate = (e: Expr): e is Call => e.kind === 'call' && !isOfLibrary(e) && !clients.includes(e.module ?? '');
+  const stores = (e: Expr): boolean => e.kind === 'call' && storedBy(file, e).length > 0;
+  const takesLead = run.some((e) => {
+    if (claimsIn(file).includes(e)) return !isDelegate(e) || e.args.some((arg) => isThisNode(file, arg));
+    if (e.kind !== 'call') return isRole(file, e) || atomOrTagOf(e) === 'heartbeat';
+    return (!isDelegate(e) && /^start|register_name$/.test(e.name)) || (stores(e) && claimsIn(file).length > 0);
   });
+  const changesState = run.some((e) =>
+    e.kind === 'call' ? stores(e) || storeWriteOf(e) || doesAny(e, 'changes rows') : e.kind === 'apply',
+  );
+  return { takesLead, changesState, delegates: run.filter(isDelegate).map(calleeOf) };
+}
 
 export function isClaim(file: FileFacts, e: Expr): boolean {
   if (claimedField(file, e) || storedLeader(file, e)) return true;
