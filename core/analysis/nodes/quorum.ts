@@ -3,7 +3,7 @@
  * `2 * votes >= n`, `votes / n >= 0.5` and a variable `quorum = trunc(n / 2)` that is compared later all need no more than half.
  */
 
-import { ancestorsOf, collect, type FileFacts, functionsIn, groupBy, onceFor, textOf } from '../../elixir/facts';
+import { collect, type FileFacts, functionsIn, groupBy, onceFor, parentOf, textOf } from '../../elixir/facts';
 import type { Call, Expr } from '../../elixir/ir';
 import { fieldWrites } from '../summaries/field-writes';
 import { isOnlyUse, parameterBehind, usesOfPattern } from '../values/bindings';
@@ -230,13 +230,8 @@ function isCount(state: Reading, { sum, operands }: Parts): boolean {
 
 /** The sum in which `div(n, 2)` of `div(n, 2) + 1` stands. */
 function outermost(state: Reading, e: Expr): Expr {
-  let at = e;
-  for (const ancestor of ancestorsOf(state.file, e)) {
-    const parts = partsOf(ancestor);
-    if (!parts) break;
-    at = ancestor;
-  }
-  return at;
+  const parent = parentOf(state.file, e);
+  return parent && partsOf(parent) ? outermost(state, parent) : e;
 }
 
 /** 1 for `others + 1`, -1 for `members - 1`; zero for any other sum. */

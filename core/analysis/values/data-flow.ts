@@ -1,7 +1,6 @@
 /** Following values: definitions, results, structural equality, dependence, order. */
 
 import {
-  ancestorsOf,
   callsTo,
   collect,
   type FileFacts,
@@ -26,46 +25,20 @@ export function resultsOf(e: Expr): readonly Expr[] {
   return results;
 }
 
-function addResults(e: Expr | undefined, results: Expr[]): void {
-  if (!e) return;
+function addResults(e: Expr, results: Expr[]): void {
   step();
-  switch (e.kind) {
-    case 'block':
-      if (e.body.length > 0) addResults(e.body.at(-1), results);
-      else results.push(e);
-      break;
-    case 'match':
-      addResults(e.value, results);
-      break;
-    case 'if':
-      addResults(e.consequent, results);
-      addResults(e.alternative, results);
-      break;
-    case 'case':
-    case 'cond':
-      addResultsOfClauses(e.clauses, results);
-      break;
-    case 'with':
-      addResults(e.body, results);
-      addResultsOfClauses(e.otherwise, results);
-      break;
-    case 'receive':
-      addResultsOfClauses(e.clauses, results);
-      addResults(e.after?.body, results);
-      break;
-    case 'try':
-      if (e.otherwise.length > 0) addResultsOfClauses(e.otherwise, results);
-      else addResults(e.body, results);
-      addResultsOfClauses(e.rescue, results);
-      addResultsOfClauses(e.catch, results);
-      break;
-    default:
-      results.push(e);
-  }
+  const parts = resultPartsOf(e);
+  if (!parts) results.push(e);
+  else for (const part of parts) if (part) addResults(part, results);
 }
 
-function addResultsOfClauses(clauses: readonly Clause[], results: Expr[]): void {
-  for (const { body } of clauses) addResults(body, results);
+/** The direct parts that may give `e` its value; undefined where it makes its own. */
+function resultPartsOf(e: Expr): readonly (Expr | undefined)[] | undefined {
+  if (e.kind === 'block') return e.body.length > 0 ? e.body.slice(-1) : undefined;
+  if (e.kind === 'match') return [e.value];
+  if (e.kind === 'receive') return [...e.clauses, e.after].map((branch) => branch?.body);
+  if (e.kind === 'try') return [...(e.otherwise.length > 0 ? e.otherwise : [e]), ...e.rescue, ...e.catch].map(({ body }) => body);
+  return e.kind === 'if' || e.kind === 'case' || e.kind === 'cond' || e.kind === 'with' ? branchesOf(e) : undefined;
 }
 
 /** The same, but undefined for an expression that is its own result. */
@@ -104,6 +77,10 @@ const callsOf = onceFor(({ module, name, minArity, arity }: FunctionDef, file: F
 /** The clause around each of those calls. */
 export const callingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
   localCallsOf(file, def).flatMap((call) => functionClauseOf(file, call) ?? []);
+
+/** The same, with the clauses that capture the function. */
+export const usingClausesOf = (file: FileFacts, def: FunctionDef): readonly FunctionClause[] =>
+  [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []);
 
 /** What those calls pass for a parameter. */
 export function argumentsPassedTo(file: FileFacts, def: FunctionDef, index: number): readonly Expr[] {
@@ -188,48 +165,23 @@ export function sameValue(file: FileFacts, a: Expr, b: Expr): boolean {
   const right = followed(file, b);
   if (left === right) return true;
   if (left.kind !== right.kind) return false;
-  switch (left.kind) {
-    case 'variable':
-      if (right.kind !== 'variable' || left.name !== right.name) return false;
-      return bindingOf(file, left) === bindingOf(file, right) && bindingOf(file, left) !== undefined;
-    case 'atom':
-      return right.kind === 'atom' && left.value === right.value;
-    case 'alias':
-    case 'attribute':
-      return right.kind === left.kind && left.name === right.name;
-    case 'integer':
-    case 'float':
-      return right.kind === left.kind && left.value === right.value;
-    case 'string':
-    case 'charlist': {
-      if (right.kind !== left.kind || left.parts.length !== right.parts.length) return false;
-      return left.parts.every((part, i) => {
-        const other = (right as typeof left).parts[i];
-        return typeof part === 'string' || typeof other === 'string' || other === undefined ? part === other : sameValue(file, part, other);
-      });
-    }
-    case 'field':
-      if (right.kind !== 'field' || left.name !== right.name) return false;
-      break;
-    case 'binary':
-    case 'unary':
-      if (right.kind !== left.kind || left.operator !== right.operator) return false;
-      break;
-    case 'call':
-      if (right.kind !== 'call' || left.name !== right.name || left.module !== right.module || !!left.receiver !== !!right.receiver)
-        return false;
-      break;
-    case 'tuple':
-    case 'list':
-    case 'pair':
-    case 'map':
-    case 'access':
-      break;
-    default:
-      return false;
-  }
+  if (left.kind === 'variable') return bindingOf(file, left) !== undefined && bindingOf(file, left) === bindingOf(file, right);
+  const label = labelOf(left);
+  if (label === undefined || label !== labelOf(right)) return false;
   const [mine, theirs] = [children(left), children(right)];
   return mine.length === theirs.length && mine.every((child, i) => sameValue(file, child, theirs[i] as Expr));
+}
+
+const constructors: ReadonlySet<Expr['kind']> = new Set(['tuple', 'list', 'pair', 'map', 'access']);
+
+/** What tells two expressions of one kind apart, besides their parts. Undefined for code that is not compared, such as branches. */
+export function labelOf(e: Expr): string | number | undefined {
+  if (e.kind === 'call') return `${e.module}.${e.name} ${!!e.receiver}`;
+  if (e.kind === 'atom' || e.kind === 'integer' || e.kind === 'float') return e.value;
+  if (e.kind === 'alias' || e.kind === 'attribute' || e.kind === 'field') return e.name;
+  if (e.kind === 'string' || e.kind === 'charlist') return JSON.stringify(e.parts.map((part) => typeof part === 'string' && part));
+  if ('operator' in e) return e.operator;
+  return constructors.has(e.kind) ? '' : undefined;
 }
 
 /** Through variables that only rename another variable or a literal: `k = key` is `key`. */
@@ -312,19 +264,12 @@ function sourcesOf({ source }: Binding): readonly Expr[] {
 export function precedes(file: FileFacts, first: Expr, second: Expr): boolean {
   // What is evaluated later is lowered later.
   if (second.id < first.id) return false;
-  const above = new Map<number, Expr>();
-  let below: Expr = first;
-  for (const ancestor of ancestorsOf(file, first)) {
-    // Arguments are evaluated before the call that takes them.
-    if (ancestor === second) return true;
-    above.set(ancestor.id, below);
-    below = ancestor;
-  }
-  below = second;
-  for (const ancestor of ancestorsOf(file, second)) {
-    const left = above.get(ancestor.id);
+  const above = new Map(stepsUpFrom(file, first));
+  // Arguments are evaluated before the call that takes them.
+  if (above.has(second)) return true;
+  for (const [ancestor, below] of stepsUpFrom(file, second)) {
+    const left = above.get(ancestor);
     if (left) return ordered(ancestor, left, below);
-    below = ancestor;
   }
   return false;
 }

@@ -1,5 +1,5 @@
 /** What well-known functions answer, as far as `origins.ts` follows a value through them. */
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, tupleItems } from '../../elixir/ir';
 import { functionsThat, libraryFunctionOf } from '../../libraries/functions';
 
 export type Clock = 'wall' | 'monotonic';
@@ -78,3 +78,10 @@ export const namesThisNode = (e: Expr): boolean =>
 
 /** Functions that send a message after a delay. */
 export const timers = ['Process.send_after', ':erlang.send_after', ':timer.send_after'];
+
+/** The functions that a call or a tuple names by module and atom: `:ra.start` of `:rpc.call(node, :ra, :start, [])` and of `{:ra, :start, []}`. */
+export const functionsNamedBy = (e: Expr): readonly string[] =>
+  (e.kind === 'call' ? e.args : tupleItems(e)).flatMap((module, at, parts) => {
+    const [name, prefix] = [parts[at + 1], module.kind === 'alias' ? module.name : module.kind === 'atom' && `:${module.value}`];
+    return prefix && name?.kind === 'atom' ? `${prefix}.${name.value}` : [];
+  });

@@ -213,7 +213,10 @@ function callOrigins(file: FileFacts, call: Call): readonly Origin[] {
 function nodesOrigin(call: Call): Origin | undefined {
   const { visible, selfWith = [] } = libraryFunctionOf(call) ?? {};
   if (!visible) return undefined;
-  const states = call.args.flatMap((arg) => (arg.kind === 'list' ? arg.items : arg));
-  const self = visible === 'with this node' || states.some((state) => state.kind === 'atom' && selfWith.includes(state.value));
+  const self = visible === 'with this node' || nodeStatesOf(call).some((state) => selfWith.includes(state));
   return { kind: 'nodes', at: call, self, counted: false, part: false };
 }
+
+/** The states that a call such as `Node.list([:this, :hidden])` asks for; one that is no literal is empty. */
+export const nodeStatesOf = ({ args }: Call): readonly string[] =>
+  args.flatMap((arg) => (arg.kind === 'list' ? arg.items : arg)).map((state) => (state.kind === 'atom' ? state.value : ''));

@@ -106,7 +106,7 @@ export const clauseMatching = (def: FunctionDef | undefined, message: Shape): Fu
 export const namesTag = (pattern: Expr, tag: string): boolean => wholePatterns(pattern).some((side) => tagOf(side) === tag);
 
 /** The patterns that match the whole value: both sides of `%{} = state`. */
-const wholePatterns = (pattern: Expr): readonly Expr[] =>
+export const wholePatterns = (pattern: Expr): readonly Expr[] =>
   pattern.kind === 'match' ? [pattern.pattern, pattern.value].flatMap(wholePatterns) : [pattern];
 
 /** The variables to which a pattern binds the whole value. */

@@ -103,6 +103,9 @@ export function statementsAfter(file: FileFacts, statement: Expr): readonly Expr
   return block?.kind === 'block' ? block.body.slice(block.body.indexOf(statement) + 1) : [];
 }
 
+/** Whether `e` is a whole statement, and the last of its block. */
+export const isLastStatement = (file: FileFacts, e: Expr): boolean => statementOf(file, e) === e && !isStatement(file, e);
+
 /** Whether the block of a statement gives its function's return value. */
 export function endsFunction(file: FileFacts, statement: Expr): boolean {
   const body = functionClauseOf(file, statement)?.clause.body;

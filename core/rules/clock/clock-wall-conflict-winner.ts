@@ -4,11 +4,11 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { type Flow, parameterAt, traceBack } from '../../analysis/values/flow/backward';
 import { each } from '../../analysis/values/flow/parts';
 import { comesOnlyFrom } from '../../analysis/values/origins';
-import { ancestorsOf, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, parentOf } from '../../elixir/facts';
-import { type Expr, tupleItems } from '../../elixir/ir';
+import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor, stepsUpFrom } from '../../elixir/facts';
+import { calledName, type Expr, tupleItems } from '../../elixir/ir';
 import type { Related, Rule } from '../../lint/rule';
 import { sinksIn } from '../../project/usage/sinks';
-import { type Comparison, comparisonsIn, isReading, readingOf } from './analysis/clocks';
+import { comparisonsIn, isReading, type Operation, readingOf } from './analysis/clocks';
 import { wallReadingIn } from './analysis/time-flow';
 import { hybridClockSuggestions } from './edits/hybrid-clock';
 
@@ -58,17 +58,13 @@ const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
 
 /** The function that chooses, when the expression stands in one. */
 function scopeOf(file: FileFacts, e: Expr): Expr | undefined {
-  for (const ancestor of ancestorsOf(file, e)) {
-    if (ancestor.kind !== 'fn') continue;
-    const by = parentOf(file, ancestor);
-    if (by?.kind === 'call' && by.module === 'Map' && by.name === 'merge' && by.args[2] === ancestor) return ancestor;
-  }
+  for (const [by, fn] of stepsUpFrom(file, e)) if (fn.kind === 'fn' && calledName(by) === 'Map.merge') return fn;
   const clause = functionClauseOf(file, e);
   return clause && choosing.test(clause.def.name) ? clause.clause : undefined;
 }
 
 /** The part that is compared, when it is the same one of two parameters of the function that chooses. */
-function comparedPart(file: FileFacts, { left, right }: Comparison, scope: Expr): Step | undefined {
+function comparedPart(file: FileFacts, { left, right }: Operation, scope: Expr): Step | undefined {
   const [a, b] = [parameterPart(file, left), parameterPart(file, right)];
   if (a?.of !== scope || b?.of !== scope || a.index === b.index || JSON.stringify(a.path) !== JSON.stringify(b.path)) return undefined;
   return a.path.at(-1);
@@ -104,12 +100,12 @@ function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Ex
 }
 
 /** The clock reading that both sides come from, where one side arrives from another node and the other is stored. */
-function replicatedStampOf(file: FileFacts, comparison: Comparison): Expr | undefined {
+function replicatedStampOf(file: FileFacts, comparison: Operation): Expr | undefined {
   const [received, stored] = copiesIn(file, comparison) ?? [];
   return received?.sources.find(({ found }) => stored?.sources.some((other) => other.found === found))?.found;
 }
 
-function copiesIn(file: FileFacts, { left, right }: Comparison) {
+function copiesIn(file: FileFacts, { left, right }: Operation) {
   const sent = sentWritesIn(file);
   const sides = sent.length > 0 ? [left, right].map((e) => traceBack(file, stamps, [[tupleItems(e)[0] ?? e, []]])) : [];
   const [stored, alsoStored] = sides.filter(({ ends }) => ends.some(({ kind }) => kind === 'stored'));

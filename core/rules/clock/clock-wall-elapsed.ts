@@ -7,7 +7,7 @@ import { callsTo, type FileFacts, fullNameOf, functionsIn, parentOf } from '../.
 import type { Expr } from '../../elixir/ir';
 import { doesAny } from '../../libraries/functions';
 import type { Context, Finding, Rule } from '../../lint/rule';
-import { comparisonsIn, type Difference, differencesIn, differenceText, isReading, isWallElapsed, readingOf } from './analysis/clocks';
+import { comparisonsIn, differencesIn, differenceText, isReading, isWallElapsed, type Operation, readingOf } from './analysis/clocks';
 import { decidesLease } from './analysis/lease-words';
 import { decidesLiveness } from './analysis/liveness';
 import { purposeOf } from './analysis/purposes';
@@ -61,28 +61,28 @@ const timeOfDayMessage =
   'Elapsed time measured with `Time`: it has no date, so the difference is negative across midnight. Use `System.monotonic_time/1`.';
 
 /** `first + div(second - first, 2)` is a time of the wall clock again. */
-function isMidpoint(file: FileFacts, { expr, right: first }: Difference): boolean {
+function isMidpoint(file: FileFacts, { expr, right: first }: Operation): boolean {
   const part = parentOf(file, expr);
   const sum = part && parentOf(file, part);
   return sum?.kind === 'binary' && sum.operator === '+' && [sum.left, sum.right].some((side) => sameValue(file, side, first));
 }
 
 /** Local time minus UTC is the offset of the time zone, not an elapsed time. */
-function isZoneOffset(file: FileFacts, { left, right }: Difference): boolean {
+function isZoneOffset(file: FileFacts, { left, right }: Operation): boolean {
   const isLocal = (side: Expr): boolean =>
     [side, ...dependenciesOf(file, side)].some((e) => e.kind === 'call' && doesAny(e, 'reads wall clock') && e.name.startsWith('local'));
   return isLocal(left) !== isLocal(right);
 }
 
 /** Whether both ends are read here: a date that is stored may be one of them by default only. */
-function readsClocks(file: FileFacts, { left, right }: Difference): boolean {
+function readsClocks(file: FileFacts, { left, right }: Operation): boolean {
   return [left, right].every((end) => comesOnlyFrom(file, end, 'clock'));
 }
 
 /** Wrong every night, and not only when the clock is set. */
-const isTimeOfDay = ({ expr }: Difference): boolean => expr.kind === 'call' && expr.module === 'Time';
+const isTimeOfDay = ({ expr }: Operation): boolean => expr.kind === 'call' && expr.module === 'Time';
 
-function messageFor(file: FileFacts, difference: Difference): string {
+function messageFor(file: FileFacts, difference: Operation): string {
   if (isTimeOfDay(difference)) return timeOfDayMessage;
   return [difference.left, difference.right].some((side) => isKept(file, side)) ? keptMessage : message;
 }

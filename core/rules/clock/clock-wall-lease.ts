@@ -1,7 +1,6 @@
 import { defineFlow } from '../../analysis/solver/flow';
 import { fieldWritesIn } from '../../analysis/summaries/field-writes';
 import { dependenciesOf, localCallsOf } from '../../analysis/values/data-flow';
-import { each, everything } from '../../analysis/values/flow/parts';
 import { clockReads } from '../../analysis/values/known-functions';
 import { hasWord } from '../../analysis/values/name-words';
 import { type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
@@ -16,7 +15,7 @@ import { decidesLease } from './analysis/lease-words';
 import { isStoredByProject } from './analysis/persisted-fields';
 import { purposeOf } from './analysis/purposes';
 import { recordedTimeOf, type TimeCheck, timeChecksIn } from './analysis/time-checks';
-import { isDuration, isRecorded, traceAll } from './analysis/time-flow';
+import { isAmong, isDuration, isRecorded, readingsIn, traceAll } from './analysis/time-flow';
 import { holderNodeOf, staysInLocalServer, travelOf } from './analysis/travels';
 import { monotonicSuggestions } from './edits/monotonic';
 import { marginIn, skewSuggestions } from './edits/skew';
@@ -112,7 +111,7 @@ function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: Pr
 function queryOf(file: FileFacts, { time, trace }: TimeCheck, project: ProjectFacts | undefined): Place | undefined {
   const queries = [...file.calls].flatMap(([name, calls]) => (ectoFunctions.test(name) ? calls : []));
   if (queries.length === 0) return undefined;
-  const stores = ({ args }: Call) => [...traceAll(file, each(args, [everything])).readings].some((reading) => trace.readings.has(reading));
+  const stores = ({ args }: Call) => isAmong(trace, readingsIn(file, args));
   const write = trace.readings.size > 0 ? queries.slice(0, queryLimit).find(stores) : undefined;
   return write ? { path: file.path, range: write.callee } : fromDatabase.into(file, time, project?.code).sources[0]?.at;
 }

@@ -55,11 +55,7 @@ function isUnknown(file: FileFacts, context: Context, name: string): boolean {
 }
 
 function meantBy(name: string): string | undefined {
-  const known = inventedStrategies.get(name);
-  if (known !== undefined) return known;
-  const last = nearest(
-    name.slice(namespace.length + 1),
-    [...strategies.keys()].map((full) => full.slice(namespace.length + 1)),
-  );
-  return last === undefined ? undefined : `${namespace}.${last}`;
+  const shortNameOf = (full: string): string => full.slice(namespace.length + 1);
+  const last = nearest(shortNameOf(name), [...strategies.keys()].map(shortNameOf));
+  return inventedStrategies.get(name) ?? (last && `${namespace}.${last}`);
 }

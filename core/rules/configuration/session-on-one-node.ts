@@ -1,4 +1,4 @@
-import { libraryOf, placeOf } from '../../analysis/calls/call-graph';
+import { callSitesInFunction, libraryOf, placeOf, stepAt } from '../../analysis/calls/call-graph';
 import { cacheChangedBy, cacheTriggers } from '../../analysis/stores/local-caches';
 import { isDrawn } from '../../analysis/stores/request-state';
 import { summaryOf } from '../../analysis/summaries/summary-reads';
@@ -53,21 +53,18 @@ const hasSeveralNodes = (project: ProjectFacts): boolean => project.hasSigns || 
 /** Stores that the project has written itself. */
 function* leftByRequests(file: FileFacts, project: ProjectFacts): Iterable<Finding> {
   const { code } = project;
-  for (const fn of summaryOf(file).functions) {
-    for (const [at, step] of fn.steps.entries()) {
-      const change = { function: fn, at };
-      const cache = libraryOf(code, step)?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
-      if (cache === undefined) continue;
-      yield {
-        range: placeOf(change).range,
-        about: cache,
-        store: cache,
-        ...(!(runsSeveral(project) && isDrawn(code, change)) && { severity: 'info' as const }),
-        message:
-          'Node-local state shared between requests: the next request may reach another node and miss this entry. Keep it in the database or another shared store.',
-        unless: [{ unless: 'no other request asks for it', cache, change }],
-      };
-    }
+  for (const change of summaryOf(file).functions.flatMap(callSitesInFunction)) {
+    const cache = libraryOf(code, stepAt(change))?.does === 'fills cache' ? cacheChangedBy(code, change) : undefined;
+    if (cache === undefined) continue;
+    yield {
+      range: placeOf(change).range,
+      about: cache,
+      store: cache,
+      ...(!(runsSeveral(project) && isDrawn(code, change)) && { severity: 'info' as const }),
+      message:
+        'Node-local state shared between requests: the next request may reach another node and miss this entry. Keep it in the database or another shared store.',
+      unless: [{ unless: 'no other request asks for it', cache, change }],
+    };
   }
 }
 

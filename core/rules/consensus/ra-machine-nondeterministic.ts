@@ -12,7 +12,7 @@ import { clients, doesAny, libraryFunctionOf } from '../../libraries/functions';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
 import { appliedCallsBy, isOwnStorage, machinesIn } from './analysis/ra';
-import { determinismSuggestions, useMeta } from './edits/ra-meta';
+import { commandSuggestions, metaSuggestions, useMeta } from './edits/ra-meta';
 
 export default {
   id: 'ra-machine-nondeterministic',
@@ -43,7 +43,9 @@ export default {
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
           ...(calls.every((each) => isOwnStorage(file, machine, each)) && { severity: 'info' }),
           related: calls.filter((other) => other !== call).map(({ range }) => ({ message: 'Another nondeterministic call.', range })),
-          ...(fix ? { fix } : { suggestions: () => determinismSuggestions(file, context.project, machine, calls) }),
+          ...(fix
+            ? { fix }
+            : { suggestions: () => [...metaSuggestions(file, machine, calls), ...commandSuggestions(file, context.project, calls)] }),
         };
       }
     }

@@ -4,6 +4,7 @@ import { definitionOf } from '../../analysis/values/data-flow';
 import { callsTo, type FileFacts, parentOf, textOf } from '../../elixir/facts';
 import { type Call, type Expr, isAtom } from '../../elixir/ir';
 import { insertAt, replace } from '../../lint/edits/basic';
+import { suggestFix } from '../../lint/edits/code';
 import { leavesUnusedVariable } from '../../lint/edits/leftovers';
 import type { Rule, Suggestion } from '../../lint/rule';
 import { isBefore } from '../../project/project';
@@ -38,11 +39,7 @@ function neverAnswered(value: Expr): boolean {
 
 function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterable<Suggestion> {
   if (call.args.length === 3 && (isAtom(correlation, 'low') || isAtom(correlation, 'normal')))
-    yield {
-      class: 'fix',
-      title: 'Pass it as the priority, without a correlation',
-      edits: [insertAt(correlation.range.start, ':no_correlation, ')],
-    };
+    yield* suggestFix('Pass it as the priority, without a correlation', insertAt(correlation.range.start, ':no_correlation, '));
   // Behind a variable, whatever stores the correlation gets the reference too.
   const value = (correlation.kind === 'variable' && boundTo(file, correlation)) || correlation;
   const binding = bindingOf(file, correlation);
@@ -55,10 +52,5 @@ function* suggestionsFor(file: FileFacts, call: Call, correlation: Expr): Iterab
     (e) => e !== value && e.kind === value.kind && patternIds(file).has(e.id) && textOf(file, e.range) === textOf(file, value.range),
   );
   if (!isRepeated && (!binding || usesOf(file, binding).every(isKey)) && !leavesUnusedVariable(file, value))
-    yield {
-      class: 'fix',
-      title: 'Pass a reference',
-      caveat: 'Keep it to match the `:ra_event`.',
-      edits: [replace(value.range, 'make_ref()')],
-    };
+    yield* suggestFix({ title: 'Pass a reference', caveat: 'Keep it to match the `:ra_event`.' }, replace(value.range, 'make_ref()'));
 }

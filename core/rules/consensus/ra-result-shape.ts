@@ -31,8 +31,16 @@ export default {
         yield* wrong;
         if (wrong.length > 0) continue;
         if (indexed.includes(`:ra.${call.name}`)) yield* bareReplies(file, call, use);
-        const missed = missesTimeout(file, call, use);
-        if (missed) yield missed;
+        const { at } = use;
+        if (at.kind !== 'case' || call.name.endsWith('query') || call.name === 'members') continue;
+        if (!outcomesOf(file, call, timedOut).some(({ kind, by }) => kind === 'unmatched' && by === at)) continue;
+        yield {
+          range: call.callee,
+          severity: 'info',
+          message:
+            'Unhandled `:ra` timeout: no clause matches `{:timeout, server_id}`, so the caller crashes. Add one that treats the outcome as unknown.',
+          suggestions: () => timeoutClauseSuggestions(file, at),
+        };
       }
     }
   },
@@ -83,16 +91,4 @@ function takesPart(by: Expr): boolean {
   return (
     by.kind === 'call' && (by.name === 'elem' || by.module !== 'Kernel') && !/^(?:Enum|Map|Keyword|List|String)$/.test(by.module ?? '')
   );
-}
-
-function missesTimeout(file: FileFacts, call: Call, use: Extract<Use, { kind: 'matched' }>): Finding | undefined {
-  if (!use.clauses || call.name.endsWith('query') || call.name === 'members') return undefined;
-  if (!outcomesOf(file, call, timedOut).some(({ kind, by }) => kind === 'unmatched' && by === use.at)) return undefined;
-  return {
-    range: call.callee,
-    severity: 'info',
-    message:
-      'Unhandled `:ra` timeout: no clause matches `{:timeout, server_id}`, so the caller crashes. Add one that treats the outcome as unknown.',
-    suggestions: () => (use.at.kind === 'case' ? timeoutClauseSuggestions(file, use.at) : []),
-  };
 }

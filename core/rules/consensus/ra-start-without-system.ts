@@ -1,5 +1,5 @@
+import { functionsNamedBy } from '../../analysis/values/known-functions';
 import { callsTo, type FileFacts } from '../../elixir/facts';
-import { type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { systems } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
 import { isBefore, isUnreleased, type ProjectFacts } from '../../project/project';
@@ -42,13 +42,5 @@ function startsSystem(project: ProjectFacts): boolean {
   return project.code.gather([':ra,'], namedStartsIn).length > 0;
 }
 
-const namedStartsIn = (file: FileFacts) => file.exprs.filter(namesStart).map((e) => e.range);
-
-/** `:rpc.call(node, :ra, :start, [])`, `{:ra, :start_in, [dir]}`: a start on another node, or later. */
-function namesStart(e: Expr): boolean {
-  const parts = e.kind === 'call' ? e.args : tupleItems(e);
-  return parts.some((part, i) => {
-    const next = parts[i + 1];
-    return isAtom(part, 'ra') && next?.kind === 'atom' && /^start(?:_in)?$/.test(next.value);
-  });
-}
+/** Starts on another node, or later. */
+const namedStartsIn = (file: FileFacts) => file.exprs.flatMap(functionsNamedBy).filter((name) => /^:ra\.start(?:_in)?$/.test(name));

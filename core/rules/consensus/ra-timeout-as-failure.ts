@@ -2,11 +2,11 @@ import { outcomesOf, timedOut } from '../../analysis/solver/outcomes';
 import { resultsOf } from '../../analysis/values/data-flow';
 import { type Flow, traceBack } from '../../analysis/values/flow/backward';
 import { everything } from '../../analysis/values/flow/parts';
-import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, fullNameOf, functionClauseOf } from '../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, callsBelow, descendants, type Expr, isAtom, tupleItems } from '../../elixir/ir';
 import { idFunctions } from '../../libraries/uuid';
 import type { Rule } from '../../lint/rule';
+import { literalCommands } from './analysis/ra';
 import { unknownOutcomeSuggestions } from './edits/ra-timeout';
 
 export default {
@@ -51,13 +51,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-/** The commands that are seen to be sent, also through a parameter. */
-function literalCommands(file: FileFacts, call: Call): readonly Expr[] {
-  const [, command] = call.args;
-  const origins = command ? originsOf(file, command) : [];
-  return origins.flatMap((origin) => (origin.kind === 'constant' && /^(?:tuple|atom|map)$/.test(origin.at.kind) ? [origin.at] : []));
-}
 
 const idName = /(?:^|_)(?:id|uuid|ref|key|token)$|^request/;
 const idMakers = new RegExp(String.raw`\.(?:make_ref|unique_integer)$|${idFunctions.source}`, 'i');

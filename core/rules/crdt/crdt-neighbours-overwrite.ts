@@ -1,6 +1,6 @@
 import { type Binding, bindingOf } from '../../analysis/values/bindings';
 import { dependenciesOf } from '../../analysis/values/data-flow';
-import type { FileFacts } from '../../elixir/facts';
+import { type FileFacts, parentOf } from '../../elixir/facts';
 import { type Expr, tagOf } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { neighboursIn } from './analysis/neighbours';
@@ -31,12 +31,6 @@ export default {
 /** Whether the value is made from the element of a loop or, if asked, from a node that comes up. */
 function comesOneByOne(file: FileFacts, value: Expr, events: boolean): boolean {
   const bindings = [...dependenciesOf(file, value)].flatMap((e) => bindingOf(file, e) ?? []);
+  const isAdded = ({ source, at }: Binding): boolean => source.from === 'parameter' && tagOf(parentOf(file, at)) === 'nodeup';
   return bindings.some((binding) => binding.source.from === 'element' || (events && isAdded(binding)));
-}
-
-/** The node of `{:nodeup, node}`. */
-function isAdded({ source }: Binding): boolean {
-  if (source.from !== 'parameter' || source.path[0]?.step !== 'tuple') return false;
-  const pattern = source.clause.clause.patterns[source.index];
-  return tagOf(pattern) === 'nodeup';
 }

@@ -2,8 +2,8 @@ import { visibleNodesBehind } from '../../analysis/nodes/visible-nodes';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { exprsRunBy, precedes } from '../../analysis/values/data-flow';
 import { callsIn, callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../elixir/facts';
-import { type Call, isAtom } from '../../elixir/ir';
-import type { Context, Finding, Rule } from '../../lint/rule';
+import { type Call, type Expr, isAtom } from '../../elixir/ir';
+import type { Rule } from '../../lint/rule';
 import { startCallbackOf } from '../../project/usage/startup';
 import { tablesIn } from './analysis/mnesia';
 import { stopFirstSuggestions } from './edits/mnesia-setup';
@@ -28,6 +28,7 @@ export default {
 
   *check(file, context) {
     const made = new Set<Call>();
+    const isVisibleAtBoot = (nodes: Expr, call: Call) => visibleNodesBehind(file, nodes) && startCallbackOf(file, call, context);
     for (const create of callsTo(file, [':mnesia.create_schema/1', ':mnesia.create_schema/2', 'Memento.Schema.create/1'])) {
       const start = startBefore(file, create);
       if (start) {
@@ -43,32 +44,29 @@ export default {
         };
         continue;
       }
-      const finding = fromVisible(
-        file,
-        context,
-        create,
-        0,
-        'Mnesia schema created from the visible nodes: nodes that boot separately create schemas that never merge.',
-      );
-      if (finding) made.add(create);
-      if (finding) yield finding;
+      const [nodes] = create.args;
+      if (!nodes || !isVisibleAtBoot(nodes, create)) continue;
+      made.add(create);
+      yield {
+        range: nodes.range,
+        message:
+          'Mnesia schema created from the visible nodes: nodes that boot separately create schemas that never merge. Use a configured node list.',
+      };
     }
     for (const join of callsTo(file, [':mnesia.change_config/2', 'Memento.add_nodes/1'])) {
-      const [what] = join.args;
+      const [what, nodes = what] = join.args;
       if (join.module === ':mnesia' && !isAtom(what, 'extra_db_nodes')) continue;
-      const finding = fromVisible(
-        file,
-        context,
-        join,
-        join.args.length - 1,
-        'Mnesia cluster joined through the visible nodes: a node that sees no peers at boot runs on its own.',
-      );
-      if (finding) yield finding;
+      if (!nodes || !isVisibleAtBoot(nodes, join)) continue;
+      yield {
+        range: nodes.range,
+        message:
+          'Mnesia cluster joined through the visible nodes: a node that sees no peers at boot runs on its own. Use a configured node list.',
+      };
     }
     for (const { created, copies } of tablesIn(file)) {
       if ([...made].some((create) => functionClauseOf(file, create) === functionClauseOf(file, created))) continue;
-      const copy = copies.find(({ value }) => visibleNodesBehind(file, value));
-      if (copy && startCallbackOf(file, created, context))
+      const copy = copies.find(({ value }) => isVisibleAtBoot(value, created));
+      if (copy)
         yield {
           range: copy.value.range,
           message:
@@ -77,12 +75,6 @@ export default {
     }
   },
 } satisfies Rule;
-
-function fromVisible(file: FileFacts, context: Context, call: Call, index: number, what: string): Finding | undefined {
-  const nodes = call.args[index];
-  if (!nodes || !visibleNodesBehind(file, nodes) || !startCallbackOf(file, call, context)) return undefined;
-  return { range: nodes.range, message: `${what} Use a configured node list.` };
-}
 
 /** Tables in memory need none, and `change_table_copy_type(:schema, …)` writes it while Mnesia runs. */
 const needsSchemaOnDisc = (code: Code): boolean =>

@@ -1,3 +1,4 @@
+import { labelOf } from '../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, moduleOf, parentOf, textOf } from '../../elixir/facts';
 import { type Clause, calledName, children, descendants, type Expr, isVariable, type Variable } from '../../elixir/ir';
 import { replaceCode, suggestFix } from '../../lint/edits/code';
@@ -41,21 +42,17 @@ export default {
 function copiedAddition(file: FileFacts, down: EventPattern, up: EventPattern): { readonly down: Expr; readonly up: Expr } | undefined {
   const [downClause, upClause] = [down.clause, up.clause];
   const [downNode, upNode] = [down.tuple.items[1], up.tuple.items[1]];
-  if (!sameFunction(file, downClause, upClause)) return undefined;
+  if (holderOf(file, downClause) !== holderOf(file, upClause)) return undefined;
   if (downNode?.kind !== 'variable' || upNode?.kind !== 'variable') return undefined;
   const rename = (name: string): string => (name === downNode.name ? upNode.name : name);
   const others = [...descendants(upClause.body)];
   const copies = takersOf(file, downClause, downNode).map((e) => ({ down: e, up: others.find((other) => alike(file, e, other, rename)) }));
-  const addition = copies.find((c) => addsTo(c.down, downNode.name));
+  const addition = copies.find((c) => addsTo(file, c.down, downNode.name));
   return addition?.up && copies.every((c) => c.up) ? { down: addition.down, up: addition.up } : undefined;
 }
 
-/** Clauses of one function, or of one `receive` or `case`. */
-function sameFunction(file: FileFacts, a: Clause, b: Clause): boolean {
-  const holder = parentOf(file, a);
-  if (holder) return holder === parentOf(file, b);
-  return !parentOf(file, b) && functionClauseOf(file, a)?.def === functionClauseOf(file, b)?.def;
-}
+/** The `receive`, `case` or function that a clause belongs to. */
+const holderOf = (file: FileFacts, clause: Clause) => parentOf(file, clause) ?? functionClauseOf(file, clause)?.def;
 
 /** What is given the node: the calls, tuples, lists, … that directly hold it, without those that only look at it. */
 function takersOf(file: FileFacts, clause: Clause, node: Variable): readonly Expr[] {
@@ -75,15 +72,9 @@ function looks(e: Expr): boolean {
 }
 
 /** Whether it adds the node to a ring, or to `nodes`: another list may be of those that are gone. */
-function addsTo(e: Expr, node: string): boolean {
-  const isNode = (item: Expr | undefined): boolean => isVariable(item, node);
-  if (e.kind === 'list') return e.tail !== undefined && e.items.length === 1 && isNode(e.items[0]) && isKept(e.tail);
-  if (e.kind === 'binary') {
-    const [list, rest] = e.left.kind === 'list' ? [e.left, e.right] : [e.right, e.left];
-    return list.kind === 'list' && list.items.length === 1 && isNode(list.items[0]) && isKept(rest);
-  }
-  if (e.kind !== 'call' || !isNode(e.args[1])) return false;
-  return e.module === 'MapSet' ? e.name === 'put' && isKept(e.args[0]) : calledName(e).endsWith('Ring.add_node');
+function addsTo(file: FileFacts, e: Expr, node: string): boolean {
+  if (e.kind === 'call' && e.module !== 'MapSet') return calledName(e).endsWith('Ring.add_node') && isVariable(e.args[1], node);
+  return children(e).some(isKept) && removalOf(file, e, node) !== undefined;
 }
 
 const isKept = (e: Expr | undefined): boolean => (e?.kind === 'variable' || e?.kind === 'field') && e.name === 'nodes';
@@ -95,11 +86,5 @@ function alike(file: FileFacts, a: Expr, b: Expr, rename: (name: string) => stri
   const [mine, theirs] = [children(a), children(b)];
   if (mine.length !== theirs.length) return false;
   if (mine.length === 0) return textOf(file, a.range) === textOf(file, b.range);
-  return nameOf(a) === nameOf(b) && mine.every((child, i) => alike(file, child, theirs[i] as Expr, rename));
-}
-
-/** What an expression says beside its parts. */
-function nameOf(e: Expr): string {
-  if (e.kind === 'call' || e.kind === 'capture') return `${e.module ?? ''}.${e.name}`;
-  return e.kind === 'field' ? e.name : e.kind === 'binary' || e.kind === 'unary' ? e.operator : '';
+  return labelOf(a) === labelOf(b) && mine.every((child, i) => alike(file, child, theirs[i] as Expr, rename));
 }

@@ -9,7 +9,7 @@ import {
   shortName,
 } from '../../analysis/nodes/quorum';
 import type { QuorumComparison } from '../../analysis/nodes/quorum-comparison';
-import { localCallsOf, resultsOf } from '../../analysis/values/data-flow';
+import { callingClausesOf, resultsOf } from '../../analysis/values/data-flow';
 import { wordsOf } from '../../analysis/values/name-words';
 import { originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, type FunctionDef, fullNameOf, functionClauseOf, parentOf, stepsUpFrom, textOf } from '../../elixir/facts';
@@ -165,5 +165,5 @@ function askedByOne(file: FileFacts, one: QuorumComparison, other: QuorumCompari
 /** The function in which an expression stands, and those that call it. */
 function askersOf(file: FileFacts, e: Expr): ReadonlySet<FunctionDef | undefined> {
   const def = functionClauseOf(file, e)?.def;
-  return new Set([def, ...(def ? localCallsOf(file, def).map((call) => functionClauseOf(file, call)?.def) : [])]);
+  return new Set([def, ...(def ? callingClausesOf(file, def).map((caller) => caller.def) : [])]);
 }

@@ -1,8 +1,8 @@
 import { collectionOf } from '../../analysis/values/bindings';
 import { definitionOf } from '../../analysis/values/data-flow';
-import { originsOf } from '../../analysis/values/origins';
+import { nodeStatesOf, originsOf } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
+import { type Call, calledName, type Expr, isAlias, isAtom, tupleItems } from '../../elixir/ir';
 import { argumentOf, functionsThat, functionsWhere } from '../../libraries/functions';
 import { randomStrategy } from '../../libraries/quantum';
 import { replace } from '../../lint/edits/basic';
@@ -100,11 +100,9 @@ function hiddenAmong(file: FileFacts, nodes: Expr): Call | undefined {
   return undefined;
 }
 
-function isHidden({ module, name, args: [kinds] }: Call): boolean {
-  if (!/^(?:Node\.list|:erlang\.nodes)$/.test(`${module}.${name}`) || !kinds) return false;
-  const named = kinds.kind === 'list' ? kinds.items : [kinds];
-  return named.some((kind) => kind.kind === 'atom' && /^(?:connected|hidden|known)$/.test(kind.value));
-}
+const isHidden = (call: Call): boolean =>
+  /^(?:Node\.list|:erlang\.nodes)$/.test(calledName(call)) &&
+  nodeStatesOf(call).some((state) => /^(?:connected|hidden|known)$/.test(state));
 
 function isOnAnyNode(e: Expr): boolean {
   const [strategy, nodes] = tupleItems(e, 2);

@@ -1,7 +1,7 @@
 import { definitionOf } from '../../analysis/values/data-flow';
 import { mayComeFrom } from '../../analysis/values/origins';
 import { callsTo, type FileFacts, textOf } from '../../elixir/facts';
-import { type Call, type Capture, type Expr, type Fn, isAtom, tupleItems } from '../../elixir/ir';
+import { type Call, type Capture, calledName, type Expr, type Fn, isAtom, tupleItems } from '../../elixir/ir';
 import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import { queries } from '../../libraries/ra';
 import type { Rule } from '../../lint/rule';
@@ -48,24 +48,14 @@ export default {
   },
 } satisfies Rule;
 
-interface Sent {
-  readonly call: Call;
-  readonly fn: Expr;
-}
-
-function sentFunctions(file: FileFacts): readonly Sent[] {
-  const found: Sent[] = [];
-  const add = (call: Call, fn: Expr | undefined): void => {
-    if (fn && isBound(file, definitionOf(file, fn)) && !isLocal(file, call)) found.push({ call, fn });
-  };
-  for (const call of callsTo(file, tasks)) if (isElsewhere(file, call)) add(call, call.args[1]);
-  for (const call of callsTo(file, running)) {
+function sentFunctions(file: FileFacts): readonly { readonly call: Call; readonly fn: Expr }[] {
+  return callsTo(file, [...tasks, ...running]).flatMap((call) => {
+    if (isLocal(file, call) || (tasks.includes(calledName(call)) && !isElsewhere(file, call))) return [];
     const [code, name, args] = call.args.slice(libraryFunctionOf(call)?.runs ?? 1);
-    add(call, code);
     // `:rpc.call(node, :erlang, :apply, [fn …, arguments])`
-    if (isAtom(name, 'apply') && args?.kind === 'list') add(call, args.items[0]);
-  }
-  return found.sort((a, b) => a.fn.range.start - b.fn.range.start);
+    const fn = isAtom(name, 'apply') && args?.kind === 'list' ? args.items[0] : code;
+    return fn && isBound(file, definitionOf(file, fn)) ? { call, fn } : [];
+  });
 }
 
 /** `{name, node}`, where the node is not this one. */

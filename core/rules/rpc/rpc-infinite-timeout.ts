@@ -1,7 +1,7 @@
 import { waiterOf } from '../../analysis/processes/entry-points';
 import { boundOf } from '../../analysis/processes/waiting';
 import { codeAround } from '../../analysis/summaries/project-code';
-import { capturesOf, clausesCalledBy, localCallsOf, reachedFrom } from '../../analysis/values/data-flow';
+import { clausesCalledBy, reachedFrom, usingClausesOf } from '../../analysis/values/data-flow';
 import { callsTo, exprsIn, type FileFacts, type FunctionClause, findFunction, functionClauseOf, onceFor } from '../../elixir/facts';
 import { type Call, isAtom } from '../../elixir/ir';
 import type { Context, Finding, Rule } from '../../lint/rule';
@@ -52,9 +52,7 @@ const callLimit = 40;
 function runWith(file: FileFacts, call: Call, all: readonly Call[]): readonly Call[] {
   const own = functionClauseOf(file, call);
   if (!own || all.length === 1) return [];
-  const callers = reachedFrom([own], ({ def }) =>
-    [...localCallsOf(file, def), ...capturesOf(file, def)].flatMap((use) => functionClauseOf(file, use) ?? []),
-  );
+  const callers = reachedFrom([own], ({ def }) => usingClausesOf(file, def));
   const run = reachedFrom(
     [...callers].flatMap((clause) => (clause.def.callback ? clause.def.clauses : [clause])),
     (clause) => calleesOf(clause, file),

@@ -53,10 +53,11 @@ function picksIn(file: FileFacts) {
     // Of Erlang's functions the index comes first.
     const [first, second] = call.args as [Expr, Expr];
     const [list, index] = call.module?.startsWith(':') ? [second, first] : [first, second];
-    const nodes = nodesIn(file, list);
-    const modulus = nodes && modulusOf(file, index);
+    const visible = originsOf(file, list).flatMap((origin) => (origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes') ? origin : []));
+    const areNodes = visible.length > 0 || (list.kind === 'variable' && /(?:^|_)nodes$/.test(list.name));
+    const modulus = areNodes && modulusOf(file, index);
     if (!modulus || !countsSame(file, modulus.size, list) || isSpread(file, modulus.key)) return [];
-    return { call, list, modulus, lacksSelf: nodes.kind === 'visible' && !nodes.self };
+    return { call, list, modulus, lacksSelf: visible.length > 0 && !visible.some(({ self, part }) => self || part) };
   });
 }
 
@@ -84,14 +85,6 @@ function mostNodesOf(project: ProjectFacts): number {
     together.reduce((sum, { replicas, platform }) => sum + (replicas?.max ?? (!replicas && platform === 'compose' ? 1 : Infinity)), 0),
   );
   return Math.max(project.clusterSize?.size ?? 0, ...sizes);
-}
-
-type Nodes = { readonly kind: 'visible'; readonly self: boolean } | { readonly kind: 'named' };
-
-function nodesIn(file: FileFacts, list: Expr): Nodes | undefined {
-  const visible = originsOf(file, list).flatMap((origin) => (origin.kind === 'nodes' && doesAny(origin.at, 'lists nodes') ? origin : []));
-  if (visible.length > 0) return { kind: 'visible', self: visible.some(({ self, part }) => self || part) };
-  return list.kind === 'variable' && /(?:^|_)nodes$/.test(list.name) ? { kind: 'named' } : undefined;
 }
 
 interface Modulus {

@@ -4,6 +4,7 @@ import { collectionOf } from '../../analysis/values/bindings';
 import { branchesAround, calledFunction, definitionsOf, inputsOf, reachedFrom, resultsOfFunction } from '../../analysis/values/data-flow';
 import { timers } from '../../analysis/values/known-functions';
 import { type Origin, originsOf } from '../../analysis/values/origins';
+import { listGivenTo, takesError } from '../../analysis/values/result-branches';
 import { atomsIn, exprsIn, type FileFacts, type ModuleDef, moduleOf, ownCallsTo, parentOf } from '../../elixir/facts';
 import { arrowValuesOf, type Call, type Clause, calledName, conditionOf, descendants, type Expr, tagOf } from '../../elixir/ir';
 import { clients } from '../../libraries/functions';
@@ -41,17 +42,11 @@ function isStrategy(file: FileFacts, module: ModuleDef): boolean {
 function* onlyNew(file: FileFacts, module: ModuleDef): Iterable<Finding> {
   const message =
     'No reconnect: only newly discovered nodes are connected, so a known node stays disconnected after a netsplit. Connect to all discovered nodes on each poll.';
-  for (const call of ownCallsTo(file, connecting, module)) {
-    const nodes = collectionOf(file, call.args.at(-1)) ?? call.args.at(-1);
-    if (nodes && isNewOnly(file, nodes)) yield { range: call.callee, message, suggestions: () => connectAllSuggestions(file, nodes) };
-  }
-  for (const capture of exprsIn(file, module)) {
-    if (capture.kind !== 'capture' || !/^(?:Node\.connect|:net_kernel\.connect_node)$/.test(calledName(capture))) continue;
-    const by = parentOf(file, capture);
-    const nodes = by?.kind === 'call' && by.module === 'Enum' ? by.args[0] : undefined;
-    if (nodes && moduleOf(file, capture) === module && isNewOnly(file, nodes)) {
-      yield { range: capture.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
-    }
+  const captures = exprsIn(file, module).filter((e) => e.kind === 'capture' && connecting.includes(`${calledName(e)}/1`));
+  for (const use of [...ownCallsTo(file, connecting, module), ...captures]) {
+    const nodes = use.kind === 'call' ? (collectionOf(file, use.args.at(-1)) ?? use.args.at(-1)) : listGivenTo(file, use);
+    if (!nodes || moduleOf(file, use) !== module || !isNewOnly(file, nodes)) continue;
+    yield { range: use.kind === 'call' ? use.callee : use.range, message, suggestions: () => connectAllSuggestions(file, nodes) };
   }
 }
 
@@ -109,9 +104,7 @@ function mayFail(file: FileFacts, call: Call, project: ProjectFacts | undefined)
   return clients.includes(call.module ?? '') || described(file, project?.code, calleeOf(call), failingIn) === true;
 }
 
-const failingIn = (file: FileFacts) => perFunction(file, (def) => resultsOfFunction(def).some(isError));
-
-const isError = (e: Expr): boolean => tagOf(e) === 'error';
+const failingIn = (file: FileFacts) => perFunction(file, (def) => resultsOfFunction(def).some(takesError));
 
 // --- looks again only after it went well
 
@@ -145,7 +138,7 @@ const plansLook = (file: FileFacts, call: Call): boolean => isPlanning(call) || 
 /** The clause for what went wrong, beside the one that went well. */
 function failedBranch(branch: Expr, within: Expr): Clause | undefined {
   const others = branch.kind === 'case' ? branch.clauses : branch.kind === 'with' && within === branch.body ? branch.otherwise : [];
-  return others.find((other) => other !== within && other.patterns.some(isError));
+  return others.find((other) => other !== within && other.patterns.some(takesError));
 }
 
 /** Whether something follows: a message, a timeout or `{:continue, …}`, the end of the process, or a function of the module that may see to it. */

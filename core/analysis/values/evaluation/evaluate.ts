@@ -6,11 +6,11 @@
  */
 
 import { type FileFacts, groupBy, onceFor } from '../../../elixir/facts';
-import { type Access, type Binary, children, type Expr, type For, type Pair, type Variable } from '../../../elixir/ir';
+import { type Access, type Binary, children, type Expr, type For, type Variable } from '../../../elixir/ir';
 import { directoryOf } from '../../../text/paths';
 import { contains } from '../../../text/positions';
 import { bindingOf } from '../bindings';
-import { branchesAround, definitionsOf } from '../data-flow';
+import { branchesAround, branchesOf, definitionsOf } from '../data-flow';
 import { callValue, operationOf } from './functions';
 import {
   concat,
@@ -26,7 +26,6 @@ import {
   optionsOf,
   piecesOf,
   range,
-  type TupleValue,
   text,
   textOf,
   unknown,
@@ -142,15 +141,11 @@ function compute(state: State, e: Expr): Value {
     case 'tuple':
       return { kind: 'tuple', items: e.items.map(at), expr: e };
     case 'pair':
-      return pair(e, at);
+      return { kind: 'tuple', items: [at(e.key), at(e.value)], expr: e };
     case 'list':
       return e.tail ? concat(e, [list(e, e.items.map(at), false), at(e.tail)]) : list(e, e.items.map(at), false);
     case 'map': {
-      const own = list(
-        e,
-        e.pairs.map((p) => pair(p, at)),
-        false,
-      );
+      const own = list(e, e.pairs.map(at), false);
       const whole = e.base ? merge(e, at(e.base), own) : own;
       const items = whole.items.filter((i) => i.kind === 'tuple');
       return { kind: 'map', items, open: whole.open, expr: e, ...(e.struct?.kind === 'alias' && { struct: e.struct.name }) };
@@ -165,10 +160,7 @@ function compute(state: State, e: Expr): Value {
       return join(e, [e.consequent ? at(e.consequent) : nil(e), e.alternative ? at(e.alternative) : nil(e)]);
     case 'case':
     case 'cond':
-      return join(
-        e,
-        e.clauses.map((c) => at(c.body)),
-      );
+      return join(e, branchesOf(e).map(at));
     case 'with':
       return join(e, [at(e.body), ...(e.otherwise.length > 0 ? e.otherwise.map((c) => at(c.body)) : [unknown(e)])]);
     case 'try':
@@ -194,8 +186,6 @@ function withFallback(e: Expr, value: Value | undefined, last: Value, depth = 0)
 }
 
 const nil = (expr: Expr): Value => ({ kind: 'atom', value: 'nil', expr });
-
-const pair = (e: Pair, at: (e: Expr) => Value): TupleValue => ({ kind: 'tuple', items: [at(e.key), at(e.value)], expr: e });
 
 function binary(e: Binary, at: (e: Expr) => Value): Value {
   switch (e.operator) {

@@ -7,15 +7,13 @@ import { collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Binary, type Call, calledName, descendants, type Expr } from '../../../elixir/ir';
 import { doesAny, modulesThat } from '../../../libraries/functions';
 
-/** `left - right`, `DateTime.diff(left, right)`, `:timer.now_diff(left, right)`. */
-export interface Difference {
-  readonly expr: Binary | Call;
+/** Two times that are subtracted or compared: `left - right`, `DateTime.diff(left, right)`, `left < right`, `DateTime.after?(left, right)`. */
+export interface Operation {
+  readonly expr: Expr;
   readonly left: Expr;
   readonly right: Expr;
+  readonly isDifference: boolean;
 }
-
-/** `left < right`, `DateTime.compare(left, right)`, `DateTime.after?(left, right)`. */
-export type Comparison = Difference;
 
 const dates = modulesThat('shifts time').join('|');
 const comparisonCalls = new RegExp(String.raw`^(?:${dates})\.(?:compare|after\?|before\?)$`);
@@ -24,16 +22,17 @@ const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 /** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
 export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
 
-export const differencesIn = onceFor((file: FileFacts): readonly Difference[] =>
-  collect(file.exprs, (expr): readonly Difference[] => {
-    if (expr.kind === 'binary' && expr.operator === '-') return addends(expr.left).map((left) => ({ expr, left, right: expr.right }));
+export const differencesIn = onceFor((file: FileFacts): readonly Operation[] =>
+  collect(file.exprs, (expr): readonly Operation[] => {
+    if (expr.kind === 'binary' && expr.operator === '-')
+      return addends(expr.left).map((left) => ({ expr, left, right: expr.right, isDifference: true }));
     return expr.kind === 'call' && doesAny(expr, 'subtracts time') ? operandsOf(expr) : [];
   }),
 );
 
-function operandsOf(expr: Binary | Call): readonly Difference[] {
+function operandsOf(expr: Binary | Call): readonly Operation[] {
   const [left, right] = expr.kind === 'call' ? expr.args : [expr.left, expr.right];
-  return left && right ? [{ expr, left, right }] : [];
+  return left && right ? [{ expr, left, right, isDifference: !isComparison(expr) }] : [];
 }
 
 const isComparison = (e: Expr): e is Binary | Call =>
@@ -44,17 +43,12 @@ function addends(e: Expr): readonly Expr[] {
   return e.kind === 'binary' && e.operator === '+' ? [...addends(e.left), ...addends(e.right)] : [e];
 }
 
-export const comparisonsIn = (file: FileFacts, within?: Expr): readonly Comparison[] =>
+export const comparisonsIn = (file: FileFacts, within?: Expr): readonly Operation[] =>
   (within ? [...descendants(within)] : file.exprs).filter(isComparison).flatMap(operandsOf);
 
-/** Whether the value is certainly a reading of the clock, as it was read. */
-export function isReading(file: FileFacts, e: Expr, clock: Clock): boolean {
-  return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && !o.shifted);
-}
-
-/** Whether the value is certainly a reading of the clock moved by something: a deadline, the start of a window. */
-export function isShiftedReading(file: FileFacts, e: Expr, clock: Clock): boolean {
-  return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && o.shifted);
+/** Whether the value is certainly a reading of the clock: as it was read, or `shifted` to a deadline or the start of a window. */
+export function isReading(file: FileFacts, e: Expr, clock: Clock, { shifted = false } = {}): boolean {
+  return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && o.shifted === shifted);
 }
 
 /** Whether the value is certainly of the monotonic clock, as it was read or moved. */
@@ -67,7 +61,7 @@ export function readingOf(file: FileFacts, e: Expr): Call | undefined {
 }
 
 /** Both are readings of the wall clock, at two moments of one run. */
-export function isWallElapsed(file: FileFacts, { left, right }: Difference): boolean {
+export function isWallElapsed(file: FileFacts, { left, right }: Operation): boolean {
   if (sameValue(file, left, right)) return false;
   return (isReading(file, left, 'wall') && isPassedReading(file, right)) || (isReading(file, right, 'wall') && isPassedReading(file, left));
 }

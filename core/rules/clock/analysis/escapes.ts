@@ -4,7 +4,6 @@ import { lastPart } from '../../../analysis/sources/project-sources';
 import { nounOfWrite } from '../../../analysis/stores/operations';
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { calledFunction, definitionOf, resultsOf } from '../../../analysis/values/data-flow';
-import { each, everything } from '../../../analysis/values/flow/parts';
 import { storedBy } from '../../../analysis/values/flow/places';
 import {
   callsIn,
@@ -22,10 +21,7 @@ import { atomOrTagOf, type Call, type Expr, tagOf, tupleItems } from '../../../e
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
-import { isStandard, type Trace, traceAll } from './time-flow';
-
-/** The readings that these values hold, at any depth. */
-const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet<Call> => traceAll(file, each(exprs, [everything])).readings;
+import { isAmong, isStandard, readingsIn, type Trace } from './time-flow';
 
 /** Modules that show a value or compute with it, and keep nothing. */
 const keepingNothing =
@@ -55,8 +51,7 @@ const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
 });
 
 /** Whether the time is sent to another node or written to a store. Only the wall clock means anything there. */
-export const isShared = (file: FileFacts, { readings }: Trace): boolean =>
-  [...readings].some((reading) => sharedReadings(file).has(reading));
+export const isShared = (file: FileFacts, trace: Trace): boolean => isAmong(trace, sharedReadings(file));
 
 /** The readings in the result of a clause; of a callback, in its reply. */
 export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {
@@ -97,10 +92,11 @@ function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, projec
 }
 
 /** Whether the time that is checked at `at` is passed out of its module, or returned to another module of the project. */
-export function escapes(file: FileFacts, at: Expr, { readings }: Trace, project: ProjectFacts | undefined): boolean {
-  const holdsIt = (held: ReadonlySet<Call>): boolean => [...readings].some((reading) => held.has(reading));
+export function escapes(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, at);
-  if (!module || readings.size === 0) return false;
-  if (holdsIt(passedOutReadings(file))) return true;
-  return gettersOf(module, file).some((getter) => holdsIt(readingsReturnedBy(getter, file)) && isUsedByOthers(file, getter, project));
+  if (!module || trace.readings.size === 0) return false;
+  if (isAmong(trace, passedOutReadings(file))) return true;
+  return gettersOf(module, file).some(
+    (getter) => isAmong(trace, readingsReturnedBy(getter, file)) && isUsedByOthers(file, getter, project),
+  );
 }

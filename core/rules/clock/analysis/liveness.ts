@@ -1,6 +1,6 @@
 /** Tells a failure detector from an age or a throttle: events refresh the time, and its expiry removes, stops or marks something down. */
 
-import { branchesAround, branchesOf, capturesOf, localCallsOf } from '../../../analysis/values/data-flow';
+import { branchesAround, branchesOf, usingClausesOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { ancestorsOf, callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Expr } from '../../../elixir/ir';
@@ -54,7 +54,7 @@ function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): bo
 function consequencesOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
   const around = [expr, ...ancestorsOf(file, expr)];
   const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));
-  const callers = [...localCallsOf(file, own.def), ...capturesOf(file, own.def)].flatMap((use) => functionClauseOf(file, use) ?? []);
+  const callers = usingClausesOf(file, own.def);
 
   return [...headOf(own), ...wordsOf(...(branch ? branchesOf(branch) : [own, ...callers].map(({ clause }) => clause.body)))];
 }

@@ -1,6 +1,5 @@
 /** Checks of a wall-clock time that the module itself recorded and that stays on its node. */
 
-import { everything, type Part } from '../../../analysis/values/flow/parts';
 import { ancestorsOf, callsTo, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Related } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
@@ -11,7 +10,7 @@ import { decidesLiveness } from './liveness';
 import { livesInThisRun } from './persisted-fields';
 import { purposeOf } from './purposes';
 import { type TimeCheck, timeChecksIn } from './time-checks';
-import { isRecorded, traceAll, traceOf } from './time-flow';
+import { isAmong, isRecorded, readingsIn, traceOf } from './time-flow';
 
 export interface LocalCheck extends TimeCheck {
   readonly isLiveness: boolean;
@@ -48,8 +47,7 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
 function ofOwnRecord(file: FileFacts, check: TimeCheck): TimeCheck {
   const { time, trace } = check;
   if (time.kind !== 'field' || traceOf(file, time.subject).isExternal) return check;
-  const whole: Part = [time.subject, [everything]];
-  const readings = new Set([...traceAll(file, [whole]).readings].filter((reading) => trace.readings.has(reading)));
+  const readings = new Set([...readingsIn(file, [time.subject])].filter((reading) => trace.readings.has(reading)));
   return readings.size > 0 ? { ...check, trace: { ...trace, readings } } : check;
 }
 
@@ -66,7 +64,7 @@ function isHistoryQuery(file: FileFacts, { expr, trace }: TimeCheck): boolean {
       (e) => e.kind === 'for' || (e.kind === 'call' && /^(?:filter|reject|(?:take|drop)_while)$/.test(e.name)),
     );
   if (own?.def.kind !== 'def' || !selects || trace.shifts.size > 0) return false;
-  return [...trace.readings].some((reading) => readingsReturnedBy(own, file).has(reading));
+  return isAmong(trace, readingsReturnedBy(own, file));
 }
 
 /** A module that takes the later of the wall clock and another time keeps a hybrid logical clock, which needs wall time and allows for steps. */

@@ -21,13 +21,24 @@ import {
   onceFor,
   parentOf,
 } from '../../../elixir/facts';
-import { type Call, type Expr, isAtom, tagOf } from '../../../elixir/ir';
+import { type Call, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import type { ProjectFacts } from '../../../project/project';
 import { passedOutReadings, returnedReadings } from './escapes';
 import { rowsOf, untracedColumnsOf } from './match-specs';
 import { operationsIn, timeChecksIn } from './time-checks';
-import { convertsShiftedDate, isDuration, isRecorded, isStandard, publicResultsOf, type Trace, traceAll, traceOf } from './time-flow';
+import {
+  convertsShiftedDate,
+  isAmong,
+  isDuration,
+  isRecorded,
+  isStandard,
+  publicResultsOf,
+  readingsIn,
+  type Trace,
+  traceAll,
+  traceOf,
+} from './time-flow';
 import { heldReadings } from './travels';
 
 /** Whether code other than the traced operations may read or write the time. `exposedReadings` has the uses that the tracer can follow. */
@@ -53,11 +64,8 @@ function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: Trace): bo
     return record !== undefined && !record.base && traceOf(file, write).readings.size > 0;
   };
   const isOwn = (name: string): boolean => module.struct?.has(name) || fieldWritesIn(file, module, name).some(buildsRecord);
-  return isHeld(file, module, trace) && ![...trace.fields.keys()].every(isOwn);
+  return isAmong(trace, heldReadings(module, file)) && ![...trace.fields.keys()].every(isOwn);
 }
-
-const isHeld = (file: FileFacts, module: ModuleDef, { readings }: Trace): boolean =>
-  [...readings].some((reading) => heldReadings(module, file).has(reading));
 
 const setsField = (call: Call): boolean => doesAny(call, 'sets field') || (call.local && call.name === 'assign');
 
@@ -76,7 +84,7 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, proje
   if ([...trace.publicFunctions].some((def) => isFound(name, def.name))) return true;
   if (fields.some((field) => (isProcess(module) ? isFound(name, field, ':sys.') : isFound(name, field)))) return true;
   // A caller can pass the record on to code that never names this module.
-  if (isHeld(file, module, trace) && isFound(`${name}.`) && fields.some((field) => isFound(field))) return true;
+  if (isAmong(trace, heldReadings(module, file)) && isFound(`${name}.`) && fields.some((field) => isFound(field))) return true;
   return placesHolding(file, module, trace).some(({ kind, name: key }) => {
     const reader = readers[kind];
     const word = /^[A-Z]/.test(key) ? lastPart(key) : key.replace(/^:?/, ':');
@@ -90,8 +98,7 @@ const readers: Partial<Record<Place['kind'], string>> = { table: ':ets.', term: 
 
 export function placesHolding(file: FileFacts, module: ModuleDef, trace: Trace): readonly Place[] {
   const writes = trace.isStored ? callsIn(file, module).flatMap((call) => storedBy(file, call)) : [];
-  const holdsIt = (value: Expr) => [...traceAll(file, [[value, [everything]]]).readings].some((reading) => trace.readings.has(reading));
-  return writes.filter(({ place, value }) => place.kind in readers && holdsIt(value)).map(({ place }) => place);
+  return writes.filter(({ place, value }) => place.kind in readers && isAmong(trace, readingsIn(file, [value]))).map(({ place }) => place);
 }
 
 const templatesIn = onceFor((file: FileFacts): string => collect(file.exprs, (e) => (e.kind === 'sigil' ? e.text : [])).join());
@@ -109,15 +116,11 @@ export const exposedReadings = onceFor((module: ModuleDef, file: FileFacts): Rea
 });
 
 function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
-  const all = (exprs: readonly (Expr | string | undefined)[], depth = unnamed) =>
-    exprs.flatMap((part) => (typeof part === 'object' ? [[part, [depth]] as const] : []));
+  const all = (exprs: readonly (Expr | undefined)[], depth = unnamed) => each(exprs, [depth]);
   switch (e.kind) {
     case 'string':
-      return all(e.parts);
     case 'bitstring':
-      return all(e.items);
-    case 'apply':
-      return all(e.args);
+      return all(children(e));
     case 'field':
       return [[e.subject, []]];
     case 'tuple':

@@ -2,17 +2,9 @@
 
 import { addToGroup, collect, type FileFacts, moduleOf, onceFor } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
-import { comparisonsIn, differencesIn, isReading, isShiftedReading } from './clocks';
+import { comparisonsIn, differencesIn, isReading, type Operation } from './clocks';
 import { isOrderingGuard } from './match-specs';
 import { isDuration, isRecorded, type Trace, traceOf } from './time-flow';
-
-/** Two values that are compared or subtracted. */
-export interface Operation {
-  readonly expr: Expr;
-  readonly left: Expr;
-  readonly right: Expr;
-  readonly isDifference: boolean;
-}
 
 /** An operation of which one side is the current wall-clock time, possibly moved by a duration. */
 export interface TimeCheck extends Operation {
@@ -24,8 +16,8 @@ export interface TimeCheck extends Operation {
 
 /** Differences first. The guards of ETS match specifications, `{:<, :"$1", cutoff}`, are comparisons too. */
 export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
-  ...differencesIn(file).map((difference) => ({ ...difference, isDifference: true })),
-  ...comparisonsIn(file).map((comparison) => ({ ...comparison, isDifference: false })),
+  ...differencesIn(file),
+  ...comparisonsIn(file),
   ...collect(file.exprs, (expr) => {
     if (expr.kind !== 'tuple' || !isOrderingGuard(expr)) return [];
     const [, left, right] = expr.items;
@@ -52,7 +44,7 @@ export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
 /** 2 for a reading that was not stored, 1 for one that is moved by a duration, 0 for anything else. */
 function freshness(file: FileFacts, e: Expr): number {
   if (isReading(file, e, 'wall')) return 2;
-  if (isShiftedReading(file, e, 'wall')) return 1;
+  if (isReading(file, e, 'wall', { shifted: true })) return 1;
   if (e.kind !== 'variable' && e.kind !== 'binary') return 0;
   const trace = traceOf(file, e);
   return !isRecorded(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;

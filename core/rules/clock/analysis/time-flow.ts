@@ -81,6 +81,13 @@ export function traceAll(file: FileFacts, parts: readonly Part[], limit = Number
   return tracer.trace;
 }
 
+/** The readings that these values hold, at any depth. */
+export const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet<Call> =>
+  traceAll(file, each(exprs, [everything])).readings;
+
+/** Whether the traced time may be one of these readings. */
+export const isAmong = ({ readings }: Trace, others: ReadonlySet<Call>): boolean => [...readings].some((reading) => others.has(reading));
+
 /** The call that reads the wall clock, where `e` is one, converts one to Unix time, or calls a helper that does no more. */
 export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
   if (e.kind !== 'call') return undefined;

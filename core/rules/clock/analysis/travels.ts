@@ -2,8 +2,7 @@ import { defineOnward } from '../../../analysis/solver/flow-onward';
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
 import type { Code } from '../../../analysis/summaries/project-code';
-import { each, everything } from '../../../analysis/values/flow/parts';
-import { namesThisNode } from '../../../analysis/values/known-functions';
+import { functionsNamedBy, namesThisNode } from '../../../analysis/values/known-functions';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { isCompared } from '../../../analysis/values/result-branches';
 import {
@@ -29,7 +28,7 @@ import { sinksIn } from '../../../project/usage/sinks';
 import type { Place } from '../../../text/positions';
 import { readingsReturnedBy } from './escapes';
 import type { TimeCheck } from './time-checks';
-import { publicResultsOf, type Trace, traceAll } from './time-flow';
+import { isAmong, publicResultsOf, readingsIn, type Trace } from './time-flow';
 /** What shows that a recorded time gets to another VM in the hands of its module's callers. Monotonic time means nothing there. */
 
 /** The place that shows it, if there is one. */
@@ -38,8 +37,7 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
   if (!module) return undefined;
   const here = (message: string, e: Expr | undefined) => e && { message, range: e.range };
   const makers = module.functions.filter(
-    ({ kind, clauses }) =>
-      kind === 'def' && clauses.some((clause) => [...trace.readings].some((reading) => readingsReturnedBy(clause, file).has(reading))),
+    ({ kind, clauses }) => kind === 'def' && clauses.some((clause) => isAmong(trace, readingsReturnedBy(clause, file))),
   );
   // The functions that an Agent is given read the clock of their caller too.
   const isAsked = makers.some(({ callback }) => callback) || usesAgent(module, file);
@@ -47,12 +45,7 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
     here('The time is a field of a public struct.', publicFieldIn(file, module, trace, makers)) ??
     here('The table is written to disk here.', callsTo(file, [':ets.tab2file', ':ets.to_dets'], module)[0]) ??
     here('Processes of any node call this one.', isAsked ? ownRegistration(file, module, project)?.at : undefined) ??
-    (project &&
-      sentBy(
-        project.code,
-        makers.filter(({ callback }) => !callback),
-        functionClauseOf(file, at)?.def,
-      ))
+    (project && sentBy(project.code, makers, functionClauseOf(file, at)?.def))
   );
 }
 
@@ -84,12 +77,12 @@ function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }:
 
 /** Where a caller sends or stores what one of the `makers` returns, or has another node run one of them or the check. */
 function sentBy(code: Code, makers: readonly FunctionDef[], check: FunctionDef | undefined): Related | undefined {
-  const names = [...makers, ...(check?.kind === 'def' && !check.callback ? [check] : [])].map(fullNameOf);
+  const names = [...makers, check].flatMap((def) => (def?.kind === 'def' && !def.callback ? fullNameOf(def) : []));
   const remote = firstFound(names, (name) =>
     code.gather([lastPart(splitName(name).module), `:${lastPart(name)}`], remoteFunctionsIn).find(({ runs }) => runs === name),
   );
   if (remote) return { message: 'Another node runs the function here.', path: remote.path, range: remote.range };
-  const calls = makers.flatMap((def) => code.callsTo(fullNameOf(def))).slice(0, callLimit);
+  const calls = makers.flatMap((def) => (def.callback ? [] : code.callsTo(fullNameOf(def)))).slice(0, callLimit);
   const sink = firstFound(calls, (call) => leaving(code, call).sinks[0]);
   return sink && { message: 'The time leaves the VM here.', ...sink };
 }
@@ -97,13 +90,8 @@ function sentBy(code: Code, makers: readonly FunctionDef[], check: FunctionDef |
 const callLimit = 10;
 
 const remoteFunctionsIn = (file: FileFacts) =>
-  callsTo(file, functionsThat('runs on other nodes')).flatMap(({ args, callee }) =>
-    args.flatMap((module, at) => {
-      const name = args[at + 1];
-      return module.kind === 'alias' && name?.kind === 'atom'
-        ? { runs: `${module.name}.${name.value}`, path: file.path, range: callee }
-        : [];
-    }),
+  callsTo(file, functionsThat('runs on other nodes')).flatMap((call) =>
+    functionsNamedBy(call).map((runs) => ({ runs, path: file.path, range: call.callee })),
   );
 
 const sinkCallsIn = onceFor((file: FileFacts) => new Set<Expr>(sinksIn(file).map(({ call }) => call)));
@@ -121,7 +109,7 @@ const leaving = defineOnward<Place>('times that leave the VM', {
 export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Related | undefined {
   const module = moduleOf(file, expr);
   if (!module || trace.publicFunctions.size + trace.fields.size === 0 || functionClauseOf(file, expr)?.def.callback) return undefined;
-  if (trace.readings.size > 0 && ![...trace.readings].some((reading) => heldReadings(module, file).has(reading))) return undefined;
+  if (trace.readings.size > 0 && !isAmong(trace, heldReadings(module, file))) return undefined;
   const named = firstFound(trace.fields.keys(), (name) => nodeWrittenWith(fieldWritesIn(file, module, name), file));
   const holder = named ?? comparedNodeIn(module, file);
   return holder && { message: 'The holder is a node, so other nodes see the lease.', range: holder.range };
@@ -137,6 +125,4 @@ const comparedNodeIn = onceFor((module: ModuleDef, file: FileFacts) =>
 );
 
 /** The readings in what the public functions of a module return. */
-export const heldReadings = onceFor(
-  (module: ModuleDef, file: FileFacts): ReadonlySet<Call> => traceAll(file, each(publicResultsOf(module), [everything])).readings,
-);
+export const heldReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => readingsIn(file, publicResultsOf(module)));

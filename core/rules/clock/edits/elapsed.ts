@@ -10,16 +10,14 @@ import { freshName } from '../../../lint/edits/names';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt } from '../../../text/positions';
-import type { Difference } from '../analysis/clocks';
-import { differencesIn, isWallElapsed } from '../analysis/clocks';
-import type { Operation } from '../analysis/time-checks';
+import { differencesIn, isWallElapsed, type Operation } from '../analysis/clocks';
 import { traceOf, wallReadingIn } from '../analysis/time-flow';
 import { travelOf } from '../analysis/travels';
 import { switchBothEnds } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 
 /** Replaces a measurement whose readings are all taken in its function, and used for nothing else. */
-export function useMonotonicTime(file: FileFacts, start: Difference): Fix | undefined {
+export function useMonotonicTime(file: FileFacts, start: Operation): Fix | undefined {
   const [differences, readings] = [new Set([start]), new Set<Call>()];
   for (const { expr, left, right } of differences) {
     for (const side of [left, right]) {
@@ -37,8 +35,7 @@ export function useMonotonicTime(file: FileFacts, start: Difference): Fix | unde
       }
     }
   }
-  const operations = [...differences].map((difference) => ({ ...difference, isDifference: true }));
-  const rewrite = new MonotonicRewrite(file, operations, []);
+  const rewrite = new MonotonicRewrite(file, [...differences], []);
   for (const reading of readings) rewrite.set(reading, rewrite.clock(reading));
   return rewrite.isComplete ? { title: 'Measure with System.monotonic_time', edits: rewrite.edits() } : undefined;
 }
@@ -49,10 +46,9 @@ const elapsedBySide = onceFor((file: FileFacts) => {
   return new Map(elapsed.flatMap((d) => [[d.left, d] as const, [d.right, d] as const]).reverse());
 });
 
-export function elapsedSuggestions(file: FileFacts, difference: Difference, project: ProjectFacts | undefined): readonly Suggestion[] {
-  const operation = { ...difference, isDifference: true };
+export function elapsedSuggestions(file: FileFacts, difference: Operation, project: ProjectFacts | undefined): readonly Suggestion[] {
   const isLocal = !travelOf(file, difference.expr, traceOf(file, difference.right), project);
-  const suggestion = (isLocal ? switchBothEnds(file, operation, project) : undefined) ?? measureBeside(file, operation);
+  const suggestion = (isLocal ? switchBothEnds(file, difference, project) : undefined) ?? measureBeside(file, difference);
   return suggestion ? [suggestion] : [];
 }
 

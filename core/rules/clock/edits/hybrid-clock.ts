@@ -11,7 +11,7 @@ import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { TextEdit } from '../../../text/positions';
-import type { Comparison } from '../analysis/clocks';
+import type { Operation } from '../analysis/clocks';
 import { wallReadingIn } from '../analysis/time-flow';
 import { commentAbove } from './monotonic';
 import { integerUnitOf } from './monotonic-rewrite';
@@ -21,12 +21,7 @@ const title = 'Use a hybrid logical clock';
 const writeLimit = 20;
 
 /** `writes` are the wall-clock values that the module puts into the compared part. */
-export function hybridClockSuggestions(
-  file: FileFacts,
-  comparison: Comparison,
-  part: Step,
-  writes: readonly Expr[],
-): readonly Suggestion[] {
+export function hybridClockSuggestions(file: FileFacts, comparison: Operation, part: Step, writes: readonly Expr[]): readonly Suggestion[] {
   if (writes.length > writeLimit) return [];
   const tieBreak = breakTies(file, comparison, writes);
   const updates = writes.flatMap((write) => {
@@ -87,7 +82,7 @@ function laterThan(file: FileFacts, write: Expr, { code, mayBeNil }: Previous): 
 }
 
 /** With equal times every node has to pick the same copy: by the node that wrote it, or else by the term itself. */
-function breakTies(file: FileFacts, { expr, left, right }: Comparison, writes: readonly Expr[]): readonly TextEdit[] {
+function breakTies(file: FileFacts, { expr, left, right }: Operation, writes: readonly Expr[]): readonly TextEdit[] {
   if (expr.kind !== 'binary' || left.kind !== 'field' || right.kind !== 'field') return [];
   const hasNode = writes.every((write) => keywordValue(parentOf(file, parentOf(file, write) ?? write), 'node'));
   return [left, right].map(({ range, subject }) =>

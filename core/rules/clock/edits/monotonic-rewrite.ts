@@ -8,7 +8,7 @@ import { hasPart, isUnderscored } from '../../../elixir/ir';
 import { libraryFunctionOf } from '../../../libraries/functions';
 import { replace } from '../../../lint/edits/basic';
 import { contains, type TextEdit } from '../../../text/positions';
-import type { Operation } from '../analysis/time-checks';
+import type { Operation } from '../analysis/clocks';
 import { shiftedTime, wallReadingIn } from '../analysis/time-flow';
 
 const microseconds: Readonly<Record<string, number>> = {

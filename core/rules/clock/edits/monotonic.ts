@@ -2,7 +2,7 @@
 
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, boundTo, isOnlyUse } from '../../../analysis/values/bindings';
-import { calledFunction, capturesOf, definitionOf, localCallsOf } from '../../../analysis/values/data-flow';
+import { calledFunction, definitionOf, everyCallSeen, localCallsOf, onlyCallOf } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { exprsIn, type FileFacts, functionClauseOf, type ModuleDef, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, type Expr, hasPart } from '../../../elixir/ir';
@@ -11,9 +11,10 @@ import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { indentationAt, type TextEdit } from '../../../text/positions';
+import type { Operation } from '../analysis/clocks';
 import { decidesLease } from '../analysis/lease-words';
 import { exposedReadings, hasOtherUse, placesHolding } from '../analysis/other-uses';
-import { connectedTo, type Operation, type TimeCheck } from '../analysis/time-checks';
+import { connectedTo, type TimeCheck } from '../analysis/time-checks';
 import { convertsShiftedDate, isRecorded, shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { heldReadings, travelOf } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
@@ -49,8 +50,7 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   const helpers: string[] = [];
   for (const reading of readings) {
     const helper = calledFunction(file, reading);
-    const isOnlyForThis =
-      helper?.kind === 'defp' && capturesOf(file, helper).length === 0 && localCallsOf(file, helper).every((call) => readings.has(call));
+    const isOnlyForThis = helper && everyCallSeen(file, helper) && localCallsOf(file, helper).every((call) => readings.has(call));
     if (isOnlyForThis) helpers.push(helper.name);
     rewrite.set((isOnlyForThis && wallReadingIn(file, reading)) || reading, rewrite.clock(reading));
   }
@@ -111,7 +111,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
 
   const rewrite = new MonotonicRewrite(file, [check], shifts);
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
-  const isOnlyForThis = helper?.kind === 'defp' && capturesOf(file, helper).length === 0 && localCallsOf(file, helper).length === 1;
+  const isOnlyForThis = helper && onlyCallOf(file, helper);
   const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, definitionOf(file, now))) || now];
   // A unit in a variable means nothing in another function.
   if (hasPart(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading))) return undefined;

@@ -1,12 +1,12 @@
 /** Keeps `@type` and `@spec` true when a time becomes monotonic: an integer, and usually negative. Types are not in the IR. */
 
-import { parameterOf } from '../../../analysis/values/bindings';
+import { parameterBehind } from '../../../analysis/values/bindings';
 import { calledFunction, callingClausesOf } from '../../../analysis/values/data-flow';
 import { type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
 import type { Range, TextEdit } from '../../../text/positions';
-import type { Operation } from '../analysis/time-checks';
+import type { Operation } from '../analysis/clocks';
 import type { Trace } from '../analysis/time-flow';
 import { integerUnitOf } from './monotonic-rewrite';
 
@@ -55,7 +55,7 @@ export function retyped(
   const hasFields = traces.some(({ fields }) => fields.size > 0);
   const operands = operations.flatMap(({ left, right }) => [left, right]);
   // An unsigned integer is more often a count or a duration, so it is suspect only where the time is a parameter.
-  const passing = functionsAround(file, isDate ? [...readings, ...operands] : operands.filter((e) => isTimeParameter(file, e)));
+  const passing = functionsAround(file, isDate ? [...readings, ...operands] : operands.filter((e) => parameterBehind(file, e)));
   const isChanged = ({ key, spec }: TimeType): boolean => (key?.isDirect ? isField(key.name) : helpers.includes(spec ?? ''));
   const mayDescribe = (type: TimeType): boolean => {
     if (type.isDate !== isDate || type.key?.isDirect) return false;
@@ -66,8 +66,6 @@ export function retyped(
   if (types.some((type) => !isChanged(type) && mayDescribe(type))) return undefined;
   return types.filter(isChanged).map(({ range }) => replace(range, 'integer()'));
 }
-
-const isTimeParameter = (file: FileFacts, e: Expr): boolean => parameterOf(file, e) !== undefined;
 
 /** The names of the functions that hold the expressions, are given them, or call those that hold them. */
 function functionsAround(file: FileFacts, exprs: readonly Expr[]): ReadonlySet<string> {

@@ -1,6 +1,7 @@
 /** `:ra`: which modules are state machines, and what runs inside their deterministic part. */
 
 import { clausesOf, definitionOf, exprsRunBy } from '../../../analysis/values/data-flow';
+import { originsOf } from '../../../analysis/values/origins';
 import { ancestorsOf, callsTo, collect, type FileFacts, findFunction, groupBy, type ModuleDef, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, tagOf, tupleItems, valueOfPair } from '../../../elixir/ir';
 import { argumentOf, functionsThat } from '../../../libraries/functions';
@@ -91,3 +92,9 @@ export const isScript = (path: string): boolean => path.endsWith('.exs') || /(?:
 /** Where the project calls one of the functions, scripts aside. */
 export const callsInProject = ({ code }: ProjectFacts, names: readonly string[]): readonly Place[] =>
   names.flatMap((name) => code.callsTo(name)).filter(({ path }) => !isScript(path));
+
+/** The commands that a call is seen to send, also through a parameter. */
+export function literalCommands(file: FileFacts, { args: [, command] }: Call): readonly Expr[] {
+  const literals = (command ? originsOf(file, command) : []).flatMap((origin) => (origin.kind === 'constant' ? origin.at : []));
+  return literals.filter(({ kind }) => kind === 'tuple' || kind === 'atom' || kind === 'map');
+}

@@ -3,7 +3,6 @@
 import { sitesLeadingTo } from '../../../analysis/solver/ways';
 import { callingClausesOf, everyCallSeen, localCallsOf } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
-import { originsOf } from '../../../analysis/values/origins';
 import {
   callsTo,
   enclosing,
@@ -16,45 +15,32 @@ import {
 } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, calledName, type Expr, hasPart, isAtom } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
-import { placedIn } from '../../../lint/edits/code';
+import { placedIn, suggestFix, suggestTemplate } from '../../../lint/edits/code';
 import { freshName, variableOfPattern } from '../../../lint/edits/names';
 import type { Fix, SuggestedEdit, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-
-/** For all calls of one cause: a machine that mixes two clocks is worse than before. */
-export function determinismSuggestions(
-  file: FileFacts,
-  project: ProjectFacts | undefined,
-  machine: ModuleDef,
-  calls: readonly Call[],
-): readonly Suggestion[] {
-  return [fromMeta(file, machine, calls), fromCommand(file, project, calls)].flatMap((suggestion) => suggestion ?? []);
-}
+import { literalCommands } from '../analysis/ra';
 
 const isApply = ({ def }: FunctionClause): boolean => def.name === 'apply' && def.arity === 3;
 
-function fromMeta(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): Suggestion | undefined {
+/** Replaces all calls of one cause: a machine that mixes two clocks is worse than before. */
+export function metaSuggestions(file: FileFacts, machine: ModuleDef, calls: readonly Call[]): readonly Suggestion[] {
   const isClock = calls.every(clockOf);
   // The time is the same throughout a command, so it cannot measure one.
   const measures = calls.some((call) => isMonotonic(call) && !isOnlyOne(file, call, calls));
   const passed = !measures && !isPartial(file, calls) && passMeta(file, machine, calls);
-  if (!passed) return undefined;
-  const edits = [...passed.edits];
-  for (const call of calls) {
+  if (!passed) return [];
+  const edits = calls.map((call) => {
     const meta = passed.nameAt(call);
     const code = isClock
       ? timeOf(file, call, `${meta}.system_time`)
       : isOncePerCommand(file, call, calls) && indexOf(call, `${meta}.index`);
-    if (!code) return undefined;
-    edits.push(replace(call.range, code));
-  }
-  return {
-    class: 'fix',
-    title: isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value",
-    edits,
-  };
+    return code ? replace(call.range, code) : undefined;
+  });
+  const title = isClock ? "Use the leader's time, meta.system_time" : "Use the command's index as the unique value";
+  return suggestFix(title, ...passed.edits, ...edits);
 }
 
 /** Whether code that stays would compare its own monotonic time with the leader's time, or test the index for a reference. */
@@ -140,10 +126,7 @@ function appendTo(file: FileFacts, nameEnd: number, last: Expr | undefined, code
 
 /** The literal commands that a file sends, also through a function of its own. */
 function commandsIn(file: FileFacts) {
-  const sent = callsTo(file, [':ra.process_command', ':ra.pipeline_command']).flatMap(({ args }) =>
-    args[1] ? originsOf(file, args[1]) : [],
-  );
-  const commands = new Set(sent.flatMap((origin) => (origin.kind === 'constant' ? origin.at : [])));
+  const commands = new Set(callsTo(file, [':ra.process_command', ':ra.pipeline_command']).flatMap((call) => literalCommands(file, call)));
   return [...commands].map((e) => ({ path: file.path, shape: shapeOf(e), ...extension(e) }));
 }
 
@@ -158,20 +141,20 @@ function extension(e: Expr) {
 }
 
 /** The sender makes the call, once, and every replica gets its result. */
-function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: readonly Call[]): Suggestion | undefined {
+export function commandSuggestions(file: FileFacts, project: ProjectFacts | undefined, calls: readonly Call[]): readonly Suggestion[] {
   const others = project?.code.gather([/:ra\.(?:process|pipeline)_command/], commandsIn).filter(({ path }) => path !== file.path) ?? [];
   const edits: SuggestedEdit[] = [];
   for (const call of calls) {
     const clause = functionClauseOf(file, call);
     const command = clause?.clause.patterns[1];
     // These are about the replica itself, and mean something else in the sender.
-    if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(calledName(call))) return undefined;
-    if (!clause || !command || !atomOrTagOf(command) || !isOncePerCommand(file, call, calls)) return undefined;
+    if (clockOf(call) || /^(?::ets|Process|:erlang\.get|:persistent_term)\b/.test(calledName(call))) return [];
+    if (!clause || !command || !atomOrTagOf(command) || !isOncePerCommand(file, call, calls)) return [];
     const isShared = clause.def.clauses.some(
       (other) => other !== clause && shapeOf(other.clause.patterns[1] ?? command) === shapeOf(command),
     );
     const isOpen = call.args.some((arg) => hasPart(arg, 'variable', 'attribute', 'call'));
-    if (isShared || isOpen) return undefined;
+    if (isShared || isOpen) return [];
     const name = freshName(file, call, nameFor(call));
     const own = extension(command);
     edits.push(replace(call.range, tabStop(name)), replace(own.range, own.before + tabStop(name) + own.after));
@@ -180,12 +163,8 @@ function fromCommand(file: FileFacts, project: ProjectFacts | undefined, calls: 
     for (const { path, range, before, after } of [...commandsIn(file), ...others].filter(({ shape }) => shape === shapeOf(command)))
       edits.push(placedIn(file, path, replace(range, before + code + after)));
   }
-  return {
-    class: 'template',
-    title: 'Pass the value in the command',
-    caveat: 'Check all senders. An existing log needs a new machine version.',
-    edits,
-  };
+  const caveat = 'Check all senders. An existing log needs a new machine version.';
+  return suggestTemplate({ title: 'Pass the value in the command', caveat }, ...edits);
 }
 
 function nameFor({ module = '', name }: Call): string {
@@ -199,6 +178,6 @@ export function useMeta(file: FileFacts, machine: ModuleDef, calls: readonly Cal
     /\.(?:system|os)_time$/.test(calledName(call)) &&
     isAtom(call.args[0], 'millisecond') &&
     functionClauseOf(file, call)?.def.name === 'apply';
-  const suggestion = calls.every(isSame) ? fromMeta(file, machine, calls) : undefined;
+  const suggestion = calls.every(isSame) ? metaSuggestions(file, machine, calls)[0] : undefined;
   return suggestion && { title: 'Use system_time from the metadata', edits: suggestion.edits };
 }

@@ -1,5 +1,6 @@
 /** Suggestions for the code and configuration that start `:ra`. */
 
+import { described, perModule } from '../../../analysis/summaries/descriptions';
 import { usesOfPattern } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
@@ -68,27 +69,17 @@ export function configMapSuggestions(file: FileFacts, given: Expr, value: Expr, 
   const title = isEmpty ? 'Pass an empty map' : 'Pass a map';
   const edit = isAtom(value, 'nil') ? replace(value.range, '%{}') : replaceCode(file, given.range, map);
   const machine = tupleItems(parentOf(file, given))[1];
-  const inits = [...initsIn(file), ...(project?.code.gather([':ra_machine'], initsIn) ?? [])];
-  const takesMap = inits.find(({ module }) => module === constantOf(file, machine))?.takesMap ?? isEmpty;
+  const takesMap = described(file, project?.code, constantOf(file, machine), initsIn) ?? isEmpty;
   return (isEmpty || isKeyword) && takesMap
     ? suggestFix(title, edit)
     : suggestTemplate({ title, caveat: '`init/1` has to read it as one.' }, edit);
 }
 
 /** For each module with an `init/1`, whether that ignores its argument or reads it only as a map can be read. */
-function initsIn(file: FileFacts): readonly { readonly module: string; readonly takesMap: boolean }[] {
+function initsIn(file: FileFacts) {
   const readsMap = (e: Expr | undefined): boolean =>
     e?.kind === 'access' || e?.kind === 'field' || (e?.kind === 'call' && e.module === 'Map');
-  return file.modules.flatMap((module) => {
-    const takesMap = findFunction(module, 'init', 1)?.clauses.every(
-      ({
-        clause: {
-          patterns: [config],
-        },
-      }) =>
-        config?.kind === 'map' ||
-        (config?.kind === 'variable' && usesOfPattern(file, config).every((use) => readsMap(parentOf(file, use)))),
-    );
-    return takesMap === undefined ? [] : { module: module.name, takesMap };
-  });
+  const takesMap = (config: Expr | undefined): boolean =>
+    config?.kind === 'map' || (config?.kind === 'variable' && usesOfPattern(file, config).every((use) => readsMap(parentOf(file, use))));
+  return perModule(file, (module) => findFunction(module, 'init', 1)?.clauses.every(({ clause }) => takesMap(clause.patterns[0])));
 }

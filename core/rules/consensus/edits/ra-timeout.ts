@@ -1,7 +1,7 @@
 /** Suggestions for what a caller does when a `:ra` command times out. */
 
 import { resultsOf } from '../../../analysis/values/data-flow';
-import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
+import { endsFunction, isLastStatement } from '../../../analysis/values/result-branches';
 import { type FileFacts, parentOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Case, type Expr, isAtom, tupleItems } from '../../../elixir/ir';
 import { replace } from '../../../lint/edits/basic';
@@ -15,7 +15,7 @@ const unknownOutcome = tabStop('{:error, :timeout}');
 
 /** Only where callers already get error tuples: elsewhere one would be dropped or taken for the reply, and an exit is the same crash. */
 export function timeoutClauseSuggestions(file: FileFacts, branch: Case): readonly Suggestion[] {
-  const isLast = statementOf(file, branch) === branch && statementsAfter(file, branch).length === 0 && endsFunction(file, branch);
+  const isLast = isLastStatement(file, branch) && endsFunction(file, branch);
   if (!isLast || !resultsOf(branch).some((result) => atomOrTagOf(result) === 'error')) return [];
   return suggestTemplate(
     { title: 'Add a clause for a timeout', caveat: 'After a timeout, the outcome is unknown.' },

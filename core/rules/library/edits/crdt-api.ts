@@ -40,15 +40,11 @@ export function typeCallSuggestions(file: FileFacts, call: Call): readonly Sugge
   const args = call.args.map((arg) => codeOf(file, arg.range));
   if (/^(?:start|start_link)$/.test(call.name) && args.length < 2) {
     const start = replaceCode(file, call.range, `DeltaCrdt.start_link(${[isMap ? written : mapType, ...args].join(', ')})`);
-    return [
-      { class: 'fix', title: 'Start a replica with DeltaCrdt.start_link/2', edits: [start, ...(isMap ? [] : removeAlias(file, written))] },
-    ];
+    return suggestFix('Start a replica with DeltaCrdt.start_link/2', start, ...(isMap ? [] : removeAlias(file, written)));
   }
   const name = `${call.name}/${args.length}` === 'value/1' && isMap ? 'to_map' : call.name;
   if (!['put/3', 'get/2', 'delete/2', 'merge/2', 'to_map/1'].includes(`${name}/${args.length}`)) return [];
-  return [
-    { class: 'fix', title: `Call DeltaCrdt.${name}`, edits: [replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written)] },
-  ];
+  return suggestFix(`Call DeltaCrdt.${name}`, replace(call.callee, `DeltaCrdt.${name}`), ...removeAlias(file, written));
 }
 
 /** For `mutate(crdt, operation, arguments)`, also without the arguments. */

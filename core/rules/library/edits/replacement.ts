@@ -3,7 +3,7 @@
 import { type FileFacts, textOf } from '../../../elixir/facts';
 import { libraries } from '../../../libraries/index';
 import { replace } from '../../../lint/edits/basic';
-import { codeOf, renameCall, replaceCode, spliceArguments } from '../../../lint/edits/code';
+import { codeOf, renameCall, replaceCode, spliceArguments, suggestFix } from '../../../lint/edits/code';
 import { leavesUnusedVariable } from '../../../lint/edits/leftovers';
 import type { Fix, Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
@@ -16,9 +16,7 @@ export function replacementSuggestions(file: FileFacts, unknown: UnknownFunction
   if (at.kind === 'capture') {
     const meant = meantFunction(unknown);
     const code = textOf(file, at.range).replace(`${name}/`, `${meant}/`);
-    return meant && exports.get(meant)?.includes(arity)
-      ? [{ class: 'fix', title: `Capture ${meant}`, edits: [replace(at.range, code)] }]
-      : [];
+    return meant && exports.get(meant)?.includes(arity) ? suggestFix(`Capture ${meant}`, replace(at.range, code)) : [];
   }
   const [, template, note] = replacements.find(([invented]) => invented === `${module}.${name}/${arity}`) ?? [];
   if (template) {

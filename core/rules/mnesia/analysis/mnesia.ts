@@ -4,7 +4,7 @@ import { boundTo } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn, inputsOf, precedes, reachedFrom, sameValue } from '../../../analysis/values/data-flow';
 import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { isExempt } from '../../../analysis/values/lock-arguments';
-import { ancestorsOf, callsTo, collect, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
+import { ancestorsOf, callsTo, collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, isAtom, type Pair, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { copyTypes, dirtyActivities, healers, tableCreations } from '../../../libraries/mnesia';
@@ -112,7 +112,7 @@ export const rowWrites = (file: FileFacts): readonly RowWrite[] =>
   callsTo(file, [':mnesia.dirty_write', ':mnesia.write']).flatMap((operation) => {
     const written = operation.args[operation.args.length === 1 ? 0 : 1];
     const transaction = isDirty(file, operation) ? undefined : transactionAround(file, operation);
-    if (!written || (transaction && readsAgain(file, transaction))) return [];
+    if (!written || (transaction && readingTransactions(file).has(transaction))) return [];
     return sitesOf(file, operation).map((site) => {
       const record = site.given(written);
       return { ...site, record, items: tupleItems(definitionOf(file, record)).map(site.given), transaction };
@@ -182,14 +182,8 @@ export const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
 export const dirtyActivityAround = (file: FileFacts, e: Expr): Call | undefined =>
   callsAround(file, e).find((call) => call.module === ':mnesia' && (isExempt(call) || dirtyActivities.includes(call.name)));
 
-function readsAgain(file: FileFacts, transaction: Call): boolean {
-  const clause = functionClauseOf(file, transaction);
-  return clause !== undefined && readingTransactions(clause, file).has(transaction);
-}
-
 const readingTransactions = onceFor(
-  (clause: FunctionClause, file: FileFacts) =>
-    new Set(callsTo(file, [':mnesia.read', ':mnesia.wread'], clause).map((call) => transactionAround(file, call))),
+  (file: FileFacts) => new Set(callsTo(file, [':mnesia.read', ':mnesia.wread']).map((call) => transactionAround(file, call))),
 );
 
 /** Whether code of the project, or a library, reacts when Mnesia finds that it was partitioned. */

@@ -4,7 +4,7 @@ import { findIn } from '../../../analysis/calls/call-graph';
 import { isPureCall, lastingEffects } from '../../../analysis/stores/backing';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { bindingsUsedOutside, usesVariableBoundIn } from '../../../analysis/values/bindings';
-import { calledFunction, everyCallSeen, localCallsOf, precedes } from '../../../analysis/values/data-flow';
+import { calledFunction, onlyCallOf, precedes } from '../../../analysis/values/data-flow';
 import { clockOf } from '../../../analysis/values/known-functions';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { asOperand, filled, parameterSlots, templateOf } from '../../../analysis/values/templates';
@@ -20,6 +20,7 @@ import {
   removeWithSpaceAfter,
   renameCall,
   replaceCode,
+  suggestFix,
   tupleCode,
 } from '../../../lint/edits/code';
 import { deferEffects } from '../../../lint/edits/deferred';
@@ -34,22 +35,15 @@ export function transactionSuggestions(code: Code, file: FileFacts, update: RowU
   const all = inHelpers.flatMap((edits) => edits ?? []);
   const isInlined = ({ range }: TextEdit): boolean => contains(functionClauseOf(file, update.read)?.clause.range ?? range, range);
   const edits = inHelpers.includes(undefined) ? undefined : transactionEdits(code, file, update, all.filter(isInlined));
-  return edits
-    ? [
-        {
-          title: 'Read and write in one transaction, with a write lock',
-          class: 'fix',
-          edits: [...edits, ...all.filter((edit) => !isInlined(edit))],
-        },
-      ]
-    : [];
+  const outside = all.filter((edit) => !isInlined(edit));
+  return edits ? suggestFix('Read and write in one transaction, with a write lock', ...edits, ...outside) : [];
 }
 
 /** A helper with other callers must keep working outside of a transaction, so its code takes the place of the call. */
 function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Call): readonly TextEdit[] | undefined {
   const own = functionClauseOf(file, operation);
   const edits = own && lockingEdits([own.clause.body], operation);
-  if (!own || !edits || (everyCallSeen(file, own.def) && localCallsOf(file, own.def).length === 1)) return edits;
+  if (!own || !edits || onlyCallOf(file, own.def)) return edits;
   const site = [read, write].find((call) => calledFunction(file, call) === own.def);
   const body = soleStatementOf(own.clause.body);
   const isNested = contains(write.range, read.range) && site === write;

@@ -1,5 +1,6 @@
 /** Subscriptions to node events, and the patterns that receive them. */
 
+import { wholePatterns } from '../../../analysis/values/pattern-matching';
 import { exprsIn, type FileFacts, type ModuleDef, ownCallsTo } from '../../../elixir/facts';
 import { type Call, type Clause, children, type Expr, isAtom, tagOf } from '../../../elixir/ir';
 import { functionsThat } from '../../../libraries/functions';
@@ -45,15 +46,13 @@ export function monitorsNodesOtherwise(file: FileFacts, module: ModuleDef): bool
 
 /** Patterns of node events in the clauses of the module: `handle_info`, `handle_event`, `receive`, and functions that they call. */
 export function eventPatternsOf(file: FileFacts, module: ModuleDef): readonly EventPattern[] {
-  const found: EventPattern[] = [];
-  for (const clause of exprsIn(file, module)) {
-    if (clause.kind !== 'clause') continue;
-    for (const pattern of clause.patterns) {
-      const tuple = pattern.kind === 'match' ? (pattern.pattern.kind === 'tuple' ? pattern.pattern : pattern.value) : pattern;
+  const clauses = exprsIn(file, module).filter((e) => e.kind === 'clause');
+  return clauses.flatMap((clause) =>
+    clause.patterns.flatMap(wholePatterns).flatMap((tuple) => {
       const event = tagOf(tuple);
-      if (tuple.kind === 'tuple' && (event === 'nodeup' || event === 'nodedown'))
-        found.push({ tuple, clause, event, size: tuple.items.length });
-    }
-  }
-  return found;
+      return tuple.kind === 'tuple' && (event === 'nodeup' || event === 'nodedown')
+        ? { tuple, clause, event, size: tuple.items.length }
+        : [];
+    }),
+  );
 }

@@ -60,6 +60,12 @@ export const claimsIn = onceFor((file: FileFacts): readonly Expr[] => {
   return [...claims];
 });
 
+/** The claims in the code, and in the functions of the file that it calls. */
+export function claimsRunBy(file: FileFacts, code: Expr): readonly Expr[] {
+  const run = new Set(exprsRunBy(file, [code]));
+  return claimsIn(file).filter((claim) => run.has(claim));
+}
+
 /** A new map records a role only if it is returned or stored. One that is only sent, such as a heartbeat, does not. */
 function isKept(file: FileFacts, e: Expr): boolean {
   if (e.kind !== 'map' || e.base) return true;
@@ -91,7 +97,7 @@ function effectsOf(file: FileFacts, code: readonly Expr[]) {
   const takesLead = run.some((e) => {
     if (claimsIn(file).includes(e)) return !isDelegate(e) || e.args.some((arg) => isThisNode(file, arg));
     if (e.kind !== 'call') return isRole(file, e) || atomOrTagOf(e) === 'heartbeat';
-    return (!isDelegate(e) && /^start|register_name$/.test(e.name)) || (stores(e) && claimsIn(file).length > 0);
+    return (/^start|register_name$/.test(e.name) && !isDelegate(e)) || (stores(e) && claimsIn(file).length > 0);
   });
   const changesState = run.some((e) =>
     e.kind === 'call' ? stores(e) || storeWriteOf(e) || doesAny(e, 'changes rows') : e.kind === 'apply',

@@ -1,13 +1,13 @@
 /** Forming a cluster: where code decides that this node is the first one, from what it can see. */
 
 import { branchesAround, dependenciesOf, precedes } from '../../../analysis/values/data-flow';
-import { timers } from '../../../analysis/values/known-functions';
 import { mayComeFrom } from '../../../analysis/values/origins';
-import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, moduleOf, onceFor } from '../../../elixir/facts';
-import { atomOrTagOf, type Call, descendants, type Expr, isAtom, isEmptyList } from '../../../elixir/ir';
+import { callsTo, type FileFacts, type FunctionClause, functionClauseOf, onceFor } from '../../../elixir/facts';
+import { atomOrTagOf, type Call, type Expr, isEmptyList } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 import { clusterStarts } from '../../../libraries/ra';
 import { isThisNode } from './claims';
+import { timersFor } from './takeovers';
 
 /** A decision to form a cluster because no one else is seen. */
 export interface Bootstrap {
@@ -81,10 +81,5 @@ function waitBefore(file: FileFacts, asked: Expr): Call | undefined {
   const sleeps = clause ? sleepsIn(clause, file) : [];
   for (const sleep of sleeps) if (precedes(file, sleep, asked)) return sleep;
   const message = clause?.def.name === 'handle_info' ? clause.clause.patterns[0] : undefined;
-  if (message?.kind !== 'atom') return undefined;
-  return callsTo(file, timers, clause?.def.module).find(
-    (timer) =>
-      moduleOf(file, timer) === clause?.def.module &&
-      timer.args.some((arg) => [...descendants(arg)].some((part) => isAtom(part, message.value))),
-  );
+  return clause && message?.kind === 'atom' ? timersFor(file, clause, message)[0] : undefined;
 }

@@ -1,7 +1,7 @@
 /** The guards of an election: at the takeover, or wherever the role is read or given up. */
 
 import { waysTo } from '../../../analysis/solver/ways';
-import { calledFunction, exprsRunBy } from '../../../analysis/values/data-flow';
+import { calledFunction } from '../../../analysis/values/data-flow';
 import { isLogged } from '../../../analysis/values/logging';
 import {
   callsTo,
@@ -16,7 +16,7 @@ import {
 } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
-import { claimsIn, isOnlyNamed, writesRole } from './claims';
+import { claimsRunBy, isOnlyNamed, writesRole } from './claims';
 import { guardOfStep, guardOfValue, guardOfWork, type Scope } from './guards';
 import { readsPlace, writesIn } from './state-writes';
 import { causesOf, type Takeover, waysToClaims } from './takeovers';
@@ -47,10 +47,7 @@ export const guardOfRole = (scope: Scope, module: ModuleDef | undefined): Relate
 
 const roleGuardsIn = onceFor((scope: Scope) => onceFor((module: ModuleDef) => findGuardOfRole(scope, module)));
 
-const leadsToClaim = onceFor(({ clause }: FunctionClause, file: FileFacts): boolean => {
-  const run = new Set(exprsRunBy(file, [clause]));
-  return claimsIn(file).some((claim) => run.has(claim));
-});
+const leadsToClaim = onceFor(({ clause }: FunctionClause, file: FileFacts): boolean => claimsRunBy(file, clause).length > 0);
 
 function findGuardOfRole(scope: Scope, module: ModuleDef): Related | undefined {
   const { file } = scope;

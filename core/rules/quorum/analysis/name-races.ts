@@ -8,7 +8,7 @@ import { callsTo, type FileFacts, findFunction, firstFound, functionClauseOf, ty
 import { type Call, type Expr, tupleItems } from '../../../elixir/ir';
 import { doesAny, libraryFunctionOf } from '../../../libraries/functions';
 import { registrationsIn } from '../../../project/usage/cluster-names';
-import { claimedField, claimsIn, isRole, mentionsRole } from './claims';
+import { claimedField, claimsIn, claimsRunBy, isRole, mentionsRole } from './claims';
 
 export interface NameRace {
   readonly module: ModuleDef;
@@ -27,8 +27,7 @@ export function nameRacesIn(file: FileFacts): readonly NameRace[] {
     const registration = registrations.find((call) => repeated.has(call));
     const clause = registration && functionClauseOf(file, registration);
     if (!registration || !clause) return [];
-    const run = new Set(exprsRunBy(file, [clause.clause]));
-    const claims = claimsIn(file).filter((e) => run.has(e));
+    const claims = claimsRunBy(file, clause.clause);
     const claim = claims.find((e) => claimedField(file, e)) ?? claims[0];
     const name = wordsOf(...registration.args.slice(0, 1).flatMap((arg) => ingredientsOf(file, arg)));
     // A singleton that is only ever active, and brings a resolver, expects a second holder in a partition.

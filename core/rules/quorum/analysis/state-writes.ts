@@ -3,6 +3,7 @@
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf, parameterBehind } from '../../../analysis/values/bindings';
 import { argumentsPassedTo, definitionOf, definitionsOf, resultsOf } from '../../../analysis/values/data-flow';
+import { wholePatterns } from '../../../analysis/values/pattern-matching';
 import { addToGroup, exprsIn, type FileFacts, functionClauseOf, type ModuleDef, onceFor, parentOf, textOf } from '../../../elixir/facts';
 import { type Call, calledName, type Expr, pairsOf, tagOf, tupleItems } from '../../../elixir/ir';
 
@@ -76,10 +77,9 @@ export const namesOf = (module: ModuleDef, place: Place): readonly string[] =>
 
 /** By the index of the item, and -1 for the whole state. */
 const stateNamesIn = onceFor((module: ModuleDef): ReadonlyMap<number, readonly string[]> => {
-  const sidesOf = (e: Expr): readonly Expr[] => (e.kind === 'match' ? [...sidesOf(e.pattern), ...sidesOf(e.value)] : [e]);
   const states = module.functions
     .filter(({ name }) => name.startsWith('handle_'))
-    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => clause.patterns.slice(-1).flatMap(sidesOf)));
+    .flatMap(({ clauses }) => clauses.flatMap(({ clause }) => clause.patterns.slice(-1).flatMap(wholePatterns)));
   const names = new Map<number, string[]>();
   for (const state of states) {
     for (const [at, e] of [state, ...tupleItems(state)].entries())

@@ -2,7 +2,7 @@
 
 import { shrinkageOf } from '../../../analysis/nodes/visible-nodes';
 import { bindingsUsedIn } from '../../../analysis/values/bindings';
-import { exprsRunBy, precedes } from '../../../analysis/values/data-flow';
+import { precedes } from '../../../analysis/values/data-flow';
 import { statementOf } from '../../../analysis/values/result-branches';
 import { enclosing, type FileFacts, functionClauseOf, moduleOf, parentOf } from '../../../elixir/facts';
 import type { Case, Expr } from '../../../elixir/ir';
@@ -13,7 +13,7 @@ import { freshName } from '../../../lint/edits/names';
 import type { Suggestion } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
-import { claimsIn, isThisNode } from '../analysis/claims';
+import { claimsRunBy, isThisNode } from '../analysis/claims';
 import { areGiven, type Pick } from '../analysis/election';
 import { losesMembers } from '../analysis/shrinking-members';
 import { runsOnLeader, stepsDownIn } from '../analysis/step-downs';
@@ -81,15 +81,10 @@ export function pipedComparisonSuggestions(file: FileFacts, value: Expr, pick: P
 /** The takeover in the branches that the comparison chooses between, or in the module. */
 function takeoverDecidedBy(file: FileFacts, e: Expr): Takeover | undefined {
   const branch = e.kind === 'case' ? e : enclosing(file, e, 'if', 'cond');
-  const run = new Set(branch ? exprsRunBy(file, [branch]) : []);
-  const known = takeoversIn(file).find(({ claim }) => run.has(claim));
-  const claim = claimsIn(file).find((each) => run.has(each));
-  const site = branch && claim && siteOf(file, branch, claim);
-  const isServer = moduleOf(file, e)?.behaviours.includes('GenServer');
-  return (
-    known ??
-    (isServer && claim && site && storedFrom(file, e).length === 0 && !stepsDownIn(file, branch, claim)
-      ? { claim, site, reason: e }
-      : undefined)
-  );
+  const claims = branch ? claimsRunBy(file, branch) : [];
+  const known = takeoversIn(file).find(({ claim }) => claims.includes(claim));
+  const [claim] = claims;
+  if (known || !branch || !claim || !moduleOf(file, e)?.behaviours.includes('GenServer')) return known;
+  const site = siteOf(file, branch, claim);
+  return site && storedFrom(file, e).length === 0 && !stepsDownIn(file, branch, claim) ? { claim, site, reason: e } : undefined;
 }

@@ -1,8 +1,8 @@
 /** What code does with a number. An edit may add one to it only if all of its uses are right afterwards. */
 
 import { halfBased } from '../../../analysis/nodes/quorum';
+import { defineOnward } from '../../../analysis/solver/flow-onward';
 import { patternIds } from '../../../analysis/summaries/field-writes';
-import { plain } from '../../../analysis/summaries/summary';
 import { calledFunction } from '../../../analysis/values/data-flow';
 import { boundIn, type Onward, traceForward, type Uses } from '../../../analysis/values/flow/forward';
 import { each, type Part } from '../../../analysis/values/flow/parts';
@@ -22,8 +22,9 @@ export function usesOfNumber(file: FileFacts, number: Expr, project: ProjectFact
   const elsewhere = fields.flatMap(({ path, name, uses }) => (path !== file.path && name === key ? uses : []));
   return [...usesAlong(traceOf(number, file), except), ...elsewhere].flatMap((use) => {
     if (typeof use === 'string') return use;
-    const callers = project?.code.gatherCalling(use.returnedBy, usesOfResultsIn) ?? [];
-    return callers.flatMap(({ path, name, uses }) => (path !== file.path && name === use.returnedBy ? uses : []));
+    const calls = project?.code.callsTo(use.returnedBy).filter(({ path }) => path !== file.path) ?? [];
+    const reached = calls.flatMap((call) => (project ? usesOfResult(project.code, call) : []));
+    return reached.flatMap(({ sinks, isOpen }) => (isOpen ? 'other' : sinks.map((sink) => (typeof sink === 'string' ? sink : 'other'))));
   });
 }
 
@@ -35,21 +36,11 @@ const traceOf = onceFor((number: Expr, file: FileFacts): Uses<LocalUse> => trace
 const usesAlong = ({ sinks, isCut }: Uses<LocalUse>, except?: Expr): readonly LocalUse[] =>
   isCut ? ['other'] : sinks.flatMap(({ found, at }) => (at.by === except ? [] : found));
 
-const usesIn = (file: FileFacts, numbers: readonly Expr[]): readonly LocalUse[] =>
-  usesAlong(traceForward(file, numberFlow, each(numbers, [])));
-
-const usesOfResultsIn = (file: FileFacts) =>
-  [...file.calls].flatMap(([name, calls]) => {
-    const foreign = calls.filter(({ module }) => module !== undefined && !plain.has(module));
-    const uses = usesIn(file, foreign).map((use): NumberUse => (typeof use === 'string' ? use : 'other'));
-    return uses.length > 0 ? { path: file.path, name, uses } : [];
-  });
-
 const usesOfFieldsIn = (file: FileFacts) =>
   [...groupBy(file.exprs, (e) => e.kind === 'field' && e.name)].map(([name, reads]) => ({
     path: file.path,
     name,
-    uses: usesIn(file, reads),
+    uses: usesAlong(traceForward(file, numberFlow, each(reads, []))),
   }));
 
 const numberFlow: Onward<LocalUse> = {
@@ -74,6 +65,8 @@ const numberFlow: Onward<LocalUse> = {
     return kind === 'operand' && key === undefined ? operandUse(file, by, e) : 'other';
   },
 };
+
+const usesOfResult = defineOnward('uses of a number', numberFlow);
 
 const readsOfKey = onceFor((reads: readonly Expr[], file: FileFacts): readonly Part[] =>
   reads.flatMap((e): readonly Part[] => (e.kind === 'pair' ? boundIn(file, e.value) : [[e, []]])),

@@ -117,20 +117,15 @@ export function testOf({ read, leading }: Slot, leads: boolean): string {
 export function writing(file: FileFacts, slots: readonly Slot[], side: 'leading' | 'following'): string {
   const [statements, fields]: [string[], string[]] = [[], []];
   let state = 'state';
+  const items: string[] = [];
   for (const { write, [side]: value } of slots) {
-    const { place, written } = write;
+    const { place, written, at } = write;
     if (place.kind === 'store') statements.push(codeOf(file, place.call.range, [replace(written.range, value)]));
     else if (place.kind === 'field') fields.push(`${place.key}: ${value}`);
     else state = place.kind === 'item' ? `${state} |> put_elem(${place.index}, ${value})` : value;
-  }
-  const items = slots.flatMap(({ write, [side]: value }) =>
-    write.place.kind === 'item' ? { value, index: write.place.index, of: write.at } : [],
-  );
-  if (items.length > 0 && items.length === tupleItems(items[0]?.of).length) {
-    state = `{${items
-      .sort((a, b) => a.index - b.index)
-      .map(({ value }) => value)
-      .join(', ')}}`;
+    if (place.kind !== 'item') continue;
+    items[place.index] = value;
+    if (tupleItems(at).every((_, index) => items[index])) state = `{${items.join(', ')}}`;
   }
   state = state.replace(/^state \|> put_elem\((?!.*\|>)/, 'put_elem(state, ');
   return [...statements, `{:noreply, ${fields.length > 0 ? `%{state | ${fields.join(', ')}}` : state}}`].join('\n');

@@ -4,7 +4,7 @@ import { callingClausesOf, exprsRunBy, ingredientsOf, resultsOf } from '../../..
 import { wordsOf } from '../../../analysis/values/name-words';
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type FunctionClause, functionClauseOf, isProcess, type ModuleDef, moduleOf } from '../../../elixir/facts';
-import { children, descendants, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
+import { bothOrders, children, descendants, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import { insertAt } from '../../../lint/edits/basic';
 import { codeOf, elixir, endOfLastLine, indented, replaceCode } from '../../../lint/edits/code';
 import { addFunction } from '../../../lint/edits/definitions';
@@ -15,7 +15,7 @@ import { contains, indentationAt, type TextEdit } from '../../../text/positions'
 import { claimsIn, isThisNode } from '../analysis/claims';
 import { electsAmongSome, hasOtherArbiter, runsOnEachNode } from '../analysis/electorate';
 import type { Gate } from '../analysis/step-downs';
-import { bodyAround, comparesWithSelf, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
+import { bodyAround, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
 import { retryOf } from './boot-election';
 import { isPeriodic, timerMessageOf } from './check-timer';
 import { type ClusterSize, electorateSizeAt, quorumCheck, suggestWith, titleWith, visibleNodes } from './cluster-size';
@@ -87,10 +87,8 @@ export function stepDownSuggestions(file: FileFacts, [gate]: readonly Gate[], pr
 function ranksNodes(file: FileFacts, takeovers: Takeovers): boolean {
   const clauses = takeovers.flatMap(({ site }) => functionClauseOf(file, site)?.clause ?? []);
   return exprsRunBy(file, clauses).some((e) => {
-    if (e.kind !== 'binary') return false;
-    const other = isThisNode(file, e.left) ? e.right : isThisNode(file, e.right) ? e.left : undefined;
-    if (!other) return false;
-    return comparesWithSelf(file, e) || (/^===?$/.test(e.operator) && !wordsOf(other).has('leader'));
+    if (e.kind !== 'binary' || !/^===?$/.test(e.operator)) return isOrderedWithSelf(file, e);
+    return bothOrders(e).some(([own, other]) => isThisNode(file, own) && !wordsOf(other).has('leader'));
   });
 }
 

@@ -3,7 +3,7 @@
 import { runnersOf } from '../../../analysis/calls/call-graph';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { clauseMatches, mayMatch } from '../../../analysis/values/pattern-matching';
-import { statementOf, statementsAfter, usesOfValue } from '../../../analysis/values/result-branches';
+import { isLastStatement, statementOf, statementsAfter, usesOfValue } from '../../../analysis/values/result-branches';
 import { type FileFacts, functionClauseOf, isInCapture, moduleOf, parentOf, textOf } from '../../../elixir/facts';
 import { atomOrTagOf, type Call, type Case, calledName, type Expr, hasPart, tupleItems } from '../../../elixir/ir';
 import { insertAt, replace } from '../../../lint/edits/basic';
@@ -44,7 +44,7 @@ export function badrpcClauseSuggestions(file: FileFacts, call: Call, branching: 
   const miss = branching.clauses.find(({ patterns }) => /^(?:error|nil|undefined|not_found)$/.test(atomOrTagOf(patterns[0]) ?? ''));
   // A clause that raises for an error shows that the caller must not go on.
   if (miss && resultsOf(miss.body).every((e) => /^Kernel\.(?:raise|exit|throw)$/.test(calledName(e)))) return [];
-  const isLast = statementOf(file, branching) === branching && statementsAfter(file, branching).length === 0;
+  const isLast = isLastStatement(file, branching);
   const own = failureIn(file, branching, reason, project) ?? (isLast ? skippedNodeOf(file, call, branching, reason, project) : undefined);
   const code = own && !own.caveat ? undefined : constantResultOf(file, miss);
   const failure = code ? { code: tabStop(code), edits: [], caveat: 'A node that is down then looks like a miss.' } : own;

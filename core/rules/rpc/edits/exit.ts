@@ -1,6 +1,6 @@
 /** Catches the exit of a call to a process that may be gone. */
 
-import { bindingOf, callBehind, usesOfPattern } from '../../../analysis/values/bindings';
+import { callBehind, usesOfPattern } from '../../../analysis/values/bindings';
 import { resultsOf } from '../../../analysis/values/data-flow';
 import { isStatement, statementOf } from '../../../analysis/values/result-branches';
 import { type FileFacts, moduleOf, parentOf, textOf } from '../../../elixir/facts';
@@ -106,8 +106,7 @@ export function rescueToCatchSuggestions(file: FileFacts, { body, rescue }: Try)
   const [[first, other], last] = [rescue, rescue.at(-1)];
   const pattern = first?.patterns[0];
   if (!first || !last || !pattern) return [];
-  const uses = [...descendants(first.body)].filter((e) => bindingOf(file, e)?.at === pattern);
-  const users = uses.map((use) => parentOf(file, use));
+  const users = usesOfPattern(file, pattern).map((use) => parentOf(file, use));
   const messages = users.filter((by): by is Call => by?.kind === 'call' && by.module === 'Exception' && by.name === 'message');
   const carriesOver = (by: Expr | undefined) =>
     by?.kind === 'tuple' || (by?.kind === 'call' && (by.name === 'inspect' || messages.includes(by)));

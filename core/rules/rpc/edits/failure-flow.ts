@@ -1,23 +1,23 @@
 /** Where a suggestion can handle a failed call, and what it can return then without moving the crash to a caller. */
 
+import { inFile, someWay } from '../../../analysis/solver/ways';
 import { usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { capturesOf, exprsRunBy, localCallsOf, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { timers } from '../../../analysis/values/known-functions';
 import { isLogging } from '../../../analysis/values/logging';
 import { mayMatch } from '../../../analysis/values/pattern-matching';
-import type { Use } from '../../../analysis/values/result-branches';
 import {
   endsFunction,
+  isLastStatement,
   isResultUsed,
   isStatement,
-  statementOf,
   statementsAfter,
   takesError,
+  type Use,
   usesOfValue,
 } from '../../../analysis/values/result-branches';
 import {
   ancestorsOf,
-  callsIn,
   callsTo,
   type FileFacts,
   type FunctionDef,
@@ -140,9 +140,7 @@ export function skippedNodeOf(file: FileFacts, call: Call, statement: Expr, reas
 
 /** What a clause that is added to `branching` can return. Unlike `failureOf`, it skips nothing behind it. */
 export const failureIn = (file: FileFacts, branching: Expr, reason: string, project?: ProjectFacts): Failure | undefined =>
-  statementOf(file, branching) === branching && statementsAfter(file, branching).length === 0
-    ? failureOf(file, branching, reason, project)
-    : undefined;
+  isLastStatement(file, branching) ? failureOf(file, branching, reason, project) : undefined;
 
 /** Whether the clause returns `{:error, _}`, which shows that its callers accept one. */
 export const returnsError = ({ body }: Clause): boolean => resultsOf(body).some((e) => tagOf(e) === 'error');
@@ -155,14 +153,15 @@ export function constantResultOf(file: FileFacts, clause: Clause | undefined): s
 }
 
 /** Whether the value is discarded, here or by a caller in the module, and more work follows as if it had been a success. */
-function continuesAfter(file: FileFacts, e: Expr, seen = new Set<FunctionDef>()): boolean {
+const continuesAfter = (file: FileFacts, e: Expr): boolean =>
+  someWay(e, { ...inFile(file), stopAt: (site) => isFollowedByWork(file, site) }).answer === 'yes';
+
+/** Undefined where the value is returned. */
+function isFollowedByWork(file: FileFacts, e: Expr): boolean | undefined {
   for (const [above, below] of stepsUpFrom(file, e)) {
     if (isStatement(file, below)) return statementsAfter(file, below).some((next) => callsBelow(next).some((part) => !isLogging(part)));
     const isBound = above.kind === 'match' && !isUnderscored(above.pattern);
     if (isBound || above.kind === 'arrow' || (above.kind === 'case' && above.subject === below)) return false;
   }
-  const def = functionClauseOf(file, e)?.def;
-  if (!def || seen.has(def)) return false;
-  seen.add(def);
-  return callsIn(file, def.module).some((call) => call.local && call.name === def.name && continuesAfter(file, call, seen));
+  return undefined;
 }

@@ -17,7 +17,7 @@ import type { Suggestion } from '../../../lint/rule';
 import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { optionsWithoutTimeout } from '../../../project/usage/remote';
-import { contains, type Range, type TextEdit } from '../../../text/positions';
+import { contains, overlaps, type TextEdit } from '../../../text/positions';
 import { comparedWithTrue, isPredicate } from './badrpc';
 import { constantResultOf, failureIn, hasErpc, returnsError } from './failure-flow';
 
@@ -67,13 +67,11 @@ export function timeoutSuggestions(file: FileFacts, calls: readonly Call[], proj
   if (!each.every((one) => one !== undefined)) return [];
   // Several of them may need the same `require` or `catch` clause.
   const edits = [...new Map(each.flatMap(({ edits }) => edits).map((edit) => [JSON.stringify(edit), edit])).values()];
-  const isApart = edits.every((edit) => edits.every((other) => other === edit || !isInside(edit.range, other.range)));
+  const isApart = edits.every((edit) => edits.every((other) => other === edit || !overlaps(edit.range, other.range)));
   const caveat = [request, ...new Set(each.flatMap((one) => one.caveat ?? []))].join(' ');
   if (each.length === 1) return each.map((one) => ({ ...one, caveat }));
   return isApart ? suggestTemplate({ title: 'Add a timeout to each call of this caller', caveat }, ...edits) : [];
 }
-
-const isInside = (inner: Range, outer: Range): boolean => outer.start < inner.end && inner.start < outer.end;
 
 function boundedCall(file: FileFacts, call: Call, timeout: string, project: ProjectFacts | undefined): readonly Suggestion[] {
   const title = 'Add a timeout';

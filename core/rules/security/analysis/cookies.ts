@@ -55,9 +55,7 @@ export function cookiesInCode(file: FileFacts, project: ProjectFacts | undefined
 /** Whether the project is seen to give its node a name, or to talk to others. */
 function showsDistribution(project: ProjectFacts): boolean {
   if (project.hasSigns || project.release.some(({ name }) => name === '-name' || name === '-sname')) return true;
-  return ['Node.start', ':net_kernel.start'].some((start) =>
-    project.code.filesWith([start]).some(({ functions }) => functions.some(({ steps }) => steps.some(({ calls }) => calls === start))),
-  );
+  return ['Node.start', ':net_kernel.start'].some((start) => project.code.callsTo(start).length > 0);
 }
 
 /** Where a value is written behind the word cookie, outside of comments: also as a default, in a script, or in a ConfigMap. */

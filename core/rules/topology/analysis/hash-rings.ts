@@ -3,7 +3,7 @@
 import { bindingOf, callBehind } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { namesThisNode } from '../../../analysis/values/known-functions';
-import { type Origin, originsOf } from '../../../analysis/values/origins';
+import { nodeStatesOf, type Origin, originsOf } from '../../../analysis/values/origins';
 import { type FileFacts, type ModuleDef, moduleOf, onceFor, parentOf } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
@@ -49,9 +49,7 @@ export function othersIn(file: FileFacts, nodes: Expr): Call | undefined {
 
 function namesOthers({ at }: Extract<Origin, { kind: 'nodes' }>): boolean {
   if (at.module !== 'Node' && at.module !== ':erlang') return doesAny(at, 'lists nodes');
-  const [kinds] = at.args;
-  const items = kinds?.kind === 'list' ? kinds.items : kinds ? [kinds] : [];
-  return items.every((kind) => kind.kind === 'atom' && /^(?:visible|connected)$/.test(kind.value));
+  return nodeStatesOf(at).every((state) => state === 'visible' || state === 'connected');
 }
 
 /** Whether it is each of the nodes in turn, and not one that was chosen or that is left after others. */
