@@ -13,6 +13,7 @@ import {
   type ModuleDef,
   moduleOf,
   onceFor,
+  textOf,
 } from '../../../elixir/facts';
 import type { Expr } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
@@ -25,13 +26,14 @@ import { causesOf, type Takeover, waysToClaims } from './takeovers';
 export function guardOfTakeover(scope: Scope, { reason, site }: Takeover): Related | undefined {
   const { file } = scope;
   const ways = waysToClaims(file).filter((way) => way.reason === reason);
-  if (ways.every(({ claim }) => isOnlyNamed(file, claim, scope.code)))
+  const distinct = new Map(ways.map(({ claim }) => [textOf(file, claim.range), claim]));
+  if ([...distinct.values()].every((claim) => isOnlyNamed(file, claim, scope.code)))
     return { message: 'Only a name suggests an election: the code behind this call sets no leader.', range: site.range };
   // `become_leader()` only leads to the claims in its body.
-  const isWrapper = (claim: Expr) =>
-    claim.kind === 'call' && calledFunction(file, claim) && ways.some(({ path }) => path.slice(0, -1).includes(claim));
-  const guards = ways.filter(({ claim }) => !isWrapper(claim)).map((way) => guardOfClaim(scope, way.claim, way.site));
-  return guards.every(Boolean) ? guards[0] : guardOfRole(scope, moduleOf(file, site));
+  const passed = new Set(ways.flatMap(({ path }) => path.slice(0, -1)));
+  const inner = ways.filter(({ claim }) => !(claim.kind === 'call' && passed.has(claim) && calledFunction(file, claim)));
+  const guardOf = (way: Takeover) => guardOfClaim(scope, way.claim, way.site);
+  return inner.every(guardOf) ? firstFound(inner, guardOf) : guardOfRole(scope, moduleOf(file, site));
 }
 
 /** The guard on every way to a claim that passes `site`, or in the function that the claim calls. */
