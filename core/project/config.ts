@@ -21,6 +21,7 @@ interface Import {
   readonly kind: 'import';
   /** A path, relative to the file or, with `/`, to the root; may hold `*` and `environmentMark`. */
   readonly template: string;
+  readonly conditions: number;
   readonly environments: Environments;
 }
 
@@ -53,7 +54,7 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
   let globs = 0;
   let entries: ConfigEntry[] = [];
 
-  const visit = (path: string, reached: Environments, stack: readonly string[]): void => {
+  const visit = (path: string, reached: Environments, stack: readonly string[], conditions = 0): void => {
     const file = files.get(path)?.facts();
     const times = visited.get(path) ?? 0;
     if (!file || stack.includes(path) || stack.length > 50 || times >= 8) return;
@@ -62,8 +63,10 @@ export function mergeConfig(files: ReadonlyMap<string, SourceFile>, roots: reado
     for (const step of stepsOf(file)) {
       const environments = step.environments & set;
       if (environments === 0 || entries.length >= entryLimit * 4) continue;
-      if (step.kind === 'setting') entries.push(placed(step.entry, environments));
-      else for (const target of targetsOf(step.template, path, environments)) visit(target.path, target.environments, [...stack, path]);
+      if (step.kind === 'setting') entries.push(placed({ ...step.entry, conditions: conditions + step.entry.conditions }, environments));
+      else
+        for (const target of targetsOf(step.template, path, environments))
+          visit(target.path, target.environments, [...stack, path], conditions + step.conditions);
     }
   };
 
@@ -170,10 +173,15 @@ const stepsOf = onceFor((file: FileFacts): readonly Step[] => {
       continue;
     }
     const template = importedBy(file, call);
-    if (template !== undefined) made.push({ kind: 'import', template, environments });
+    // A condition that selects the environment is already part of `environments`.
+    const conditions = Math.max(0, conditionsAround(file, call) - Number(environmentOf(environments) !== undefined));
+    if (template !== undefined) made.push({ kind: 'import', template, environments, conditions });
   }
   return made;
 });
+
+const conditionsAround = (file: FileFacts, e: Expr): number =>
+  [...ancestorsOf(file, e)].filter(({ kind }) => kind === 'if' || kind === 'case' || kind === 'cond').length;
 
 function configCalls(file: FileFacts): readonly Call[] {
   const names = ['?', 'Config', 'Mix.Config'].flatMap((module) => [`${module}.config`, `${module}.import_config`]);
@@ -233,7 +241,7 @@ function* setting(
   budget: Budget,
 ): Generator<ConfigEntry> {
   if (budget.left-- <= 0 || keys.length > keyLimit) return;
-  const conditions = [...ancestorsOf(file, key)].filter(({ kind }) => kind === 'if' || kind === 'case' || kind === 'cond').length;
+  const conditions = conditionsAround(file, key);
   yield { app, keys, value: value.expr, evaluated: value, conditions, path: file.path, range, keyRange: key.range };
   yield* below(file, app, keys, value, budget);
 }

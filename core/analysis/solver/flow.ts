@@ -40,6 +40,8 @@ export interface Answer<Found> {
   readonly sources: readonly Source<Found>[];
   /** How the other ways end; empty where the value comes only from sources. */
   readonly ends: ReadonlySet<End['kind']>;
+  /** The search across files reached a limit, so there may be more sources. */
+  readonly isPartial: boolean;
 }
 
 export interface ProjectFlow<Found> {
@@ -113,6 +115,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Foun
       new Set<End['kind']>(),
       new Set<string>(),
     ];
+    let isPartial = false;
     for (const { leg, before, exit, callers } of ways) {
       const exprOf = ({ id }: Reached) => (leg.file === file?.path ? file.byId[id] : undefined);
       for (const source of leg.sources) {
@@ -124,6 +127,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Foun
         const [port, path = []] = end.port ?? [];
         if (code && port?.kind === 'result' && flow.enters?.(code, `${port.module}.${port.name}`, path) === false) continue;
         const isCut = ways.length > legLimit || (port?.kind === 'result' && callers.length >= Math.max(callLimit, flow.frames ?? 0));
+        isPartial ||= isCut && port !== undefined;
         if (!port || !code || isCut || flow.crosses?.includes(port.kind) === false) {
           if (!end.isSupplied || isCut) ends.add(end.kind);
           continue;
@@ -146,7 +150,7 @@ export function defineFlow<Found>(name: string, flow: Flow<Found> & Linking<Foun
       }
     }
     const isOpen = [...ends].some((kind) => kind !== 'literal' && kind !== 'barrier');
-    return { verdict: sources.size > 0 ? 'yes' : isOpen ? 'unknown' : 'no', sources: [...sources.values()], ends } as const;
+    return { verdict: sources.size > 0 ? 'yes' : isOpen ? 'unknown' : 'no', sources: [...sources.values()], ends, isPartial } as const;
   }
 
   return { into, at };

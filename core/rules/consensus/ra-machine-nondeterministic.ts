@@ -30,7 +30,9 @@ export default {
       const causeOf = (call: Call) => reason(call) && (missesState(file, call) ? harmless : reason(call));
       for (const [why, calls] of appliedCallsBy(file, machine, causeOf)) {
         const tested = testedIn(file, machine);
-        const call = calls.find((each) => tested.has(each)) ?? calls[0];
+        const foreign = calls.filter((each) => !isOwnStorage(file, machine, each));
+        const worst = foreign.length > 0 ? foreign : calls;
+        const call = worst.find((each) => tested.has(each)) ?? worst[0] ?? calls[0];
         // A comment or a baseline may stand at a harmless call of the same kind.
         const alike = byReason.get(why) ?? calls;
         const other = alike.find((each) => tested.has(each)) ?? alike[0];
@@ -41,7 +43,7 @@ export default {
           silencedBy: why === harmless ? { message: `The value ${harmless}.`, range: call.range } : undefined,
           message: `Nondeterministic Raft machine: \`${call.local ? '' : `${call.module}.`}${call.name}\` ${why}, so replicas diverge. Use a value from \`meta\` or the command.`,
           ...(clockOf(call) && !tested.has(call) && { severity: 'warning' }),
-          ...(calls.every((each) => isOwnStorage(file, machine, each)) && { severity: 'info' }),
+          ...(foreign.length === 0 && { severity: 'info' }),
           related: calls.filter((other) => other !== call).map(({ range }) => ({ message: 'Another nondeterministic call.', range })),
           ...(fix
             ? { fix }

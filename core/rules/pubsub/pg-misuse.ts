@@ -42,6 +42,8 @@ export default {
     if (first && project && !startsScope(project)) {
       yield {
         range: first.callee,
+        // The call may be meant for one of the named scopes, and then the default one is no remedy.
+        ...(startedScopes(project).length > 0 && { severity: 'info' as const }),
         message:
           'The default `:pg` scope is never started: `get_members` returns `[]` and `join` exits. Add `%{id: :pg, start: {:pg, :start_link, []}}` to a supervisor.',
         suggestions: () => scopeSuggestions(file, project),
@@ -106,9 +108,11 @@ function isKernelStartingScope(project: ProjectFacts): boolean {
 /** A `start_pg` that takes effect, a call of `:pg.start…`, or a child `{:pg, :start_link, []}`. */
 function startsScope(project: ProjectFacts): boolean {
   if (isKernelStartingScope(project) || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
-  const scopes = project.code.gather([/:pg\b/], startedScopesIn);
+  const scopes = startedScopes(project);
   return scopes.length > 0 ? scopes.includes(':pg') : scopeStarts.some((name) => project.code.mayCall(name));
 }
+
+const startedScopes = (project: ProjectFacts): readonly string[] => project.code.gather([/:pg\b/], startedScopesIn);
 
 const scopeStarts = [':pg.start_link', ':pg.start'];
 

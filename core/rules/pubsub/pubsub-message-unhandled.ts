@@ -50,7 +50,7 @@ function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, mi
   const messages = missed.map(({ message }) => message);
   const remedy = nearMisses.length > 0 ? 'Make a `handle_info` clause match' : 'Add a `handle_info` clause for';
   return {
-    ...(isUnrouted(module, project.code) && { severity: 'info' }),
+    ...((isUnrouted(module, project.code) || filesWithHooks(module.behaviours, project.code).length > 0) && { severity: 'info' }),
     message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${remedy} ${listed(missed)}.`,
     related: [...missed.map(broadcastOf), ...nearMisses, ...subscribed],
     // A clause that ignores the message would hide that another one was meant to take it.
@@ -135,11 +135,14 @@ const listed = (missed: readonly Missed[]): string =>
 
 const broadcastOf = ({ what, at }: Missed): Related => ({ message: `${what} is broadcast here.`, ...placeOf(at) });
 
+const filesWithHooks = (behaviours: readonly string[], code: Code): ReturnType<Code['filesWith']> =>
+  behaviours.includes('Phoenix.LiveView') ? code.filesWith(['attach_hook', ':handle_info']) : [];
+
 /** `attach_hook(socket, :toasts, :handle_info, …)` takes messages of a page before its own clauses do: which ones, its function decides. */
 function hasHooks({ name, behaviours }: ModuleSummary, code: Code): boolean {
   // A hook that another page attaches in its own `mount/3` applies only to that page.
   const isOfOtherPage = (fn: Summary): boolean => fn.module !== name && fn.name === 'mount' && fn.behaviour === 'Phoenix.LiveView';
-  const files = behaviours.includes('Phoenix.LiveView') ? code.filesWith(['attach_hook', ':handle_info']) : [];
+  const files = filesWithHooks(behaviours, code);
   const attaching = files.map(({ functions }) => functions.filter(({ steps }) => steps.some(({ calls }) => calls.endsWith('attach_hook'))));
   return attaching.some((functions) => functions.length === 0 || !functions.every(isOfOtherPage));
 }

@@ -38,13 +38,15 @@ export default {
       const remedy = registration
         ? 'Stop the new process if its registration fails'
         : 'Treat `{:error, {:already_started, pid}}` as success';
+      // One server per node starts it, and the loser only gets an error: nothing crashes or runs twice.
+      const isMild = ownProcessOf(file, start) && !registration && outcomesOf(file, start, alreadyStarted).some(({ branch }) => branch);
       yield {
         range: call.callee,
         about: String(start.id),
         silencedBy:
           alone ?? excuseOf(code, file, start) ?? lockOver(file, project, { reads: [lookupBefore(file, start) ?? call], write: start }),
         message: `Check-then-act race: two ${who} can both find no process and both start one. ${remedy}${lookup.registry === ':global' ? ', or take a lock' : ''}.`,
-        ...(lookup.registry === ':global' && isDirect && !namedLockOver(file, start) && { severity: 'warning' as const }),
+        ...(lookup.registry === ':global' && isDirect && !isMild && !namedLockOver(file, start) && { severity: 'warning' as const }),
         ...(lookup.registry !== undefined && { designKind: 'entity' as const }),
         related: [{ message: 'The process is started here, after the lookup.', range: start.callee }],
         suggestions: () => (isDirect ? startRaceSuggestions(file, { lookup: call, start, registration }) : []),

@@ -43,11 +43,13 @@ export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   return isRefreshed && anyHasWord(consequencesOf(file, expr, own), expiryWords);
 }
 
-/** Not a reading at the start, nor one with which the checking clause resets its own throttle. */
+/** Not a reading at the start, nor one with which the checking clause, or its caller, resets its own throttle. */
 function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): boolean {
   if ([...branchesAround(file, reading)][0]?.branch.kind === 'receive') return true;
   const own = functionClauseOf(file, reading);
-  return own !== undefined && own !== checking && !anyHasWord([own.def.name], startWords);
+  return (
+    own !== undefined && own !== checking && !usingClausesOf(file, checking.def).includes(own) && !anyHasWord([own.def.name], startWords)
+  );
 }
 
 /** The names in the branches that the check chooses between; where it is no condition, those of its function and of the callers. */

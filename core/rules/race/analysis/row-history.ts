@@ -20,11 +20,11 @@ export const isChangedInMemory = (code: Code, rows: readonly Located[], kept: re
   isSetInMemory(code, rows, (field) => !kept.includes(field));
 
 export const isSetInMemory = (code: Code, rows: readonly Located[], isWanted: (field: string) => boolean): boolean =>
-  historyOf(code, rows).some(([e]) => fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
+  mayBeInHistory(code, rows, ([e]) => fieldsSetBy(e).some((field) => field === undefined || isWanted(field)));
 
 /** Whether a caller tests the field before it passes the row on. A lock in the callee leaves that check stale. */
 export function isCheckedByCaller(code: Code, row: Located, field: string): boolean {
-  return historyOf(code, [row]).some(([e, file]) => {
+  return mayBeInHistory(code, [row], ([e, file]) => {
     const call = parentOf(file, e);
     if (call?.kind !== 'call') return false;
     return (
@@ -59,12 +59,14 @@ function takes(def: FunctionDef, e: Call | Capture): boolean {
   return def.minArity <= arity && arity <= def.arity;
 }
 
-/** The rows, the arguments as which they are passed, and the expressions that change them, back to their queries. */
-function historyOf(code: Code, rows: readonly Located[]): readonly Located[] {
+/** Tests the rows, the arguments that pass them and the expressions that change them. A history that is too long to follow counts as a match. */
+function mayBeInHistory(code: Code, rows: readonly Located[], matches: (step: Located) => boolean): boolean {
   const keyOf = ([e, file]: Located): string => `${file.path} ${e.id}`;
   const reached = new Map(rows.map((row) => [keyOf(row), row]));
   for (const [e, file] of reached.values()) {
-    for (const { found, at } of changes.into(file, baseOf(e) ?? e, code, [unnamed]).sources) {
+    const { sources, isPartial } = changes.into(file, baseOf(e) ?? e, code, [unnamed]);
+    if (isPartial) return true;
+    for (const { found, at } of sources) {
       const home = at.path === file.path ? file : code.factsAt(at.path);
       const source = home?.byId[found];
       if (!home || !source) continue;
@@ -73,7 +75,7 @@ function historyOf(code: Code, rows: readonly Located[]): readonly Located[] {
       for (const row of next) reached.set(keyOf(row), row);
     }
   }
-  return [...reached.values()];
+  return [...reached.values()].some(matches);
 }
 
 const isInMap = (path: Selectors): boolean => path.some((selector) => selector.startsWith('.'));
