@@ -70,15 +70,16 @@ export const isSharedByNodes = (code: Code, call: CallSite): boolean =>
   isExternal(code, call) || libraryOf(code, stepAt(call))?.does.endsWith(' rows') || inCluster(code, call) !== undefined;
 
 /** Whether a call gets its answer from a store. What cannot be followed counts if it is asked about itself, or is named like a read. */
-export function readsStore(code: Code, call: Asked, hops = depth, above: readonly string[] = []): boolean {
-  const key = `${call.calls}/${call.arity}`;
-  if (above.includes(key)) return false;
+export function readsStore(code: Code, call: Asked, hops = 2 * depth, seen = new Set<string>()): boolean {
+  const key = `${call.within} ${call.calls}/${call.arity}`;
+  if (seen.has(key)) return false;
+  seen.add(key);
   const own = backingOfLibrary(code, call);
   const callees = own || hops === 0 ? [] : calleesOf(code, call);
-  if (callees.length > 0) return callees.some(({ steps }) => steps.some((step) => readsStore(code, step, hops - 1, [...above, key])));
+  if (callees.length > 0) return callees.some(({ steps }) => steps.some((step) => readsStore(code, step, hops - 1, seen)));
   if (own && !own.includes('unknown')) return own.length > 0;
   const name = lastPart(call.calls).replace(/!$/, '');
-  return hops === depth || hops === 0 || nounOfRead(name) !== undefined || /^h?(?:get|call|command|request|select)|^q$/.test(name);
+  return seen.size === 1 || hops === 0 || nounOfRead(name) !== undefined || /^h?(?:get|call|command|request|select)|^q$/.test(name);
 }
 
 /** Whether the call only computes a value, so that it can be repeated or run by another process. */

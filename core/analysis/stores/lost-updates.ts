@@ -1,7 +1,8 @@
 /** Reads and writes of stores that several processes or nodes share, and the pairs of them that lose updates. */
 
 import { type FileFacts, functionClauseOf, groupBy } from '../../elixir/facts';
-import type { Call, Expr } from '../../elixir/ir';
+import { type Call, type Expr, tagOf } from '../../elixir/ir';
+import { contains } from '../../text/positions';
 import { callSiteOf, summaryAround } from '../calls/call-graph';
 import type { Code } from '../summaries/project-code';
 import { plain } from '../summaries/summary';
@@ -62,15 +63,24 @@ export const namesThisNode = (file: FileFacts, write: Call): boolean =>
 
 /** Whether the value is a changed form of what was read: not that again, a part of it, or a default in its place. */
 export function changesValue(file: FileFacts, value: Expr, read: Call): boolean {
+  // An inlined getter has the range of its call, and its `{:ok, value}` is no change.
+  const isReply = (e: Expr): boolean => tagOf(e) === 'ok' && contains(read.range, e.range);
   const passesOn = (e: Expr): boolean =>
-    e.kind === 'variable' || e.kind === 'field' || branchEndsOf(e) !== undefined || (e.kind === 'binary' && e.operator === '||');
+    e.kind === 'variable' ||
+    e.kind === 'field' ||
+    isReply(e) ||
+    branchEndsOf(e) !== undefined ||
+    (e.kind === 'binary' && e.operator === '||');
   const ends = reachedFrom([value], (e) => (passesOn(e) ? inputsOf(file, e) : []));
   return [...ends].some((e) => e !== read && !passesOn(e) && dependsOn(file, e, read));
 }
 
 /** Whether the value adds to or subtracts from what was read: a counter or a balance. */
-export const isSumOf = (file: FileFacts, value: Expr, read: Call): boolean =>
-  [...dependenciesOf(file, value)].some((e) => (isSum(e) || updatesWithSum(e)) && dependsOn(file, e, read));
+export const isSumOf = (file: FileFacts, value: Expr, read: Call): boolean => sumsOf(file, value, read).next().done === false;
+
+export function* sumsOf(file: FileFacts, value: Expr, read: Call): Generator<Expr> {
+  for (const e of dependenciesOf(file, value)) if ((isSum(e) || updatesWithSum(e)) && dependsOn(file, e, read)) yield e;
+}
 
 /** `Map.update!(account, :balance, &(&1 - amount))`. */
 const updatesWithSum = (e: Expr): boolean =>

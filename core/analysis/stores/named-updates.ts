@@ -10,7 +10,7 @@ import { mayComeFrom } from '../values/origins';
 import { isStatement, patternsAt } from '../values/result-branches';
 import { isArgumentOf } from './agent-updates';
 import { backingOf, readsStore } from './backing';
-import { changesValue, isSumOf, type LostUpdate, sameOrAbsent } from './lost-updates';
+import { changesValue, isSumOf, type LostUpdate, sameOrAbsent, sumsOf } from './lost-updates';
 import { nounOfRead, nounOfWrite, type Operation, operationsOf } from './operations';
 
 export interface NamedUpdate extends LostUpdate {
@@ -97,6 +97,12 @@ function isSameThing(reading: Operation, writing: Operation, isSum: boolean): bo
   if (nounOfWrite(reading.name) !== undefined || (writing.name.startsWith('update') && !isSum)) return false;
   if (/(?:^|_)(?:if|new|unless|cas|version)(?:_|$)/.test(written ?? '')) return false;
   return (read ?? reading.name) === written || (isSum && (read === '' || written === ''));
+}
+
+/** Whether only a sum in an inlined helper pairs a getter with an inlined setter whose name does not match. Only inlined ranges have `text`. */
+export function isPairedByHelper(file: FileFacts, { reading, writing, write }: NamedUpdate): boolean {
+  if (!writing.named || isSameThing(reading, writing, false)) return false;
+  return [...sumsOf(file, write.value, reading.call)].every(({ range }) => range.text !== undefined);
 }
 
 /** Whether other processes see the write. */

@@ -4,7 +4,7 @@ import { isPrivateStore, isThreadedValue, usesDifferentKeys } from '../../analys
 import { agentUpdates } from '../../analysis/stores/agent-updates';
 import { guardAt } from '../../analysis/stores/guards';
 import { changesValue, isSumOf, type LostUpdate, lostUpdates } from '../../analysis/stores/lost-updates';
-import { isNamed, namedUpdates } from '../../analysis/stores/named-updates';
+import { isNamed, isPairedByHelper, namedUpdates } from '../../analysis/stores/named-updates';
 import { writeVerbs } from '../../analysis/stores/operations';
 import { type Code, codeAround } from '../../analysis/summaries/project-code';
 import { allOrigins, originsOf } from '../../analysis/values/origins';
@@ -62,6 +62,7 @@ export default {
         ...((isOneOff(file, write.call) ||
           (libraryFunctionOf(write.call)?.settled && !(write.value && isSumOf(file, write.value, read.call))) ||
           isNamedHarmless(file, update) ||
+          (isNamed(update) && isPairedByHelper(file, update)) ||
           isGivenArray(file, write.call) ||
           mayHaveOneWriter(code, file, write.call)) && {
           severity: 'info',
