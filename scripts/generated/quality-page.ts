@@ -1,8 +1,9 @@
 // docs/rules/quality.md
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
+import { isErrorOrWarning, keyOf, readScore } from '../quality/tables';
 import { root } from '../root';
-import { type Row, strictest, table, verdicts } from './corpus';
+import { corpusFolder, type Row, strictest, table, verdicts } from './corpus';
 
 export function qualityPage(): string {
   const newest = table('verdicts.tsv').at(-1)?.round;
@@ -14,7 +15,11 @@ export function qualityPage(): string {
   const decided = decisions.filter(({ round }) => round === decisions.at(-1)?.round);
   const share = (rows: readonly Row[], column: string, value: string) => `${tally(rows, column, value)} of ${rows.length}`;
   const heldBack = incidents.filter(({ half }) => half === 'held back');
-  const unseen = table('new-findings.tsv').filter(({ sample }) => sample?.endsWith('unseen'));
+  const score = readScore(corpusFolder);
+  const warnings = new Set(score.filter(isErrorOrWarning).map(keyOf));
+  const remaining = findings.filter(({ repository = '', rule = '', ...at }) =>
+    warnings.has(keyOf({ repository, rule, place: `${at.path}:${at.line}` })),
+  );
   const reviews = table('reviews.tsv').filter(({ sample }, _, all) => sample === all.at(-1)?.sample);
   const statements = (label: string) => sum(reviews.map((one) => Number(one[label])));
   const figures: Readonly<Record<string, string | number>> = {
@@ -22,7 +27,9 @@ export function qualityPage(): string {
     shares: shares(findings),
     repositories: repositories.length,
     millionLines: (lines / 1e6).toFixed(1),
-    unseenRight: share(unseen, 'verdict', 'right'),
+    remaining: remaining.length,
+    remainingShares: shares(remaining),
+    planted: score.filter(({ rule, severity }) => rule === 'planted' && severity !== 'none').length,
     heldBack: recall(heldBack),
     audited: recall(audited),
     lost: [...heldBack, ...audited].filter(({ rule, rerun }) => rule && rerun === 'missed').length || 'none',

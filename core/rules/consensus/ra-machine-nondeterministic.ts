@@ -30,7 +30,9 @@ export default {
       const causeOf = (call: Call) => reason(call) && (missesState(file, call) ? harmless : reason(call));
       for (const [why, calls] of appliedCallsBy(file, machine, causeOf)) {
         const tested = testedIn(file, machine);
-        const foreign = calls.filter((each) => !isOwnStorage(file, machine, each));
+        // In a machine with local storage, a wrapped local read may belong to that storage too.
+        const hasStorage = calls.some((each) => isOwnStorage(file, machine, each));
+        const foreign = calls.filter((each) => !isOwnStorage(file, machine, each) && !(hasStorage && each.replaces));
         const worst = foreign.length > 0 ? foreign : calls;
         const call = worst.find((each) => tested.has(each)) ?? worst[0] ?? calls[0];
         // A comment or a baseline may stand at a harmless call of the same kind.

@@ -34,12 +34,12 @@ export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   const { expr, time, trace } = check;
   const own = functionClauseOf(file, expr);
   if (!own || !decides(file, check)) return false;
-  const heads = [expr, ...trace.readings].flatMap((e) => headOf(functionClauseOf(file, e)));
+  const refreshing = [...trace.readings].filter((reading) => refreshes(file, reading, own));
+  const heads = [expr, ...refreshing].flatMap((e) => headOf(functionClauseOf(file, e)));
   const names = [...namesOf(file, time), ...trace.fields.keys(), ...heads, moduleOf(file, expr)?.name.split('.').at(-1) ?? ''];
   const disconnects = callsTo(file, ['Node.disconnect', ':erlang.disconnect_node'], own).length > 0;
   if (!disconnects && !anyHasWord(names, livenessWords)) return false;
-  const isRefreshed =
-    !anyHasWord([...trace.fields.keys()], startWords) && [...trace.readings].some((reading) => refreshes(file, reading, own));
+  const isRefreshed = !anyHasWord([...trace.fields.keys()], startWords) && refreshing.length > 0;
   return isRefreshed && anyHasWord(consequencesOf(file, expr, own), expiryWords);
 }
 
