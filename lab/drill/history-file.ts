@@ -152,6 +152,7 @@ const outline: Check<Outline> = object({
     ),
   ),
   from: optional(string),
+  acceptUnavailable: optional(string),
 });
 
 const omissions = array(object({ name: string, reason: string }));

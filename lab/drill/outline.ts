@@ -67,6 +67,7 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
     expressions: Object.fromEntries(expressions),
     ...(spec.calls?.length && { calls: spec.calls.map(({ expression: { text }, ...call }) => ({ ...call, text })) }),
     ...(spec.from && { from: spec.from }),
+    ...(spec.acceptUnavailable && { acceptUnavailable: spec.acceptUnavailable }),
   };
 }
 

@@ -39,6 +39,8 @@ export interface DrillSpec {
   readonly passes?: readonly string[];
   /** The git ref of the version that is deployed from. */
   readonly from?: string;
+  /** Why a loss of availability is meant, for `netsplit verify`. */
+  readonly acceptUnavailable?: string;
   /** A `unique-name` has the name as its expression. */
   readonly invariants?: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Expression })[];
 }

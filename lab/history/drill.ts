@@ -255,6 +255,8 @@ export interface Outline {
   readonly calls?: readonly CallOutline[];
   /** The git ref of the old version. */
   readonly from?: string;
+  /** Why a loss of availability is meant, for `netsplit verify`. */
+  readonly acceptUnavailable?: string;
 }
 
 export interface DrillHistory {
