@@ -10,6 +10,8 @@ import { Discovery, discoveryStarted, joinPeers } from './discovery';
 import { type Cause, isAlive, type Member, unlessEnded, withApplication } from './member';
 import { Recorder } from './recorder';
 import { checkContacts, explainFailedBoot, whileLoadingModules } from './startup';
+import { defaultTickMs, tickMsOn } from './tick-time';
+import type { Traits } from './traits';
 
 const permanent = request<NoArgument, readonly string[]>('Netsplit.Node', 'permanent');
 
@@ -21,6 +23,7 @@ export interface ClusterOptions {
   /** The Erlang node name of each label that may be used. */
   readonly names: ReadonlyMap<Label, string>;
   readonly mixEnv: string;
+  readonly traits: Traits;
   readonly signal: AbortSignal;
   /** Runs in each new VM before the application starts. */
   prepare(node: LabNode, version?: Version): Promise<void>;
@@ -31,6 +34,7 @@ export interface ClusterOptions {
 export class Cluster extends Recorder {
   /** In a deploy, the version of the nodes that are loaded next. */
   version: Version | undefined;
+  #tickMs: number | undefined;
   readonly #members = new Map<Label, Member>();
   readonly #discovery = new Discovery(this.#members, this);
 
@@ -157,9 +161,20 @@ export class Cluster extends Recorder {
     return error === undefined;
   }
 
-  setLinks(state: LinkState, sides: readonly (readonly Label[])[] = []): void {
-    this.group.relay.set(state, sides);
-    this.record({ type: 'links', state, sides });
+  /** The application's `net_ticktime`, as of the last `readTickTime`. */
+  get tickMs(): number {
+    return this.#tickMs ?? this.options.traits.releaseTickMs ?? defaultTickMs;
+  }
+
+  async readTickTime(): Promise<void> {
+    const [label] = this.up;
+    if (label !== undefined) this.#tickMs = await this.race(tickMsOn(this.member(label).node));
+  }
+
+  /** The ends of closed links stay silent on the `unaware` nodes. */
+  setLinks(state: LinkState, sides: readonly (readonly Label[])[] = [], unaware?: readonly Label[]): void {
+    this.group.relay.set(state, sides, unaware);
+    this.record({ type: 'links', state, sides, ...(state !== 'open' && { tickMs: this.tickMs }), ...(unaware && { unaware }) });
   }
 
   setDatabase(label: Label, state: EventOf<'database'>['state']): void {

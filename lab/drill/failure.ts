@@ -67,7 +67,8 @@ function waitOf({ events }: Timeline, { lasting, at }: Sighting): readonly strin
 }
 
 /** The fault, as the end of a sentence. */
-function occasionOf({ fault, scenario }: Sighting): string {
+function occasionOf({ fault, scenario, problem }: Sighting): string {
+  if (problem.unaware) return `until ${nodesText(problem.unaware)} notices a partition`;
   if (!fault) return scenario === 'boot-together' ? 'when the nodes boot together' : 'when the cluster forms';
   if (fault.type === 'clock') return `after the clock of node ${fault.node} is stepped`;
   if (fault.type === 'migrated') return 'after the new migrations';

@@ -8,7 +8,7 @@ import { AgentError, TimeoutError } from '../nodes/vm';
 import { isUndecided, outagesOf } from '../oracles/drill/availability';
 import { isDamaged, type Problem, problemsNow } from '../oracles/drill/index';
 import { failingCalls } from '../oracles/drill/no-longer-works';
-import { isRole, nameKey, stateOf } from '../oracles/drill/state';
+import { isRole, liveHolders, nameKey, stateOf } from '../oracles/drill/state';
 import { bind, setup } from './agent';
 import { Cluster, type ClusterOptions } from './cluster';
 import { Comparison } from './comparison';
@@ -32,7 +32,6 @@ export interface StageOptions extends ClusterOptions {
   readonly roll: Roll | undefined;
   /** The history so far. */
   readonly history: DrillHistory;
-  readonly traits: Traits;
   readonly repetition: number;
   readonly keys: number | undefined;
   /** The control run needs fewer looks and writes. */
@@ -170,6 +169,13 @@ export class Stage {
       if (isDone()) return true;
       if (isOver(this.cluster.now() - since, looks, limitMs)) return false;
     }
+  }
+
+  /** A fault is aimed at the holder, which the last look may have missed. */
+  async untilRolesAreHeld(): Promise<void> {
+    const roles = [...stateOf(this.timeline).names].filter(([, { registry }]) => registry === 'role');
+    const areHeld = () => roles.every(([key]) => liveHolders(stateOf(this.timeline)).has(key));
+    if (!areHeld()) await this.until(areHeld, this.takeoverMs);
   }
 
   /** Waits until each of `held` has a holder on one of `labels`, and one of them accepts writes. Not every application takes over, so this fails nothing. */

@@ -3,6 +3,7 @@ import type { DrillHistory } from '../history/drill';
 import { type Lab, labelOf, maxNodes } from '../lab';
 import type { Environment } from '../nodes/child';
 import { packagesOf, sharedStoreOf, sourcesOf, variablesIn } from '../nodes/shared-stores';
+import { releaseTickMs } from './tick-time';
 
 export interface Traits {
   readonly settle: DrillHistory['settle'];
@@ -15,6 +16,8 @@ export interface Traits {
   /** Whether the names of the members are in the code or the configuration. */
   readonly hasFixedNames: boolean;
   readonly hasDatabase: boolean;
+  /** The `net_ticktime` that the files of a release set. */
+  readonly releaseTickMs?: number | undefined;
 }
 
 export const defaultSettleMs = 12_000;
@@ -30,6 +33,7 @@ export function traitsOf(lab: Lab, env: Environment, nodeNames: readonly string[
     bootGapMs: Math.max(200, ...packages.map(({ bootsApartMs = 0 }) => bootsApartMs)),
     shared: sharedStoreOf(lab.project, env, lab.template !== undefined, sources) ?? (serial ? 'a store, as --serial says' : undefined),
     hasDatabase: lab.template !== undefined,
+    releaseTickMs: releaseTickMs(lab.project.root),
     hasFixedNames:
       nodeNames.length > 0 ||
       sources.includes('NETSPLIT_NODES') ||

@@ -57,7 +57,12 @@ export class Watch {
 
   /** Whether every node that is up has answered, and is connected to the others. */
   get isConnected(): boolean {
-    const { up } = this.cluster;
+    return this.areConnected(this.cluster.up);
+  }
+
+  /** Like `isConnected`, among some of the nodes. */
+  areConnected(labels: readonly Label[]): boolean {
+    const up = this.cluster.up.filter((label) => labels.includes(label));
     return up.every((label) =>
       up.every((peer) => (peer === label ? this.latest.has(label) : this.latest.get(label)?.peers.includes(peer))),
     );

@@ -165,7 +165,15 @@ export type DrillEvent = { readonly at: number } & (
   /** The migrations of the new version have ended, or failed with `error`. */
   | { readonly type: 'migrated'; readonly error?: string }
   /** Links between `sides` hold their bytes, or are closed. `open` has no sides. */
-  | { readonly type: 'links'; readonly state: 'silent' | 'closed' | 'open'; readonly sides: readonly (readonly Label[])[] }
+  | {
+      readonly type: 'links';
+      readonly state: 'silent' | 'closed' | 'open';
+      readonly sides: readonly (readonly Label[])[];
+      /** The nodes that have not noticed yet that the links are `closed`: their ends stay silent. */
+      readonly unaware?: readonly Label[];
+      /** The application's `net_ticktime`. Histories of earlier releases lack it. */
+      readonly tickMs?: number;
+    }
   | { readonly type: 'clock'; readonly node: Label; readonly offsetMs: number }
   /**
    * The nodes that are up were asked at `since`, and had answered at `at`. `changed` has only the looks that differ from that node's

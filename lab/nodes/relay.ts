@@ -13,6 +13,7 @@ export class Relay {
   readonly #connections = new Set<Connection>();
   #state: LinkState = 'open';
   #sides: readonly (readonly string[])[] = [];
+  #unaware: readonly string[] = [];
 
   /** The port on which `from` reaches `to`. */
   async port(from: string, to: string): Promise<number> {
@@ -32,7 +33,7 @@ export class Relay {
       const connection = new Connection(from, to, socket, () => this.#targets.get(to));
       this.#connections.add(connection);
       void connection.closed.then(() => this.#connections.delete(connection));
-      connection.set(this.#stateOf(connection));
+      this.#apply(connection);
     }).listen(where());
     const address = once(server, 'listening').then(() => server.address());
     this.#servers.set(key, { server, address });
@@ -45,11 +46,12 @@ export class Relay {
     else this.#targets.set(node, typeof target === 'number' ? { host, port: target } : target);
   }
 
-  /** Sets the state of the links between `sides`, and opens all others. */
-  set(state: LinkState, sides: readonly (readonly string[])[]): void {
+  /** Sets the state of the links between `sides`, and opens all others. A closed link stays silent at the end of an `unaware` node. */
+  set(state: LinkState, sides: readonly (readonly string[])[], unaware: readonly string[] = []): void {
     this.#state = state;
     this.#sides = sides;
-    for (const connection of this.#connections) connection.set(this.#stateOf(connection));
+    this.#unaware = unaware;
+    for (const connection of this.#connections) this.#apply(connection);
   }
 
   /** Closes each silent connection at the side that accepted it. The other side notices when its link opens. */
@@ -60,6 +62,16 @@ export class Relay {
   close(): void {
     for (const { server } of this.#servers.values()) server.close();
     for (const connection of this.#connections) connection.set('closed');
+  }
+
+  #apply(connection: Connection): void {
+    const state = this.#stateOf(connection);
+    const ends = [connection.from, connection.to];
+    const aware = ends.filter((node) => !this.#unaware.includes(node));
+    if (state === 'closed' && aware.length < ends.length) {
+      connection.set('silent');
+      for (const node of aware) connection.closeAt(node);
+    } else connection.set(state);
   }
 
   #stateOf({ from, to }: Connection): LinkState {
@@ -89,6 +101,10 @@ class Connection {
     this.#state = state;
     if (state === 'open' && !this.#outgoing) this.#dial();
     this.#update();
+  }
+
+  closeAt(node: string): void {
+    (node === this.from ? this.incoming : this.#outgoing)?.destroy();
   }
 
   abandonIfSilent(): void {

@@ -136,7 +136,8 @@ function databaseChange(event: DrillEvent): readonly Change[] {
 
 function linkChange(event: DrillEvent): readonly Change<Omit<Cut, 'from' | 'to'>>[] {
   if (event.type !== 'links') return [];
-  const { at, state, sides } = event;
+  const { at, state, sides, unaware } = event;
+  if (unaware) return [{ at, value: { kind: 'silent', sides, short: 'unnoticed', label: `unnoticed by ${unaware.join(' ')}` } }];
   return [
     {
       at,

@@ -1,29 +1,27 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
-import { enumerated } from '../../../core/text/words';
 import type { Label } from '../../history/drill';
+import { longestWindowMs } from '../../oracles/drill/partitions';
+import { notice, reactionMs, silence, untilSteady } from '../partition';
 import type { Stage } from '../stage';
 import { type Scenario, silenceMs } from './scenario';
 
 /** Cuts the holder off on the smallest side, and waits for the others to take over. Returns the largest side. */
 export async function partition(stage: Stage): Promise<readonly Label[]> {
   const { cluster } = stage;
+  await stage.untilRolesAreHeld();
   const rest = [...stage.byWeight()];
   const sides = [...stage.history.drill.split].sort((a, b) => a - b).map((size) => rest.splice(0, size).sort());
-  const [smallest = [], ...others] = sides;
-  // A leader that the database elects is not affected.
-  const held = smallest.flatMap((label) => stage.heldBy(label)).filter(({ registry }) => registry !== 'oban');
-
-  const apart = others.map(enumerated).join(', and from ');
-  stage.step(`${enumerated(smallest)} ${smallest.length > 1 ? 'are' : 'is'} cut off from ${apart}: the links go silent`);
-  cluster.setLinks('silent', sides);
-  await stage.hold(silenceMs);
-  stage.step('the nodes notice the cut: the links close');
-  cluster.setLinks('closed', sides);
+  const cut = await silence(stage, sides);
+  // Even the side that notices last does so within 1.25 times `net_ticktime`.
+  await cluster.sleep(Math.min(silenceMs, 1.25 * cluster.tickMs - longestWindowMs(cluster.tickMs)));
+  await notice(stage, cut);
   await stage.hold(1000);
-  await stage.untilTakenOver(held, others.flat(), stage.takeoverMs);
-  await stage.hold(1000);
-  return others.at(-1) ?? [];
+  // Some takeovers wait until the holder has let go.
+  const others = sides.filter((side) => side !== cut.last).flat();
+  await stage.untilTakenOver(cut.held, others, Math.max(reactionMs, stage.takeoverMs / 4));
+  await Promise.all([stage.hold(1000), untilSteady(stage)]);
+  return sides.at(-1) ?? [];
 }
 
 export async function heal(stage: Stage): Promise<void> {
@@ -33,7 +31,7 @@ export async function heal(stage: Stage): Promise<void> {
 }
 
 export const cut: Scenario = {
-  seconds: 12,
+  seconds: 13,
   async run(stage) {
     await partition(stage);
     await heal(stage);

@@ -1,4 +1,5 @@
 /** A paused VM or a suspended machine: the node wakes up and still believes what it did before. */
+import { untilSteady } from '../partition';
 import { type Scenario, silenceMs } from './scenario';
 
 export const freeze: Scenario = {
@@ -7,6 +8,7 @@ export const freeze: Scenario = {
     const { cluster, watch } = stage;
     // No look is then waiting for the node.
     await watch.now();
+    await stage.untilRolesAreHeld();
     const [victim, ...others] = stage.byWeight();
     if (victim === undefined) return;
     const held = stage.heldBy(victim);
@@ -22,7 +24,7 @@ export const freeze: Scenario = {
     // What it believes first may last only until its timers have fired.
     await watch.now();
     // Two holders break an invariant only if they last for a second.
-    await stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500);
+    await Promise.all([stage.hold(stage.history.drill.invariants.length > 0 ? 1500 : 500), untilSteady(stage)]);
     stage.step(`${victim} reconnects`);
     cluster.setLinks('open');
     await stage.settle();

@@ -1,4 +1,5 @@
 /** Two faults at once: the side that went on during a partition loses its holder. */
+import { untilSteady } from '../partition';
 import { heal, partition } from './cut';
 import { restart } from './kill';
 import type { Scenario } from './scenario';
@@ -13,7 +14,7 @@ export const killInCut: Scenario = {
     stage.step(`${victim} is killed during the cut`);
     await stage.cluster.kill(victim);
     await stage.untilTakenOver(held, side, stage.takeoverMs);
-    await stage.hold(1000);
+    await Promise.all([stage.hold(1000), untilSteady(stage)]);
     await heal(stage);
     await restart(stage, victim);
   },

@@ -44,7 +44,7 @@ export interface ClusterState {
   readonly nodes: Map<Label, NodeState>;
   /** The version that each node last booted with. Empty outside a deploy. */
   readonly versions: Map<Label, Version>;
-  links: Pick<EventOf<'links'>, 'state' | 'sides'>;
+  links: Pick<EventOf<'links'>, 'state' | 'sides' | 'unaware' | 'tickMs'>;
   /** The offsets of the clocks that are stepped. */
   readonly clocks: Map<Label, number>;
   /** Each node's last answer, however old. */

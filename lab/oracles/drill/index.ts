@@ -3,16 +3,20 @@ import { counted } from '../../../core/text/words';
 import { consoleLabel, type DrillHistory, type Label, type ScenarioName, type Timeline } from '../../history/drill';
 import { handoverNote, outageProblem, outagesOf } from './availability';
 import { type Baseline, baselineOf } from './baseline';
+import { blindSpotsOf } from './blind-spots';
 import type { ClusterState } from './cluster-state';
 import { crashProblem } from './crashes';
 import { deadNodeNotes, deadNodes } from './dead-nodes';
 import { deadlock } from './deadlock';
+import { withDetectionWindow } from './detection-window';
 import { exclusiveIn, exclusiveReads } from './exclusive-reads';
 import { brokenInvariants, type Claims, confirmedOverlaps, eventualInvariants, forbiddenOverlap } from './invariants';
+import { largerSideNotes } from './larger-side';
 import { isBroken, lifecycleProblem } from './lifecycle';
 import { names, subjectOf } from './names';
 import { noLongerWorks } from './no-longer-works';
 import { observed } from './observed';
+import { partitionsOf } from './partitions';
 import type { LookOracle, Moment, Problem } from './problem';
 import { reset } from './reset';
 import { singletons } from './singletons';
@@ -114,6 +118,8 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   const lost = new Set<number>();
   const duplicated = new Set<number>();
   const claims: Claims = new Map();
+  // The history of an earlier release keeps its verdict and its notes.
+  const partitions = partitionsOf(timeline).filter(({ tickMs }) => tickMs !== undefined);
   const noted = new Set<string>();
   const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
   const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
@@ -155,7 +161,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       const allowed = [...confirmedOverlaps(moment, claims)].flatMap(([key, pids]) => {
         const problem = forbiddenOverlap(moment, key, pids);
         const record = state.names.get(key);
-        sight(problem);
+        sight(problem && withDetectionWindow(problem, key, event.at, partitions));
         return problem || !record || state.links.state === 'open' ? [] : [{ subject: subjectOf(record), nodes: pids.map(nodeOf) }];
       });
       if (allowed.length > 0) {
@@ -194,6 +200,16 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       if (check && has('write-missing')) for (const value of valuesIn(check.missing)) lost.add(value);
       if (check && has('write-duplicated')) for (const value of valuesIn(check.duplicated)) duplicated.add(value);
       looks = [];
+    }
+  }
+  for (const partition of partitions) {
+    const { scenario, lastNoticedAt: at } = partition;
+    notes.push(...largerSideNotes(history, partition).map((text) => ({ scenario, text })));
+    if ([...sightings.values()].some((each) => each.scenario === scenario && each.problem.kind === 'overlap')) continue;
+    for (const { text, isInconclusive } of blindSpotsOf(history, partition)) {
+      const problem: Problem = { kind: 'unknown', key: text, subject: text, nodes: [], details: [text] };
+      if (isInconclusive) sightings.set(`${scenario} ${text}`, { problem, at, scenario, fault: undefined, lasting: false });
+      else notes.push({ scenario, text });
     }
   }
   const outages = outagesOf(history, timeline);

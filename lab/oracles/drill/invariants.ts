@@ -1,5 +1,5 @@
 /** The invariants of a drill. `eventually` must hold once the cluster has settled, and the others at every look, also during a fault. */
-import type { Holder, Invariant, Pid } from '../../history/drill';
+import type { Holder, Invariant, Look, Pid } from '../../history/drill';
 import { placeOf, subjectOf } from './names';
 import type { LookOracle, Moment, Problem } from './problem';
 import { isRole, liveHolders, nodeOf, upNodes } from './state';
@@ -7,6 +7,12 @@ import { byAnswer, isRaised, nodesText } from './text';
 
 /** Nodes answer a look at different moments, so a handover can show two holders once. An overlap counts when it has lasted this long. */
 export const overlapMs = 900;
+
+export const isExclusive = ({ kind }: Invariant): boolean => kind === 'at-most-one' || kind === 'unique-name';
+
+/** Whether a node missed a look, or the invariant `name` did not return in time. */
+export const isUnanswered = (look: Look | undefined, name: string): boolean =>
+  !look || look.unread.includes(`the invariant ${JSON.stringify(name)}: no answer`);
 
 /** For each holder of a name that has several, the time by which it is known to have held the name, without a break since. */
 export type Claims = Map<string, Map<Pid, number>>;
@@ -21,7 +27,10 @@ export function confirmedOverlaps({ state }: Moment, claims: Claims): ReadonlyMa
     const before = claims.get(key) ?? new Map<Pid, number>();
     const holders = (held.get(key) ?? []).map(({ pid }) => pid);
     // A node that runs but missed this look keeps its claim. A frozen one starts anew when it wakes.
-    const silent = [...before].filter(([pid]) => up.includes(nodeOf(pid)) && !state.looks.has(nodeOf(pid)));
+    // So does one whose invariant was late during a cut, except in the history of an earlier release.
+    const hasMissed = (look: Look | undefined) =>
+      state.links.tickMs === undefined ? !look : isUnanswered(look, state.names.get(key)?.name ?? '');
+    const silent = [...before].filter(([pid]) => up.includes(nodeOf(pid)) && hasMissed(state.looks.get(nodeOf(pid))));
     const now = new Map([...silent, ...holders.map((pid) => [pid, before.get(pid) ?? state.at] as const)]);
     if (now.size > 1) claims.set(key, now);
     else claims.delete(key);

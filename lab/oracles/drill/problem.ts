@@ -59,6 +59,8 @@ export interface Problem {
   readonly until?: number;
   /** The nodes that a value names although they are gone. For lost writes, the nodes that are down and may have them on disk. */
   readonly dead?: readonly Label[];
+  /** For an overlap that ended when the old holder noticed the cut: its node. */
+  readonly unaware?: readonly Label[];
   readonly details: readonly string[];
   /** The process that held a lost name is still running. */
   readonly runsOn?: boolean;

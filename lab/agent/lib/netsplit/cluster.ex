@@ -35,6 +35,14 @@ defmodule Netsplit.Cluster do
     nil
   end
 
+  @doc "The `net_ticktime` in seconds, if the application's code or configuration has changed it."
+  @spec tick_time(map) :: pos_integer | nil
+  def tick_time(_) do
+    running = with {:ongoing_change_to, seconds} <- :net_kernel.get_net_ticktime(), do: seconds
+    configured = Application.get_env(:kernel, :net_ticktime)
+    Enum.find([running, configured], &(is_integer(&1) and &1 > 0 and &1 != 60))
+  end
+
   @spec connect(map) :: nil
   def connect(_) do
     for name <- reachable(), not connect_within(name, 100) do

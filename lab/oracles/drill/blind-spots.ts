@@ -1,0 +1,48 @@
+/** Where a drill saw too little of a partition to say that an invariant held. */
+import type { DrillHistory, Invariant, Label } from '../../history/drill';
+import { isAbout, isUnanswered, overlapMs } from './invariants';
+import { longestWindowMs, type Partition, type Snapshot } from './partitions';
+import { nodesText } from './text';
+
+export interface BlindSpot {
+  readonly text: string;
+  /** Otherwise it follows from the application's design, and only qualifies a pass. */
+  readonly isInconclusive: boolean;
+}
+
+export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): readonly BlindSpot[] {
+  // Only a cut that both sides have noticed is sure to have been watched. A script may leave any other state at once.
+  if (partition.unaware.length === 0 || partition.lastNoticedAt === Infinity) return [];
+  return drill.invariants.flatMap((invariant) => (invariant.kind === 'eventually' ? [] : (blindSpotOf(invariant, partition) ?? [])));
+}
+
+function blindSpotOf(invariant: Invariant, { snapshots, up, firstNoticedAt, lastNoticedAt, tickMs = 0 }: Partition): BlindSpot | undefined {
+  const { name } = invariant;
+  const noticed = snapshots.filter(({ since }) => since >= firstNoticedAt);
+  const window = noticed.filter(({ at }) => at <= lastNoticedAt);
+  const unreadIn = (some: readonly Snapshot[]): readonly Label[] =>
+    up.filter((label) => some.every(({ looks }) => isUnanswered(looks.get(label), name)));
+  /** Whether the last evidence is an overlap: no later look had an answer from every node. */
+  const endsInOverlap = (some: readonly Snapshot[]): boolean => {
+    const isShared = ({ holders }: Snapshot) => [...holders.values()].some(([, second]) => second && isAbout(invariant, second));
+    const last = some.filter((snapshot) => isShared(snapshot) || unreadIn([snapshot]).length === 0).at(-1);
+    return last !== undefined && isShared(last);
+  };
+  const doubt = (text: string): BlindSpot => ({ text, isInconclusive: true });
+  const note = (text: string): BlindSpot => ({ text, isInconclusive: false });
+  const isWindowShort = longestWindowMs(tickMs) < 2 * overlapMs;
+
+  const unread = unreadIn(noticed);
+  if (unread.length > 0)
+    return doubt(`"${name}" did not answer on ${nodesText(unread)} during the cut. Make it answer within 1 s, or use a less busy machine.`);
+  if (endsInOverlap(noticed) || (endsInOverlap(window) && !isWindowShort))
+    return doubt(`"${name}" had two holders during the cut, but too few samples to tell for how long. Run the drill again.`);
+  if (endsInOverlap(window))
+    return note(`"${name}" had two holders until both sides had noticed the cut. Your net_ticktime keeps that too short to report.`);
+  if (isWindowShort) return undefined;
+  if (up.some((label) => window.filter(({ looks }) => looks.has(label)).length < 2))
+    return doubt(`The nodes answered too slowly to check "${name}" before both sides had noticed the cut. Use a less busy machine.`);
+  const blocked = unreadIn(window);
+  if (blocked.length === 0) return undefined;
+  return note(`"${name}" was not checked on ${nodesText(blocked)} until both sides had noticed the cut: it took more than 1 s.`);
+}

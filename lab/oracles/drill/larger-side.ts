@@ -1,0 +1,52 @@
+/** Whether the majority stayed available during a partition. Code that does nothing then is safe too, so a pass has to say it. */
+import { enumerated } from '../../../core/text/words';
+import type { DrillHistory, Label, ScenarioName } from '../../history/drill';
+import { isAbout, isExclusive, isUnanswered, overlapMs } from './invariants';
+import { type Partition, partitionsOf, type Snapshot } from './partitions';
+import { nodeOf } from './state';
+
+/** A value is `undefined` if the drill saw too little to tell. */
+export interface LargerSide {
+  readonly scenario: ScenarioName;
+  readonly nodes: readonly Label[];
+  /** For each `at_most_one` and `unique_name`, whether one of the nodes held it towards the end. */
+  readonly roles: readonly { readonly name: string; readonly held: boolean | undefined }[];
+  readonly acceptedWrites: boolean | undefined;
+}
+
+/** One entry for each partition that was noticed, and in which one side had a running majority. */
+export function largerSidesOf(history: DrillHistory): readonly LargerSide[] {
+  return history.clusters.flatMap(partitionsOf).flatMap((partition) => largerSideIn(history, partition) ?? []);
+}
+
+function largerSideIn({ drill }: DrillHistory, partition: Partition): LargerSide | undefined {
+  const { scenario, sides, up, firstNoticedAt, until } = partition;
+  const nodes = sides.map((side) => side.filter((label) => up.includes(label))).find((side) => side.length * 2 > drill.nodes);
+  if (!nodes || firstNoticedAt === Infinity) return undefined;
+  const snapshots = partition.snapshots.filter(({ since }) => since >= firstNoticedAt);
+  const end = snapshots.at(-1)?.since ?? firstNoticedAt;
+  const hadTime = end - firstNoticedAt >= overlapMs;
+  const latest = snapshots.filter(({ at }) => at >= end - 2 * overlapMs);
+
+  const roles = drill.invariants.filter(isExclusive).map((invariant) => {
+    const { name } = invariant;
+    const isHeld = ({ holders }: Snapshot) =>
+      [...holders.values()].flat().some((holder) => isAbout(invariant, holder) && nodes.includes(nodeOf(holder.pid)));
+    const wasRead = nodes.every((label) => latest.some(({ looks }) => !isUnanswered(looks.get(label), name)));
+    return { name, held: latest.some(isHeld) || (hadTime && wasRead ? false : undefined) };
+  });
+  const writes = partition.writes.filter(({ node, at }) => nodes.includes(node) && at >= firstNoticedAt && at <= until);
+  const isAccepted = writes.some(({ outcome }) => outcome === 'acknowledged');
+  return { scenario, nodes, roles, acceptedWrites: isAccepted || (hadTime && writes.length > 0 ? false : undefined) };
+}
+
+export function largerSideNotes(history: DrillHistory, partition: Partition): readonly string[] {
+  const side = largerSideIn(history, partition);
+  if (!side) return [];
+  const nodes = enumerated(side.nodes);
+  const vacant = side.roles.filter(({ held }) => held === false);
+  return [
+    ...vacant.map(({ name }) => `The larger side had no leader during the cut: none of ${nodes} held "${name}".`),
+    ...(side.acceptedWrites === false ? [`The larger side refused every write during the cut: ${nodes} acknowledged none.`] : []),
+  ];
+}

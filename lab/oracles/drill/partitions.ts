@@ -1,0 +1,64 @@
+/** The partitions of a timeline, each with the looks and writes that fell into it. */
+import type { EventOf, Holder, Label, Look, ScenarioName, Timeline } from '../../history/drill';
+import { liveHolders, replay, upNodes } from './state';
+
+/** A node notices silence after 0.75 to 1.25 times `net_ticktime`, so two nodes notice it at most this far apart. */
+export const longestWindowMs = (tickMs: number): number => tickMs / 2;
+
+export interface Snapshot {
+  readonly since: number;
+  readonly at: number;
+  readonly looks: ReadonlyMap<Label, Look>;
+  /** The live holders, by `nameKey`. */
+  readonly holders: ReadonlyMap<string, readonly Holder[]>;
+}
+
+/** A period with the same sides and the same running nodes. A kill during a cut begins another. */
+export interface Partition {
+  readonly scenario: ScenarioName;
+  readonly sides: readonly (readonly Label[])[];
+  readonly up: readonly Label[];
+  readonly since: number;
+  until: number;
+  /** Absent in the history of an earlier release. */
+  readonly tickMs: number | undefined;
+  /** When the first side noticed, and when the last one did. */
+  firstNoticedAt: number;
+  lastNoticedAt: number;
+  /** The side that noticed last. */
+  unaware: readonly Label[];
+  readonly snapshots: Snapshot[];
+  readonly writes: EventOf<'write'>[];
+}
+
+/** Nodes that boot apart have no partition. The time of something that never happened is `Infinity`. */
+export function partitionsOf(timeline: Timeline): readonly Partition[] {
+  const partitions: Partition[] = [];
+  let current: Partition | undefined;
+  for (const [event, state] of replay(timeline)) {
+    const { at } = event;
+    if (event.type === 'look' && current && event.since >= current.since)
+      current.snapshots.push({ since: event.since, at, looks: new Map(state.looks), holders: liveHolders(state) });
+    if (event.type === 'write') partitions.find(({ since, until }) => since <= event.since && event.since < until)?.writes.push(event);
+    if (event.type !== 'links' && event.type !== 'node') continue;
+
+    const { scenario, links } = state;
+    const { sides, tickMs } = links;
+    const up = upNodes(state);
+    if (current && JSON.stringify([current.sides, current.up]) !== JSON.stringify([sides, up])) {
+      current.until = at;
+      current = undefined;
+    }
+    if (links.state === 'open' || !scenario || state.judgedAt.length === 0) continue;
+    if (!current) {
+      const times = { since: at, until: Infinity, firstNoticedAt: Infinity, lastNoticedAt: Infinity };
+      current = { scenario, sides, up, tickMs, ...times, unaware: [], snapshots: [], writes: [] };
+      partitions.push(current);
+    }
+    if (links.state === 'silent') continue;
+    current.firstNoticedAt = Math.min(current.firstNoticedAt, at);
+    if (links.unaware) current.unaware = links.unaware;
+    else current.lastNoticedAt = Math.min(current.lastNoticedAt, at);
+  }
+  return partitions;
+}
