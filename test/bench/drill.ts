@@ -1,4 +1,4 @@
-// npm run bench:drill [-- [--compare COMMAND] [PROJECT…]]: the time and memory of `netsplit drill` with all default scenarios.
+// npm run bench:drill [-- [--compare COMMAND | --release CLI] [PROJECT…]]: the time and memory of `netsplit drill` with all default scenarios.
 import assert from 'node:assert/strict';
 import { cpSync, existsSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +7,7 @@ import { labEnv, mixExs, temporaryDirectory } from '../support/lab';
 import { release } from '../support/lab-versions';
 import { timed, timedNetsplit } from './timed';
 
-const limits = { ratio: 0.5, megabytes: 300 };
+const limits = { ratio: 0.5, ofRelease: 1.2, megabytes: 300 };
 /** Each with the most that it may take, as a multiple of the first. */
 const runs: readonly (readonly [string, number?])[] = [
   ['--nodes 3'],
@@ -60,15 +60,36 @@ function copyOf(project: string): string {
   return copy;
 }
 
-/** `compare` is a program or a Node script that drills three nodes of the compiled project whose directory it gets. */
-async function measureDrills(projects: readonly string[], compare: string | undefined, print: (line: string) => void): Promise<boolean> {
-  const cases =
-    projects.length > 0
-      ? projects.map((each) => [path.basename(path.resolve(each)), copyOf(each)] as const)
-      : [['generated', generatedProject()] as const];
+function casesOf(projects: readonly string[]): readonly (readonly [name: string, directory: string])[] {
+  if (projects.length === 0) return [['generated', generatedProject()]];
+  return projects.map((each) => [path.basename(path.resolve(each)), copyOf(each)]);
+}
+
+/** Compares a default drill with that of an earlier release, whose `dist/cli.js` is `cli`. */
+async function compareWithRelease(projects: readonly string[], cli: string, print: (line: string) => void): Promise<boolean> {
   let isWithinLimits = true;
   print(header);
-  for (const [name, cwd] of cases) {
+  for (const [name, cwd] of casesOf(projects)) {
+    const args = ['drill', '--format', 'json'];
+    const warmUp = [...args, '--time-budget', '1ms'];
+    await timed(process.execPath, [cli, ...warmUp], cwd, labEnv);
+    const earlier = await timed(process.execPath, [cli, ...args], cwd, labEnv);
+    await timedNetsplit(warmUp, cwd, labEnv);
+    const { seconds, megabytes, status, stderr } = await timedNetsplit(args, cwd, labEnv);
+    assert.ok(status === earlier.status && status !== 2, `Exit status ${status}, and ${earlier.status} for the release.\n${stderr}`);
+    const ratio = seconds / earlier.seconds;
+    const compared = `${earlier.seconds.toFixed(1)} s | ${ratio.toFixed(2)}×`;
+    print(`| ${name} | | exit ${status} | ${seconds.toFixed(1)} s | ${Math.round(megabytes)} MB | ${compared} |`);
+    isWithinLimits &&= megabytes < limits.megabytes && ratio <= limits.ofRelease;
+  }
+  return isWithinLimits;
+}
+
+/** `compare` is a program or a Node script that drills three nodes of the compiled project whose directory it gets. */
+async function measureDrills(projects: readonly string[], compare: string | undefined, print: (line: string) => void): Promise<boolean> {
+  let isWithinLimits = true;
+  print(header);
+  for (const [name, cwd] of casesOf(projects)) {
     const drill = (...args: string[]) => timedNetsplit(['drill', '--format', 'json', ...args], cwd, labEnv);
     const compiled = await timed('mix', ['compile'], cwd, labEnv);
     assert.equal(compiled.status, 0, compiled.stderr);
@@ -99,5 +120,11 @@ async function timeOf(command: string, project: string): Promise<number> {
   return seconds;
 }
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { compare: { type: 'string' } } });
-process.exitCode = (await measureDrills(positionals, values.compare, console.log)) ? 0 : 1;
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: { compare: { type: 'string' }, release: { type: 'string' } },
+});
+const isFastEnough = values.release
+  ? await compareWithRelease(positionals, path.resolve(values.release), console.log)
+  : await measureDrills(positionals, values.compare, console.log);
+process.exitCode = isFastEnough ? 0 : 1;

@@ -1,7 +1,9 @@
 /** A partition: the links go silent, the nodes notice, and the links come back. */
 
-import type { Label } from '../../history/drill';
+import { enumerated } from '../../../core/text/words';
+import type { Holder, Label } from '../../history/drill';
 import { longestWindowMs } from '../../oracles/drill/partitions';
+import { liveHolders, nameKey, stateOf } from '../../oracles/drill/state';
 import { notice, reactionMs, silence, untilSteady } from '../partition';
 import type { Stage } from '../stage';
 import { type Scenario, silenceMs } from './scenario';
@@ -19,9 +21,28 @@ export async function partition(stage: Stage): Promise<readonly Label[]> {
   await stage.hold(1000);
   // Some takeovers wait until the holder has let go.
   const others = sides.filter((side) => side !== cut.last).flat();
-  await stage.untilTakenOver(cut.held, others, Math.max(reactionMs, stage.takeoverMs / 4));
+  const kept = new Set(cut.last.flatMap((label) => stage.heldBy(label)).map(nameKey));
+  const released = cut.held.filter((holder) => !kept.has(nameKey(holder)));
+  if (released.length > 0) await stage.untilTakenOver(released, others, Math.max(reactionMs, stage.takeoverMs / 4));
   await Promise.all([stage.hold(1000), untilSteady(stage)]);
   return sides.at(-1) ?? [];
+}
+
+/**
+ * Nodes that promote themselves at the same moment can each yield to the other's announcement. Then none of them leads, and a leader that
+ * never steps down goes unchallenged. Apart from each other, they promote themselves again.
+ */
+async function challengeLeader(stage: Stage, side: readonly Label[]): Promise<void> {
+  const state = stateOf(stage.timeline);
+  const unchallenged = [...liveHolders(state).values()]
+    .flatMap((holders) => (holders.length === 1 ? holders : []))
+    .filter(({ registry, pid }) => registry === 'role' && !side.includes(pid));
+  if (unchallenged.length === 0 || side.length < 2) return;
+  const otherSides = state.links.sides.filter((each) => each !== side);
+  stage.step(`${enumerated(side)} have no leader, and are cut off from each other too`);
+  stage.cluster.setLinks('closed', [...otherSides, ...side.map((label) => [label])]);
+  const isChallenged = (role: Holder) => (liveHolders(stateOf(stage.timeline)).get(nameKey(role))?.length ?? 0) > 1;
+  if (await stage.until(() => unchallenged.some(isChallenged), reactionMs)) await untilSteady(stage);
 }
 
 export async function heal(stage: Stage): Promise<void> {
@@ -33,7 +54,7 @@ export async function heal(stage: Stage): Promise<void> {
 export const cut: Scenario = {
   seconds: 13,
   async run(stage) {
-    await partition(stage);
+    await challengeLeader(stage, await partition(stage));
     await heal(stage);
   },
 };

@@ -2,6 +2,7 @@
 import type { DrillHistory, Invariant, Label } from '../../history/drill';
 import { isAbout, isUnanswered, overlapMs } from './invariants';
 import { longestWindowMs, type Partition, type Snapshot } from './partitions';
+import { nodeOf } from './state';
 import { nodesText } from './text';
 
 export interface BlindSpot {
@@ -16,15 +17,17 @@ export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): rea
   return drill.invariants.flatMap((invariant) => (invariant.kind === 'eventually' ? [] : (blindSpotOf(invariant, partition) ?? [])));
 }
 
-function blindSpotOf(invariant: Invariant, { snapshots, up, firstNoticedAt, lastNoticedAt, tickMs = 0 }: Partition): BlindSpot | undefined {
+function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | undefined {
+  const { snapshots, up, unaware, firstNoticedAt, lastNoticedAt, tickMs = 0 } = partition;
   const { name } = invariant;
   const noticed = snapshots.filter(({ since }) => since >= firstNoticedAt);
   const window = noticed.filter(({ at }) => at <= lastNoticedAt);
   const unreadIn = (some: readonly Snapshot[]): readonly Label[] =>
     up.filter((label) => some.every(({ looks }) => isUnanswered(looks.get(label), name)));
+  const holdersIn = ({ holders }: Snapshot) => [...holders.values()].find(([first]) => first && isAbout(invariant, first)) ?? [];
+  const isShared = (snapshot: Snapshot): boolean => holdersIn(snapshot).length > 1;
   /** Whether the last evidence is an overlap: no later look had an answer from every node. */
   const endsInOverlap = (some: readonly Snapshot[]): boolean => {
-    const isShared = ({ holders }: Snapshot) => [...holders.values()].some(([, second]) => second && isAbout(invariant, second));
     const last = some.filter((snapshot) => isShared(snapshot) || unreadIn([snapshot]).length === 0).at(-1);
     return last !== undefined && isShared(last);
   };
@@ -37,6 +40,10 @@ function blindSpotOf(invariant: Invariant, { snapshots, up, firstNoticedAt, last
     return doubt(`"${name}" did not answer on ${nodesText(unread)} during the cut. Make it answer within 1 s, or use a less busy machine.`);
   if (endsInOverlap(noticed) || (endsInOverlap(window) && !isWindowShort))
     return doubt(`"${name}" had two holders during the cut, but too few samples to tell for how long. Run the drill again.`);
+  const complete = snapshots.filter((snapshot) => unreadIn([snapshot]).length === 0);
+  const keeper = unaware.find((label) => complete.every((snapshot) => holdersIn(snapshot).some(({ pid }) => nodeOf(pid) === label)));
+  if (keeper && complete.some(isShared))
+    return doubt(`"${name}" briefly had a second holder, and node ${keeper} never stepped down, so that was no handover. Try --repeat 3.`);
   if (endsInOverlap(window))
     return note(`"${name}" had two holders until both sides had noticed the cut. Your net_ticktime keeps that too short to report.`);
   if (isWindowShort) return undefined;

@@ -1,0 +1,38 @@
+/** On real nodes, the holder notices a cut last, and within the application's `net_ticktime`. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { type Files, mixExs, writeProject } from '../support/lab';
+import { netsplit } from '../support/race';
+
+function cutElection(leads: string, files: Files, onStart = '') {
+  const root = writeProject({
+    'mix.exs': mixExs('shop', { application: 'mod: {Shop, []}' }),
+    'lib/shop.ex': `defmodule Shop do
+      def start(_, _) do
+        ${onStart}
+        Supervisor.start_link([], strategy: :one_for_one)
+      end
+
+      def leader?, do: ${leads}
+    end`,
+    ...files,
+  });
+  return netsplit(root, ['drill', '--scenario', 'cut', '--at-most-one', 'Shop.leader?()', '--settle', '4s']);
+}
+
+describe('a cut', { concurrency: 2 }, () => {
+  test('a majority counted from Node.list/0 has two leaders until the old one notices', async () => {
+    const leads = 'Node.list() != [] and node() < Enum.min(Node.list())';
+    const { status, stdout, stderr } = await cutElection(leads, {}, ':net_kernel.set_net_ticktime(40)');
+    assert.equal(status, 1, stdout + stderr);
+    assert.match(stdout, /until node a notices a partition.*net_ticktime of 40 s, up to 20 s.*lease.*fencing token/s);
+  });
+
+  test('candidates that yield to each other do not hide a leader that never steps down', async () => {
+    const leads = 'node() == :"a@127.0.0.1" or Node.list() == []';
+    const { status, stdout, stderr } = await cutElection(leads, { 'rel/vm.args.eex': '-kernel net_ticktime 1' });
+    assert.equal(status, 1, stdout + stderr);
+    assert.match(stdout, /a notices the cut last.*b and c have no leader, and are cut off from each other too/s);
+    assert.doesNotMatch(stdout, /window/);
+  });
+});
