@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import type { Copy } from './database/isolation';
 import { DatabaseLinks } from './database/links';
+import { scriptLabel } from './history/script';
 import type { Version } from './history/versions';
 import { diskError } from './nodes/explain';
 import type { Fence } from './nodes/fence';
@@ -66,7 +67,9 @@ export class NodeGroup {
     this.#files.set(label, copy);
     await copy.switchTo(this.run, project);
     const { members } = this;
-    return prepareVm(this.run, project, label, [], { name, cookie: this.#cookie, members, clusterSize: members.length }, copy);
+    // The configuration may depend on `NETSPLIT_NODE`, and know only the members.
+    const configuredAs = label === scriptLabel ? 'a' : label;
+    return prepareVm(this.run, project, configuredAs, [], { name, cookie: this.#cookie, members, clusterSize: members.length }, copy);
   }
 
   /** Runs the new version's migrations while the nodes serve. Returns why they failed, if they did. */

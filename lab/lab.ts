@@ -82,6 +82,10 @@ export const maxNodes = limits.drillNodes.most;
 
 export const labelOf = (index: number) => String.fromCharCode(97 + (index % 26)) + (Math.floor(index / 26) || '');
 
+/** A node without a given name is on the host of the first. */
+export const nodeNameOf = (given: readonly string[], index: number, label = labelOf(index)): string =>
+  given[index] ?? `${label}@${given[0]?.split('@')[1] ?? '127.0.0.1'}`;
+
 const paused = event<'loaded' | 'tested'>('mix_paused');
 const setArguments = request<{ arguments: readonly string[] }, null>('Mix.Tasks.Netsplit.Test', 'put_arguments');
 const isolate = request<{ applications: readonly string[]; root: string; cache: string }, null>('Netsplit.Node', 'isolate');
@@ -241,7 +245,7 @@ export class Lab {
 
   /** The Erlang node name of the node with this index and label. */
   nameOf(index: number, label: string): string {
-    return this.nodeNames[index] ?? `${label}@${this.nodeNames[0]?.split('@')[1] ?? '127.0.0.1'}`;
+    return nodeNameOf(this.nodeNames, index, label);
   }
 
   /**

@@ -13,6 +13,7 @@ export const drillScenarios = {
   replace: 'For each node, one with a new name joins, and the old one stops gracefully.',
   'database-cut': "One node's connections to the database go silent, close on the server's side, then heal. It needs a Repo.",
   deploy: 'The version of --from is replaced node by node with the working tree, and rolled back.',
+  steps: 'The script of a drill file. It runs in place of the default scenarios.',
 };
 
 export const scenarioNames = Object.keys(drillScenarios) as readonly (keyof typeof drillScenarios)[];

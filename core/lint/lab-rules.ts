@@ -45,6 +45,12 @@ const reported: readonly Omit<Rule, 'triggers' | 'check'>[] = [
     severity: 'error',
   },
   {
+    id: 'drill-assertion-fails',
+    summary: 'An assertion, a wait or a call in the steps of a drill file fails.',
+    category: 'consistency',
+    severity: 'error',
+  },
+  {
     id: 'drill-boot-fails',
     summary: 'The application starts on a single node, but fails or hangs when it starts in a cluster.',
     category: 'availability',

@@ -213,7 +213,7 @@ export class Cluster extends Recorder {
   /** Every node learns the ports first: `:global` connects a node to all peers of the one that it meets. */
   async #admit(newcomers: readonly Member[], state: NodeState): Promise<void> {
     const present = [...this.#members.values()].filter(
-      (member) => newcomers.includes(member) || (isAlive(member) && member.state !== 'loaded'),
+      (member) => newcomers.includes(member) || (isAlive(member) && member.state !== 'loaded' && member.state !== 'frozen'),
     );
     const labels = [...this.#members.keys()];
     await this.#discovery.tell(present, (node) => this.group.introduce(node, this.options.names, labels));

@@ -10,6 +10,7 @@ import { isAbout } from '../oracles/drill/invariants';
 import { subjectOf } from '../oracles/drill/names';
 import { mustSurvive } from '../oracles/drill/observed';
 import { ownCodeOf, reachesOwnCode } from '../oracles/drill/own-code';
+import { checkedByScript } from '../oracles/drill/script';
 import { isRole, stateOf } from '../oracles/drill/state';
 import { calledIn, listOf, nodesText } from '../oracles/drill/text';
 import { viewText } from '../oracles/drill/views';
@@ -68,12 +69,13 @@ export function coverageOf(history: DrillHistory, baseline: Baseline, examinatio
     ...invariants.filter((each) => each.kind !== 'unique-name' && !ownInvariants.includes(each)).map(({ name }) => `"${name}"`),
   ];
   const traffic = trafficCoverage(history);
-  const hasCalls = Boolean(history.explored ?? history.drill.calls);
+  const hasCalls = Boolean(history.explored ?? history.drill.calls ?? history.drill.script);
   const own = {
     names: unique([...judged.filter(ownCode.isName).map(subjectOf), ...baseline.singletons.keys()]),
     views: unique(allViews.filter((view) => isShared(view) && ownCode.isView(view)).map(viewText)),
     expressions: [
       ...(wasRead && isOwnData ? data.map(({ text }) => text) : []),
+      ...checkedByScript(history),
       ...ownInvariants.map(({ name }) => name),
       ...traffic.checked,
     ],

@@ -14,6 +14,7 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
   const settings = [
     ...(from ? [`  from ${elixirString(from)}`] : []),
     ...(nodes ? [`  nodes ${nodes}`] : []),
+    ...(spec.nodeNames ? [`  node_names [${spec.nodeNames.slice(0, nodes).map(elixirString).join(', ')}]`] : []),
     ...(split ? [`  split [${split.join(', ')}]`] : []),
     ...(scenarios ? [`  scenarios [${scenarios.map((name) => `:${name.replaceAll('-', '_')}`).join(', ')}]`] : []),
     ...(repeat ? [`  repeat ${repeat}`] : []),
@@ -34,14 +35,19 @@ export function drillFileOf(spec: DrillSpec): { name: string; text: string } {
       : []),
     ...calls.map(({ role, expression, only }) => `  ${role} ${expression.text}${only ? `, only: :${only}` : ''}`),
   ];
-  // An earlier release can read a file that needs nothing newer.
-  const version = hasRemoval ? 3 : from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
   const { subject, title } = purposeOf(spec);
   const body = lines.map((line) => `${line}\n`).join('');
   return {
     name: `${fileStemOf(subject) || 'cluster'}.drill.exs`,
-    text: `version ${version}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
+    text: `version ${versionOf(spec)}\n\ndrill ${elixirString(title)} do\n${body}end\n`,
   };
+}
+
+/** An earlier release can read a file that needs nothing newer. */
+function versionOf({ nodeNames, calls = [], from, scenarios }: DrillSpec): number {
+  if (nodeNames) return 4;
+  if (calls.some(({ role }) => role === 'remove')) return 3;
+  return from || calls.length > 0 || scenarios?.includes('database-cut') ? 2 : 1;
 }
 
 /** A drill is named after what it checks, and the first function that this calls. */

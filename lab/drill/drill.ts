@@ -10,9 +10,10 @@ import { withBothPlaces } from './both-places';
 import { capacityOf } from './capacity';
 import { noteTime, type Timetable, timeLeft, timetableOf } from './estimate';
 import { type Explored, type ExploreOptions, explore } from './explore';
-import { chainsOf, outlineOf, sizeOf, withOverrides } from './outline';
+import { chainsOf, nodeNamesOf, outlineOf, sizeOf, withOverrides } from './outline';
 import type { DrillProgress, DrillRun } from './result';
 import { type PlannedDrill, Runner } from './runner';
+import { labelNamed } from './script/nodes';
 import type { DrillSpec } from './spec';
 import { ExpressionError } from './stage';
 import { listedNodes, type Traits, traitsOf } from './traits';
@@ -54,7 +55,8 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
   const lab = await openLab(options, { mixEnv: drillMixEnv, inGroups: true });
   try {
     const { root } = lab.project;
-    const written = (await planner(lab)).map((spec) => withOverrides(spec, options.overrides));
+    const overrides = { ...options.overrides, ...(options.nodeNames?.length && { nodeNames: options.nodeNames }) };
+    const written = selected(await planner(lab), overrides).map((spec) => withOverrides(spec, overrides));
     const traits = traitsOf(lab, options.env, options.nodeNames ?? [], options.serial);
     const specs = options.explore ? await withExplored(lab, written, options.explore, traits) : written;
     if (!specs) return { root, histories: [] };
@@ -68,10 +70,19 @@ async function planAndRun(planner: DrillPlanner, options: DrillOptions): Promise
   }
 }
 
-function plan({ project, template }: Lab, spec: DrillSpec, { shard, nodeNames = [] }: DrillOptions): readonly PlannedDrill[] {
+/** `--scenario steps` selects the drills that have a script. */
+function selected(specs: readonly DrillSpec[], { scenarios }: Partial<DrillSpec>): readonly DrillSpec[] {
+  const scripted = specs.filter(({ script }) => script);
+  return scenarios?.join() === 'steps' && scripted.length > 0 ? scripted : specs;
+}
+
+function plan({ project, template }: Lab, spec: DrillSpec, { shard }: DrillOptions): readonly PlannedDrill[] {
   const [only, other] = project.applications;
-  const named = nodeNames.length || listedNodes(configurationOf(project));
+  const named = spec.nodeNames?.length || listedNodes(configurationOf(project));
   const outline = outlineOf(spec, project.root, only && !other ? only.name : 'umbrella', named);
+  const names = nodeNamesOf(spec, outline.nodes);
+  if (outline.script)
+    for (const { node, line } of spec.script?.mentions ?? []) labelNamed(node, names, `${outline.script.place.path}:${line}: `);
   const chains = chainsOf(spec, template !== undefined).filter((_, index) => isInShard(outline.id, shard, index));
   const inShard = outline.scenarios.filter((name) => chains.flat().includes(name));
   return chains.length > 0 ? [{ spec, chains, outline: { ...outline, scenarios: inShard } }] : [];
@@ -126,7 +137,7 @@ async function runDrills(
         onEvent({ type: 'progress', finished, total: all.length, text: step, remainingMs: Math.max(0, Math.round(left)) });
       };
       const runner: Runner = new Runner(lab, planned, {
-        traits,
+        traits: planned.spec.nodeNames ? { ...traits, hasFixedNames: true } : traits,
         signal,
         nextValue: () => ++value,
         onScenarioStart: (name) => noteTime(timetable, name, 'began', performance.now()),

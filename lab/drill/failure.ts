@@ -6,12 +6,14 @@ import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
 import type { Problem, Sighting } from '../oracles/drill/index';
 import { cascadeMs, gaveUpText, isUnusual } from '../oracles/drill/lifecycle';
+import { outcomeText } from '../oracles/drill/script';
 import { nodesText } from '../oracles/drill/text';
 import { madeUpCallsOf } from './made-up-calls';
 import type { DrillFailure, DrillStep } from './result';
 
 const mostDetails = 12;
 const mostReports = 8;
+const mostCalls = 100;
 const longestMessage = 160;
 
 export function describeFailure(history: DrillHistory, timeline: Timeline, cause: Cause): Omit<DrillFailure, 'runs' | 'cluster'> {
@@ -69,6 +71,7 @@ function waitOf({ events }: Timeline, { lasting, at }: Sighting): readonly strin
 /** The fault, as the end of a sentence. */
 function occasionOf({ fault, scenario, problem }: Sighting): string {
   if (problem.unaware) return `until ${nodesText(problem.unaware)} notices a partition`;
+  if (!fault && scenario === 'steps') return 'before any fault';
   if (!fault) return scenario === 'boot-together' ? 'when the nodes boot together' : 'when the cluster forms';
   if (fault.type === 'clock') return `after the clock of node ${fault.node} is stepped`;
   if (fault.type === 'migrated') return 'after the new migrations';
@@ -116,6 +119,7 @@ function headlineOf(problem: Problem, subjects: number, written: number, observe
     const where = kind === 'write-lost' ? 'every running node' : lacking(nodes);
     return `${count} of ${counted(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${shortened(observe, 60)} on ${where}`;
   }
+  if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject}`;
   if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
   const [before = '', after = ''] = sentenceOf({ ...problem, subject }, subjects, '\0').split(' \0');
   const named = [subject, problem.module].find((name) => name && after.includes(name) && !before.includes(name));
@@ -151,6 +155,8 @@ function sentenceOf({ kind, subject, module, nodes, count = 0, runsOn, dead = []
       return `Split brain ${occasion}: ${subject} is ${isInvariant ? 'true' : 'held'} on ${on} at the same time.`;
     case 'always-false':
       return `Invariant ${subject} is false on ${on} ${occasion}.`;
+    case 'assertion-fails':
+      return `The steps fail ${occasion}: ${subject.replace(/\.$/, '')}.`;
     case 'never-true':
       return `Invariant ${subject} does not become true on ${on} ${occasion}.`;
     case 'no-holder':
@@ -232,7 +238,13 @@ function stepsOf(
     const key = `${event.node} ${event.report.kind === 'crash' || event.report.kind === 'child-exit' ? event.report.module : step.text}`;
     if (!reports.has(key)) reports.set(key, step);
   }
-  const done = past.flatMap((event) => (event.type === 'step' ? [{ at: event.at, text: event.text }] : []));
+  const calls = new Set(past.filter(({ type }) => type === 'script-call').slice(-mostCalls));
+  const done = past.flatMap((event): readonly DrillStep[] => {
+    const { at } = event;
+    if (event.type === 'step') return [{ at, text: event.text }];
+    if (event.type !== 'script-call' || !calls.has(event)) return [];
+    return [{ at, node: event.node, text: `${shortened(event.text, 80)} ${outcomeText(event)}`, place: event.origin ?? event.place }];
+  });
   // An exit goes back to the first crash.
   const all = [...reports.values()];
   const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, mostReports / 2) : [];

@@ -16,7 +16,7 @@ import type { Place } from '../history/place';
 import { Secrets } from './secrets';
 import { array, boolean, type Check, either, Mismatch, number, object, oneOf, optional, record, string, tagged, where } from './shape';
 
-const version = 3;
+const version = 4;
 
 const count = where(number, Number.isSafeInteger, 'an integer');
 const positive = where(count, (value) => value > 0, 'a positive integer');
@@ -38,6 +38,7 @@ const scenario = oneOf(
   'replace',
   'database-cut',
   'deploy',
+  'steps',
 );
 const side = optional(oneOf('old', 'new'));
 
@@ -125,6 +126,24 @@ const event = tagged<DrillEvent, 'type'>('type', {
     answer: optional(string),
     place: somewhere,
   }),
+  'script-call': object({
+    at: time,
+    since: time,
+    node: string,
+    text: string,
+    place,
+    outcome: oneOf('returned', 'raised', 'unanswered'),
+    answer: string,
+    origin: somewhere,
+  }),
+  'script-end': object({
+    at: time,
+    outcome: oneOf('finished', 'failed', 'invalid'),
+    place,
+    text: string,
+    details: strings,
+    assertions: count,
+  }),
   judged: object({ at: time, since: time, settled: boolean }),
 });
 
@@ -158,6 +177,7 @@ const outline: Check<Outline> = object({
     ),
   ),
   from: optional(string),
+  script: optional(object({ place, timeoutMs: time })),
   acceptUnavailable: optional(string),
 });
 
@@ -207,7 +227,11 @@ const history: Check<DrillHistory> = object({
   stopped: optional(object({ why: oneOf('interrupted', 'time-budget', 'error'), message: string })),
 });
 
-const file: Check<HistoryFile> = object({ format: oneOf('netsplit-drill-history'), version: oneOf(1, 2, version), drills: array(history) });
+const file: Check<HistoryFile> = object({
+  format: oneOf('netsplit-drill-history'),
+  version: oneOf(1, 2, 3, version),
+  drills: array(history),
+});
 
 /** Masks its secrets, which an earlier release did not. Throws a `LabError` that says what is wrong. */
 export function parseHistoryFile(text: string): HistoryFile {

@@ -1,11 +1,13 @@
 /** Gives a drill its defaults, checks it, and divides its scenarios into chains. */
 import path from 'node:path';
 import { LabError } from '../error';
-import type { Outline, ScenarioName } from '../history/drill';
+import type { Label, Outline, ScenarioName } from '../history/drill';
 import type { Place } from '../history/place';
-import { maxNodes } from '../lab';
+import { labelOf, maxNodes, nodeNameOf } from '../lab';
 import { defaultChains, defaultScenarios } from './scenarios/index';
 import type { DrillSpec } from './spec';
+
+const scriptTimeoutMs = 120_000;
 
 const sum = (numbers: readonly number[]) => numbers.reduce((total, each) => total + each, 0);
 
@@ -46,10 +48,12 @@ export function sizeOf(spec: DrillSpec, named: number): Pick<Outline, 'nodes' | 
 export function outlineOf(spec: DrillSpec, root: string, application: string, named: number): Outline {
   const relative = ({ path: file, line }: Place): Place => ({ path: path.relative(root, path.resolve(root, file)), line });
   const place = spec.place && relative(spec.place);
+  const where = place ? `${place.path}:${place.line}: ` : '';
   if (spec.scenarios?.includes('deploy') && !spec.from)
-    throw new LabError(
-      `${place ? `${place.path}:${place.line}: ` : ''}the scenario \`deploy\` needs the old version. Give its git ref with --from.`,
-    );
+    throw new LabError(`${where}the scenario \`deploy\` needs the old version. Give its git ref with --from.`);
+  const script = spec.scenarios?.includes('steps') ? spec.script : undefined;
+  if (spec.scenarios?.includes('steps') && !script)
+    throw new LabError(`${where}the scenario \`steps\` needs a drill file with \`steps do … end\`. See docs/drill.md.`);
   const name = spec.name ?? application;
   const expressions = (['setup', 'observe', 'write'] as const).flatMap((key) => (spec[key] ? [[key, { text: spec[key].text }]] : []));
   return {
@@ -67,11 +71,18 @@ export function outlineOf(spec: DrillSpec, root: string, application: string, na
     expressions: Object.fromEntries(expressions),
     ...(spec.calls?.length && { calls: spec.calls.map(({ expression: { text }, ...call }) => ({ ...call, text })) }),
     ...(spec.from && { from: spec.from }),
+    ...(script && { script: { place: relative(script.expression.place), timeoutMs: script.timeoutMs ?? scriptTimeoutMs } }),
     ...(spec.acceptUnavailable && { acceptUnavailable: spec.acceptUnavailable }),
   };
 }
 
-/** The scenarios of a chain run in order on one cluster. Named scenarios are one chain. */
+/** The Erlang names of the first `count` nodes, by label. */
+export function nodeNamesOf({ nodeNames = [] }: DrillSpec, count: number): ReadonlyMap<Label, string> {
+  return new Map(Array.from({ length: count }, (_, index) => [labelOf(index), nodeNameOf(nodeNames, index)]));
+}
+
+/** The scenarios of a chain run in order on one cluster. Named scenarios are one chain, but a script has its own cluster. */
 export function chainsOf({ scenarios }: DrillSpec, hasDatabase = false): readonly (readonly ScenarioName[])[] {
+  if (scenarios?.includes('steps') && scenarios.length > 1) return [['steps'], scenarios.filter((name) => name !== 'steps')];
   return scenarios?.length ? [scenarios] : defaultChains.map((chain) => chain.filter((name) => hasDatabase || name !== 'database-cut'));
 }

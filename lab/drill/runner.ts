@@ -2,15 +2,17 @@
 import { setMaxListeners } from 'node:events';
 import { consoleLabel, type Label, type Outline, type ScenarioName, type Timeline } from '../history/drill';
 import type { Version } from '../history/versions';
-import { type Lab, labelOf, type Previous } from '../lab';
+import type { Lab, Previous } from '../lab';
 import { Fence } from '../nodes/fence';
 import { examine } from '../oracles/drill/index';
 import { type Capacity, capacityOf } from './capacity';
 import { consoleNameOf } from './console-name';
 import { Control } from './control';
+import { nodeNamesOf } from './outline';
 import { type GrowingHistory, prepareNode } from './prepare';
 import { bootOneByOne } from './scenarios/boot';
 import { scenarios } from './scenarios/index';
+import { StepError } from './script/nodes';
 import { Secrets } from './secrets';
 import { SingleVersions } from './single-versions';
 import type { DrillSpec } from './spec';
@@ -74,8 +76,7 @@ export class Runner {
     const { outline, spec, chains, previous } = drill;
     const { traits } = options;
     const added = outline.nodes * chains.flat().filter((name) => name === 'replace').length;
-    const labels = Array.from({ length: outline.nodes + added }, (_, index) => labelOf(index));
-    const names = new Map(labels.map((label, index) => [label, lab.nameOf(index, label)]));
+    const names = nodeNamesOf(spec, outline.nodes + added);
     this.#names = new Map([...names, [consoleLabel, consoleNameOf(spec, [...names.values()])]]);
     this.#signal = AbortSignal.any([options.signal, this.#failure.signal]);
     this.capacity = capacityOf(
@@ -97,6 +98,8 @@ export class Runner {
         ? [`The clusters ran one after the other, because they share ${traits.shared}. That was not reset between them.`]
         : [],
     };
+    if (spec.script && !outline.script)
+      this.history.notes = [...this.history.notes, 'The steps did not run, because other scenarios were chosen.'];
     const hasRoom = this.capacity.clusters >= outline.repeat + 2;
     this.#singleVersions = new SingleVersions(this.history, hasRoom, (roll) => this.#runAlone(roll).catch(this.#fail));
   }
@@ -198,11 +201,13 @@ export class Runner {
       else if (stage && !needsCluster) await this.#runScenario(stage, name, false, isLast);
       else if (scenario.form || (this.#failedBoots.get(repetition) ?? 0) < maxFailedBoots) {
         await stage?.cluster.close();
-        const joining = chain.slice(index).map((each) => (each === 'replace' ? this.drill.outline.nodes : Number(each === 'console')));
+        const joining = chain
+          .slice(index)
+          .map((each) => (each === 'replace' ? this.drill.outline.nodes : Number(each === 'console' || each === 'steps')));
         const later = joining.reduce((sum, count) => sum + count);
         stage = await this.#open(
           repetition,
-          chain.includes('clock', index) ? 'with clock' : 'plain',
+          chain.includes('clock', index) || (name === 'steps' && this.drill.spec.script?.shiftsClock) ? 'with clock' : 'plain',
           later,
           name === 'deploy' ? this.#singleVersions.mixed() : undefined,
         );
@@ -243,7 +248,7 @@ export class Runner {
       const bootsUsually = (each: ScenarioName) => (scenarios[each].form ?? bootOneByOne) === bootOneByOne;
       const mayBeBoot = stage.cluster.up.length > 0 && !bootsUsually(name) && this.drill.outline.scenarios.some(bootsUsually);
       const mayBeFence = stage.cluster.events.some(({ type }) => type === 'fence');
-      if (error instanceof ExpressionError && (mayBeBoot || mayBeFence)) {
+      if (error instanceof StepError || (error instanceof ExpressionError && (mayBeBoot || mayBeFence))) {
         stage.abandon();
         return end(error.message);
       }

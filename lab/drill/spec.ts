@@ -14,11 +14,24 @@ export interface Call extends Pick<CallOutline, 'role' | 'only'> {
   readonly expression: Expression;
 }
 
+/** The `steps` of a drill file. */
+export interface Script {
+  readonly expression: Required<Expression>;
+  readonly timeoutMs?: number;
+  /** Its nodes then need a clock that can be stepped, which makes their boot slower. */
+  readonly shiftsClock: boolean;
+  /** The nodes that its steps name literally. */
+  readonly mentions: readonly { readonly node: string; readonly line: number }[];
+}
+
 /** What is absent has a default. */
 export interface DrillSpec {
   readonly name?: string;
   readonly place?: Place;
   readonly nodes?: number;
+  /** The Erlang names of the first nodes. */
+  readonly nodeNames?: readonly string[];
+  readonly script?: Script;
   readonly split?: readonly number[];
   readonly scenarios?: readonly ScenarioName[];
   readonly repeat?: number;

@@ -2,6 +2,7 @@
 import { excerpt, LabError } from '../error';
 import type { NodeGroup } from '../group';
 import type { DrillHistory, Holder, Label, Observation, Timeline } from '../history/drill';
+import { scriptLabel } from '../history/script';
 import type { Version } from '../history/versions';
 import type { LabNode } from '../nodes/node';
 import { AgentError, TimeoutError } from '../nodes/vm';
@@ -300,6 +301,21 @@ export class Stage {
         throw new ExpressionError(`the setup did not return within ${setupTimeoutMs / 1000} s. Make it return.`);
       throw error instanceof AgentError ? new ExpressionError(`the setup fails. Correct it.${excerpt(error.message)}`) : error;
     });
+    await this.#bindAll(variables);
+  }
+
+  /** Boots a VM with the code, the configuration and the setup's variables. It starts no application, and connects to no node. */
+  async bootScriptHost(): Promise<LabNode> {
+    const { cluster } = this;
+    const host = await cluster.race(this.group.boot(scriptLabel, `netsplit-steps-${cluster.nameOf('a')}`));
+    await cluster.race(this.options.prepare(host, undefined));
+    // Binding also gives all VMs the same compiled module, without which a closure cannot run.
+    if (this.#variables === undefined) await this.#bindAll(await cluster.race(host.call(setup, {})));
+    else await cluster.race(host.call(bind, { variables: this.#variables }));
+    return host;
+  }
+
+  async #bindAll(variables: string): Promise<void> {
     this.#variables = variables;
     await this.cluster.race(Promise.allSettled(this.cluster.up.map((each) => this.cluster.member(each).node.call(bind, { variables }))));
   }

@@ -7,7 +7,7 @@ import { request } from '../nodes/protocol';
 import { type FileArgument, filesIn, findFiles, type OnMisnamed, type Parsed, readWritten, type Text } from '../written';
 import type { DrillPlanner } from './drill';
 import { scenarioNames } from './scenarios/index';
-import type { Call, DrillSpec, Expression } from './spec';
+import type { Call, DrillSpec, Expression, Script } from './spec';
 
 interface Drill
   extends Pick<DrillSpec, 'nodes' | 'split' | 'scenarios' | 'repeat' | 'keys' | 'from'>,
@@ -17,6 +17,9 @@ interface Drill
   /** In milliseconds. */
   readonly settle?: number;
   readonly console_name?: string;
+  readonly node_names?: readonly string[];
+  readonly accept_unavailable?: string;
+  readonly steps?: Omit<Script, 'expression'> & { readonly expression: Text };
   readonly calls?: readonly (Omit<Call, 'expression'> & { readonly expression: Text })[];
   readonly invariants: readonly (Pick<Invariant, 'kind' | 'name'> & { readonly expression: Text })[];
 }
@@ -53,11 +56,11 @@ export function planDrillFiles(files: readonly FileArgument[]): DrillPlanner {
 }
 
 function specOf(
-  { line, settle, console_name, setup, observe, write, invariants, calls, ...settings }: Drill,
+  { line, settle, console_name, node_names, accept_unavailable, steps, setup, observe, write, invariants, calls, ...settings }: Drill,
   prelude: Text,
   path: string,
 ): DrillSpec {
-  const expressionOf = ({ line, ...code }: Text): Expression => ({ ...code, place: { path, line } });
+  const expressionOf = ({ line, ...code }: Text): Required<Expression> => ({ ...code, place: { path, line } });
   return {
     ...settings,
     place: { path, line },
@@ -66,6 +69,12 @@ function specOf(
     ...(calls && { calls: calls.map((call) => ({ ...call, expression: expressionOf(call.expression) })) }),
     ...(settle !== undefined && { settleMs: settle }),
     ...(console_name !== undefined && { consoleName: console_name }),
+    ...(node_names && { nodeNames: node_names }),
+    ...(accept_unavailable && { acceptUnavailable: accept_unavailable }),
+    ...(steps && {
+      script: { ...steps, expression: expressionOf(steps.expression) },
+      scenarios: [...new Set(['steps' as const, ...(settings.scenarios ?? [])])],
+    }),
     ...(setup && { setup: expressionOf(setup) }),
     ...(observe && { observe: expressionOf(observe) }),
     ...(write && { write: expressionOf(write) }),

@@ -1,5 +1,6 @@
 /** What a drill did and saw: plain data, from which the oracles, the reports and the picture are computed. */
 import type { Place } from './place';
+import type { ScriptCall, ScriptEnd } from './script';
 import type { CallOutcome, CallOutline, Exploration, ProcessState } from './traffic';
 import type { Deploy, Version } from './versions';
 
@@ -16,7 +17,8 @@ export type ScenarioName =
   | 'rolling'
   | 'replace'
   | 'database-cut'
-  | 'deploy';
+  | 'deploy'
+  | 'steps';
 
 /** `a`, `b`, …, or `console`. A restarted node keeps its label and its name. */
 export type Label = string;
@@ -216,6 +218,8 @@ export type DrillEvent = { readonly at: number } & (
     }
   /** The drill waited from `since` for a connected cluster to settle. If it did not, what was wrong throughout the second half lasts. */
   | { readonly type: 'judged'; readonly since: number; readonly settled: boolean }
+  | ScriptCall
+  | ScriptEnd
 );
 
 /**
@@ -263,6 +267,8 @@ export interface Outline {
   readonly calls?: readonly CallOutline[];
   /** The git ref of the old version. */
   readonly from?: string;
+  /** Its `steps`, and how long they may take. */
+  readonly script?: { readonly place: Place; readonly timeoutMs: number };
   /** Why a loss of availability is meant, for `netsplit verify`. */
   readonly acceptUnavailable?: string;
 }
@@ -292,8 +298,8 @@ export interface DrillHistory {
 /** The file that `--history` writes and `--render` reads. Places are relative to the root of the Mix project. */
 export interface HistoryFile {
   readonly format: 'netsplit-drill-history';
-  /** 2 if it has traffic, or the scenario `deploy` or `database-cut`; 3 if it has a `remove` call. */
-  readonly version: 1 | 2 | 3;
+  /** 2 if it has traffic, or the scenario `deploy` or `database-cut`; 3 if it has a `remove` call; 4 if it has `steps`. */
+  readonly version: 1 | 2 | 3 | 4;
   readonly drills: readonly DrillHistory[];
 }
 

@@ -139,7 +139,7 @@ describe('drills', { concurrency: 2 }, () => {
     );
     // The members of a Raft group are replaced by command.
     const expected = Object.keys(scenarios)
-      .filter((name) => name !== 'database-cut' && name !== 'deploy')
+      .filter((name) => !['database-cut', 'deploy', 'steps'].includes(name))
       .map((name) => [name, name === 'replace' ? 'not-run' : 'passed']);
     assert.deepEqual(Object.fromEntries(statuses), Object.fromEntries(expected));
     for (const { result, events } of runs) {

@@ -143,6 +143,20 @@ export const headlines: Readonly<Partial<Record<keyof typeof ruleOf, Headline>>>
     on('c', ({ names }) => ({ names: [...names, { registry: 'role', name: 'leader', pid: 'c' }] })),
     ['b: leader: leader, also on c', 'c: leader: leader, also on b'],
   ),
+  'assertion-fails': planted(
+    {
+      act: (cluster) =>
+        cluster.emit({
+          type: 'script-end',
+          outcome: 'failed',
+          place: { path: 'a.drill.exs', line: 7 },
+          text: '`assert won`',
+          details: [],
+          assertions: 0,
+        }),
+    },
+    ['cluster: steps: line 7 fails'],
+  ),
   'always-false': planted(
     on('c', () => ({ broken: ['in stock'] })),
     ['c: in stock: false'],

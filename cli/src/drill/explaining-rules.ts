@@ -28,6 +28,7 @@ const crash = [
 /** For each rule of a drill, the rules of `check` whose findings can cause such a failure, the likeliest first. */
 export const possibleCauseRules: Readonly<Record<string, readonly string[]>> = {
   'drill-application-exits': [...crash, 'global-name-already-started'],
+  'drill-assertion-fails': [],
   'drill-boot-fails': ['global-name-already-started', 'mnesia-schema-from-visible-nodes', 'rpc-infinite-timeout'],
   'drill-calls-fail': [...crash.slice(1), 'global-singleton-no-takeover'],
   'drill-dead-node-listed': ['nodedown-handled-as-nodeup', 'monitor-nodes-message-shape'],

@@ -27,13 +27,15 @@ export function writeAsked(parsed: Parsed, flag: 'history' | 'html', textOf: () 
   }
 }
 
+/** The oldest version that can hold the drills, so that earlier releases read what they can. */
+function versionOf(drills: readonly DrillHistory[]): HistoryFile['version'] {
+  if (drills.some(({ drill }) => drill.script)) return 4;
+  if (drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'))) return 3;
+  return drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut')) ? 2 : 1;
+}
+
 export function historyText(drills: readonly DrillHistory[]): string {
-  const hasRemoval = drills.some(({ drill }) => drill.calls?.some(({ role }) => role === 'remove'));
-  const version = hasRemoval
-    ? 3
-    : drills.some(({ drill }) => drill.calls || drill.from || drill.scenarios.includes('database-cut'))
-      ? 2
-      : 1;
+  const version = versionOf(drills);
   return `${JSON.stringify({ format: 'netsplit-drill-history', version, drills } satisfies HistoryFile)}\n`;
 }
 

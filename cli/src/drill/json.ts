@@ -41,6 +41,7 @@ export function jsonDrill({ history, result: { drill, failures, splitRead: _, ..
     ...(drill.calls && { calls: drill.calls.map(({ role, text, only }) => ({ role, text, only })) }),
     ...(history.explored && { explored: history.explored }),
     ...(drill.from && { from: { ref: drill.from, commit: history.deploy?.commit } }),
+    ...(drill.acceptUnavailable && { acceptUnavailable: drill.acceptUnavailable }),
     ...rest,
     failures: failures.map((failure) => jsonFailure(failure, shown)),
     picture: picture(),

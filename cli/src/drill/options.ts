@@ -1,5 +1,7 @@
 /** The flags of `netsplit drill`, and what they ask of the lab. Whatever can be wrong without Elixir is found here. */
 
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { scenarioNames } from '../../../core/lint/drill-scenarios';
 import { limits } from '../../../core/text/limits';
 import type { ExploreOptions } from '../../../lab/drill/explore';
@@ -191,7 +193,7 @@ export function drillFilesOf(parsed: Parsed, { lab, project, noteMisnamed }: Lab
   const own = [...expressionFlags, 'save', 'no-files', 'explore-list'].find((flag) => parsed.has(flag));
   if (first === undefined)
     return own || parsed.has('explore') ? [] : lab.findDrillFiles(project.requireRoot(), noteMisnamed).map((file) => ({ file }));
-  const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word));
+  const asScenario = positionals.find((word) => scenarioNames.some((name) => name === word) && !existsSync(path.resolve(cwd, word)));
   if (asScenario) throw new Failure(`\`${asScenario}\` is a scenario, not a file. Use \`--scenario ${asScenario}\`.`);
   if (own)
     throw new Failure(

@@ -84,7 +84,7 @@ function summaryOf({ drill, scenarios, coverage, caveat }: DrillResult, shown: S
     ];
   });
   const where = drill.place ? ` (${shown(drill.place.path)}:${drill.place.line})` : '';
-  const shape = `${counted(drill.nodes, 'node')}, split ${drill.split.join(' | ')}`;
+  const shape = counted(drill.nodes, 'node') + (drill.script ? '' : `, split ${drill.split.join(' | ')}`);
   return [
     `${colours.bold(oneLine(drill.name))}${oneLine(where)}: ${shape}`,
     ...lines,

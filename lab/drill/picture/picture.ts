@@ -129,8 +129,8 @@ function runsOf(timeline: Timeline): readonly Run[] {
     const startsAtBoot = ['boot', 'boot-together', 'meet'].includes(scenario);
     const first = events.find((event) => event.type === 'step' && event.at >= Math.max(at, formed) && event.at < end)?.at;
     const from = index === 0 && (startsAtBoot || first === undefined) ? origin : Math.max(origin, (first ?? at) - leadMs);
-    // A node that exits at the very end needs room for its label.
+    // A node that exits at the very end needs room for its label, as does the last answer in a script.
     const last = events.some((event) => event.type === 'node' && isBroken(event.state) && event.at <= end) && index === starts.length - 1;
-    return { scenario, timeline, origin, from: Math.floor(from), to: Math.ceil(end + (last ? leadMs : 0)) };
+    return { scenario, timeline, origin, from: Math.floor(from), to: Math.ceil(end + (last || scenario === 'steps' ? leadMs : 0)) };
   });
 }

@@ -8,6 +8,7 @@ import { gaveUpText } from '../../oracles/drill/lifecycle';
 import { lookMs, showsAt, withBlame } from './blame';
 import { callChanges } from './calls';
 import { schemaChanges, versionChanges } from './deploy';
+import { answerChanges } from './script';
 import { type Change, isAlarming, longestDetail, slotOf, spansIn, type Track, thinned, type Value } from './spans';
 import { type Write, writeSpans } from './writes';
 
@@ -61,6 +62,7 @@ export function sceneOf(material: Material, window: Stretch): Scene {
       { title: 'database', spans: spansIn(own.flatMap(databaseChange), window) },
       ...drawn.map((each) => rowOf(each, node)),
       { title: 'calls', spans: thinned(spansIn(callChanges(own, drill.calls), window), window) },
+      { title: 'steps', spans: thinned(spansIn(answerChanges(own), window), window) },
       { title: 'writes', spans: writeSpans(written, window) },
     ];
     return {

@@ -33,6 +33,7 @@ const wordings: Readonly<Partial<Record<Problem['kind'], Wording>>> = {
   twin: { label: 'runs twice', isOfCluster: true },
   'write-lost': { kind: 'lost', label: 'lost', title: () => 'writes', isOfCluster: true },
   'write-duplicated': { kind: 'duplicated', label: 'duplicated', title: () => 'writes', isOfCluster: true },
+  'assertion-fails': { label: ({ place }) => `line ${place?.line} fails`, title: () => 'steps', isOfCluster: true },
   'never-true': { label: 'not true' },
   'dead-node': { label: ({ dead = [] }) => `names dead ${nodesText(dead)}`, title: () => 'observed nodes' },
   'calls-fail': { kind: 'failing', label: 'failing', title: () => 'writes', isOfCluster: true },
@@ -115,7 +116,9 @@ function stretchesOf(sightings: readonly Sighting[], { events }: Timeline): read
     const isCause = (event: DrillEvent) =>
       event.type === 'report' && problem.nodes.includes(event.node) && 'module' in event.report && event.report.module === problem.module;
     const cause = isOfNode(problem) ? events.find((event) => event.at >= at - cascadeMs && event.at <= at && isCause(event)) : undefined;
-    return { problem, from: problem.since ?? cause?.at ?? at - 1, to: at };
+    // A script ends at its failure, which stays drawn from there on.
+    const to = problem.kind === 'assertion-fails' ? Infinity : at;
+    return { problem, from: problem.since ?? cause?.at ?? at - 1, to };
   });
   return stretches
     .flatMap(({ from, to }) => [from, to])

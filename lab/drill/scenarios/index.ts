@@ -14,6 +14,7 @@ import { meet } from './meet';
 import { replace } from './replace';
 import { rolling } from './rolling';
 import type { Scenario } from './scenario';
+import { steps } from './steps';
 
 export const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   boot,
@@ -29,6 +30,7 @@ export const scenarios: Readonly<Record<ScenarioName, Scenario>> = {
   replace,
   'database-cut': databaseCut,
   deploy,
+  steps,
 };
 
 export const scenarioNames = Object.keys(scenarios) as readonly ScenarioName[];

@@ -22,6 +22,7 @@ export const ruleOf: Readonly<Record<Exclude<ProblemKind, 'unknown'>, string>> =
   overlap: 'drill-invariant-broken',
   'always-false': 'drill-invariant-broken',
   'never-true': 'drill-invariant-broken',
+  'assertion-fails': 'drill-assertion-fails',
   'no-holder': 'drill-process-lost',
   'no-leader': 'drill-process-lost',
   'runs-nowhere': 'drill-process-lost',
@@ -79,7 +80,7 @@ function explains(cause: Sighting, effect: Sighting): boolean {
   // A reset is known to be about one process. What `observe` reads is not.
   const isState = problem.kind === 'state-reset' ? sameProcess : problem.kind.startsWith('state-') || problem.kind === 'dead-node';
   // Lost data and a broken invariant are what the user asked about, whatever led to them.
-  if (['write-lost', 'write-duplicated', 'overlap', 'always-false'].includes(problem.kind)) return false;
+  if (['write-lost', 'write-duplicated', 'overlap', 'always-false', 'assertion-fails'].includes(problem.kind)) return false;
   if (problem.kind === 'no-longer-works') return kind === problem.kind || stopsCalls.includes(kind);
   if (problem.kind.startsWith('calls-')) return stopsCalls.includes(kind);
   if (problem.kind === 'true-twice' && ['mnesia-split', 'overlap', 'two-holders', 'twin', 'runs-twice', 'true-twice'].includes(kind))

@@ -19,6 +19,7 @@ import { observed } from './observed';
 import { partitionsOf } from './partitions';
 import type { LookOracle, Moment, Problem } from './problem';
 import { reset } from './reset';
+import { scriptProblem } from './script';
 import { singletons } from './singletons';
 import { allAnswered, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
 import { calledIn, listOf, nodesText } from './text';
@@ -149,6 +150,7 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
     if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
     if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
+    if (event.type === 'script-end') sight(scriptProblem(history, event));
     if (event.type === 'disagreement' && !noted.has(`read ${event.call}`) && exclusiveIn(history, state, event.call).length === 0) {
       noted.add(`read ${event.call}`);
       note(

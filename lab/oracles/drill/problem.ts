@@ -16,6 +16,7 @@ export type ProblemKind =
   | 'overlap'
   | 'always-false'
   | 'never-true'
+  | 'assertion-fails'
   | 'two-holders'
   | 'twin'
   | 'runs-twice'

@@ -1,11 +1,12 @@
 defmodule Netsplit.Drill.DrillFile do
-  @moduledoc "Reads a `.drill.exs` file, format version 1 to 3, without running any of it."
+  @moduledoc "Reads a `.drill.exs` file, format version 1 to 4, without running any of it."
 
   import Netsplit.Source, only: [forms: 1, invalid: 2, line: 1, source: 2, within?: 2]
 
-  @version 3
+  alias Netsplit.Drill.Script.Syntax
+
+  @version 4
   @calls [:start, :change, :read, :remove]
-  @unit_ms %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}
   @code [:setup, :write, :observe]
   @invariants %{at_most_one: "at-most-one", always: "always", eventually: "eventually"}
 
@@ -13,7 +14,10 @@ defmodule Netsplit.Drill.DrillFile do
   @spec parse(%{text: String.t(), scenarios: [String.t()], limits: map}) :: map
   def parse(%{text: text, scenarios: scenarios, limits: limits}) do
     limits = Map.put(limits, :names, scenarios)
-    Netsplit.Source.parse_file(text, @version, &drill(&1, Map.put(limits, :version, &2)))
+
+    text
+    |> Netsplit.Source.parse_file(@version, &drill(&1, Map.put(limits, :version, &2)))
+    |> Syntax.link()
   end
 
   defp drill({:drill, _, [name, [do: body]]} = form, limits) when is_binary(name) do
@@ -34,6 +38,9 @@ defmodule Netsplit.Drill.DrillFile do
           "the sides of `split` must add up to `nodes`, which is #{drill.nodes}"
         )
 
+      drill[:nodes] && length(drill[:node_names] || []) > drill.nodes ->
+        invalid(statement.(:nodes), "the drill names more than #{drill.nodes} nodes. Change one.")
+
       true ->
         drill
     end
@@ -41,6 +48,14 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp drill(form, _limits),
     do: invalid(form, ~s(expected `drill "NAME" do … end`, `alias`, `import`, `require` or `def`))
+
+  defp add(_drill, {key, _, _} = form, _, %{version: version})
+       when version < 4 and key in [:steps, :node_names, :accept_unavailable],
+       do: invalid(form, "`#{key}` needs `version 4` at the top of the file")
+
+  defp add(drill, {:nodes, meta, [names]}, drill_form, %{version: version} = limits)
+       when version >= 4 and (is_list(names) or elem(names, 0) == :sigil_w),
+       do: add(drill, {:node_names, meta, [names]}, drill_form, limits)
 
   defp add(_drill, {:remove, _, _} = form, _, %{version: version}) when version < 3,
     do: invalid(form, "`remove` needs `version 3` at the top of the file")
@@ -138,20 +153,53 @@ defmodule Netsplit.Drill.DrillFile do
       do: names
   end
 
-  defp value({:settle, _, [text]}, limits) when is_binary(text) do
-    with true <- text =~ ~r/^\d{1,9}(\.\d{1,9})?(ms|s|m|h)$/,
-         {number, unit} when number > 0 <- Float.parse(text) do
-      ms = ceil(number * @unit_ms[unit])
-      if within?(ms, limits.duration), do: ms
-    else
-      _ -> nil
-    end
+  defp value({:settle, _, [text]}, limits) when is_binary(text), do: duration(text, limits)
+  defp value({:steps, _, [[do: body]]} = form, _limits), do: Syntax.read(body, line(form))
+
+  defp value({:steps, _, [[timeout: timeout], [do: body]]} = form, limits) do
+    if ms = duration(timeout, limits), do: Map.put(Syntax.read(body, line(form)), :timeoutMs, ms)
+  end
+
+  defp value({:accept_unavailable, _, [reason]}, _limits) when is_binary(reason),
+    do: if(String.trim(reason) != "", do: String.trim(reason))
+
+  defp value({:node_names, meta, [{:sigil_w, _, [{:<<>>, _, [text]}, _]}]}, limits)
+       when is_binary(text),
+       do: value({:node_names, meta, [String.split(text)]}, limits)
+
+  defp value({:node_names, _, [[_ | _] = given]}, limits) do
+    names = Enum.map(given, &node_name/1)
+
+    if Enum.all?(names) and names == Enum.uniq(names) and length(names) <= limits.drillNodes.most and
+         match?([_], Enum.uniq_by(names, &String.contains?(&1, "."))),
+       do: names
   end
 
   defp value({:console_name, _, [name]}, _limits) when is_binary(name),
-    do: if(name =~ ~r/\A\w[\w-]{0,99}(@[\w.-]{1,100})?\z/, do: name)
+    do: if(node_name(name), do: name)
 
   defp value(_form, _limits), do: nil
+
+  defp duration(given, limits) do
+    ms = Syntax.milliseconds(given)
+    if within?(ms, limits.duration) and ms > 0, do: ms
+  end
+
+  defp node_name(name) when is_atom(name), do: node_name(Atom.to_string(name))
+
+  defp node_name(name) do
+    if is_binary(name) and name =~ ~r/\A\w[\w-]{0,99}(@[\w.-]{1,100})?\z/ do
+      if name =~ "@", do: name, else: name <> "@127.0.0.1"
+    end
+  end
+
+  defp expected(:steps, _), do: ~s(`steps` takes a `do` block, and optionally `timeout: "5m"`)
+  defp expected(:accept_unavailable, _), do: "`accept_unavailable` takes the reason, as a string"
+
+  defp expected(:node_names, limits) do
+    ~s(expected up to #{limits.drillNodes.most} different node names, such as ["one@127.0.0.1", ) <>
+      ~s("two@127.0.0.1"], with a dot in every host or in none)
+  end
 
   defp expected(key, _) when key in @code, do: "`#{key}` takes one expression or a `do` block"
   defp expected(:nodes, limits), do: number(:nodes, limits.drillNodes)
@@ -160,7 +208,7 @@ defmodule Netsplit.Drill.DrillFile do
   defp expected(:repeat, limits), do: number(:repeat, limits.repeat)
 
   defp expected(:settle, %{duration: %{most: ms}}),
-    do: ~s|`settle` takes a duration of up to #{div(ms, @unit_ms["h"])}h, such as "30s" or "2m"|
+    do: ~s|`settle` takes a duration of up to #{div(ms, :timer.hours(1))}h, such as "30s" or "2m"|
 
   defp expected(:unique_name, _), do: "`unique_name` takes one cluster-wide name"
 
@@ -182,6 +230,7 @@ defmodule Netsplit.Drill.DrillFile do
 
   defp expected(_key, _) do
     "expected nodes, split, scenarios, repeat, settle, console_name, setup, write, observe, " <>
+      "steps, node_names, accept_unavailable, " <>
       "from, keys, start, change, read, remove, at_most_one, always, eventually or unique_name"
   end
 

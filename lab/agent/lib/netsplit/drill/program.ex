@@ -6,7 +6,7 @@ defmodule Netsplit.Drill.Program do
   see its variables. With a setup, nothing else runs on a node before it has those closures.
   """
 
-  alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Text}
+  alias Netsplit.Drill.{Clock, Elements, Evaluation, Outline, Places, Script, Text}
   alias Netsplit.Source
 
   @module Netsplit.Drill.Expressions
@@ -21,7 +21,7 @@ defmodule Netsplit.Drill.Program do
     invariants = Enum.with_index(program[:invariants] || [], &Map.put(&1, :key, &2))
 
     parts =
-      for(key <- [:setup, :observe, :write], program[key], do: {key, program[key]}) ++
+      for(key <- [:setup, :observe, :write, :script], program[key], do: {key, program[key]}) ++
         for(invariant <- invariants, do: {invariant.key, invariant.expression}) ++
         for call <- program[:traffic] || [], do: {{:call, call.index}, call.expression}
 
@@ -29,6 +29,7 @@ defmodule Netsplit.Drill.Program do
     beam = if parts != [], do: build(@module, program[:prelude], parts, names)
     {expanded, helpers} = if beam, do: expanded(beam), else: {[], []}
     calls = Map.new(expanded, fn {key, code} -> {key, calls(code)} end)
+    if program[:script], do: check_script(expanded[:script], helpers, program.script)
     for {key, source} <- parts, call <- calls[key] || [], do: check(call, source)
     targets = Map.new(calls, fn {key, calls} -> {key, target(calls)} end)
     own = for {key, code} <- expanded, !targets[key], reaches_own?(code, helpers), do: key
@@ -85,8 +86,12 @@ defmodule Netsplit.Drill.Program do
       end
 
     case Source.compile(module, file) do
-      {:ok, modules} -> Keyword.fetch!(modules, name)
-      %{error: error, line: line} -> raise "#{at(path, line)}the drill does not compile: #{error}"
+      {:ok, modules} ->
+        Keyword.fetch!(modules, name)
+
+      %{error: error, line: line} ->
+        error = if quoted[:script], do: Script.Syntax.explain(error), else: error
+        raise "#{at(path, line)}the drill does not compile: #{error}"
     end
   end
 
@@ -127,8 +132,7 @@ defmodule Netsplit.Drill.Program do
     do: for({{:call, m, f, arity}, _} <- Outline.facts(code, 0), do: {m, f, arity})
 
   defp reaches_own?(code, helpers) do
-    names = for {name, _, _} <- Macro.prewalker(code), is_atom(name), do: name
-    {called, others} = Keyword.split(helpers, names)
+    {called, others} = split_called(code, helpers)
 
     Enum.any?(Outline.facts(code, 0), fn {fact, _line} -> own?(fact) end) or
       (called != [] and reaches_own?(Keyword.values(called), others))
@@ -139,6 +143,20 @@ defmodule Netsplit.Drill.Program do
   # One of the user's modules, or a name that their supervisor gives to a process.
   defp own?({:atom, atom}),
     do: Places.own?(atom) or (Places.listed?(atom) and not Code.ensure_loaded?(atom))
+
+  # A misspelt function, also in a helper, is refused at its own line rather than found by `on`.
+  defp check_script(code, helpers, source) do
+    for {{:call, module, name, arity}, line} <- Outline.facts(code, source.place.line),
+        do: check({module, name, arity}, put_in(source.place.line, line))
+
+    {called, others} = split_called(code, helpers)
+    if called != [], do: check_script(Keyword.values(called), others, source)
+  end
+
+  defp split_called(code, helpers) do
+    names = for {name, _, _} <- Macro.prewalker(code), is_atom(name), do: name
+    Keyword.split(helpers, names)
+  end
 
   # `and` and `or` may expand to operators of `:erlang`, which are not functions.
   defp check({module, name, arity}, source) do

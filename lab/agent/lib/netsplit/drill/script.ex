@@ -1,0 +1,206 @@
+defmodule Netsplit.Drill.Script do
+  @moduledoc """
+  Runs the `steps` of a drill. `lab/drill/script/protocol.ts` describes the requests.
+
+  The script has a VM of its own that is connected to no node, so no fault reaches it and no node
+  sees it. Each step is a command to the CLI, which also carries the closures of `on`.
+  """
+
+  alias Netsplit.Control
+  alias Netsplit.Drill.{Evaluation, Program, Text}
+  alias Netsplit.Drill.Script.{Ending, Remote, Syntax}
+
+  @type site :: %{line: pos_integer, text: String.t()}
+
+  @deadline {__MODULE__, :deadline}
+  @poll_ms 100
+  # Longer than the default timeout of `GenServer.call/2`.
+  @last_attempt_ms 6_000
+
+  @spec run(%{waitMs: pos_integer}) :: Ending.t()
+  def run(%{waitMs: wait_ms}) do
+    Application.load(:ex_unit)
+    Ending.start()
+    :persistent_term.put(__MODULE__, wait_ms)
+
+    case Evaluation.run(fn -> Ending.of(Program.part!(:script)) end, :infinity) do
+      {:ok, ending} -> ending
+      {:error, why} -> %{outcome: :invalid, text: "the script exited: #{why}"}
+    end
+  end
+
+  @spec reply(%{to: String.t(), reply: map}) :: nil
+  def reply(%{to: caller, reply: reply}) do
+    send(Remote.decode(caller), {__MODULE__, reply})
+    nil
+  end
+
+  @doc "Runs a step whose arguments are plain values."
+  @spec step(atom, [term], site) :: term
+  def step(name, [], site) when name in [:nodes, :running_nodes],
+    do: Enum.map(command(name, %{}, site), &String.to_atom/1)
+
+  def step(:node_name, [nodes], site) when is_list(nodes),
+    do: Enum.map(nodes, &step(:node_name, [&1], site))
+
+  def step(:node_name, [node], site),
+    do: String.to_atom(command(:node_name, %{node: name(node, site)}, site))
+
+  def step(:heal, [], site), do: fault(:heal, %{}, site)
+
+  def step(:cut, arguments, site) do
+    {options, sides} = Enum.split_with(arguments, &(&1 != [] and Keyword.keyword?(&1)))
+    sides = with [[first | _] = nested] when is_list(first) <- sides, do: nested
+
+    noticed =
+      case Enum.concat(options) do
+        [] -> true
+        [noticed: noticed?] when is_boolean(noticed?) -> noticed?
+        [silent: silent?] when is_boolean(silent?) -> not silent?
+        [noticed: nodes] -> names(nodes, site)
+        other -> refuse("`cut` has the option `noticed:`, not #{inspect(other)}.", site)
+      end
+
+    fault(:cut, %{sides: Enum.map(sides, &names(&1, site)), noticed: noticed}, site)
+  end
+
+  def step(:shift_clock, [nodes, offset], site),
+    do: fault(:shift_clock, %{nodes: names(nodes, site), byMs: duration(offset, site)}, site)
+
+  def step(name, [nodes], site), do: fault(name, %{nodes: names(nodes, site)}, site)
+
+  @doc "Returns what the function returns on the node, or raises, exits or throws as it does."
+  @spec on(term, function, term, site) :: term
+  def on(nodes, function, options, site) when is_list(nodes),
+    do: Enum.map(nodes, &on(&1, function, options, site))
+
+  def on(node, function, options, site) do
+    deadline = Process.get(@deadline)
+    timeout = timeout(options, site) || (deadline && max(deadline - now(), @last_attempt_ms))
+    call = %{node: name(node, site), closure: Remote.encode(function), timeoutMs: timeout}
+
+    case command(:on, Map.put(call, :isPoll, deadline != nil), site) do
+      %{down: why} ->
+        Ending.raise_as(Ending.invalid(why, site), :exit, {:nodedown, node}, [])
+
+      %{result: nil, failure: text} ->
+        Ending.raise_as(Ending.failed(text, [], site), :exit, {:timeout, node}, [])
+
+      %{result: result, failure: text} ->
+        case Remote.decode(result) do
+          {:ok, value} -> value
+          {kind, reason, stack} -> Ending.raise_remote(text, site, kind, reason, stack)
+        end
+    end
+  end
+
+  @doc "Returns the first truthy value of the condition. One that raises or exits is tried again."
+  @spec wait_until(function, term, site) :: term
+  def wait_until(condition, options, site) do
+    command(:wait_until, %{}, site)
+    timeout = timeout(options, site) || :persistent_term.get(__MODULE__)
+    outer = Process.put(@deadline, now() + timeout)
+
+    try do
+      held(poll(condition, timeout, site), site.line)
+    after
+      Process.put(@deadline, outer)
+    end
+  end
+
+  # Only an attempt that began after the deadline can fail the wait, however slow the machine is.
+  defp poll(condition, timeout, site) do
+    last? = now() >= Process.get(@deadline)
+
+    case attempt(condition) do
+      {:ok, value} ->
+        value
+
+      {:unmet, details} when last? ->
+        text = "`#{site.text}` is not true within #{timeout / 1000} s"
+        advice = "If it takes longer by design, give `wait_until` a `timeout:`."
+        ending = Ending.failed(text, details ++ [advice], site)
+        Ending.raise_as(ending, :error, RuntimeError.exception(text), [])
+
+      {:unmet, _details} ->
+        Process.sleep(@poll_ms)
+        poll(condition, timeout, site)
+    end
+  end
+
+  defp attempt(condition) do
+    value = Remote.evaluate(condition)
+    if value, do: {:ok, value}, else: {:unmet, ["last value: #{inspect(value)}"]}
+  catch
+    kind, reason ->
+      case Ending.describe(kind, reason, __STACKTRACE__) do
+        %{outcome: :failed, text: text, details: details} ->
+          {:unmet, ["last attempt: #{text}" | details]}
+
+        %{outcome: :invalid} ->
+          # `hd(leaders)` may work later. If it never does, the script is at fault.
+          if Ending.noted(reason) || now() >= Process.get(@deadline),
+            do: :erlang.raise(kind, reason, __STACKTRACE__),
+            else: {:unmet, []}
+      end
+  end
+
+  @doc "Reports that the assertion at this line was evaluated, and returns its value."
+  @spec held(value, pos_integer) :: value when value: term
+  def held(value, line) do
+    Control.emit(:script_asserted, line)
+    value
+  end
+
+  defp fault(name, fields, site) do
+    command(name, fields, site)
+    :ok
+  end
+
+  defp command(name, fields, site) do
+    unless :persistent_term.get(__MODULE__, nil),
+      do: refuse("`#{name}` works only in `steps`, and not inside `on`. Move it.", site)
+
+    command = fields |> Map.merge(site) |> Map.put(:step, name)
+    Control.emit(:script_command, %{from: Remote.encode(self()), command: command})
+
+    receive do
+      {__MODULE__, %{value: value}} -> value
+    end
+  end
+
+  defp names(nodes, site) when is_list(nodes), do: Enum.map(nodes, &name(&1, site))
+  defp names(%MapSet{} = nodes, site), do: names(Enum.sort(nodes), site)
+  defp names(node, site), do: [name(node, site)]
+
+  defp name(node, _site) when is_binary(node), do: node
+  defp name(node, _site) when is_atom(node) and node != nil, do: Atom.to_string(node)
+
+  defp name(other, site),
+    do: refuse("expected a node such as :a, got #{Text.shorten(Text.value(other))}.", site)
+
+  defp timeout([], _site), do: nil
+  defp timeout([{key, value}], site) when key in [:timeout, :within], do: timeout(value, site)
+
+  defp timeout(options, site) when is_list(options),
+    do: refuse("expected the option `timeout:`, got #{inspect(options)}.", site)
+
+  defp timeout(value, site) do
+    with ms when ms <= 0 <- duration(value, site),
+         do: refuse("a timeout must be positive, not #{inspect(value)}.", site)
+  end
+
+  defp duration(value, site) do
+    Syntax.milliseconds(value) ||
+      refuse(~s(expected milliseconds or a duration such as "30s", got #{inspect(value)}.), site)
+  end
+
+  # The CLI ends the script at this event, so a `rescue` cannot turn a wrong step into a pass.
+  @spec refuse(String.t(), site) :: no_return
+  defp refuse(text, site) do
+    Control.emit(:script_refused, Ending.invalid(text, site))
+    raise ArgumentError, text
+  end
+
+  defp now, do: System.monotonic_time(:millisecond)
+end

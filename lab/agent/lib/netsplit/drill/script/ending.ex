@@ -1,0 +1,116 @@
+defmodule Netsplit.Drill.Script.Ending do
+  @moduledoc """
+  Tells how a script ended. It has `failed` if the application did not do what the script expects,
+  and is `invalid` if the script itself is at fault.
+  """
+
+  alias Netsplit.Drill.{Script, Text}
+
+  @type t :: %{required(:outcome) => :finished | :failed | :invalid, optional(atom) => term}
+  @type kind :: :error | :exit | :throw
+
+  @spec start() :: atom
+  def start, do: :ets.new(__MODULE__, [:named_table, :public])
+
+  @spec of(function) :: t
+  def of(script) do
+    # A task whose node is killed in the middle of a call must not take the script with it.
+    Process.flag(:trap_exit, true)
+    script.()
+    {:messages, messages} = Process.info(self(), :messages)
+    tasks = for {:EXIT, _, reason} <- messages, crash?(reason), do: describe(:exit, reason, [])
+    List.first(tasks, %{outcome: :finished})
+  catch
+    kind, reason -> describe(kind, reason, __STACKTRACE__)
+  end
+
+  # An exit of a task is the script's to handle. An exception, such as an assertion, is not lost.
+  defp crash?(reason), do: match?({_error, [{_, _, _, _} | _]}, reason)
+
+  @spec failed(String.t(), [String.t()], map) :: t
+  def failed(text, details, site),
+    do: %{outcome: :failed, text: text, details: details, line: site.line}
+
+  @spec invalid(String.t(), map) :: t
+  def invalid(text, site), do: %{outcome: :invalid, text: text, line: site.line}
+
+  @doc "Raises the reason unchanged, so that a script can catch it. Uncaught, it means `ending`."
+  @spec raise_as(t, kind, term, Exception.stacktrace()) :: no_return
+  def raise_as(ending, kind, reason, stack) do
+    :ets.insert(__MODULE__, {reason, ending})
+    :erlang.raise(kind, reason, stack ++ [{__MODULE__, :raise_as, 4, []}])
+  end
+
+  @doc "Raises what the expression of an `on` raised on its node."
+  @spec raise_remote(String.t(), Script.site(), kind, term, Exception.stacktrace()) :: no_return
+  def raise_remote(text, site, kind, reason, stack) do
+    ending =
+      if is_struct(reason, ExUnit.AssertionError),
+        do: assertion(reason, %{line: line(stack) || site.line}),
+        else: failed(text, [], site)
+
+    raise_as(ending, kind, reason, stack)
+  end
+
+  @spec noted(term) :: t | nil
+  def noted(reason) do
+    case :ets.lookup(__MODULE__, reason) do
+      [{_, ending}] -> ending
+      [] -> nil
+    end
+  end
+
+  @spec describe(kind, term, Exception.stacktrace()) :: t
+  def describe(kind, reason, stack),
+    do: noted(reason) || classify(kind, reason, stack, %{line: line(stack)})
+
+  defp classify(:exit, {reason, {module, _, _}}, stack, _site)
+       when module in [Task, Task.Supervised] and reason != :timeout,
+       do: describe(:exit, reason, stack)
+
+  defp classify(:exit, {reason, [{_, _, _, _} | _] = inner}, stack, _site),
+    do: describe(:error, reason, inner ++ stack)
+
+  defp classify(:error, %ExUnit.AssertionError{} = error, _, site), do: assertion(error, site)
+
+  defp classify(:error, {:badmatch, value}, [{Netsplit.Drill.Expressions, _, _, _} | _], site),
+    do: failed("the pattern does not match #{show(value)}", ["right: #{show(value)}"], site)
+
+  defp classify(kind, reason, stack, site) do
+    advice = "Correct the script; only code inside `on` runs on a node."
+    invalid("#{Text.failure(kind, reason, stack)}. #{advice}", site)
+  end
+
+  @doc "Adds the values of an assertion's variables to its error, a line each."
+  @spec with_variables(Exception.t(), keyword) :: Exception.t()
+  def with_variables(error, variables) do
+    lines = for {name, value} <- variables, !is_function(value), do: "\n#{name} = #{show(value)}"
+    %{error | message: Enum.join([error.message | lines])}
+  end
+
+  defp assertion(error, site) do
+    absent = ExUnit.AssertionError.no_value()
+    [summary | more] = error.message |> to_string() |> String.split("\n")
+    code = if error.expr != absent, do: "`#{Text.one_line(Macro.to_string(error.expr))}`"
+    # In a match, `left` is the syntax tree of the pattern.
+    left = if is_atom(error.context), do: error.left, else: absent
+    arguments = if is_list(error.args), do: Enum.map(error.args, &{:argument, &1}), else: []
+
+    values =
+      for {name, value} <- [left: left, right: error.right] ++ arguments,
+          value != absent,
+          do: "#{name}: #{show(value)}"
+
+    lines = for line <- [summary | values] ++ more, line != "", do: Text.shorten(line)
+    failed(code || Text.shorten(summary), lines, site)
+  end
+
+  defp show(value), do: Text.shorten(Text.value(value))
+
+  defp line(stack) do
+    Enum.find_value(stack, fn
+      {Netsplit.Drill.Expressions, _, _, location} -> location[:line]
+      _other -> nil
+    end)
+  end
+end

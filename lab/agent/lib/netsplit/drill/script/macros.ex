@@ -1,0 +1,102 @@
+defmodule Netsplit.Drill.Script.Macros do
+  @moduledoc "The steps and assertions that a drill file imports. As macros, they know their line."
+
+  alias Netsplit.Drill.{Script, Text}
+
+  @steps [nodes: 0, running_nodes: 0, node_name: 1, heal: 0, shift_clock: 2] ++
+           [kill: 1, stop: 1, restart: 1, freeze: 1, thaw: 1] ++
+           for(arity <- 1..10, do: {:cut, arity})
+
+  @assertions [assert: 1..2, refute: 1..2, flunk: 0..1, assert_raise: 2..3] ++
+                [assert_in_delta: 3..4, refute_in_delta: 3..4] ++
+                [assert_receive: 1..3, refute_receive: 1..3] ++
+                [assert_received: 1..2, refute_received: 1..2] ++
+                [catch_exit: 1..1, catch_error: 1..1, catch_throw: 1..1]
+
+  for {name, arity} <- @steps, arguments = Macro.generate_arguments(arity, __MODULE__) do
+    defmacro unquote(name)(unquote_splicing(arguments)),
+      do: step(unquote(name), unquote(arguments), __CALLER__)
+  end
+
+  for {name, arities} <- @assertions,
+      arity <- arities,
+      arguments = Macro.generate_arguments(arity, __MODULE__) do
+    defmacro unquote(name)(unquote_splicing(arguments)),
+      do: assertion(unquote(name), unquote(arguments), __CALLER__)
+  end
+
+  defmacro on(nodes, code, options \\ []) do
+    arguments = deferred(code, options, __CALLER__)
+    quote(do: Script.on(unquote(nodes), unquote_splicing(arguments)))
+  end
+
+  defmacro wait_until(code, options \\ []) do
+    if is_atom(code) and not is_boolean(code),
+      do: refuse("`wait_until` takes a condition: wait_until(on(:a, …))", __CALLER__)
+
+    quote(do: Script.wait_until(unquote_splicing(deferred(code, options, __CALLER__))))
+  end
+
+  @spec refuse(String.t(), Macro.Env.t()) :: no_return
+  defp refuse(text, caller),
+    do: raise(CompileError, description: text, file: caller.file, line: caller.line)
+
+  # The closure, the options and the site of a step that takes an expression or a `do` block.
+  defp deferred(first, second, caller) do
+    {code, options} =
+      cond do
+        block?(second) -> {body(second), first}
+        block?(first) -> {body(first), Keyword.drop(first, [:do, :rescue, :catch, :else, :after])}
+        true -> {first, second}
+      end
+
+    [quote(do: fn -> unquote(code) end), options, site(code, caller)]
+  end
+
+  defp block?(code), do: Keyword.keyword?(code) and Keyword.has_key?(code, :do)
+
+  defp body(block) do
+    case Keyword.take(block, [:do, :rescue, :catch, :else, :after]) do
+      [do: code] -> code
+      clauses -> {:try, [], [clauses]}
+    end
+  end
+
+  defp step(name, arguments, caller) do
+    site = site({name, [], arguments}, caller)
+    quote(do: Script.step(unquote(name), unquote(arguments), unquote(site)))
+  end
+
+  defp site({:fn, _, [{:->, _, [[], code]}]}, caller), do: site(code, caller)
+
+  defp site(code, caller) do
+    text = Enum.map_join(Netsplit.Source.forms(code), "; ", &Macro.to_string/1)
+    Macro.escape(%{line: caller.line, text: Text.one_line(text)})
+  end
+
+  defp assertion(name, arguments, caller) do
+    call = {{:., [], [ExUnit.Assertions, name]}, [line: caller.line], arguments}
+    parts = Enum.to_list(Macro.prewalker(arguments))
+
+    variables =
+      for {name, _, nil} <- parts, Macro.Env.has_var?(caller, {name, nil}), uniq: true do
+        {name, Macro.var(name, nil)}
+      end
+
+    # A `try` would hide the variables that a pattern binds.
+    binds? = name not in [:assert, :refute] or Enum.any?(parts, &match?({:=, _, _}, &1))
+    call = if binds?, do: call, else: showing(variables, call)
+    quote(do: Script.held(unquote(call), unquote(caller.line)))
+  end
+
+  defp showing(variables, call) do
+    quote do
+      try do
+        unquote(call)
+      rescue
+        error in ExUnit.AssertionError ->
+          reraise Script.Ending.with_variables(error, unquote(variables)), __STACKTRACE__
+      end
+    end
+  end
+end

@@ -1,0 +1,48 @@
+defmodule Netsplit.Drill.Script.Remote do
+  @moduledoc "Runs the closure of an `on` on a node of the cluster."
+
+  alias Netsplit.Drill.{Evaluation, Places, Text}
+
+  @spec call(%{closure: String.t()}) :: map
+  def call(%{closure: closure}) do
+    caller = self()
+    {pid, monitor} = Evaluation.start(fn -> attempt(closure) end, fn -> linger(caller) end)
+
+    receive do
+      {^pid, {:ok, result}} -> describe(result)
+      {:DOWN, ^monitor, _, _, reason} -> describe({:exit, reason, []})
+    end
+  end
+
+  @doc "Calls a closure around the user's expression, which may itself be `fn -> … end`."
+  @spec evaluate(function) :: term
+  def evaluate(closure), do: with(inner when is_function(inner, 0) <- closure.(), do: inner.())
+
+  @spec encode(term) :: String.t()
+  def encode(term), do: Base.encode64(:erlang.term_to_binary(term))
+
+  @spec decode(String.t()) :: term
+  def decode(text), do: :erlang.binary_to_term(Base.decode64!(text))
+
+  defp attempt(closure) do
+    {:ok, evaluate(decode(closure))}
+  catch
+    kind, reason -> {kind, reason, __STACKTRACE__}
+  end
+
+  defp describe({:ok, value} = result),
+    do: %{outcome: :returned, answer: Text.shorten(Text.value(value)), result: encode(result)}
+
+  defp describe({kind, reason, stack} = result) do
+    reply = %{outcome: :raised, answer: Text.failure(kind, reason, stack), result: encode(result)}
+    Places.put(reply, :origin, Places.frame(stack))
+  end
+
+  # Linked processes, locks, registrations and tables would end with this process.
+  defp linger(caller) do
+    Process.flag(:trap_exit, true)
+    [links: links, monitored_by: monitors] = Process.info(self(), [:links, :monitored_by])
+    owns_table? = Enum.any?(:ets.all(), &(:ets.info(&1, :owner) == self()))
+    if owns_table? or links != [] or monitors -- [caller] != [], do: Process.sleep(:infinity)
+  end
+end

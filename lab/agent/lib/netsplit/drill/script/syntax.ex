@@ -1,0 +1,126 @@
+defmodule Netsplit.Drill.Script.Syntax do
+  @moduledoc "Reads the `steps` of a drill file, without running any of it."
+
+  alias Netsplit.Drill.Script
+  alias Netsplit.Source
+
+  @unit_ms %{"ms" => 1, "s" => 1_000, "m" => 60_000, "h" => 3_600_000}
+  @named_ms [millisecond: 1, second: 1_000, minute: 60_000, hour: 3_600_000, day: 86_400_000]
+  @take_nodes [:cut, :on, :kill, :stop, :restart, :freeze, :thaw, :shift_clock, :node_name]
+
+  @spec read(Macro.t(), pos_integer) :: map
+  def read(body, line) do
+    code = Macro.postwalk({:__block__, [], Source.forms(body)}, &statements/1)
+    # A last call in tail position would leave no line in a stack trace.
+    source = Source.source({:__block__, [], [code, :ok]}, line)
+    %{expression: %{source | text: "steps", line: line}}
+  end
+
+  defp statements({:__block__, meta, forms}),
+    do: {:__block__, meta, Enum.map(forms, &statement/1)}
+
+  defp statements({:do, {:=, _, _} = form}), do: {:do, statement(form)}
+  defp statements(other), do: other
+
+  defp statement({:heal, meta, nil}), do: {:heal, meta, []}
+
+  # `:ok = on(…)` fails as an assertion does, so it counts as one.
+  defp statement({:=, meta, [pattern, _]} = match) do
+    expects? = &(is_atom(&1) or is_number(&1) or is_binary(&1) or match?({:^, _, _}, &1))
+
+    if Enum.any?(Macro.prewalker(pattern), expects?),
+      do: quote(do: Script.held(unquote(match), unquote(meta[:line]))),
+      else: match
+  end
+
+  defp statement(other), do: other
+
+  @doc "Imports the steps into a parsed file that has a script, and lists the nodes that each names."
+  @spec link(map) :: map
+  def link(%{prelude: prelude, blocks: drills} = file) do
+    if Enum.any?(drills, & &1[:steps]) do
+      forms = prelude |> Source.quoted("") |> Source.forms() |> Enum.reject(&imports_ex_unit?/1)
+      own = Enum.flat_map(forms, &defined/1)
+
+      code =
+        quote do
+          require ExUnit.Assertions
+          import Script.Macros, except: unquote(Enum.uniq(own)), warn: false
+          unquote_splicing(forms)
+        end
+
+      prelude = %{prelude | quoted: Source.source(code, 1).quoted}
+      %{prelude: prelude, blocks: Enum.map(drills, &with_needs(&1, forms))}
+    else
+      file
+    end
+  end
+
+  def link(error), do: error
+
+  defp imports_ex_unit?(form),
+    do: match?({:import, _, [{:__aliases__, _, [:ExUnit, :Assertions]} | _]}, form)
+
+  defp defined({kind, meta, [{:when, _, [head | _]} | _]}), do: defined({kind, meta, [head]})
+
+  defp defined({kind, _, [{name, _, parameters} | _]}) when kind in [:def, :defp] do
+    parameters = List.wrap(parameters)
+    required = Enum.count(parameters, &(not match?({:\\, _, _}, &1)))
+    for arity <- required..length(parameters), do: {name, arity}
+  end
+
+  defp defined(_form), do: []
+
+  defp with_needs(%{steps: %{expression: source}} = drill, prelude) do
+    own = prelude |> Enum.flat_map(&defined/1) |> Keyword.keys()
+    code = Macro.prewalk(Source.quoted(source, ""), &unpipe/1)
+
+    mentions =
+      for {name, meta, [first | _] = arguments} when name in @take_nodes <- Macro.prewalker(code),
+          name not in own,
+          node when is_atom(node) <- List.flatten(if name == :cut, do: arguments, else: [first]),
+          do: %{node: Atom.to_string(node), line: meta[:line]}
+
+    clock? = Enum.any?(Macro.prewalker([code, prelude]), &match?({:shift_clock, _, _}, &1))
+    %{drill | steps: Map.merge(drill.steps, %{mentions: mentions, shiftsClock: clock?})}
+  end
+
+  defp with_needs(drill, _prelude), do: drill
+
+  defp unpipe({:|>, _, [first, {name, meta, rest}]}) when is_list(rest),
+    do: {name, meta, [first | rest]}
+
+  defp unpipe(other), do: other
+
+  @doc "Rewords the compiler's error for a local call that nothing defines."
+  @spec explain(String.t()) :: String.t()
+  def explain(error) do
+    case Regex.run(~r/^undefined function (\S+)/, error) do
+      [_, function] ->
+        "#{function} is neither a step nor a function of this file. The steps are on, cut, " <>
+          "heal, kill, stop, restart, freeze, thaw, shift_clock and wait_until."
+
+      nil ->
+        error
+    end
+  end
+
+  @doc ~s(Reads `1_500`, `"-90s"` or `[minutes: 2]`. Returns nil for anything else.)
+  @spec milliseconds(term) :: integer | nil
+  def milliseconds(ms) when is_integer(ms) and abs(ms) < 1.0e15, do: ms
+
+  def milliseconds(text) when is_binary(text) do
+    if text =~ ~r/\A[+-]?\d{1,9}(\.\d{1,9})?(ms|s|m|h)\z/ do
+      {number, unit} = Float.parse(text)
+      ceil(number * @unit_ms[unit])
+    end
+  end
+
+  def milliseconds([{unit, count}]) when is_integer(count) do
+    Enum.find_value(@named_ms, fn {name, ms} ->
+      if unit in [name, :"#{name}s"], do: milliseconds(count * ms)
+    end)
+  end
+
+  def milliseconds(_other), do: nil
+end

@@ -1,0 +1,18 @@
+/** The script of a drill file: its own faults, calls and assertions. */
+import { Session } from '../script/session';
+import type { Scenario } from './scenario';
+
+export const steps: Scenario = {
+  seconds: 10,
+  async run(stage) {
+    const { script, invariants, expressions, calls } = stage.history.drill;
+    if (!script) throw new Error('The drill has no script.');
+    const session = new Session(stage, script);
+    if ((await session.run()) !== 'finished') return stage.abandon();
+    await session.faults.finish();
+    // A script may rightly end without a leader or a quorum, so recovery is judged only if the drill asks about it.
+    if (stage.isDamaged || !(expressions.observe || calls || invariants.some(({ kind }) => kind === 'eventually'))) return;
+    await session.faults.recover();
+    await stage.settle();
+  },
+};

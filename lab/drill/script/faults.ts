@@ -1,0 +1,163 @@
+/** Carries out the faults of a script, one at a time. */
+import type { Label } from '../../history/drill';
+import { shiftClock } from '../agent';
+import { isAlive } from '../member';
+import { untilSteady } from '../partition';
+import { silenceMs } from '../scenarios/scenario';
+import type { Stage } from '../stage';
+import { Network } from './network';
+import { labelNamed, StepError } from './nodes';
+import type { Fault } from './protocol';
+
+export class Faults {
+  readonly #labels: readonly Label[];
+  readonly #network: Network;
+  readonly #clockOffsets = new Map<Label, number>();
+  /** For each frozen node, the timer after which the others drop it. */
+  readonly #frozen = new Map<Label, NodeJS.Timeout>();
+  #queue: Promise<void> = Promise.resolve();
+
+  constructor(
+    private readonly stage: Stage,
+    private readonly names: ReadonlyMap<Label, string>,
+  ) {
+    this.#labels = [...names.keys()];
+    this.#network = new Network(stage, this.#labels);
+  }
+
+  inject(fault: Fault): Promise<void> {
+    this.#queue = this.#queue.then(() => this.#inject(fault));
+    return this.#queue;
+  }
+
+  /** Gives the invariants time to see the state that the script has left. */
+  async finish(): Promise<void> {
+    await this.#queue;
+    await this.#watchInvariants();
+  }
+
+  /** Ends the faults, for the checks that need a connected cluster. A restart could hide a loss, so a majority runs on without the dead. */
+  async recover(): Promise<void> {
+    const { cluster, history } = this.stage;
+    await this.#thaw([...this.#frozen.keys()]);
+    for (const [label, offsetMs] of this.#clockOffsets) if (offsetMs !== 0) await this.#shiftClock(label, 0);
+    await this.#network.heal();
+    const down = this.#labels.filter((label) => !cluster.up.includes(label));
+    // Acknowledged writes may be on the disk of a dead node.
+    if (down.length >= cluster.up.length || history.drill.expressions.write) await this.#restart(down);
+  }
+
+  async #inject(fault: Fault): Promise<void> {
+    const labelsOf = (nodes: readonly string[]) => nodes.map((node) => labelNamed(node, this.names));
+    if (fault.step === 'cut' || fault.step === 'heal') {
+      if (this.#network.isCut) await this.#watchInvariants();
+      if (fault.step === 'heal') return this.#network.heal();
+      // The holder, who notices last, may have changed with the script's last call.
+      if (this.stage.history.drill.invariants.length > 0) await this.stage.watch.now();
+      return this.#network.cut(fault.sides.map(labelsOf), fault.noticed === true ? this.#labels : labelsOf(fault.noticed || []));
+    }
+    const labels = [...new Set(labelsOf(fault.nodes))];
+    if (labels.length === 0) throw new StepError(`\`${fault.step}\` got an empty list, so there would be no fault. Give it a node.`);
+    await this.#watchInvariants();
+    switch (fault.step) {
+      case 'kill':
+      case 'stop':
+        this.#expect(labels, fault.step === 'kill' ? ['up', 'frozen'] : ['up'], fault.step);
+        await Promise.all(labels.map((label) => this.#end(label, fault.step === 'stop')));
+        return this.#network.untilNoticed();
+      case 'restart':
+        return this.#restart(labels);
+      case 'freeze':
+        this.#expect(labels, ['up'], fault.step);
+        return this.#freeze(labels);
+      case 'thaw':
+        this.#expect(labels, ['frozen'], fault.step);
+        return this.#thaw(labels);
+      case 'shift_clock':
+        this.#expect(labels, ['up'], fault.step);
+        for (const label of labels) await this.#shiftClock(label, fault.byMs);
+    }
+  }
+
+  /** The next fault could end a violation before any look has seen it. */
+  async #watchInvariants(): Promise<void> {
+    if (this.stage.history.drill.invariants.some(({ kind }) => kind === 'always')) await this.stage.watch.now();
+    await untilSteady(this.stage);
+  }
+
+  #expect(labels: readonly Label[], states: readonly string[], step: string): void {
+    for (const label of labels) {
+      const { state } = this.stage.cluster.member(label);
+      if (!states.includes(state))
+        throw new StepError(`\`${step}\` needs a node that is ${states.join(' or ')}, but :${label} is ${state}.`);
+    }
+  }
+
+  async #end(label: Label, isGraceful: boolean): Promise<void> {
+    const { cluster } = this.stage;
+    this.stage.step(`${label} ${isGraceful ? 'stops gracefully' : 'is killed'}`);
+    const ended = isGraceful ? cluster.stop(label) : cluster.kill(label);
+    // `kill` first asks the VM for its programs, which a frozen one cannot answer.
+    if (this.#frozen.has(label)) cluster.member(label).node.vm.signal('SIGKILL');
+    await ended;
+    this.#forgetFreeze(label);
+  }
+
+  /** All nodes start before any is awaited, since a boot may wait for a quorum. */
+  async #restart(labels: readonly Label[]): Promise<void> {
+    const { cluster, traits } = this.stage;
+    const alive = labels.filter((label) => isAlive(cluster.member(label)));
+    await Promise.all(alive.map((label) => this.#end(label, !this.#frozen.has(label))));
+    // `:global` on a new node would wait for a frozen peer.
+    for (const label of this.#frozen.keys()) this.#network.drop(label);
+    await cluster.load(labels);
+    for (const [index, label] of labels.entries()) {
+      if (index > 0) await cluster.sleep(traits.bootGapMs);
+      const offsetMs = this.#clockOffsets.get(label);
+      if (offsetMs) await cluster.race(cluster.member(label).node.call(shiftClock, { offsetMs }));
+      this.stage.step(`${label} restarts`);
+      await cluster.start([label]);
+    }
+    await cluster.booted();
+    const failed = labels.find((label) => !cluster.up.includes(label));
+    if (failed) throw new StepError(`:${failed} did not start again.`);
+    await this.#network.untilJoined();
+    await cluster.sleep(traits.warmUpMs);
+  }
+
+  async #freeze(labels: readonly Label[]): Promise<void> {
+    const { cluster, watch } = this.stage;
+    // No look is then waiting for the node.
+    await watch.now();
+    for (const label of labels) {
+      this.stage.step(`${label} is frozen`);
+      cluster.setFrozen(label, true);
+      this.#frozen.set(label, setTimeout(() => cluster.signal.aborted || this.#network.drop(label), silenceMs).unref());
+    }
+  }
+
+  async #thaw(labels: readonly Label[]): Promise<void> {
+    for (const label of labels) {
+      this.stage.step(`${label} wakes up`);
+      clearTimeout(this.#frozen.get(label));
+      this.stage.cluster.setFrozen(label, false);
+    }
+    await this.#watchInvariants();
+    for (const label of labels) this.#forgetFreeze(label);
+  }
+
+  #forgetFreeze(label: Label): void {
+    clearTimeout(this.#frozen.get(label));
+    this.#frozen.delete(label);
+    this.#network.readmit(label);
+  }
+
+  /** Shifts add up, and a shift by 0 corrects the clock. */
+  async #shiftClock(label: Label, byMs: number): Promise<void> {
+    const offsetMs = byMs === 0 ? 0 : (this.#clockOffsets.get(label) ?? 0) + byMs;
+    const jump = `jumps ${Math.abs(byMs) / 1000} s ${byMs > 0 ? 'ahead' : 'back'}`;
+    this.stage.step(`the clock of ${label} ${offsetMs === 0 ? 'is corrected' : jump}`);
+    this.#clockOffsets.set(label, offsetMs);
+    await this.stage.cluster.shiftClock(label, offsetMs);
+  }
+}

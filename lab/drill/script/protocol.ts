@@ -1,0 +1,39 @@
+/** The messages between the CLI and the VM that runs a script. Nodes are named as the script wrote them. */
+import type { ScriptCall, ScriptEnd } from '../../history/script';
+import { event, request } from '../../nodes/protocol';
+
+export type Fault =
+  | { readonly step: 'cut'; readonly sides: readonly (readonly string[])[]; readonly noticed: boolean | readonly string[] }
+  | { readonly step: 'heal' }
+  | { readonly step: 'kill' | 'stop' | 'restart' | 'freeze' | 'thaw'; readonly nodes: readonly string[] }
+  | { readonly step: 'shift_clock'; readonly nodes: readonly string[]; readonly byMs: number };
+
+export type Command = { readonly line: number; readonly text: string } & (
+  | Fault
+  | { readonly step: 'nodes' | 'running_nodes' | 'wait_until' }
+  | { readonly step: 'node_name'; readonly node: string }
+  | { readonly step: 'on'; readonly node: string; readonly closure: string; readonly timeoutMs: number | null; readonly isPoll: boolean }
+);
+
+export interface Ending extends Pick<ScriptEnd, 'outcome'>, Partial<Pick<ScriptEnd, 'text' | 'details'>> {
+  readonly line?: number | null | undefined;
+}
+
+export interface CallResult extends Pick<ScriptCall, 'outcome' | 'answer' | 'origin'> {
+  /** The value or the exception, encoded for the script. */
+  readonly result: string | null;
+}
+
+/** The reply to an `on`. `down` and `failure` are reported if the script does not catch what follows from them. */
+export type CallReply = { readonly down: string } | { readonly result: string | null; readonly failure: string };
+
+/** Returns when the script has ended. `waitMs` is the default timeout of `wait_until`. */
+export const run = request<{ waitMs: number }, Ending>('Netsplit.Drill.Script', 'run');
+export const reply = request<{ to: string; reply: { value: unknown } }, null>('Netsplit.Drill.Script', 'reply');
+export const callClosure = request<{ closure: string }, CallResult>('Netsplit.Drill.Script.Remote', 'call');
+
+/** The process `from` waits for a `reply`. */
+export const commanded = event<{ from: string; command: Command }>('script_command');
+/** The line of an assertion that held. Like `refused`, it comes from a node if it is inside an `on`. */
+export const asserted = event<number>('script_asserted');
+export const refused = event<Ending>('script_refused');

@@ -1,0 +1,33 @@
+/** What the `steps` of a drill did, as events of its timeline. */
+import type { Place } from './place';
+
+/** The VM that runs the script. It is no member of the cluster. */
+export const scriptLabel = 'script';
+
+/** An `on` that began at `since`. Inside `wait_until`, only a new answer is recorded. */
+export interface ScriptCall {
+  readonly type: 'script-call';
+  readonly since: number;
+  readonly node: string;
+  /** The expression, and its line in the drill file. */
+  readonly text: string;
+  readonly place: Place;
+  readonly outcome: 'returned' | 'raised' | 'unanswered';
+  /** The value, the error, or why there is neither. */
+  readonly answer: string;
+  /** Where it raised in the user's code. */
+  readonly origin?: Place;
+}
+
+export interface ScriptEnd {
+  readonly type: 'script-end';
+  /** `failed` is a finding. An `invalid` script has a mistake or ran out of time, which says nothing about the application. */
+  readonly outcome: 'finished' | 'failed' | 'invalid';
+  readonly place: Place;
+  /** What failed, or why the script is invalid. */
+  readonly text: string;
+  /** The values of a failed assertion. */
+  readonly details: readonly string[];
+  /** How many lines have an assertion or a `wait_until` that held. */
+  readonly assertions: number;
+}
