@@ -33,6 +33,17 @@ const tryLock = '"SELECT pg_try_advisory_lock(1)"';
 const guarded: readonly (readonly [name: string, guard: string, body: string, other?: string])[] = [
   ['a comparison', majority, when(majority)],
   ['a predicate of any name', majority, when('fine?()', `defp fine?, do: ${majority}`)],
+  [
+    'replies to a multicall',
+    'length(up) >= 2',
+    when('fine?()', 'defp fine? do\n{up, _} = GenServer.multi_call(@all, V, :ping, 500)\nlength(up) >= 2\nend'),
+  ],
+  [
+    'replies to single calls',
+    'n >= @needed',
+    when('fine?()', 'defp fine? do\nn = Enum.count(@all, &(:rpc.call(&1, V, :ping, [], 500) == :pong))\nn >= @needed\nend'),
+  ],
+  ['the process dictionary', majority, when('Process.get(:fine)', `def refresh, do: Process.put(:fine, ${majority})`)],
   ['a predicate that branches', 'fine()', when('fine() == :ok', `defp fine, do: if(${majority}, do: :ok, else: :error)`)],
   ['another module', majority, when('Other.fine?()'), `def fine?, do: ${majority}`],
   ['an import', majority, `import Other, only: [fine?: 0]\n${when('fine?()')}`, `def fine?, do: ${majority}`],
@@ -183,4 +194,10 @@ test('what a state machine does as the leader is no takeover', () => {
     `def ${state}(:info, :election_timeout, data) do\nsend_append_entries(data)\n{:next_state, :leader, data}\nend\ndefp send_append_entries(data), do: data`;
   assert.deepEqual(judge(onTimeout('leader'), '').reported, []);
   assert.deepEqual(judge(onTimeout('follower'), '').reported, ['election-without-quorum']);
+});
+
+test('the length of one reply, and a majority stored under another key, guard nothing', () => {
+  const otherKey = when('Process.get(:ready)', `def refresh, do: Process.put(:fine, ${majority})`);
+  for (const body of [when('length(:rpc.call(@peer, Jobs, :all, [], 500)) >= 2'), otherKey])
+    assert.deepEqual(judge(body, '').reported, ['election-without-quorum']);
 });

@@ -367,7 +367,7 @@ test('a cluster size that is guessed from a name is a tab stop, and the caveat s
   const guessed = suggestionWith('@members [:ann, :bob]');
   assert.match(guessed?.caveat ?? '', /^Check that `members` covers all nodes/);
   assert.ok(guessed?.edits.some(({ newText }) => newText.includes(tabStop('length(@members)'))));
-  assert.equal(suggestionWith('@cluster_size 3')?.title, 'Lead only while a majority is visible');
+  assert.equal(suggestionWith('@cluster_size 3')?.title, 'Lead only while a majority replies');
 });
 
 test('a standby gets the tie-break first', () => {
@@ -498,3 +498,14 @@ for (const peers of [
     assert.deepEqual(titlesFor(moduleOf(`use GenServer\n${takesOver}\ndef peers, do: ${peers}`, '')), []);
   });
 }
+
+test('a role that only node events update gets a timer, unless that would repeat an effect', () => {
+  const onEvent = (effect: string): string => `def handle_info({event, peer}, state) when event in [:nodeup, :nodedown] do
+    ${effect}
+    {:noreply, %{state | leader?: node() == Enum.min([node() | Node.list()])}}
+  end`;
+  const { text, left } = cured('%{leader?: false}', onEvent('Logger.info("#{peer} came or went")'));
+  assert.match(text, /:check_leader, 500\)\s+\{:noreply, %\{state \| leader\?: .* and quorum\?\(\)/);
+  assert.deepEqual(left, []);
+  assert.deepEqual(titlesFor(moduleOf(`use GenServer\ndef init(s), do: {:ok, s}\n${onEvent('Jobs.rebalance()')}`, '')), []);
+});

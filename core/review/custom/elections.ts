@@ -25,7 +25,7 @@ export const visibleElection: PartKind = {
     heal: 'The nodes agree again when they next choose from the same list. What two leaders did remains.',
   },
   glance: ['Chooses a leader', 'Chooses its own leader', 'Conflicting work remains'],
-  needs: ['A majority of the configured nodes, checked before the leader acts.'],
+  needs: ['Replies from a majority of the configured nodes, checked before the leader acts.'],
   alternatives: singleHolders,
 };
 

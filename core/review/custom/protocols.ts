@@ -26,7 +26,7 @@ const election: PartKind = {
     heal: 'This code must make one leader step down.',
   },
   glance: ['Can elect a leader', 'Stops only if this code requires a majority', 'Up to this code'],
-  needs: ['A majority of the configured nodes, checked before the leader acts.'],
+  needs: ['Replies from a majority of the configured nodes, checked before the leader acts.'],
   alternatives: singleHolders,
 };
 

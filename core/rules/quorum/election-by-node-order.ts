@@ -85,7 +85,7 @@ export default {
 } satisfies Rule;
 
 const message =
-  'Leader picked from the visible nodes: each side of a partition picks its own. Require a majority of the configured nodes, or elect by consensus.';
+  'Leader picked from the visible nodes: each side of a partition picks its own. Require replies from a majority of all nodes, or use consensus.';
 
 /** Then `election-without-quorum` reports the election, with the same remedy. */
 const decidesTakeover = (file: FileFacts, e: Expr): boolean =>

@@ -37,7 +37,7 @@ export default {
         range: registration.range,
         cause: electionOf(file, claim),
         silencedBy: guardOfClaim(besides, claim) ?? guardOfRole(besides, module) ?? loopbackClusterOf(project),
-        message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only with a majority of the configured nodes, or use consensus.'}`,
+        message: `Leader elected by a \`:global\` name: each side of a partition registers its own. ${isPair ? 'A majority of two replicas needs both: use a lease, or run three.' : 'Lead only while a majority of all nodes replies, or use consensus.'}`,
         // With its own resolver, a pair has chosen to go on alone and to settle it afterwards.
         ...(isPair && registration.args.length > 2 && { severity: 'info' }),
         suggestions: () => nameRaceSuggestions(file, race, project),
@@ -61,7 +61,7 @@ export default {
         cause: electionOf(file, claim),
         silencedBy: guardOfTakeover(scope, takeover) ?? loopbackClusterOf(project),
         message:
-          'Leader election without a quorum check: a partition can produce two leaders. Require a majority of the configured nodes, a lease or consensus.',
+          'Leader election without a quorum check: a partition can produce two leaders. Require replies from a majority of all nodes, a lease or consensus.',
         related: [{ message: 'This node makes itself the leader.', range: site.range }],
         suggestions: () => takeoverSuggestions(file, takeover, project),
       };
@@ -73,7 +73,7 @@ export default {
         range: nodes.range,
         silencedBy: guardOfValue(scope, nodes) ?? firstFound(claims, (claim) => guardOfClaim(scope, claim)) ?? loopbackClusterOf(project),
         message:
-          'Election among the visible nodes: each side of a partition elects its own leader. Require a majority of the configured nodes, or use consensus.',
+          'Election among the visible nodes: each side of a partition elects its own leader. Require replies from a majority of all nodes, or use consensus.',
       };
     }
   },

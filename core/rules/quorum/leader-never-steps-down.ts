@@ -17,7 +17,7 @@ export default {
   hasSuggestions: true,
   triggers: {
     parts: ['lead', 'master', 'primary', 'coordinator', 'standby', 'failover'],
-    pattern: /quor(?:um|ate)|majority|Node\.(?:list|ping)|:erlang\.nodes/,
+    pattern: /quor(?:um|ate)|majority|Node\.(?:list|ping)|:erlang\.nodes|multi_?call|rpc\.call/,
   },
 
   *check(file, { project }) {
@@ -36,7 +36,7 @@ export default {
         ...(!resignation && watcherOf(scope, ['some process']) && { severity: 'info' }),
         range: first.check.range,
         message:
-          'Leader never steps down: the quorum is checked only at takeover, so a cut-off leader goes on beside the new one. Check it while leading, too.',
+          'Leader never steps down: the quorum is checked only at takeover, so a cut-off leader goes on beside the new one. Count replies on a timer, too.',
         related: [{ message: 'This node makes itself the leader.', range: first.claim.range }],
         suggestions: () => stepDownSuggestions(file, gates, project),
       };

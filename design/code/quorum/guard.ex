@@ -1,12 +1,14 @@
 defmodule MyApp.Thing do
   @moduledoc """
-  Checks whether this node sees a majority of the configured nodes, and runs work only if it does.
+  Checks whether a majority of the configured nodes replies, and runs work only if it does.
 
       MyApp.Thing.run(fn -> elect_leader() end)
 
   The cluster size comes from configuration, never from `Node.list/0`, which would give each side
-  of a partition its own majority. This is a guard, not consensus: a node can be cut off right
-  after the check, and silent packet loss is detected only after 45 to 75 seconds.
+  of a partition its own majority. It counts replies, because `Node.list/0` keeps a silent node
+  for 45 to 75 seconds. While a node is silent, each check waits half a second.
+
+  This is a guard, not consensus: a node can be cut off right after the check.
   """
 
   use GenServer
@@ -17,11 +19,13 @@ defmodule MyApp.Thing do
   """
   def start_link(_options), do: GenServer.start_link(__MODULE__, nil, name: __MODULE__)
 
-  @doc "The visible nodes (including this one), the required number, and whether it is reached."
+  @doc "How many nodes reply (including this one), how many must, and whether that is reached."
   def status do
     nodes = Application.fetch_env!(:my_app, :cluster_nodes)
-    seen = [node() | Node.list()]
-    visible = Enum.count(nodes, &(&1 in seen))
+    connected = Enum.filter([node() | Node.list()], &(&1 in nodes))
+    replies = :erpc.multicall(connected, :erlang, :node, [], 500)
+    seen = for {:ok, node} <- replies, do: node
+    visible = length(seen)
     needed = div(length(nodes), 2) + 1
     %{visible: visible, needed: needed, missing: nodes -- seen, quorum?: visible >= needed}
   end

@@ -57,7 +57,10 @@ defmodule MyApp.Thing do
     %{state | pid: pid}
   end
 
-  defp lead(state, _fence), do: state
+  # A new token means that the lease ran out in between, as during a pause.
+  defp lead(state, fence) do
+    if fence == fence(), do: state, else: lead(step_down(state), fence)
+  end
 
   defp step_down(%{pid: nil} = state), do: state
 

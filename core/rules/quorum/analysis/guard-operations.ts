@@ -28,12 +28,25 @@ export function guardKindOf(file: FileFacts, e: Expr): GuardKind | undefined {
   return taken || takesOver || does === 'starts singleton' ? 'name registration' : undefined;
 }
 
-/** A count is compared with half of a total, or the visible nodes with a required number. Half of a timeout is no quorum. */
+/** A count is compared with half of a total, or the visible nodes or their replies with a required number. Half of a timeout is no quorum. */
 export function checksQuorum(file: FileFacts, e: Expr): boolean {
   const count = countsIn(file).get(e);
   if (count) return !ingredientsOf(file, count).some((part) => part.kind === 'call' && (clockOf(part) || doesAny(part, 'subtracts time')));
   const isRequired = (limit: Expr) => limit.kind !== 'integer' || limit.value > 1;
-  return sidesOf(e).some(([nodes, limit]) => isRequired(limit) && shrinkingSourceOf(file, nodes) !== undefined);
+  return sidesOf(e).some(
+    ([nodes, limit]) => isRequired(limit) && (shrinkingSourceOf(file, nodes) !== undefined || countsReplies(file, nodes)),
+  );
+}
+
+/** Counts the results of a call to several nodes, or of one remote call for each item. The length of a single reply is no such count. */
+function countsReplies(file: FileFacts, count: Expr): boolean {
+  const counted = ingredientsOf(file, count).filter((part) => counting.has(calledName(part)));
+  const parts = counted.flatMap((part) => ingredientsOf(file, part));
+  const loops = parts.filter(({ kind }) => kind === 'fn' || kind === 'for');
+  return (
+    parts.some((part) => part.kind === 'call' && /^multi_?call$/.test(part.name)) ||
+    exprsRunBy(file, loops).some((part) => /^:e?rpc\.call$/.test(calledName(part)))
+  );
 }
 
 const countsIn = onceFor((file: FileFacts) => new Map(quorumComparisonsIn(file).map(({ expr, count }) => [expr, count])));

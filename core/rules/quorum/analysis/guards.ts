@@ -14,15 +14,17 @@ import { hasWord } from '../../../analysis/values/name-words';
 import { isStatement } from '../../../analysis/values/result-branches';
 import {
   ancestorsOf,
+  callsTo,
   type FileFacts,
   type FunctionDef,
   firstFound,
   functionClauseOf,
+  moduleOf,
   onceFor,
   parentOf,
   textOf,
 } from '../../../elixir/facts';
-import { calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
+import { type Call, calledName, children, conditionOf, type Expr, hasPart, isAtom, statementsOf } from '../../../elixir/ir';
 import type { Related } from '../../../lint/rule';
 import type { Place } from '../../../text/positions';
 import { claimsIn, isOfLibrary, namesLeader } from './claims';
@@ -85,9 +87,18 @@ export const guards = defineFlow<Found>('guards', {
     if (aspect === returns[0]) return [...name, ...(isCall ? awaitedBy(e) : [])];
     if (aspect.startsWith('#')) return [...name, ...(aspect === succeeds[0] ? choicesOf(file, e) : [])];
     const isWhole = path.length === 0 || isWildcard(path);
-    return [...name, ...operandsOf(file, e, isWhole), ...(isWhole ? choicesOf(file, e) : [])];
+    return [...name, ...operandsOf(file, e, isWhole), ...each(valuesPutFor(file, e), path), ...(isWhole ? choicesOf(file, e) : [])];
   },
 });
+
+/** The values that the module stores under the key that a read of the process dictionary or of a persistent term asks for. */
+function valuesPutFor(file: FileFacts, read: Expr): readonly Expr[] {
+  if (read.kind !== 'call' || read.name !== 'get' || (read.module !== 'Process' && read.module !== ':persistent_term')) return [];
+  const keyOf = ({ args: [key] }: Call) => key && textOf(file, key.range);
+  return callsTo(file, [`${read.module}.put`], moduleOf(file, read)).flatMap((put) =>
+    keyOf(put) === keyOf(read) ? put.args.slice(1) : [],
+  );
+}
 
 /** What decides whether `e` runs once its function is called. */
 function gatesOf(file: FileFacts, e: Expr): readonly Part[] {

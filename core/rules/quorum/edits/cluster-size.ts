@@ -190,48 +190,53 @@ function sizeAmong(values: readonly Candidate[]): Candidate | undefined {
   );
 }
 
-export const visibleNodes = '[node() | Node.list()]';
-
 /** A function that says whether a majority of the configured nodes is there. */
 export interface QuorumCheck {
-  /** `size` replaces the cluster size where that is a variable with another name. */
+  /** `nodes` defaults to those that reply. `size` replaces the cluster size where that is a variable with another name. */
   call(nodes?: string, size?: string): string;
+  /** Code for the nodes that reply now. */
+  readonly reachable: string;
   readonly definition: string;
   /** The module has this function from an earlier edit. */
   readonly isDefined: boolean;
 }
 
-/** How the check counts the nodes that are there. All but `visible` take `nodes` as an argument. */
-const counts = {
-  // For `length([node() | Node.list()])` the compiler warns that `node()` has no effect.
-  visible: 'length(Node.list()) + 1',
-  list: 'length(nodes)',
-  collection: 'Enum.count(nodes)',
-  visibleAmong: 'Enum.count(Node.list(), &(&1 in nodes)) + 1',
-};
+interface QuorumOptions {
+  /** The check counts its argument instead of all nodes that reply. */
+  readonly takesNodes?: boolean;
+  /** The caller collects the replies itself, so `reachable` is not defined. */
+  readonly hasReplies?: boolean;
+  readonly mayExist?: boolean;
+}
 
-export function quorumCheck(
-  file: FileFacts,
-  near: Expr,
-  { code, isLocal }: ClusterSize,
-  count: keyof typeof counts = 'visible',
-  mayExist = false,
-): QuorumCheck {
-  const takesNodes = count !== 'visible';
-  const module = mayExist && !takesNodes ? moduleOf(file, near) : undefined;
-  const existing = module && findFunction(module, 'quorum?', 0)?.clauses[0]?.clause;
-  const isDefined = !isLocal && existing !== undefined && codeOf(file, existing.range).includes(`${counts.visible} >= div(`);
-  const name = isDefined ? 'quorum?' : freshName(file, near, 'quorum?');
+export const waitsForReplies = 'While a node is silent, each check waits half a second.';
+
+export function quorumCheck(file: FileFacts, near: Expr, { code, isLocal }: ClusterSize, options: QuorumOptions = {}): QuorumCheck {
+  const { takesNodes, hasReplies, mayExist } = options;
+  const module = moduleOf(file, near);
+  const existing = mayExist && !takesNodes && module ? findFunction(module, 'quorum?', 0)?.clauses[0]?.clause : undefined;
+  const isDefined = !isLocal && existing !== undefined && codeOf(file, existing.range).includes('length(reachable_nodes()) >= div(');
+  const name = isDefined || freshName(file, near, 'quorum?') === 'quorum?' ? 'quorum?' : freshName(file, near, 'majority?');
   const list = (nodes: string, size: string): string => [...(takesNodes ? [nodes] : []), ...(isLocal ? [size] : [])].join(', ');
   const head = takesNodes || isLocal ? `${name}(${list('nodes', 'cluster_size')})` : name;
   // A function reads a setting only when it is called, so `mix test` on one node needs none.
   const reader = !isLocal && /(?:Application|System)\./.test(code) ? freshName(file, near, 'cluster_size') : undefined;
   const total = reader ? `${reader}()` : isLocal ? 'cluster_size' : code;
-  const check = privateFunction(head, `not Node.alive?() or ${counts[count]} >= div(${total}, 2) + 1`);
+  const probeName = freshName(file, near, 'reachable_nodes');
+  const reachable = `${probeName}()`;
+  const probe = elixir`
+    # Node.list/0 keeps a silent node until net_ticktime has passed, so ask each node.
+    defp ${probeName} do
+      replies = :erpc.multicall([node() | Node.list()], :erlang, :node, [], 500)
+      for {:ok, node} <- replies, do: node
+    end`;
+  const count = takesNodes ? 'Enum.count(nodes)' : `length(${reachable})`;
+  const check = privateFunction(head, `not Node.alive?() or ${count} >= div(${total}, 2) + 1`);
   return {
     isDefined,
-    call: (nodes = visibleNodes, size = code) => `${name}(${list(nodes, size)})`,
-    definition: reader ? `${check}\n\n${privateFunction(reader, code)}` : check,
+    reachable,
+    call: (nodes = reachable, size = code) => `${name}(${list(nodes, size)})`,
+    definition: [check, !hasReplies && probe, reader && privateFunction(reader, code)].filter(Boolean).join('\n\n'),
   };
 }
 

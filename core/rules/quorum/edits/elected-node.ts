@@ -3,74 +3,104 @@
 import { mayComeFrom } from '../../../analysis/values/origins';
 import { exprsIn, type FileFacts, type ModuleDef, parentOf } from '../../../elixir/facts';
 import { calledName, type Expr, onlyClauseOf } from '../../../elixir/ir';
-import { codeOf, elixir } from '../../../lint/edits/code';
+import { elixir } from '../../../lint/edits/code';
 import { freshName } from '../../../lint/edits/names';
 import { isThisNode } from '../analysis/claims';
 import { isOrderedWithSelf } from '../analysis/takeovers';
-import { type ClusterSize, quorumCheck, visibleNodes } from './cluster-size';
+import { serverTimeoutOf } from './check-timer';
+import { type ClusterSize, quorumCheck } from './cluster-size';
 
+/** Its code reads no variable but `state`. */
 export interface Election {
-  /** Code for the elected node, or `nil`. It reads no variable but `state`. */
+  /** Code for the node that may take over, or `nil`. */
   readonly leader: string;
+  /** The statement of the periodic check that asks the other nodes, and binds `leader`. */
+  readonly round: string;
   /** The function with which a node tells the others whether it leads. Only a node that has called it has a vote. */
   readonly publish: string;
   readonly definitions: string;
-  /** Undefined where the module's own quorum check is used. */
-  readonly size: ClusterSize | undefined;
 }
 
-export interface ElectionOptions {
-  readonly size: ClusterSize | undefined;
-  /** The module has its own timeout for a silent leader. Otherwise the distribution has to drop that node before another one is elected. */
-  readonly hasTimeout: boolean;
-  /** The module's own quorum check. */
-  readonly existing?: Expr | undefined;
-}
+/** At worst a leader is cut off at the start of a round that it still wins: 1 s for that round, 0.5 s of pause, 1 s for the next. */
+const handover = '# A cut-off leader steps down within 2.5 seconds, so its successor waits for three.';
 
-export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, options: ElectionOptions): Election | undefined {
-  const { existing, hasTimeout } = options;
-  const isReused =
-    existing?.kind === 'call' &&
-    existing.args.length === 0 &&
-    !hasTimeout &&
-    /^(?:has_|have_|in_)?(?:quorum|majority)\?$/.test(existing.name);
-  const size = isReused ? undefined : options.size;
-  if (!isReused && (!size || (size.isLocal && !size.code.includes('state.')))) return undefined;
-  const quorum = size && quorumCheck(file, near, size, 'list');
-  const hasQuorum = quorum?.call('claims', 'cluster_size') ?? codeOf(file, (existing ?? near).range);
-  const [name, publish] = [freshName(file, near, 'elected_node'), freshName(file, near, 'publish_claim')];
+/** With `hasTimeout`, the module has its own timeout for a silent leader. Otherwise the distribution has to drop that node first. */
+export function electionIn(file: FileFacts, module: ModuleDef, near: Expr, size: ClusterSize, hasTimeout: boolean): Election | undefined {
+  if (size.isLocal && !size.code.includes('state.')) return undefined;
+  const quorum = quorumCheck(file, near, size, { takesNodes: true, hasReplies: true });
+  const fresh = (name: string): string => freshName(file, near, name);
+  const [elected, publish, hold, count] = [fresh('elected_node'), fresh('publish_claim'), fresh('hold_election'), fresh('count_votes')];
+  const [parameters, argument] = size.isLocal ? ['(cluster_size)', size.code] : ['', ''];
+  const votes = `${count}${parameters || '()'}`;
   // The order of the claims follows that of the names.
-  const [pick, winner, leads, never, afterwards] = prefersHigherNames(file, module)
+  const [pick, first, leads, never, afterwards] = prefersHigherNames(file, module)
     ? ['Enum.max', 'highest', '2', '0', 'min']
     : ['Enum.min', 'lowest', '0', '2', 'max'];
-  const key = '{__MODULE__, :claim}';
+  const key = '{__MODULE__, :ballot}';
+  const hasQuorum = quorum.call('[node() | voters]', 'cluster_size');
   const decision = hasTimeout
-    ? `if ${hasQuorum}, do: node`
+    ? `{best, if(${hasQuorum}, do: winner)}`
     : elixir`
-      # A silent node may still lead, until the distribution drops it.
-      settled? = claim == ${leads} or {:error, {:erpc, :timeout}} not in replies
-      if ${hasQuorum} and settled?, do: node`;
-  const definitions = elixir`
+      # A silent node may be a paused leader, so wait until the distribution drops it.
+      settled? = best == ${leads} or {:error, {:erpc, :timeout}} not in replies
+      {best, if(${hasQuorum} and settled?, do: winner)}`;
+  const voting = elixir`
     # ${leads}: this node leads; 1: it has led; ${never}: it has not.
     defp ${publish}(leading?) do
-      claim = if leading?, do: ${leads}, else: ${afterwards}(1, :persistent_term.get(${key}, ${never}))
-      :persistent_term.put(${key}, claim)
+      {claim, vote} = :persistent_term.get(${key}, {${never}, nil})
+      claim = if leading?, do: ${leads}, else: ${afterwards}(1, claim)
+      :persistent_term.put(${key}, {claim, vote})
     end
 
-    # Only one side of a partition has a majority. There the best claim wins, then the ${winner} name.
-    defp ${size?.isLocal ? `${name}(cluster_size)` : name} do
-      nodes = ${visibleNodes}
-      replies = :erpc.multicall(nodes, :persistent_term, :get, [${key}], 1_000)
-      claims = for {{:ok, claim}, node} <- Enum.zip(replies, nodes), do: {claim, node}
-      {${hasTimeout ? '_claim' : 'claim'}, node} = ${pick}(claims, fn -> {${never}, nil} end)
+    # Each node votes for the best claim that it can reach, then for the ${first} name.
+    # A leader needs replies from a majority to stay; any other node needs their votes.
+    defp ${count}${parameters} do
+      peers = Node.list()
+      replies = :erpc.multicall(peers, :persistent_term, :get, [${key}], 1_000)
+      ballots = for {{:ok, {claim, vote}}, peer} <- Enum.zip(replies, peers), do: {claim, peer, vote}
+      {claim, vote} = :persistent_term.get(${key}, {${never}, nil})
+      {best, winner, _vote} = ${pick}([{claim, node(), vote} | ballots])
+      :persistent_term.put(${key}, {claim, winner})
+      voters = for {_claim, peer, vote} <- ballots, best == ${leads} or vote == winner, do: peer
       ${decision}
-    end`;
-  return {
-    leader: `${name}(${size?.isLocal ? size.code : ''})`,
-    publish,
-    definitions: quorum ? `${definitions}\n\n${quorum.definition}` : definitions,
-    size,
-  };
+    end
+
+    ${quorum.definition}`;
+  // A timer would restart the server's timeout, so such a follower has no periodic check and waits in the takeover.
+  if (serverTimeoutOf(file, module)) {
+    const definitions = elixir`
+      ${handover}
+      defp ${elected}${parameters} do
+        {claim, winner} = ${votes}
+
+        if winner == node() and claim != ${leads} and Node.alive?() do
+          Process.sleep(3_000)
+          elem(${votes}, 1)
+        else
+          winner
+        end
+      end
+
+      ${voting}`;
+    return { leader: `${elected}(${argument})`, round: `{_claim, leader} = ${count}(${argument})`, publish, definitions };
+  }
+  const definitions = elixir`
+    defp ${elected}, do: Process.get(:${elected})
+
+    ${handover}
+    defp ${hold}${parameters} do
+      {claim, winner} = ${votes}
+      now = System.monotonic_time(:millisecond)
+      {previous, since} = Process.get(:winning_since, {nil, now})
+      since = if winner == previous, do: since, else: now
+      Process.put(:winning_since, {winner, since})
+      elected = if claim == ${leads} or now - since >= 3_000 or not Node.alive?(), do: winner
+      Process.put(:${elected}, elected)
+      elected
+    end
+
+    ${voting}`;
+  return { leader: `${elected}()`, round: `leader = ${hold}(${argument})`, publish, definitions };
 }
 
 /** The module's own order: the highest name wins a bully election. */

@@ -12,7 +12,7 @@ import { contains } from '../../../text/positions';
 import { isSelf } from '../analysis/claims';
 import type { NameRace } from '../analysis/name-races';
 import { readsPlace, writesIn } from '../analysis/state-writes';
-import { electorateSizeAt, quorumCheck, suggestWith } from './cluster-size';
+import { electorateSizeAt, quorumCheck, suggestWith, waitsForReplies } from './cluster-size';
 import { promotionAt, startsWork } from './promotion';
 import { holdsName, type Slot, slotsWrittenBy } from './role';
 
@@ -68,7 +68,7 @@ export function nameRaceSuggestions(file: FileFacts, race: NameRace, project: Pr
     return replaceCode(file, read.range, `if(${quorum.call()}, do: ${codeOf(file, read.range)}${otherwise})`);
   });
   const comment = '# Each side of a partition can register the name, but only one has a majority.';
-  const title = { title: 'Lead only while a majority is visible', caveat: 'Check the role before each job.' };
+  const title = { title: 'Lead only while a majority replies', caveat: `Check the role before each job. ${waitsForReplies}` };
   return suggestWith(size, title, ...edits, ...lookups.map(gated), addFunction(file, first, `${comment}\n${quorum.definition}`));
 }
 

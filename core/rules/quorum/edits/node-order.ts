@@ -18,8 +18,8 @@ import { areGiven, type Pick } from '../analysis/election';
 import { losesMembers } from '../analysis/shrinking-members';
 import { runsOnLeader, stepsDownIn } from '../analysis/step-downs';
 import { reasonOf, siteOf, type Takeover, takeoversIn } from '../analysis/takeovers';
-import { electorateSizeAt, quorumCheck, suggestWith, titleWith } from './cluster-size';
-import { isKeptFresh, storedFrom } from './stored-leader';
+import { electorateSizeAt, quorumCheck, suggestWith, titleWith, waitsForReplies } from './cluster-size';
+import { isKeptFresh, recheckEdits, storedFrom } from './stored-leader';
 import { takeoverSuggestions } from './takeover';
 
 type Project = ProjectFacts | undefined;
@@ -33,15 +33,20 @@ function withQuorum(file: FileFacts, at: Expr, pick: Pick, project: Project, edi
   const isInScope = (e: Expr): boolean =>
     functionClauseOf(file, e) === functionClauseOf(file, at) && bindingsUsedIn(file, e).every((binding) => precedes(file, binding.at, at));
   if (!size || (members && !isInScope(members))) return [];
-  const quorum = quorumCheck(file, at, size, members ? 'collection' : 'visible', true);
-  const gate = edit(quorum.call(members && codeOf(file, members.range)));
+  const hasReplies = members !== undefined && !isKeptByModule;
+  const quorum = quorumCheck(file, at, size, { takesNodes: members !== undefined, hasReplies, mayExist: true });
+  // The module's own list keeps a silent node for as long as `Node.list/0` does.
+  const checks = [quorum.call(members && codeOf(file, members.range)), ...(isKeptByModule ? [quorum.call()] : [])];
+  const gate = edit(checks.join(' and '));
   const helpers = quorum.isDefined ? [] : [addFunction(file, at, `# Only one side of a partition has a majority.\n${quorum.definition}`)];
   const stored = storedFrom(file, at, pick.at);
   // What is decided only at boot would never happen: a node starts without its peers.
   if (stored.length === 0 && !runsOnLeader(file, at) && !reasonOf(file, at)) return [];
   const again = isKeptByModule && 'Elect again whenever a node joins, or there is no leader after a partition.';
-  if (!stored.every((write) => isKeptFresh(file, write))) return [];
-  return suggestWith(size, titleWith('Lead only while a majority is visible', again), gate, ...helpers);
+  const recheck = gate && recheckEdits(file, at, gate, stored.length > 0);
+  if (!recheck || !stored.every((write) => isKeptFresh(file, write))) return [];
+  const title = titleWith('Lead only while a majority replies', again, !hasReplies && waitsForReplies);
+  return suggestWith(size, title, gate, ...recheck, ...helpers);
 }
 
 /** For `node() == hd(nodes)`, and for a `case` that asks the same. */
@@ -54,7 +59,9 @@ export function firstNodeSuggestions(file: FileFacts, e: Expr, pick: Pick, proje
     const parent = parentOf(file, e);
     if (e.kind !== 'binary' || e === pick.at || (parent?.kind === 'clause' && parent.guard === e)) return undefined;
     const isNegated = e.operator.startsWith('!');
-    const code = `${isNegated ? `not ${check} or` : `${check} and`} ${codeOf(file, e.range)}`;
+    const negation = check.includes(' and ') ? `not (${check})` : `not ${check}`;
+    // The comparison comes first, so that only the first node asks the others.
+    const code = `${codeOf(file, e.range)} ${isNegated ? `or ${negation}` : `and ${check}`}`;
     const needsParentheses = parent?.kind === 'binary' && isNegated && !/[(]\s*$/.test(file.text.slice(parent.range.start, e.range.start));
     return replaceCode(file, e.range, needsParentheses ? `(${code})` : code);
   });

@@ -55,13 +55,15 @@ function needsNoUndoing(file: FileFacts, call: Call): boolean {
   );
 }
 
+/** Whether the call only computes or logs. */
+export const computes = (call: Call): boolean =>
+  /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|Node)$/.test(call.module ?? '') && !/^(?:send|spawn|apply|exit)/.test(call.name);
+
 /** Whether the code writes the slots, and otherwise only logs, resets a counter, or tells other nodes who leads. */
 export function onlyWritesRole(file: FileFacts, module: ModuleDef, run: ReadonlySet<Expr>, slots: readonly Slot[]): boolean {
   // The check tells the followers a name, but no pid.
   const isAnnouncement = ({ name, args: [target] }: Call): boolean =>
     !slots.some(holdsPid) && (/^(?:abcast|multi_?cast)$/.test(name) || (/^(?:send|cast)$/.test(name) && target?.kind === 'tuple'));
-  const computes = (call: Call): boolean =>
-    /^(?:Kernel|Logger|IO|Enum|List|Map|MapSet|Keyword|Node)$/.test(call.module ?? '') && !/^(?:send|spawn|apply|exit)/.test(call.name);
   const isCovered = ({ place, value, written }: Write): boolean =>
     place.kind === 'whole' ||
     value.kind === 'integer' ||

@@ -10,7 +10,16 @@ import { replace } from '../../../lint/edits/basic';
 import { clauseOf, codeOf, elixir, spanOf } from '../../../lint/edits/code';
 import type { TextEdit } from '../../../text/positions';
 import type { Takeover } from '../analysis/takeovers';
-import { checkEdits, checkMessageOf, handlersOf, isPeriodic, leftoverTimerEdits, serverTimeoutOf, timerMessageOf } from './check-timer';
+import {
+  checkAgain,
+  checkEdits,
+  checkMessageOf,
+  handlersOf,
+  isPeriodic,
+  leftoverTimerEdits,
+  serverTimeoutOf,
+  timerMessageOf,
+} from './check-timer';
 import type { Election } from './elected-node';
 import { endOf, onlyWritesRole, promotionAt, startsWork } from './promotion';
 import { holdsName, holdsPid, type Slot, slotsWrittenBy, testOf, writing } from './role';
@@ -25,7 +34,6 @@ type Slots = readonly [Slot, ...Slot[]];
 type Arm = readonly [condition: string, body: string];
 
 const unchanged = '{:noreply, state}';
-const again = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
 /**
  * Undefined unless the module is a `GenServer` in which a node leads again after it has stepped down: by the module's own timeout for a silent
@@ -88,19 +96,19 @@ function armsOfLeader(file: FileFacts, module: ModuleDef, site: Expr, slot: Slot
   if (!isAtom(own?.clause.patterns[0], 'timeout') || isUsed || hasPart(timeout, 'variable')) return undefined;
   return [
     [testOf(slot, false), `{:noreply, state, ${codeOf(file, timeout.range)}}`],
-    ['leader == node()', `${again(message)}\n${unchanged}`],
+    ['leader == node()', `${checkAgain(message)}\n${unchanged}`],
     // One more check publishes the new role, and starts the timeout.
     ['true', `send(self(), ${message})\n${down}`],
   ];
 }
 
 /** The body of the callback. With a `message` it runs again on every node. */
-function checkOf({ leader, publish }: Election, slot: Slot, arms: readonly Arm[], message?: string): string {
+function checkOf({ round, publish }: Election, slot: Slot, arms: readonly Arm[], message?: string): string {
   const branches = elixir`
     cond do
       ${arms.map((arm) => clauseOf(...arm)).join('\n')}
     end`;
-  return [`${publish}(${testOf(slot, true)})`, `leader = ${leader}`, ...(message ? [again(message)] : []), '', branches].join('\n');
+  return [`${publish}(${testOf(slot, true)})`, round, ...(message ? [checkAgain(message)] : []), '', branches].join('\n');
 }
 
 const steppingDown = /step_?down|resign|demot|abdicat|relinquish|stand_?down|minority/i;

@@ -1,13 +1,17 @@
 /** A leader that a server computes and stores, and whether it computes it again when the nodes change. */
 
-import { exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
+import { bindingsUsedIn } from '../../../analysis/values/bindings';
+import { calledFunction, exprsRunBy, ingredientsOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
 import { type FileFacts, findFunction, type ModuleDef, moduleOf } from '../../../elixir/facts';
-import { atomOrTagOf, type Expr, isVariable } from '../../../elixir/ir';
-import { role } from '../analysis/claims';
-import { namesOf, type Write, writesIn } from '../analysis/state-writes';
+import { atomOrTagOf, type Expr, isVariable, statementsOf } from '../../../elixir/ir';
+import { codeOf } from '../../../lint/edits/code';
+import { contains, type TextEdit } from '../../../text/positions';
+import { claimsRunBy, role } from '../analysis/claims';
+import { namesOf, storeWriteOf, type Write, writesIn } from '../analysis/state-writes';
 import { runsOnLeader } from '../analysis/step-downs';
-import { atomsSentIn } from './check-timer';
+import { atomsSentIn, checkAgain, checkEdits, checkMessageOf, isPeriodic, serverTimeoutOf } from './check-timer';
+import { computes } from './promotion';
 
 /** One write for each place in which a `GenServer` keeps a role or a leader that depends on `e` or `other`. */
 export function storedFrom(file: FileFacts, e: Expr, other?: Expr): readonly Write[] {
@@ -42,4 +46,34 @@ export function isKeptFresh(file: FileFacts, { at, place }: Write): boolean {
   });
   const isTimed = atomsSentIn(file, module).some(({ call, message }) => call.name !== 'send' && messages.includes(message));
   return isTimed || (messages.includes('nodeup') && messages.includes('nodedown'));
+}
+
+/**
+ * A cut-off leader may get `:nodedown` after its successor does, so a role that only node events update needs a timer too. The timer repeats the
+ * statements of such a clause, without its logging. Undefined where they have effects, or read the event.
+ */
+export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, isStored: boolean): readonly TextEdit[] | undefined {
+  const module = moduleOf(file, election);
+  const clauses = (module && findFunction(module, 'handle_info', 2)?.clauses) ?? [];
+  const handlers = clauses.map(({ clause }) => clause).filter(({ body }) => exprsRunBy(file, [body]).includes(election));
+  const keepsRole = handlers.some(({ body }) => isStored || claimsRunBy(file, body).length > 0);
+  if (!module || !keepsRole || handlers.some(({ body }) => isPeriodic(file, body))) return [];
+  const logs = (e: Expr): boolean => e.kind === 'call' && (e.module === 'Logger' || e.module === 'IO');
+  const isRepeatable = (e: Expr): boolean => {
+    if (e.kind === 'binary') return !['+', '-'].includes(e.operator);
+    return e.kind !== 'call' || Boolean(calledFunction(file, e) || storeWriteOf(e)) || (computes(e) && !logs(e));
+  };
+  for (const { body, patterns } of serverTimeoutOf(file, module) ? [] : handlers) {
+    const statements = statementsOf(body).filter((e) => !logs(e));
+    const inputs = statements.flatMap((e) => bindingsUsedIn(file, e)).filter(({ at }) => !contains(body.range, at.range));
+    if (!inputs.every(({ at }) => at === patterns[1] && isVariable(at, 'state')) || !exprsRunBy(file, statements).every(isRepeatable))
+      continue;
+    const message = checkMessageOf(file, module);
+    const check = [
+      checkAgain(message),
+      ...statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : [])),
+    ].join('\n');
+    return checkEdits(file, module, message, check, inputs.length > 0 ? 'state' : '_state');
+  }
+  return undefined;
 }

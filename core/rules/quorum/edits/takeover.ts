@@ -18,7 +18,7 @@ import type { Gate } from '../analysis/step-downs';
 import { bodyAround, isOrderedWithSelf, siteOf, type Takeover, takeoversIn, timersFor } from '../analysis/takeovers';
 import { retryOf } from './boot-election';
 import { isPeriodic, timerMessageOf } from './check-timer';
-import { type ClusterSize, electorateSizeAt, quorumCheck, suggestWith, titleWith, visibleNodes } from './cluster-size';
+import { type ClusterSize, electorateSizeAt, quorumCheck, suggestWith, titleWith, waitsForReplies } from './cluster-size';
 import { electionIn } from './elected-node';
 import { innermostSite, promotionAt } from './promotion';
 import { stepDownOf } from './step-down';
@@ -108,26 +108,18 @@ function rankedList(file: FileFacts, clause: FunctionClause, site: Expr): Expr |
 const answersCaller = (file: FileFacts, { def }: FunctionClause): boolean =>
   def.name === 'handle_call' || callingClausesOf(file, def).some((caller) => caller.def.name === 'handle_call');
 
-/** How the module notices a failure before the distribution drops the node from `Node.list/0`, which can be a minute later. */
-function earlySignalOf(file: FileFacts, { reason }: Takeover): 'silence' | 'failed call' | undefined {
+/** Whether the module has its own timeout for a silent leader. The distribution can take a minute to drop that node. */
+function detectsSilence(file: FileFacts, { reason }: Takeover): boolean {
   const own = functionClauseOf(file, reason);
-  if (!own) return undefined;
+  if (!own) return false;
   const { clause } = own;
   const words = [...wordsOf(...clause.patterns, ...ingredientsOf(file, reason))];
-  if (words.includes('nodedown')) return undefined;
-  if (hasPart(clause, 'try') || words.some((word) => /^(?:failures|e?rpc|call)$/.test(word))) return 'failed call';
+  if (hasPart(clause, 'try') || words.some((word) => /^(?:nodedown|failures|e?rpc|call)$/.test(word))) return false;
   const waits =
     (clause.patterns[0] === reason && timersFor(file, own, reason).length > 0) ||
     [...descendants(clause)].some((e) => e.kind === 'receive' && e.after);
-  return waits || words.some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|time)$/.test(word))
-    ? 'silence'
-    : undefined;
+  return waits || words.some((word) => /^(?:timeout|heartbeats?|beat|hb|seen|heard|contact|missed|misses|time)$/.test(word));
 }
-
-const probe = elixir`
-  # Node.list/0 keeps an unreachable node until net_ticktime has passed, so ask each node.
-  replies = :erpc.multicall(${visibleNodes}, :erlang, :node, [], 1_000)
-  nodes = for {:ok, node} <- replies, do: node`;
 
 /** Gates the takeover, and no more. */
 function gateSuggestions(
@@ -140,23 +132,25 @@ function gateSuggestions(
   const [{ site }] = takeovers;
   const retries = takeovers.map((each) => retryOf(file, each.site));
   if (retries.includes(undefined)) return [];
-  const probes = takeovers.some((each) => earlySignalOf(file, each));
-  const needsNodes = breaksTie || probes;
-  const list = needsNodes || takeovers.length > 1 ? undefined : rankedList(file, clause, site);
-  const quorum = quorumCheck(file, site, size, needsNodes ? 'list' : list ? 'visibleAmong' : 'visible');
+  const list = breaksTie || takeovers.length > 1 ? undefined : rankedList(file, clause, site);
+  const needsNodes = breaksTie || list !== undefined;
+  const quorum = quorumCheck(file, site, size, { takesNodes: needsNodes });
   const name = freshName(file, site, 'may_lead?');
+  const parameters = [list && 'candidates', size.isLocal && 'cluster_size'].filter(Boolean).join(', ');
+  const args = [list && codeOf(file, list.range), size.isLocal && size.code].filter(Boolean).join(', ');
   const decision = elixir`
-    defp ${size.isLocal ? `${name}(cluster_size)` : name} do
-      ${probes ? probe : `nodes = ${visibleNodes}`}
+    defp ${parameters ? `${name}(${parameters})` : name} do
+      nodes = ${list ? `Enum.filter(${quorum.reachable}, &(&1 == node() or &1 in candidates))` : quorum.reachable}
       ${quorum.call('nodes', 'cluster_size')}${breaksTie ? ' and node() == Enum.min(nodes)' : ''}
     end`;
-  const call = needsNodes ? `${name}(${size.isLocal ? size.code : ''})` : quorum.call(list && codeOf(file, list.range));
+  const call = needsNodes ? `${name}(${args})` : quorum.call();
   const comment = `# Only one side of a partition has a majority${breaksTie ? ', and only its lowest node takes over' : ''}.`;
   return suggestWith(
     size,
     titleWith(
       breaksTie ? 'Require a majority and let only its lowest node take over' : 'Require a majority to take over',
       'Needs three nodes or more. The leader still has to step down when it loses the majority (`leader-never-steps-down`).',
+      waitsForReplies,
       ...requestsFor(file, clause, breaksTie),
     ),
     ...takeovers.flatMap((each, index) => gateOf(file, each.site, call, { retry: retries[index]?.statement })),
@@ -175,19 +169,20 @@ function electionSuggestions(
 ): readonly Suggestion[] {
   const [takeover, ...others] = takeovers;
   const { module } = clause.def;
-  const hasTimeout = takeovers.some((each) => earlySignalOf(file, each) === 'silence');
+  const hasTimeout = takeovers.some((each) => detectsSilence(file, each));
   // A protocol in which the nodes rank themselves has to agree with no second one.
   const hasProtocol = ranksNodes(file, takeovers) && (hasTimeout || others.length > 0);
   if (hasProtocol || !isOpenToAll(file, module, project)) return [];
-  const election = electionIn(file, module, takeover.site, { size: electorateSizeAt(file, takeover.site, project), hasTimeout, existing });
+  const size = electorateSizeAt(file, takeover.site, project);
+  const election = size && electionIn(file, module, takeover.site, size, hasTimeout);
   const stepDown = election && stepDownOf(file, module, takeover, election, hasTimeout);
   if (!stepDown) return [];
   const condition = `${election.leader} == node()`;
   return suggestWith(
-    election.size,
+    size,
     titleWith(
       existing ? 'Step down without a majority, and elect again' : 'Require a majority, and step down without one',
-      'Needs OTP 23, and three nodes or more.',
+      'Needs OTP 23, and three nodes or more. A new leader waits three seconds.',
       ...requestsFor(file, clause, true),
     ),
     ...gateOf(file, takeover.site, condition, { change: stepDown.promotion }),

@@ -4,6 +4,10 @@ defmodule Proofs.Application do
   def start(_type, _args) do
     children = [
       Proofs.Captain,
+      Proofs.Follower,
+      Proofs.Named,
+      Proofs.Sweeper,
+      Proofs.Watchdog,
       Proofs.Primary,
       Proofs.Promoter,
       {Proofs.Standby, :"a@127.0.0.1"},
