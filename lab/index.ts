@@ -14,3 +14,5 @@ export { planFromTests } from './race/from-tests/plan';
 export { race } from './race/race';
 export { findRaceFiles, planCalls, planFiles, raceFilesIn } from './race/written';
 export { drillFromTests } from './two-nodes/drill';
+export { verdictOf } from './verify/verdict';
+export { verify } from './verify/verify';

@@ -45,6 +45,8 @@ export interface LabOptions {
   readonly copies?: readonly string[] | undefined;
   /** `--offline`: every node is behind the fence. */
   readonly offline?: boolean | undefined;
+  /** A git ref, whose code runs in place of the working tree's. */
+  readonly at?: string | undefined;
 }
 
 /** What differs between the commands that use the lab. */
@@ -110,7 +112,8 @@ async function open(options: LabOptions, use: LabUse): Promise<Lab> {
   try {
     run.progress(`This runs the application in ${root} with MIX_ENV=${mixEnv}. Ecto Repos use a scratch database; ${outside}.`);
     if (use.notice) run.progress(use.notice);
-    const project = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
+    const present = await buildProject(run, root, mixEnv, await findToolchain(run, root), whole, use.runsTests);
+    const project = options.at === undefined ? present : (await buildPrevious(run, present, options.at)).project;
     noticeClusterSize(run, project);
     const newDatabases = (of: Project, initial?: Snapshot) => isolateDatabases(run, of, options.databaseHosts ?? [], use.inGroups, initial);
     const lab = new Lab(run, project, newDatabases, options.nodeNames ?? [], options.offline ?? false);

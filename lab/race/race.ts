@@ -11,6 +11,7 @@ import { Lanes } from './lanes';
 import { addLanes } from './more-lanes';
 import { functionCalled, functionsIn, readCode } from './own-code';
 import { fixRaces, type RaceTarget } from './proof/fix';
+import type { Finished } from './proof/judge';
 import { Sightings } from './proof/sightings';
 import type { RaceReport, ScenarioResult } from './result';
 import { type RunOptions, runScenarios } from './run-scenarios';
@@ -42,6 +43,8 @@ export interface RaceOptions extends LabOptions, RunOptions {
   readonly shard?: Shard | undefined;
   /** One scenario at a time. */
   readonly serial?: boolean;
+  /** Makes more experiments on the nodes of a run that has finished. */
+  readonly afterwards?: (finished: Finished) => Promise<void>;
   /** Chooses the findings of a finished run for which edits are tried. */
   readonly toFix?: ((report: RaceReport) => Promise<readonly RaceTarget[]>) | undefined;
 }
@@ -132,6 +135,7 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
       (result): ScenarioResult => (reason && result.status === 'passed' ? { ...result, status: 'inconclusive', reason } : result),
     );
     const report = { root, ...unexercisedOf(plan, checked), notes, ...examined, results, checked, hasDatabase: Boolean(lab.database) };
+    if (!examined.stopped) await options.afterwards?.({ lanes, results, sightings });
     const targets = await options.toFix?.(report);
     return targets ? { ...report, ...(await fixRaces(targets, { lanes, results, sightings }, options)) } : report;
   } finally {
@@ -139,8 +143,8 @@ export async function race(planner: Planner, options: RaceOptions): Promise<Race
   }
 }
 
-function budgetNotice({ runsTests }: Planner, { budgetMs, toFix }: RaceOptions): string | undefined {
-  if (budgetMs === undefined) return undefined;
+function budgetNotice({ runsTests }: Planner, { budgetMs, toFix, afterwards }: RaceOptions): string | undefined {
+  if (budgetMs === undefined || afterwards) return undefined;
   const before = runsTests
     ? 'Compiling and recording the tests come first and have no limit; trying further pairs adds up to a quarter of the budget.'
     : 'Compiling and starting the nodes come first and have no limit.';

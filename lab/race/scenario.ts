@@ -94,6 +94,8 @@ export interface Scenario {
   readonly ignore?: readonly string[];
   /** Kinds of failure that are counted but not reported. `accepted.ts` has the default. */
   readonly accept?: readonly FailureKind[];
+  /** Why a fix may refuse a call that used to succeed. */
+  readonly acceptUnavailable?: string;
   /** The numbers of nodes to try; default: `[2, 1]`. */
   readonly nodes?: readonly (1 | 2)[];
   /** Forced switches in one schedule; default: 1, and for a short written scenario also 2. */

@@ -21,6 +21,7 @@ interface Race extends Partial<Record<'setup' | 'a' | 'b' | 'crash' | 'observe',
   readonly calls?: readonly Text[];
   readonly ignore?: readonly string[];
   readonly accept?: readonly FailureKind[];
+  readonly accept_unavailable?: string;
   readonly nodes?: 1 | 2;
   readonly switches?: number;
   readonly pause_in?: readonly string[];
@@ -99,6 +100,7 @@ function scenariosOf(race: Race, prelude: Text, file: string): readonly Scenario
       ...(observe && { observe: source(observe) }),
       ...(ignore && { ignore }),
       ...(accept && { accept }),
+      ...(race.accept_unavailable && { acceptUnavailable: race.accept_unavailable }),
       ...(nodes && { nodes: [nodes] }),
       ...(switches && { switches }),
       ...(pauseIn && { pauseIn }),

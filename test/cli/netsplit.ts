@@ -57,7 +57,7 @@ export async function asProcess(args: readonly string[], run: Run): Promise<Outc
 }
 
 /** The commands that need more of a process than their `Host`: its signals, its streams or its environment. */
-export const needProcess = ['race', 'drill', 'lsp', 'mcp'];
+export const needProcess = ['race', 'drill', 'verify', 'lsp', 'mcp'];
 
 /** Runs `netsplit ARGS` to its end: as a call where that does the same, and otherwise as a process. */
 export async function netsplit(args: readonly string[], run: Run): Promise<Outcome> {

@@ -9,6 +9,7 @@ type Env = Readonly<Record<string, string | undefined>>;
 
 export const startRace = (cwd: string, args: readonly string[], env: Env = {}) => start(cwd, ['race', ...args], env);
 export const startDrill = (cwd: string, args: readonly string[], env: Env = {}) => start(cwd, ['drill', ...args], env);
+export const startVerify = (cwd: string, args: readonly string[]) => start(cwd, ['verify', ...args], {});
 
 function start(cwd: string, args: readonly string[], env: Env) {
   const child = spawn(process.execPath, [path.resolve('dist/cli.js'), ...args], { cwd, env: { ...labEnv, ...env } });

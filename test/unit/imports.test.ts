@@ -168,7 +168,7 @@ const borders: readonly Border[] = [
       'group',
       'lab written',
       'race drill',
-      'two-nodes',
+      'two-nodes verify',
       'index',
     ]),
     refuses: [

@@ -1,7 +1,7 @@
 /** The short summary of `netsplit race`, from results as data. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { afterYourFix, type Ending } from '../../cli/src/lab/next-command';
+import { afterYourFix, type Ending, toVerify } from '../../cli/src/lab/next-command';
 import { parseArguments } from '../../cli/src/options/arguments';
 import type { Report } from '../../cli/src/output/report';
 import { nextStep } from '../../cli/src/race/next-command';
@@ -70,5 +70,8 @@ test('a hidden failure, an unchecked run and an empty one are no pass', () => {
 test('the next command keeps the project, the fence and `mix`, and repeats no expression', () => {
   const saved = endingOf(['--from-tests', '--offline'], { saved: ['a.race.exs'], root: '/shop/app' }, { NETSPLIT_UNDER_MIX: '1' });
   assert.equal(afterYourFix(saved), 'After your fix, run `mix netsplit race --offline --project app`.');
+  assert.equal(toVerify(saved, false), 'After your fix, run `mix netsplit verify --offline --project app`.');
+  assert.match(toVerify(endingOf(['a.race.exs', '--nodes', '1', '--fix']), true), /netsplit verify a.race.exs --nodes 1`/);
+  assert.match(toVerify(endingOf(['--from-tests']), false), /^Add `--save`, .*netsplit verify`/);
   assert.equal(afterYourFix(endingOf(['--call', 'Shop.login("secret")'])), 'After your fix, run the same command again.');
 });

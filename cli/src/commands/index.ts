@@ -14,11 +14,13 @@ import { race } from './race';
 import { review } from './review';
 import { rules } from './rules';
 import { simulate } from './simulate';
+import { verify } from './verify';
 
 export const commands: Readonly<Record<string, Command>> = {
   check,
   race,
   drill,
+  verify,
   rules,
   explain,
   review,

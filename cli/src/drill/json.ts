@@ -48,7 +48,7 @@ export function jsonDrill({ history, result: { drill, failures, splitRead: _, ..
   };
 }
 
-function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: Shown): object {
+export function jsonFailure({ place, steps, possibleCauses, ...rest }: DrillFailure, shown: Shown): object {
   return {
     ...rest,
     ...jsonPlace(place, shown),

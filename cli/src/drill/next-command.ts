@@ -1,7 +1,7 @@
 /** What a terminal advises after a drill. No event has this line, so an editor never shows it. */
 import { enumerated } from '../../../core/text/words';
 import { shownFrom } from '../files/shown-paths';
-import { afterYourFix, commandFor, type Ending, typed } from '../lab/next-command';
+import { afterYourFix, commandFor, type Ending, toVerify, typed } from '../lab/next-command';
 import { firstOf } from '../lab/summary';
 import type { Report } from '../output/report';
 import { drillFindingsOf, type Judged, stopOf, usesPhoenix } from './findings';
@@ -13,11 +13,13 @@ export function nextStep(report: Report, drills: readonly Judged[], ending: Endi
   const shown = shownFrom(host.cwd, root);
   const results = drills.map(({ result }) => result);
   const again = parsed.has('render') ? 'After your fix, run the drill again.' : afterYourFix(ending);
+  const hasFile = results.some(({ drill }) => drill.place);
+  const verify = parsed.has('render') ? again : toVerify(ending, hasFile);
   const findings = drillFindingsOf(report);
   const cause = findings.flatMap(({ finding }) => finding.failure.possibleCauses ?? []).find(({ hasEdit }) => hasEdit)?.place;
   if (cause)
-    return `${typed(['check', '--apply-suggestion', `${shown(cause.path)}:${cause.line}`], host.env)} edits the possible cause. ${again}`;
-  if (findings.length > 0) return again;
+    return `${typed(['check', '--apply-suggestion', `${shown(cause.path)}:${cause.line}`], host.env)} edits the possible cause. ${verify}`;
+  if (findings.length > 0) return verify;
   const stop = stopOf(drills);
   if (stop) return stop.why === 'time-budget' ? 'Raise `--time-budget` to run the rest.' : 'Run it again for the rest.';
   if (results.some(({ status }) => status === 'inconclusive')) return `Remove what made it inconclusive. ${again}`;
@@ -32,13 +34,16 @@ export function nextStep(report: Report, drills: readonly Judged[], ending: Endi
       return `${commandFor(ending, 'drill', '--from-tests')} serves the requests of your tests from two nodes. Or ${byHand}`;
     return `${idle.history.explored ? 'Add a function with `--explore-with`' : 'Add `--explore` to find calls'}. Or ${byHand}`;
   }
-  const tried = [...new Set(results.flatMap(({ drill }) => drill.scenarios))];
+  const unscripted = results.filter(({ drill }) => !drill.script);
+  const tried = [...new Set(unscripted.flatMap(({ drill }) => drill.scenarios))];
   const untried = Object.entries(faults).flatMap(([name, verb]) => (tried.some((each) => each === name) ? [] : verb));
-  if (untried.length > 0 && !tried.includes('deploy') && !parsed.has('shard')) {
-    const files = parsed.has('scenario') ? [] : [...new Set(results.flatMap(({ drill }) => (drill.place ? shown(drill.place.path) : [])))];
+  if (tried.length > 0 && untried.length > 0 && !tried.includes('deploy') && !parsed.has('shard')) {
+    const files = parsed.has('scenario')
+      ? []
+      : [...new Set(unscripted.flatMap(({ drill }) => (drill.place ? shown(drill.place.path) : [])))];
     return `Only ${enumerated(tried)} ran: remove ${files.length > 0 ? `\`scenarios\` from ${firstOf(files, 2)}` : '`--scenario`'} to ${enumerated(untried)} too.`;
   }
-  if (results.every(({ drill }) => !drill.expressions.observe && !drill.calls))
+  if (results.every(({ drill }) => !drill.expressions.observe && !drill.calls && !drill.script))
     return 'No state was compared: add `--explore`, or `--write` and `--observe`.';
   return `${results.some(({ drill }) => drill.repeat === 1) ? '`--repeat 5` looks for failures that depend on timing; ' : ''}\`--verbose\` says what a pass covers.`;
 }

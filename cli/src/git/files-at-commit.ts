@@ -53,7 +53,11 @@ export function mergeBase(reference: string, cwd: string, flag: string): { reado
  * names in its configuration.
  */
 export function readPast(reference: string, cwd: string, named: readonly string[], flag = `\`--changed-since ${reference}\``): Past {
-  const { root, base } = mergeBase(reference, cwd, flag);
+  return readCommit(mergeBase(reference, cwd, flag), cwd, named, flag);
+}
+
+/** The files at exactly the commit `base` of the repository in `root`. */
+export function readCommit({ root, base }: ReturnType<typeof mergeBase>, cwd: string, named: readonly string[], flag: string): Past {
   const asked = new Set(named.map((name) => pathWithin(root, slashed(path.resolve(cwd, name)))));
   const files = new Map<string, Entry['kind']>();
   const changed = new Map<string, Source>();

@@ -31,6 +31,8 @@ export interface Outcome extends Occurrences {
   readonly done?: string;
   /** The command prints something else in the place of the report. Output files are still written. */
   readonly isReplaced?: boolean;
+  /** `pretty` and `coverage` state the problems, so stderr need not. */
+  readonly statesProblems?: boolean;
   /** What ran, as a sentence that follows the number of findings. A function returns a verdict that stands without that number. */
   readonly ran: string | ((report: Report) => string);
   /** What was and was not covered, for stderr, where the format has no room for it. */
@@ -57,7 +59,7 @@ export interface LabRun {
 }
 
 interface LabCommand extends Omit<Definition, 'run'> {
-  readonly name: 'race' | 'drill';
+  readonly name: 'race' | 'drill' | 'verify';
   run(parsed: Parsed, host: Host, run: LabRun): Promise<ExitStatus>;
 }
 
@@ -90,7 +92,8 @@ async function openLabReporter(
   host: Host,
 ): Promise<Pick<LabRun, 'preview' | 'report'>> {
   const { cwd } = host;
-  const { asked, baselinesOf, preview, write } = openReporter(parsed, host, name, labRules);
+  // The name only selects the entries that `--write-baseline` replaces, and `verify` lacks that flag.
+  const { asked, baselinesOf, preview, write } = openReporter(parsed, host, name === 'verify' ? 'race' : name, labRules);
   const opened = await openConfigured(parsed, project.directory, cwd);
   // A broken baseline must fail before the run, which can take minutes.
   await baselinesOf(opened, [`${project.directory}/mix.exs`]);
@@ -113,6 +116,7 @@ async function openLabReporter(
       {
         ...(await withBaselines(outcome)),
         problems,
+        statesProblems: outcome.statesProblems,
         hasStopped: outcome.hasStopped,
         fold: outcome.fold,
         conclusion: (summary, counted) => {

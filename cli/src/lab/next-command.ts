@@ -1,9 +1,10 @@
 /** The last line of a race or a drill in a terminal: what was saved, and what to run next. */
 import { isWithin } from '../../../host/paths';
 import { relativePath } from '../files/shown-paths';
-import { formatOf, type Parsed } from '../options/arguments';
+import { type Flags, formatOf, type Parsed } from '../options/arguments';
 import type { Host } from '../terminal/host';
 import { oneLine, quoted } from '../terminal/text';
+import { repeatedFlags } from '../verify/options';
 import { bootFlags, labFormats } from './flags';
 import { ignoreFilterAdvice } from './ignore-filter';
 import { firstOf } from './summary';
@@ -20,12 +21,15 @@ export interface Ending {
 export const typed = (words: readonly string[], env: Host['env']): string =>
   `\`${env.NETSPLIT_UNDER_MIX ? 'mix ' : ''}netsplit ${words.map(quoted).join(' ')}\``;
 
+/** Those of the `flags` that were given, as arguments. */
+function wordsOf(parsed: Parsed, flags: Flags): readonly string[] {
+  const given = Object.entries(flags).filter(([name]) => parsed.has(name));
+  return given.flatMap(([name, { value }]) => (value ? parsed.values(name).flatMap((each) => [`--${name}`, each]) : `--${name}`));
+}
+
 /** A command for the same project, with the flags that say how its nodes may run. */
 export function commandFor({ parsed, host: { cwd, env }, root }: Omit<Ending, 'kind' | 'saved'>, ...words: readonly string[]): string {
-  const kept = Object.entries(bootFlags).flatMap(([name, { value }]) =>
-    value ? parsed.values(name).flatMap((each) => [`--${name}`, each]) : parsed.has(name) ? `--${name}` : [],
-  );
-  return typed([...words, ...kept, ...(isWithin(root, cwd) ? [] : ['--project', relativePath(cwd, root)])], env);
+  return typed([...words, ...wordsOf(parsed, bootFlags), ...(isWithin(root, cwd) ? [] : ['--project', relativePath(cwd, root)])], env);
 }
 
 export function afterYourFix(ending: Ending): string {
@@ -34,6 +38,14 @@ export function afterYourFix(ending: Ending): string {
   const same = typed([kind, ...parsed.args], host.env);
   // An expression may hold a secret.
   return `After your fix, run ${same.length > 80 || same.includes("'") ? 'the same command again' : same}.`;
+}
+
+/** The advice after a failure. `verify` runs only race and drill files: `hasFile` says that the failure came from one. */
+export function toVerify(ending: Ending, hasFile: boolean): string {
+  const { parsed, host, saved } = ending;
+  if (saved.length > 0) return `After your fix, run ${commandFor(ending, 'verify')}.`;
+  if (!hasFile) return `Add \`--save\`, and after your fix run ${commandFor(ending, 'verify')}.`;
+  return `After your fix, run ${typed(['verify', ...parsed.positionals, ...wordsOf(parsed, repeatedFlags)], host.env)}.`;
 }
 
 /** Where stdout has no short summary, only the saved files are named, on stderr. */

@@ -22,6 +22,8 @@ export interface Outcome {
   readonly baselineOf: BaselineOf;
   /** Why the run cannot say that nothing was found. */
   readonly problems?: readonly Note[];
+  /** `pretty` and `remarks` state the problems, so stderr need not. */
+  readonly statesProblems?: boolean | undefined;
   /** It ended early, so its findings are no baseline. */
   readonly hasStopped?: boolean;
   /** Joins the findings of one cause, after the baseline has applied to each. */
@@ -68,13 +70,17 @@ export function openReporter(
     baselinesOf: async (opened, paths) =>
       givenBaseline ?? (opened ? configuredBaselines(opened.workspace, paths, host.cwd) : () => undefined),
     preview,
-    write({ findings, baselineOf, problems = [], hasStopped, fold, conclusion, remarks = () => [], pretty, next, json }, format) {
+    write(
+      { findings, baselineOf, problems = [], statesProblems, hasStopped, fold, conclusion, remarks = () => [], pretty, next, json },
+      format,
+    ) {
       if (reporting.writeBaseline !== undefined && hasStopped) throw new Failure('the run stopped early, so no baseline was written.');
       const counted = preview({ findings, baselineOf, fold, problems });
       const report = { ...counted, conclusion: conclusion(counted.summary, counted) };
       const textOf = (name: FormatName, colours: Colours) => ({ ...formats, pretty, json })[name](report, colours);
 
-      for (const { path: file, position, message } of problems) host.note(position ? `${file}:${position.line}: ${message}` : message);
+      for (const { path: file, position, message } of statesProblems ? [] : problems)
+        host.note(position ? `${file}:${position.line}: ${message}` : message);
       if (format !== undefined) host.stdout.write(textOf(format, coloursFor(host.stdout, host.env)));
       if (format !== undefined && format !== 'pretty') host.note([report.conclusion, ...remarks(report)].join('\n'));
       writeOutputs(reporting, host, (name) => textOf(name, plain) + (name === 'pretty' && next ? `${next(report)}\n` : ''));

@@ -1,13 +1,14 @@
 /** What a terminal advises after a race. No event has this line, so an editor never shows it. */
-import { afterYourFix, commandFor, type Ending } from '../lab/next-command';
+import { afterYourFix, commandFor, type Ending, toVerify } from '../lab/next-command';
 import { toFindFixes } from './fix/next-command';
 import type { RaceSummary } from './summary';
 
 export function nextStep({ race, report, results }: RaceSummary, ending: Ending): string {
   const { writes, writers, change, unchecked } = race.checked;
   const has = (wanted: RaceSummary['results'][number]['status']) => results.some(({ status }) => status === wanted);
+  const hasFile = race.results.some(({ scenario }) => scenario.place?.path.endsWith('.race.exs'));
   if (has('failed'))
-    return `${!race.fixes && toFindFixes(report).length > 0 ? 'Add `--fix` to try an edit and prove it. ' : ''}${afterYourFix(ending)}`;
+    return `${!race.fixes && toFindFixes(report).length > 0 ? 'Add `--fix` to try an edit and prove it. ' : ''}${toVerify(ending, hasFile)}`;
   if (has('fixed')) return 'Review the edits, and commit them.';
   if (race.stopped === 'time-budget') return 'Raise `--time-budget` to run the rest.';
   if (race.stopped) return 'Run it again for the rest.';

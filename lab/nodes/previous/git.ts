@@ -26,7 +26,8 @@ export class Git {
       const options = { cwd: this.directory, env, signal, maxBuffer: 256e6 };
       const child = execFile('git', [...settings, ...args], options, (error, output, errors) => {
         if (signal?.aborted) reject(signal.reason);
-        else if (error?.code === 'ENOENT') reject(new LabError('`git` is not on the PATH, and --from needs it. Install git.'));
+        else if (error?.code === 'ENOENT')
+          reject(new LabError('`git` is not on the PATH, so the old version cannot be read. Install git.'));
         else resolve({ ok: !error, output, errors });
       });
       child.stdin?.on('error', () => {}).end(input);

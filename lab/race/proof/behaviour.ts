@@ -9,8 +9,17 @@ import type { Runner } from '../runner';
 import type { Scenario } from '../scenario';
 import { Trials } from '../trials';
 
-/** Runs each call alone, and both one after the other. Before an edit it takes two `rounds` to tell which values differ anyway. */
-export async function runInTurn(runner: Runner, scenario: Scenario, rounds: number, beforeRun: () => void): Promise<History> {
+/**
+ * Runs each call alone, and both one after the other. Before an edit it takes two `rounds` to tell which values differ anyway.
+ * An idle run makes no call, so it shows the state that the setup leaves.
+ */
+export async function runInTurn(
+  runner: Runner,
+  scenario: Scenario,
+  rounds: number,
+  beforeRun: () => void,
+  withIdleRun = false,
+): Promise<History> {
   const { a, b, crashes, nodes, optional } = scenario;
   const isOneCall = JSON.stringify(a) === JSON.stringify(b);
   // The cure of a crash may be that a second run does less.
@@ -19,7 +28,8 @@ export async function runInTurn(runner: Runner, scenario: Scenario, rounds: numb
   const trials = new Trials(scenario, await runner.stage(scenario, limits), limits, beforeRun);
   trials.localPauses = !optional;
   trials.spansEdit = true;
-  for (let round = 0; round < rounds; round++) trials.add(await trials.inOrders(nodes?.includes(2) === false ? 1 : 2, orders));
+  for (let round = 0; round < rounds; round++)
+    trials.add(await trials.inOrders(nodes?.includes(2) === false ? 1 : 2, withIdleRun ? ['', ...orders] : orders));
   return trials.history;
 }
 

@@ -1,21 +1,14 @@
 /** Runs the tests that can reach an edit. Those that fail with it run again without it. */
 import { counted } from '../../../core/text/words';
-import type { Place } from '../../history/place';
-import { event, request } from '../../nodes/protocol';
+import { request } from '../../nodes/protocol';
 import type { Vm } from '../../nodes/vm';
-import { OutOfTime } from '../../stop';
 import type { ProjectCode, SourceFile } from '../from-tests/changed/code';
 import { Impact } from '../from-tests/changed/impact';
 import { describe, placesOf } from '../from-tests/changed/selection';
 import type { Doubt, Edit, EditedFile } from './edit';
 import { Rejection } from './rejection';
+import { runSuite, stoppedEarly, type TestResult } from './suite';
 import { isMigration, type Workbench } from './workbench';
-
-interface TestResult extends Place {
-  /** Its module and its name. */
-  readonly id: string;
-  readonly passed: boolean;
-}
 
 /** What an edit can affect. */
 export interface Reach {
@@ -28,10 +21,6 @@ export interface Reach {
 }
 
 const read = request<{ files: readonly { path: string; text: string }[] }, readonly SourceFile[]>('Netsplit.Reach', 'read');
-const testFinished = event<TestResult>('test_finished');
-
-/** The longest delay of a timer. */
-const mostMs = 2 ** 31 - 1;
 
 export class Tests {
   /** By id: whether a test passes with the accepted edits. */
@@ -131,37 +120,9 @@ export class Tests {
     const { lab } = this.bench;
     await this.bench.stop();
     await lab.database?.restore(lab.database.initial);
-    const results: TestResult[] = [];
-    let isFinished = false;
-    let isLate = false;
-    let timer: NodeJS.Timeout | undefined;
-    const options = ['--seed', '0', '--formatter', 'Netsplit.TestResults', ...(lab.database?.isEmbedded ? ['--max-cases', '1'] : [])];
-    const { output } = await lab
-      .mixTest({
-        args: [...options, ...files],
-        beforeGuard: (vm) => this.bench.loadInto(vm),
-        beforeStart: async (vm) => {
-          vm.on(testFinished, (result) => results.push(result));
-          const stop = () => {
-            isLate = true;
-            void vm.stop();
-          };
-          timer = setTimeout(stop, Math.min(Math.max(this.options.deadline - performance.now(), 0), mostMs));
-        },
-        afterTests: async () => {
-          isFinished = true;
-        },
-      })
-      .catch((error) => Promise.reject(isLate ? new OutOfTime() : error))
-      .finally(() => clearTimeout(timer));
-    if (isFinished) return results;
-    if (isLate) throw new OutOfTime();
-    throw stoppedEarly(output);
+    return runSuite(lab, { args: files, deadline: this.options.deadline, beforeGuard: (vm) => this.bench.loadInto(vm) });
   }
 }
-
-const stoppedEarly = (output: string) =>
-  new Rejection(`mix test stops before the end of the tests: ${/^\*\* .*/m.exec(output)?.[0] ?? output.trim().split('\n').at(-1)}`);
 
 function describeTests(passed: number, failed: number): string {
   if (passed + failed === 0) return 'no test reaches the edit';

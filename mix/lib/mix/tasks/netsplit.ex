@@ -6,6 +6,7 @@ defmodule Mix.Tasks.Netsplit do
       $ mix netsplit check              # reads your code, and does not compile it
       $ mix netsplit race --from-tests  # races the database writes of your tests
       $ mix netsplit drill              # cuts and kills nodes of your application
+      $ mix netsplit verify             # checks a fix against the last commit
 
   `mix netsplit --help` lists every command, and `mix netsplit COMMAND --help` its flags.
   Where a message says `netsplit`, type `mix netsplit`.

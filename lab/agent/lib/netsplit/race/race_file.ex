@@ -72,6 +72,10 @@ defmodule Netsplit.Race.RaceFile do
   defp value({:crash, _, [on?]} = form) when is_boolean(on?),
     do: invalid(form, "`crash` takes a call. Did you mean `crashes #{on?}`?")
 
+  defp value({:accept_unavailable, _, [why]} = form) when is_binary(why) do
+    if String.trim(why) == "", do: invalid(form, expected(:accept_unavailable)), else: why
+  end
+
   defp value({key, _, [[do: code]]} = form) when key in @code, do: source(code, line(form))
   defp value({key, _, [code]} = form) when key in @code, do: source(code, line(form))
   defp value({:calls, _, [[_ | _] = calls]} = form), do: Enum.map(calls, &source(&1, line(form)))
@@ -90,6 +94,7 @@ defmodule Netsplit.Race.RaceFile do
   defp expected(key) when key in @code, do: "`#{key}` takes one expression or a `do` block"
   defp expected(:calls), do: "`calls` takes a list of calls"
   defp expected(:crashes), do: "`crashes` is true or false. To crash one call, write `crash CALL`"
+  defp expected(:accept_unavailable), do: "`accept_unavailable` takes the reason as a string"
   defp expected(:ignore), do: ~s(`ignore` takes a list such as ["audit_logs", "users.seen_at"])
   defp expected(:pause_in), do: "`pause_in` takes a list of dependencies, such as [:hammer]"
 
@@ -98,5 +103,5 @@ defmodule Netsplit.Race.RaceFile do
 
   defp expected(_key),
     do:
-      "expected setup, a, b, calls, crash, crashes, observe, ignore, accept, nodes, switches or pause_in"
+      "expected setup, a, b, calls, crash, crashes, observe, ignore, accept, accept_unavailable, nodes, switches or pause_in"
 end

@@ -1,0 +1,68 @@
+/** The failures of both versions as findings, and which of them a comment, a baseline or a setting silences. */
+import path from 'node:path';
+import { labRules } from '../../../core/lint/lab-rules';
+import { parseBaseline } from '../../../core/workspace/baseline';
+import { slashed } from '../../../host/disk';
+import type { Check, Failure, VerifyRun, VersionResults } from '../../../lab/verify/result';
+import { Failure as CommandFailure } from '../failure';
+import { createDisk } from '../files/disk-snapshot';
+import { pastDisk, readCommit } from '../git/files-at-commit';
+import type { LabRun } from '../lab/command';
+import { findingsFrom, type LabFinding, type Occurrence } from '../lab/findings';
+import { openWorkspace, type RunWorkspace } from '../lint/open-workspace';
+import type { Parsed } from '../options/arguments';
+import { parseLevels } from '../options/rule-levels';
+import { type BaselineOf, configuredBaselines, withoutKnown } from '../output/baseline';
+import { type Findings, findingsOf } from '../output/report';
+
+export const occurrencesOf = ({ checks }: VersionResults): readonly Occurrence<Failure, Check>[] =>
+  checks.flatMap((source) =>
+    source.failures.map((failure) => ({
+      failure,
+      source,
+      related: failure.steps.flatMap((step) =>
+        step.place ? [{ message: 'label' in step ? step.label : step.text, place: step.place }] : [],
+      ),
+      formerPlace: 'write' in failure ? failure.write : undefined,
+    })),
+  );
+
+/** Each version is read with its own comments, configuration and baseline. */
+export async function silencedFailures(run: VerifyRun, parsed: Parsed, { preview }: LabRun, cwd: string): Promise<ReadonlySet<Failure>> {
+  const now = unreported(run.after, await preview({ root: run.root, occurrences: occurrencesOf(run.after) }));
+  if (now.length === 0) return new Set();
+  // A configuration or a baseline that the commit lacks has silenced nothing there.
+  const former = await findingsAtCommit(run, parsed, cwd).catch((error) =>
+    error instanceof CommandFailure ? undefined : Promise.reject(error),
+  );
+  return new Set([...now, ...(former ? unreported(run.before, former) : [])]);
+}
+
+function unreported({ checks }: VersionResults, findings: Findings): readonly Failure[] {
+  const grave = findingsOf(findings).filter(({ finding: { severity } }) => severity === 'error' || severity === 'warning');
+  const reported = new Set(
+    grave.flatMap(({ finding }) => (finding as LabFinding<Failure, Check>).occurrences.map(({ failure }) => failure)),
+  );
+  return checks.flatMap(({ failures }) => failures.filter((failure) => !reported.has(failure)));
+}
+
+async function findingsAtCommit({ root, repository, commit, changed, before }: VerifyRun, parsed: Parsed, cwd: string): Promise<Findings> {
+  // A baseline can have any name, so every changed file is read.
+  const disk = pastDisk(readCommit({ root: repository, base: commit }, root, changed, '`--against`'), createDisk());
+  const opened = await openWorkspace(cwd, [root], { disk, configuration: parsed.value('config') });
+  const asked = { levels: parseLevels(parsed.values('rule'), labRules) };
+  const findings = await findingsFrom({ root, occurrences: occurrencesOf(before) }, opened, asked, cwd);
+  if (parsed.has('no-baseline')) return findings;
+  const given = parsed.value('baseline');
+  const paths = findings.results.map((result) => result.path);
+  const baselineOf = given
+    ? baselineAt(slashed(path.resolve(cwd, given)), opened)
+    : await configuredBaselines(opened.workspace, paths, cwd);
+  return withoutKnown(findings, new Map(), baselineOf, [], cwd).findings;
+}
+
+function baselineAt(file: string, { disk }: RunWorkspace): BaselineOf {
+  const source = disk.read(file);
+  const baseline = source.kind === 'text' ? parseBaseline(file, source.text) : undefined;
+  return () => (baseline && 'entries' in baseline ? baseline : undefined);
+}

@@ -1,0 +1,42 @@
+/** A run of `netsplit verify` for programs: the JSON of `check` with the verdict and both versions' results. See docs/verify.md. */
+import type { Check, Suite, Verdict, VerifyRun } from '../../../lab/verify/result';
+import { jsonFailure as jsonDrillFailure } from '../drill/json';
+import type { Shown } from '../files/shown-paths';
+import { jsonReport } from '../format/json';
+import { jsonPlace } from '../lab/findings';
+import type { Report } from '../output/report';
+import { jsonFailure as jsonRaceFailure } from '../race/failure';
+
+export function jsonVerify(report: Report, run: VerifyRun, { verdict, conclusion, reasons }: Verdict, shown: Shown): object {
+  const { ref, commit, isReused, changed, before, after, stopped } = run;
+  const former = new Map(before.checks.map((check) => [check.id, jsonResult(check, shown)]));
+  return {
+    ...jsonReport(report),
+    verdict,
+    conclusion,
+    reasons: reasons.map(({ kind, message, place }) => ({ kind, message, ...jsonPlace(place, shown) })),
+    against: { ref, commit, reused: isReused },
+    changed: changed.map((file) => shown(file)),
+    files: [...new Set(after.checks.flatMap(({ place }) => (place ? shown(place.path) : [])))],
+    checks: after.checks.map((check) => {
+      const { id, kind, name, place, acceptUnavailable } = check;
+      return { id, kind, name, ...jsonPlace(place, shown), acceptUnavailable, before: former.get(id), after: jsonResult(check, shown) };
+    }),
+    ...(after.tests && { tests: { before: before.tests && countsOf(before.tests), after: countsOf(after.tests) } }),
+    ...(stopped && { stopped }),
+  };
+}
+
+function jsonResult({ status, reason, runs, failures }: Check, shown: Shown): object {
+  return {
+    status,
+    reason,
+    runs,
+    failures: failures.map((each) => ('scenario' in each ? jsonDrillFailure(each, shown) : jsonRaceFailure(each, shown))),
+  };
+}
+
+export function countsOf({ results }: Suite): Record<'passed' | 'failed', number> {
+  const passed = results.filter((result) => result.passed).length;
+  return { passed, failed: results.length - passed };
+}

@@ -1,0 +1,58 @@
+/** Runs `mix test` in the lab, and collects the result of each test. */
+import type { Place } from '../../history/place';
+import type { Lab } from '../../lab';
+import { event } from '../../nodes/protocol';
+import type { Vm } from '../../nodes/vm';
+import { OutOfTime } from '../../stop';
+import { Rejection } from './rejection';
+
+export interface TestResult extends Place {
+  /** Its module and its name. */
+  readonly id: string;
+  readonly passed: boolean;
+}
+
+interface SuiteOptions {
+  readonly args: readonly string[];
+  /** A time of `performance.now()`. */
+  readonly deadline: number;
+  beforeGuard(vm: Vm): Promise<unknown>;
+}
+
+const testFinished = event<TestResult>('test_finished');
+
+/** The longest delay of a timer. */
+const mostMs = 2 ** 31 - 1;
+
+/** Skipped and excluded tests have no result. Throws a `Rejection` if the suite does not get to its end. */
+export async function runSuite(lab: Lab, { args, deadline, beforeGuard }: SuiteOptions): Promise<readonly TestResult[]> {
+  const results: TestResult[] = [];
+  let isFinished = false;
+  let isLate = false;
+  let timer: NodeJS.Timeout | undefined;
+  const options = ['--seed', '0', '--formatter', 'Netsplit.TestResults', ...(lab.database?.isEmbedded ? ['--max-cases', '1'] : [])];
+  const { output } = await lab
+    .mixTest({
+      args: [...options, ...args],
+      beforeGuard,
+      beforeStart: async (vm) => {
+        vm.on(testFinished, (result) => results.push(result));
+        const stop = () => {
+          isLate = true;
+          void vm.stop();
+        };
+        timer = setTimeout(stop, Math.min(Math.max(deadline - performance.now(), 0), mostMs));
+      },
+      afterTests: async () => {
+        isFinished = true;
+      },
+    })
+    .catch((error) => Promise.reject(isLate ? new OutOfTime() : error))
+    .finally(() => clearTimeout(timer));
+  if (isFinished) return results;
+  if (isLate) throw new OutOfTime();
+  throw stoppedEarly(output);
+}
+
+export const stoppedEarly = (output: string) =>
+  new Rejection(`mix test stops before the end of the tests: ${/^\*\* .*/m.exec(output)?.[0] ?? output.trim().split('\n').at(-1)}`);

@@ -1,0 +1,41 @@
+/** The commit that a fix is compared with, and how the working tree differs from it. */
+import path from 'node:path';
+import { LabError } from '../error';
+import { checkRef, type LabOptions } from '../lab';
+import { exportCommit } from '../nodes/previous/export';
+import { Git } from '../nodes/previous/git';
+import { findProjectRoot } from '../nodes/project';
+import { repositoryOf } from '../nodes/repository';
+import { Run } from '../nodes/run';
+import type { VerifyRun } from './result';
+
+export interface Base extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed'> {
+  /** The code and settings that git ignores, such as `config/dev.secret.exs`, absolute. Both versions run with them. */
+  readonly ignored: readonly string[];
+}
+
+export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Promise<Base> {
+  const root = findProjectRoot(cwd);
+  const needs = 'A fix is compared with a commit that has the bug';
+  if (repositoryOf(root) === undefined)
+    throw new LabError(`${root} is not in a git repository. ${needs}: run \`git init\`, commit the faulty code, and then make your fix.`);
+  const git = new Git(root, { env });
+  const commits = await git.run(['rev-list', '--all', '--max-count=1']);
+  if (commits.ok && commits.output === '')
+    throw new LabError(`the git repository has no commit yet. ${needs}: commit the faulty code, and then make your fix.`);
+  const { repository, commit } = await checkRef(root, env, ref);
+  const listed = await git.read(['ls-files', '-z', '--others', '--ignored', '--exclude-standard', '--', ...ignoredInputs]);
+  const ignored = listed.split('\0').flatMap((name) => (name ? path.join(root, name) : []));
+  const run = new Run(env, path.join(cache, 'lab'), () => {});
+  try {
+    const { hidden } = await exportCommit(run, repository, commit);
+    return { root, repository, commit, ignored, changed: [...hidden].map((file) => path.relative(root, file)).sort() };
+  } finally {
+    run.removeDirectory();
+  }
+}
+
+const ignoredInputs = [
+  ...['config/**', '.env*', '*.ex', '*.exs', '*.erl'].map((pattern) => `:(glob)**/${pattern}`),
+  ...['deps', '_build', 'node_modules', '.elixir_ls'].map((directory) => `:(glob,exclude)**/${directory}/**`),
+];

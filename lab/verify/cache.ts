@@ -1,0 +1,53 @@
+/** Keeps the results of a commit between runs. */
+import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import type { Environment } from '../nodes/child';
+import { digest, entriesOf, remove } from '../nodes/directories';
+import type { Project } from '../nodes/project';
+
+/** No key covers a database server or another outside store, so results expire. */
+const lifetimeMs = 24 * 3600 * 1000;
+
+/** These differ between terminals, and say nothing to an application. */
+const ofTerminal = /^(?:_|(?:OLD)?PWD|SHLVL|COLUMNS|LINES|WINDOWID|(?:I?TERM|TMUX|VSCODE|SSH|NODE_CHANNEL)\w*)$/;
+
+/** The digest of a file's content. A missing file has an empty one. */
+export function contentKey(file: string): string {
+  return statSync(file, { throwIfNoEntry: false })?.isFile() ? digest(readFileSync(file, 'latin1')) : '';
+}
+
+/** What the build of a commit takes from this machine: the toolchain, the variables, and the dependencies, which git may not track. */
+export function buildKey({ toolchain, mixEnv, dependencies }: Project, env: Environment): string {
+  const variables = Object.entries(env).filter(([name]) => !ofTerminal.test(name));
+  const modules = dependencies.flatMap((ebin) => entriesOf(ebin).map((name) => contentKey(path.join(ebin, name))));
+  return digest(JSON.stringify([toolchain, mixEnv, variables.sort(), modules.sort()]));
+}
+
+export class ResultCache {
+  constructor(private readonly directory: string) {}
+
+  /** Undefined if the entry is missing, expired or damaged. */
+  read<Result>(key: string): Result | undefined {
+    const file = path.join(this.directory, key);
+    try {
+      const [checksum, text = ''] = readFileSync(file, 'utf8').split('\n');
+      return checksum === digest(text) && !isExpired(file) ? JSON.parse(text) : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  write(key: string, result: unknown): void {
+    const [file, text] = [path.join(this.directory, key), JSON.stringify(result)];
+    try {
+      mkdirSync(this.directory, { recursive: true, mode: 0o700 });
+      writeFileSync(`${file}.${process.pid}`, `${digest(text)}\n${text}`, { mode: 0o600 });
+      renameSync(`${file}.${process.pid}`, file);
+      for (const entry of entriesOf(this.directory).map((name) => path.join(this.directory, name))) if (isExpired(entry)) remove(entry);
+    } catch {
+      // The next run computes the result again.
+    }
+  }
+}
+
+const isExpired = (file: string): boolean => Date.now() - statSync(file).mtimeMs > lifetimeMs;

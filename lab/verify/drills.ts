@@ -1,0 +1,53 @@
+/** Runs drills on one version, with a check for each of their scenarios. */
+import { type DrillOptions, type DrillPlanner, drill } from '../drill/drill';
+import { judge } from '../drill/judge';
+import { withOverrides } from '../drill/outline';
+import type { DrillStatus } from '../drill/result';
+import type { DrillSpec } from '../drill/spec';
+import type { DrillHistory } from '../history/drill';
+import type { Check } from './result';
+import { scriptCallsIn, servicesIn } from './services';
+
+export async function drillChecks(kind: Check['kind'], planner: DrillPlanner, options: DrillOptions): Promise<readonly Check[]> {
+  const { histories } = await drill(planner, options);
+  return histories.flatMap((history) => checksOf(kind, history));
+}
+
+const ofCluster: readonly string[] = ['nodes', 'nodeNames', 'settleMs', 'consoleName'];
+
+/** The drill of a project without files, on the cluster of the first file: an application may need its size or its names. */
+export function defaultDrillOf([first = {}]: readonly DrillSpec[], overrides: DrillSpec): DrillSpec {
+  const spec = withOverrides(first, overrides);
+  const nodes = spec.split?.reduce((sum, size) => sum + size);
+  return { ...(nodes && { nodes }), ...Object.fromEntries(Object.entries(spec).filter(([key]) => ofCluster.includes(key))) };
+}
+
+const statuses: Readonly<Record<DrillStatus, Check['status']>> = {
+  failed: 'failed',
+  passed: 'passed',
+  survived: 'passed',
+  inconclusive: 'inconclusive',
+  'not-run': 'inconclusive',
+};
+
+function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] {
+  const { id, name, place, acceptUnavailable } = history.drill;
+  const { scenarios, failures, watched } = judge(history);
+  return scenarios.map(({ scenario, status, reason, runs }): Check => {
+    const isSkipped = status === 'not-run' && history.skipped?.some((each) => each.scenario === scenario);
+    return {
+      id: `${id}:${scenario}`,
+      kind,
+      name: kind === 'default' ? `default scenario ${scenario}` : `${name} (${scenario})`,
+      place,
+      status: isSkipped ? 'skipped' : statuses[status],
+      reason,
+      failures: failures.filter((failure) => failure.scenario === scenario),
+      acceptUnavailable,
+      runs: runs.of,
+      watchesOwnCode: Object.values(watched.own ?? {}).some((list) => list.length > 0),
+      services: history.clusters.flatMap((timeline) => servicesIn(history, timeline, scenario)),
+      calls: history.clusters.map((timeline) => scriptCallsIn(timeline, history.drill.nodes)).filter((calls) => calls.length > 0),
+    };
+  });
+}

@@ -1,0 +1,13 @@
+/** A file that calls a function which only the fix adds fails on the old code, but does not show the bug. */
+import type { Check } from './result';
+
+/** `source` is the text of the check's file. */
+export function unlessFunctionIsMissing(check: Check, source: string): Check {
+  const said = JSON.stringify([check.reason, check.failures, check.calls]);
+  const missing = [...said.matchAll(/\b[A-Z][\w.]{0,200}\.([a-z_]\w{0,200}[?!]?)\/\d{1,3}(?=(?:, which)? is undefined)/g)];
+  const words = new Set(source.match(/\w+[?!]?/g));
+  const name = missing.find(([, called = '']) => words.has(called))?.[0];
+  if (name === undefined) return check;
+  const reason = `the file calls ${name}, which that version lacks. Use functions that both versions have, or commit this one first.`;
+  return { ...check, status: 'inconclusive', reason, failures: [] };
+}

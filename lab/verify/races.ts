@@ -1,0 +1,46 @@
+/** Runs the race files on one version, and each of their calls alone. */
+import { mask } from '../../core/text/mask';
+import { runInTurn } from '../race/proof/behaviour';
+import type { Finished } from '../race/proof/judge';
+import { isStuck } from '../race/proof/sightings';
+import { type Planner, type RaceOptions, race } from '../race/race';
+import { type Runner, ScenarioError } from '../race/runner';
+import type { Scenario } from '../race/scenario';
+import { OutOfTime } from '../stop';
+import type { Check } from './result';
+
+/** `deadline` is a time of `performance.now()`. */
+export async function raceChecks(planner: Planner, options: RaceOptions, deadline: number): Promise<readonly Check[]> {
+  const behaviour = new Map<string, Pick<Check, 'inTurn' | 'hangs'>>();
+  const afterwards = async ({ lanes, results, sightings }: Finished) => {
+    await lanes.map(results, async ({ scenario }, runner) => {
+      const hangs = [...sightings.of(scenario).mishaps].filter(isStuck);
+      behaviour.set(scenario.id, { hangs, inTurn: await inTurn(runner, scenario, deadline) });
+    });
+  };
+  const { results } = await race(planner, { ...options, afterwards });
+  return results.map(({ scenario: { id, name, place, acceptUnavailable }, status, reason, failures }) => ({
+    id,
+    kind: 'race',
+    name,
+    place,
+    status: status === 'not-run' ? 'inconclusive' : status,
+    reason,
+    failures: failures.filter(({ severity }) => severity !== 'info'),
+    acceptUnavailable,
+    ...behaviour.get(id),
+  }));
+}
+
+/** Undefined if the fence blocked something, which may be the cause of any refusal. */
+async function inTurn(runner: Runner, scenario: Scenario, deadline: number): Promise<Check['inTurn']> {
+  const blocked: string[] = [];
+  await runner.watchFence((target) => blocked.push(target));
+  const beforeRun = () => {
+    if (performance.now() > deadline) throw new OutOfTime();
+  };
+  const history = await runInTurn(runner, scenario, 2, beforeRun, true).catch((error) =>
+    error instanceof ScenarioError ? mask(error.message) : Promise.reject(error),
+  );
+  return blocked.length > 0 ? undefined : history;
+}

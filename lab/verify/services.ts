@@ -1,0 +1,55 @@
+/** What the application did for its users during a drill, from the history. */
+import type { DrillEvent, DrillHistory, EventOf, Label, ScenarioName, Timeline } from '../history/drill';
+import { largerSidesOf } from '../oracles/drill/larger-side';
+import { calledIn } from '../oracles/drill/text';
+import type { ScriptCall, Service } from './result';
+
+/** What the drill could not tell is left out. */
+export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: ScenarioName): readonly Service[] {
+  const partitions = largerSidesOf({ ...history, clusters: [timeline] }).filter((side) => side.scenario === scenario);
+  const seen = partitions.flatMap(({ roles, acceptedWrites }, index) => {
+    const when = index === 0 ? '' : ` after fault ${index + 1}`;
+    return [
+      ...roles.map(({ name, held }) => ({ what: `holds "${name}"${when}`, isProvided: held })),
+      { what: `accepts writes${when}`, isProvided: acceptedWrites },
+    ];
+  });
+  if (scenario === 'kill' && history.drill.nodes > 2)
+    seen.push({ what: 'accepts writes while a node is down', isProvided: writesWhileDown(timeline.events) });
+  return seen.flatMap(({ what, isProvided }) => (isProvided === undefined ? [] : { what, isProvided }));
+}
+
+function writesWhileDown(events: readonly DrillEvent[]): boolean | undefined {
+  const start = events.find((event) => event.type === 'scenario' && event.scenario === 'kill')?.at ?? Infinity;
+  const changes = events.filter((event) => event.type === 'node');
+  const killed = changes.find(({ at, state }) => at >= start && state === 'killed');
+  if (!killed) return undefined;
+  const end = changes.find(({ at, state }) => at > killed.at && state === 'booting')?.at ?? Infinity;
+  const writes = events.filter((event) => event.type === 'write').filter(({ since, at }) => since > killed.at && at < end);
+  return writes.length > 0 ? writes.some(({ outcome }) => outcome === 'acknowledged') : undefined;
+}
+
+export function scriptCallsIn({ events }: Timeline, nodes: number): readonly ScriptCall[] {
+  const up = new Set<Label>();
+  let links: EventOf<'links'> | undefined;
+  const sideOf = (node: Label): ScriptCall['side'] => {
+    if (links?.state === 'silent' || links?.unaware?.includes(node)) return 'unnoticed';
+    const reached = (links?.sides.find((side) => side.includes(node)) ?? [...up]).filter((label) => up.has(label)).length;
+    if (!up.has(node) || reached * 2 <= nodes) return 'smaller';
+    return reached === nodes ? 'whole' : 'larger';
+  };
+  const calls: ScriptCall[] = [];
+  for (const event of events) {
+    if (event.type === 'links') links = event;
+    else if (event.type === 'node' && event.state === 'up') up.add(event.node);
+    else if (event.type === 'node') up.delete(event.node);
+    else if (event.type === 'script-call')
+      calls.push({
+        callee: calledIn(event.text),
+        answer: event.answer,
+        hasReturned: event.outcome === 'returned',
+        side: sideOf(event.node),
+      });
+  }
+  return calls;
+}

@@ -1,0 +1,38 @@
+/** Compares the test suites of two versions. */
+import type { TestResult } from '../race/proof/suite';
+import type { Reason, Suite } from './result';
+
+export function testChanges(before: Suite | undefined, after: Suite | undefined, ref: string): readonly Reason[] {
+  if (!before || !after) return [];
+  const broken = after.blocked ? 'unknown' : 'worse';
+  const blocked = after.blocked ? ` During the tests ${after.blocked}.` : '';
+  if (after.error) return [{ kind: before.results.some(({ passed }) => passed) ? broken : 'unknown', message: after.error + blocked }];
+  const former = new Map(before.results.map(({ id, passed }) => [id, passed]));
+  const failing = (was: boolean | undefined) => after.results.filter(({ id, passed }) => !passed && former.get(id) === was);
+  const { gone, replaced } = missingTests(before, after);
+  return [
+    ...about(failing(true), broken, `passed at ${ref}, and now fails.${blocked}`),
+    ...about(gone, 'worse', `passed at ${ref}, and is now deleted or skipped.`),
+    ...about(failing(undefined), before.error || after.blocked ? 'unknown' : 'not-fixed', `fails, and did not run at ${ref}.${blocked}`),
+    ...about(replaced, 'note', `passed at ${ref}, and is now renamed or replaced.`),
+    ...about(failing(false), 'note', `fails as it did at ${ref}.${blocked}`),
+  ];
+}
+
+/** A test counts as replaced by a new one in its file, or by one of the same name in another module. */
+function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', readonly TestResult[]> {
+  const [former, present] = [new Set(before.results.map(({ id }) => id)), new Set(after.results.map(({ id }) => id))];
+  const added = after.results.filter(({ id }) => !former.has(id));
+  const nameOf = ({ id }: TestResult) => id.slice(id.indexOf(' '));
+  const gone: TestResult[] = [];
+  const replaced: TestResult[] = [];
+  for (const test of before.results.filter(({ id, passed }) => passed && !present.has(id))) {
+    const index = added.findIndex((other) => other.path === test.path || nameOf(other) === nameOf(test));
+    if (index >= 0) added.splice(index, 1);
+    (index >= 0 ? replaced : gone).push(test);
+  }
+  return { gone, replaced };
+}
+
+const about = (tests: readonly TestResult[], kind: Reason['kind'], predicate: string): readonly Reason[] =>
+  tests.map(({ id, path, line }) => ({ kind, message: `${id}: it ${predicate}`, place: { path, line } }));

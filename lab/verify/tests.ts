@@ -1,0 +1,51 @@
+/** Runs the whole test suite of one version. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { mask } from '../../core/text/mask';
+import { metText } from '../history/fence';
+import { type Lab, type LabOptions, openLab } from '../lab';
+import { entriesOf } from '../nodes/directories';
+import { appsPathOf, resume } from '../nodes/project';
+import { event } from '../nodes/protocol';
+import type { Vm } from '../nodes/vm';
+import { Rejection } from '../race/proof/rejection';
+import { runSuite } from '../race/proof/suite';
+import type { Suite } from './result';
+
+const testsStart = event<null>('tests_start');
+
+export const isTestFile = (file: string): boolean => file.endsWith('_test.exs');
+
+/** A project that says where its tests are is taken to have some. */
+export function hasTests(root: string): boolean {
+  const apps = appsPathOf(root);
+  if (apps !== undefined) return entriesOf(path.join(root, apps)).some((name) => hasTests(path.join(root, apps, name)));
+  const [manifest, directory] = [path.join(root, 'mix.exs'), path.join(root, 'test')];
+  if (existsSync(manifest) && /\btest_(?:paths|pattern):/.test(readFileSync(manifest, 'utf8'))) return true;
+  return entriesOf(directory).length > 0 && readdirSync(directory, { recursive: true, encoding: 'utf8' }).some(isTestFile);
+}
+
+/** `deadline` is a time of `performance.now()`. */
+export async function runTests(options: LabOptions, deadline: number, onOpen: (lab: Lab) => void): Promise<Suite> {
+  const lab = await openLab({ ...options, env: { ...options.env, MIX_ENV: 'test' } });
+  try {
+    onOpen(lab);
+    if (!hasTests(lab.project.compiledIn)) return { results: [] };
+    const met: string[] = [];
+    if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => isBoot || met.push(target);
+    const beforeGuard = (vm: Vm) => {
+      vm.on(testsStart, async () => {
+        await lab.closeFence();
+        vm.call(resume, {}).catch(() => {});
+      });
+      return lab.encloseTests(vm, lab.temporaryDirectory());
+    };
+    const suite = await runSuite(lab, { args: ['--formatter', 'Netsplit.TestStart'], deadline, beforeGuard }).then(
+      (results): Suite => ({ results }),
+      (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
+    );
+    return { ...suite, ...(met.length > 0 && { blocked: metText(met) }) };
+  } finally {
+    await lab.close();
+  }
+}

@@ -1,0 +1,237 @@
+/** `netsplit verify`: runs the race files, the drill files, the tests and the default scenarios on two versions. Start here. */
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import type { DrillOptions } from '../drill/drill';
+import type { DrillProgress } from '../drill/result';
+import type { DrillSpec } from '../drill/spec';
+import { ExpressionError } from '../drill/stage';
+import { planDrillFiles } from '../drill/written';
+import { LabError } from '../error';
+import type { Lab, LabOptions } from '../lab';
+import { digest } from '../nodes/directories';
+import type { Planner, RaceOptions } from '../race/race';
+import type { RaceEvent } from '../race/result';
+import { planFiles } from '../race/written';
+import { OutOfTime, type Stop, stopOf } from '../stop';
+import type { FileArgument } from '../written';
+import { type Base, findBase } from './base';
+import { buildKey, contentKey, ResultCache } from './cache';
+import { defaultDrillOf, drillChecks } from './drills';
+import { unlessFunctionIsMissing } from './missing-function';
+import { raceChecks } from './races';
+import type { Check, Comparison, VerifyProgress, VerifyRun, VersionResults } from './result';
+import { hasTests, isTestFile, runTests } from './tests';
+import { drillRuns, verdictOf } from './verdict';
+
+export interface VerifyOptions extends LabOptions, Pick<DrillOptions, 'shard' | 'serial'> {
+  readonly ref: string;
+  readonly races: readonly FileArgument[];
+  readonly drills: readonly FileArgument[];
+  readonly race: Pick<RaceOptions, 'overrides' | 'ignore' | 'pauseIn' | 'crashes'>;
+  readonly drill: DrillOptions['overrides'];
+  readonly runsTests: boolean;
+  readonly readsCache: boolean;
+  /** The file of this bundle. Another build of Netsplit may judge differently. */
+  readonly bundle: string;
+  /** For all parts together. */
+  readonly budgetMs?: number | undefined;
+  onEvent(event: VerifyProgress): void;
+}
+
+type PartOptions = Omit<VerifyOptions, 'onEvent'> & { onEvent(event: RaceEvent | DrillProgress): void };
+
+/** Something that runs on both versions. */
+interface Part {
+  readonly name: string;
+  run(options: PartOptions, onOpen: (lab: Lab) => void): Promise<VersionResults>;
+  /** What its results depend on, besides the commit, the build and the flags of the lab. */
+  readonly inputs: unknown;
+  /** Whether these results of the working tree need no comparison. */
+  suffices?(after: VersionResults): boolean;
+  /** Whether conclusive results for the commit would be the same next time. */
+  isRepeatable?(): boolean;
+}
+
+/** An abort ends the run with the results so far. */
+export async function verify(options: VerifyOptions): Promise<VerifyRun> {
+  return new Verification(options, await findBase(options, options.ref)).run();
+}
+
+class Verification implements Comparison {
+  readonly ref: string;
+  before: VersionResults = { checks: [] };
+  after: VersionResults = { checks: [] };
+  readonly problems: string[] = [];
+  readonly #cache: ResultCache;
+  readonly #deadline: number;
+  readonly #notices = new Set<string>();
+  #specs: readonly DrillSpec[] = [];
+  #isReused = false;
+
+  constructor(
+    private readonly options: VerifyOptions,
+    private readonly base: Base,
+  ) {
+    this.ref = options.ref;
+    this.#cache = new ResultCache(path.join(options.cache, 'lab', 'verified'));
+    this.#deadline = performance.now() + (options.budgetMs ?? Number.POSITIVE_INFINITY);
+  }
+
+  async run(): Promise<VerifyRun> {
+    let stop: Stop | undefined;
+    for (const part of this.#parts()) {
+      try {
+        await this.#compare(part);
+      } catch (error) {
+        stop = stopOf(error, this.options.signal);
+        if (!stop && (!(error instanceof LabError) || this.after.checks.length === 0)) throw error;
+        this.problems.push(`The ${part.name} were not compared: ${(stop ?? (error as LabError)).message}`);
+        if (stop) break;
+      }
+    }
+    const { ref, before, after, problems } = this;
+    return { ...this.base, ref, before, after, problems, isReused: this.#isReused, stopped: stop?.why };
+  }
+
+  /** Each part is chosen when the one before it has run. */
+  *#parts(): Iterable<Part> {
+    const { races, drills, runsTests } = this.options;
+    if (races.length > 0) yield this.#races();
+    if (drills.length > 0) yield this.#drills();
+    if (runsTests && (hasTests(this.base.root) || this.base.changed.some(isTestFile)))
+      yield {
+        name: 'tests',
+        inputs: [],
+        run: async (options, onOpen) => ({ checks: [], tests: await runTests(options, this.#deadline, onOpen) }),
+      };
+    // The slowest part cannot change a verdict that takes precedence.
+    if (this.#specs.length > 0 && verdictOf(this).verdict !== 'worse') yield this.#defaults();
+  }
+
+  #races(): Part {
+    const { races, race } = this.options;
+    return {
+      name: 'races',
+      inputs: [race, races, races.map(({ file }) => contentKey(file))],
+      run: async (options, onOpen) => {
+        const planner: Planner = (context) => {
+          onOpen(context.lab);
+          return planFiles(races)(context);
+        };
+        return { checks: await raceChecks(planner, { ...options, ...race }, this.#deadline) };
+      },
+    };
+  }
+
+  #drills(): Part {
+    const { drills, drill } = this.options;
+    const { repeat, ...overrides } = drill;
+    return {
+      name: 'drills',
+      inputs: [drill, drills, drills.map(({ file }) => contentKey(file))],
+      run: async (options, onOpen) => {
+        const planner = async (lab: Lab) => {
+          onOpen(lab);
+          if (options.at === undefined) this.#specs = await planDrillFiles(drills)(lab);
+          return this.#specs.map((spec) => ({ ...spec, repeat: Math.max(drillRuns, repeat ?? spec.repeat ?? 1) }));
+        };
+        return { checks: await drillChecks('drill', planner, { ...options, overrides }) };
+      },
+      // A bug that timing has hidden gets another chance, and the ref of `from` may move.
+      isRepeatable: () => this.before.checks.some(({ status }) => status === 'failed') && !this.#specs.some(({ from }) => from),
+    };
+  }
+
+  #defaults(): Part {
+    const spec = defaultDrillOf(this.#specs, this.options.drill);
+    return {
+      name: 'default scenarios',
+      inputs: spec,
+      run: async (options, onOpen) => {
+        const planner = async (lab: Lab) => {
+          onOpen(lab);
+          return [spec];
+        };
+        return { checks: await drillChecks('default', planner, { ...options, overrides: {} }) };
+      },
+      suffices: ({ checks }) => checks.every(({ status }) => status === 'passed' || status === 'skipped'),
+    };
+  }
+
+  /** The working tree runs first, so that a mistake in it or in a file shows at once. */
+  async #compare(part: Part): Promise<void> {
+    const { env, bundle, offline, nodeNames, databaseHosts, copies, shard, serial, readsCache, progress } = this.options;
+    const { root, commit, ignored } = this.base;
+    const inputs = [
+      part.name,
+      part.inputs,
+      root,
+      commit,
+      [bundle, ...ignored].map(contentKey),
+      offline,
+      nodeNames,
+      databaseHosts,
+      copies,
+      shard,
+      serial,
+    ];
+    const after = await this.#run(part, undefined, ({ project }) => inputs.push(buildKey(project, env)));
+    this.after = joined(this.after, after);
+    this.#throwIfStopped();
+    if (part.suffices?.(after)) return;
+
+    const key = digest(JSON.stringify(inputs));
+    const kept = readsCache ? this.#cache.read<VersionResults>(key) : undefined;
+    if (kept) progress?.(`Reusing the results of the ${part.name} at ${this.ref}`);
+    this.#isReused ||= kept !== undefined;
+    const before = kept ?? (await this.#runAtCommit(part, after));
+    this.before = joined(this.before, before);
+    this.#throwIfStopped();
+    if (!kept && isConclusive(before) && (part.isRepeatable?.() ?? true)) this.#cache.write(key, before);
+  }
+
+  async #runAtCommit(part: Part, after: VersionResults): Promise<VersionResults> {
+    const { root, commit } = this.base;
+    const results = await this.#run(part, commit, () => {}).catch((error): VersionResults => {
+      if (!(error instanceof LabError)) throw error;
+      const reason = error.message.replaceAll(commit, this.ref);
+      if (!(error instanceof ExpressionError)) throw new LabError(reason);
+      return {
+        checks: after.checks.map(({ id, kind, name, place }) => ({ id, kind, name, place, status: 'inconclusive', reason, failures: [] })),
+      };
+    });
+    const sourceOf = ({ place }: Check) => (place ? readFileSync(path.resolve(root, place.path), 'utf8') : '');
+    return { ...results, checks: results.checks.map((check) => unlessFunctionIsMissing(check, sourceOf(check))) };
+  }
+
+  async #run(part: Part, at: string | undefined, onOpen: (lab: Lab) => void): Promise<VersionResults> {
+    this.#throwIfStopped();
+    const { options } = this;
+    const text = `${part.name} ${at ? `at ${this.ref}` : 'in the working tree'}`;
+    let isAnnounced = false;
+    // Each part opens a lab, which repeats its notices. Those end in a period, and the names of stages do not.
+    const progress = (message: string) => {
+      if (!message.endsWith('.')) options.status?.(message.replace(this.base.commit, this.ref));
+      else if (!this.#notices.has(message)) options.progress?.(message);
+      this.#notices.add(message);
+      if (!isAnnounced) options.progress?.(`Running the ${text}`);
+      isAnnounced = true;
+    };
+    const onEvent: PartOptions['onEvent'] = (event) => {
+      if (event.type === 'progress')
+        options.onEvent({ type: 'progress', finished: event.finished, total: event.total, remainingMs: event.remainingMs, text });
+    };
+    const budgetMs = options.budgetMs && this.#deadline - performance.now();
+    return part.run({ ...options, at, budgetMs, progress, onEvent }, onOpen);
+  }
+
+  #throwIfStopped(): void {
+    this.options.signal?.throwIfAborted();
+    if (performance.now() > this.#deadline) throw new OutOfTime();
+  }
+}
+
+const joined = (x: VersionResults, y: VersionResults): VersionResults => ({ ...x, ...y, checks: [...x.checks, ...y.checks] });
+
+const isConclusive = ({ checks, tests }: VersionResults): boolean =>
+  !tests?.error && !tests?.blocked && checks.every(({ status, inTurn }) => status !== 'inconclusive' && typeof inTurn !== 'string');

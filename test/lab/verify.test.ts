@@ -1,0 +1,85 @@
+/** `netsplit verify` on real nodes, in a project below the root of its repository. */
+import assert from 'node:assert/strict';
+import path from 'node:path';
+import test from 'node:test';
+import { mixExs, stateOf, writeProject } from '../support/lab';
+import { startVerify } from '../support/lab-cli';
+import { git, release } from '../support/lab-versions';
+
+const lock = (take: string) => `defmodule Shop do
+  def start(_, _), do: Agent.start_link(fn -> :free end, name: Shop)
+  def state, do: Agent.get(Shop, & &1)
+  def take, do: ${take}
+end
+`;
+const faulty = lock('if(state() == :free, do: Agent.update(Shop, fn _ -> :held end), else: {:error, :locked})');
+const atomic = lock('Agent.get_and_update(Shop, &{if(&1 == :free, do: :ok, else: {:error, :locked}), :held})');
+const manifest = mixExs('shop', { application: 'mod: {Shop, []}' });
+const raceFile = {
+  'test/netsplit/lock.race.exs': 'version 1\nrace "one holder" do\n  nodes 1\n  a Shop.take()\n  observe Shop.state()\nend\n',
+};
+const suite = (tag = '') => `defmodule ShopTest do
+  use ExUnit.Case
+  test "takes", do: assert(Shop.take() == :ok)
+  ${tag}
+  test "has a state", do: assert(Shop.state() in [:free, :held])
+end
+`;
+
+test('tells a fix from a refusal and from a silenced finding, and reuses the results of the commit', async () => {
+  const top = release('v1', {
+    'app/mix.exs': manifest,
+    'app/lib/shop.ex': faulty,
+    'app/test/test_helper.exs': 'ExUnit.start()',
+    'app/test/shop_test.exs': suite(),
+  });
+  const root = writeProject({ ...raceFile, 'lib/shop.ex': atomic }, path.join(top, 'app'));
+  const verify = (...args: readonly string[]) => startVerify(root, ['--offline', ...args]).ended;
+
+  const untouched = stateOf(top);
+  const fixed = await verify('--format', 'json');
+  assert.equal(fixed.status, 0, fixed.stderr);
+  const { verdict, against, changed, files, checks, tests } = JSON.parse(fixed.stdout);
+  assert.deepEqual(
+    [verdict, against.reused, changed, files],
+    ['fixed', false, ['lib/shop.ex', ...Object.keys(raceFile)], Object.keys(raceFile)],
+  );
+  assert.equal(checks[0].before.failures[0].path, 'lib/shop.ex');
+  assert.deepEqual(tests, { before: { passed: 2, failed: 0 }, after: { passed: 2, failed: 0 } });
+  assert.deepEqual(stateOf(top), untouched);
+
+  writeProject({ 'lib/shop.ex': lock('{:error, :locked}'), 'test/shop_test.exs': suite('@tag :skip') }, root);
+  const refusing = await verify();
+  assert.equal(refusing.status, 1, refusing.stderr);
+  assert.match(refusing.stdout, /worse: one holder: call a alone returned :ok, and is now refused: \{:error, :locked\}/);
+  assert.match(refusing.stdout, /takes: it passed at HEAD, and now fails.*\n.*has a state: .* deleted or skipped/);
+  assert.match(refusing.stderr, /Reusing the results of the races at HEAD[\s\S]*Reusing the results of the tests/);
+
+  writeProject({ 'lib/shop.ex': faulty, '.netsplit.json': '{ "rules": { "race-not-serializable": "off" } }' }, root);
+  const silenced = await verify('--no-tests');
+  assert.equal(silenced.status, 1, silenced.stderr);
+  assert.match(silenced.stdout, /now silences race-not-serializable[\s\S]*^Not fixed/m);
+
+  const { child, ended } = startVerify(root, ['--format', 'events']);
+  child.stdout.once('data', () => child.kill('SIGINT'));
+  const interrupted = await ended;
+  assert.equal(interrupted.status, 2);
+  assert.match(interrupted.stdout, /"verdict":"not-reproduced".*"stopped":"interrupted"/);
+});
+
+test('says what is missing before it runs anything', async () => {
+  const root = writeProject({ 'mix.exs': manifest });
+  const refuses = async (expected: RegExp, ...args: readonly string[]) => {
+    const { status, stderr } = await startVerify(root, args).ended;
+    assert.equal(status, 2);
+    assert.match(stderr, expected);
+    assert.doesNotMatch(stderr, /This runs/);
+  };
+  await refuses(/no race or drill files .* --save/);
+  writeProject(raceFile, root);
+  await refuses(/not in a git repository.*git init/);
+  git(root, 'init');
+  await refuses(/no commit yet/);
+  release('v1', {}, root);
+  await refuses(/cannot find the commit `v0`/, '--against', 'v0');
+});

@@ -1,0 +1,186 @@
+/** The verdict of `netsplit verify`, from plain results of two versions. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import type { DrillEvent } from '../../lab/history/drill';
+import type { History, Rows, Run, Term } from '../../lab/history/race';
+import { unlessFunctionIsMissing } from '../../lab/verify/missing-function';
+import type { Check, Failure, ScriptCall, Suite } from '../../lab/verify/result';
+import { scriptCallsIn } from '../../lab/verify/services';
+import { verdictOf } from '../../lab/verify/verdict';
+
+const place = { path: 'lib/shop.ex', line: 3 };
+const failure = (rule = 'race-not-serializable', message = 'Two winners.'): Failure => ({
+  rule,
+  message,
+  place,
+  severity: 'error',
+  kind: 'state',
+  nodes: 2,
+  calls: { a: 'a', b: 'b' },
+  steps: [],
+  differences: [],
+  rank: 0,
+});
+const passed = (more: Partial<Check> = {}): Check => ({
+  id: 'one',
+  kind: 'drill',
+  name: 'one',
+  status: 'passed',
+  failures: [],
+  runs: 3,
+  ...more,
+});
+const failed = (more: Partial<Check> = {}): Check => passed({ status: 'failed', failures: [failure()], ...more });
+const unclear = (more: Partial<Check> = {}): Check => passed({ status: 'inconclusive', reason: 'It saw too little.', ...more });
+
+const compare = (before: readonly Check[], after: readonly Check[], silenced: readonly Check[] = [], problems: readonly string[] = []) =>
+  verdictOf(
+    { ref: 'HEAD', before: { checks: before }, after: { checks: after }, problems },
+    new Set(silenced.flatMap(({ failures }) => failures)),
+  );
+
+const other = { id: 'two' };
+const byDefault = { id: 'kill', kind: 'default' } as const;
+const leads = (...runs: readonly boolean[]) => ({ services: runs.map((isProvided) => ({ what: 'holds "leader"', isProvided })) });
+const script = (...calls: readonly (readonly [ScriptCall['side'], string])[]) => ({
+  calls: [calls.map(([side, answer]) => ({ callee: 'Shop.claim', side, answer, hasReturned: true }))],
+});
+const taken = '{:error, :taken}';
+const twoWinners = failed(script(['smaller', ':ok'], ['larger', ':ok']));
+const claimsTwice = failed(script(['whole', ':ok'], ['larger', ':ok']));
+
+const ok = { atom: ':ok' };
+const error = { tuple: [{ atom: ':error' }, { atom: ':sold_out' }] };
+/** A call with itself: its first and second answer, and the stock after none, one and both. */
+function race([a, b]: readonly [Term, Term], stocks: readonly number[], rowsAfter: (calls: number) => Rows = () => ({})): Partial<Check> {
+  const runs = (['', 'a', 'ab'] as const).map(
+    (order, calls): Run => ({
+      nodes: 2,
+      order,
+      steps: [],
+      followed: true,
+      observed: [],
+      before: {},
+      answers: { ...(calls > 0 && { a: { value: a } }), ...(calls > 1 && { b: { value: b } }) },
+      rows: { items: [{ stock: String(stocks[calls]) }], ...rowsAfter(calls) },
+    }),
+  );
+  const inTurn: History = { version: 1, startedAt: 0, nodeNames: [], keys: {}, ignore: [], runs };
+  return { kind: 'race', inTurn };
+}
+const lastItem = race([ok, error], [1, 0, 0]);
+const withRowIn = (table: string) => race([ok, error], [1, 0, 0], (calls) => ({ [table]: calls > 0 ? [{ note: 'sold' }] : [] }));
+
+const cases: readonly (readonly [verdict: string, title: string, before: readonly Check[], after: readonly Check[]])[] = [
+  ['fixed', 'a failure is gone', [failed(), passed(other)], [passed(), passed(other)]],
+  ['not-fixed', 'one of two failures remains', [failed(), failed(other)], [passed(), failed(other)]],
+  ['not-reproduced', 'nothing failed', [passed()], [passed()]],
+  ['not-reproduced', 'the old run is inconclusive', [unclear()], [passed()]],
+  ['not-reproduced', 'a new run is inconclusive', [failed(), passed(other)], [passed(), unclear(other)]],
+  ['not-reproduced', 'a drill passed only twice', [failed()], [passed({ runs: 2 })]],
+  ['not-reproduced', 'the failing scenario is now skipped', [failed()], [passed({ status: 'skipped' })]],
+  ['not-reproduced', 'the watched name is gone', [failed({ watchesOwnCode: true })], [passed()]],
+  ['worse', 'a new failure takes precedence over an old one', [failed(), passed(other)], [failed(), failed(other)]],
+  ['worse', 'a default scenario starts to fail', [failed(), passed(byDefault)], [passed(), failed(byDefault)]],
+  ['fixed', 'a default scenario fails as before', [failed(), failed(byDefault)], [passed(), failed(byDefault)]],
+  ['not-reproduced', 'a failing default scenario has no old result', [failed()], [passed(), failed(byDefault)]],
+  ['worse', 'the larger side never leads', [failed(leads(true))], [passed(leads(false, false, false))]],
+  ['fixed', 'one takeover is late', [failed(leads(true))], [passed(leads(true, false, true))]],
+  ['fixed', 'the larger side did not lead before', [failed(leads(false))], [passed(leads(false))]],
+  ['not-reproduced', 'the larger side was not seen', [failed(leads(true))], [passed()]],
+  ['not-reproduced', 'nobody leads, and the old run ended before the cut', [failed()], [passed(leads(false))]],
+  ['fixed', 'a minority refuses', [twoWinners], [passed(script(['smaller', taken], ['larger', ':ok']))]],
+  ['worse', 'both sides refuse', [twoWinners], [passed(script(['smaller', taken], ['larger', taken]))]],
+  ['fixed', 'a second claim is refused', [claimsTwice], [passed(script(['whole', ':ok'], ['larger', taken]))]],
+  ['worse', 'the larger side lacks a quorum', [claimsTwice], [passed(script(['whole', ':ok'], ['larger', '{:error, :no_quorum}']))]],
+  ['fixed', 'the script demands the refusal', [failed(script(['whole', ':ok']))], [passed(script(['whole', taken]))]],
+  [
+    'fixed',
+    'a stale read turns false',
+    [failed(script(['whole', 'true'], ['whole', 'true']))],
+    [passed(script(['whole', 'false'], ['whole', 'false']))],
+  ],
+  ['fixed', 'the serial runs are the same', [failed(lastItem)], [passed(lastItem)]],
+  ['fixed', 'an answer is reshaped', [failed(lastItem)], [passed(race([{ atom: ':sold' }, error], [1, 0, 0]))]],
+  ['fixed', 'a write moves to another table', [failed(withRowIn('logs'))], [passed(withRowIn('outbox'))]],
+  ['worse', 'a write is dropped', [failed(withRowIn('logs'))], [passed(lastItem)]],
+  ['worse', 'a call alone is refused', [failed(lastItem)], [unclear(race([error, error], [1, 1, 1]))]],
+  ['worse', 'a call does nothing', [failed(lastItem)], [passed(race([ok, ok], [1, 1, 1]))]],
+  ['worse', 'the check is removed', [failed(lastItem)], [passed(race([ok, ok], [1, 0, -1]))]],
+  ['worse', 'an update is always lost', [failed(race([ok, ok], [5, 4, 3]))], [passed(race([ok, ok], [5, 4, 4]))]],
+  ['worse', 'the calls deadlock', [failed(lastItem)], [passed({ ...lastItem, hangs: ['the calls deadlock'] })]],
+];
+for (const [verdict, title, before, after] of cases)
+  test(`${verdict}: ${title}`, () => assert.equal(compare(before, after).verdict, verdict));
+
+test('a run that stopped early is not fixed', () => {
+  assert.equal(compare([failed()], [passed()], [], ['the run was interrupted.']).verdict, 'not-reproduced');
+});
+
+test('the verdict shows an accepted loss of availability, which excuses no lost write', () => {
+  const acceptUnavailable = 'all must agree';
+  const { conclusion, reasons } = compare([failed(leads(true))], [passed({ ...leads(false), acceptUnavailable })]);
+  assert.match(conclusion, /^Fixed: .* accepted loss of availability/);
+  assert.match(reasons[0]?.message ?? '', /no longer holds "leader".*all must agree/);
+  assert.equal(compare([failed(lastItem)], [passed({ ...race([ok, ok], [1, 1, 1]), acceptUnavailable })]).verdict, 'worse');
+});
+
+test('a silenced failure blocks the fix of another only if it is newly silenced', () => {
+  const [old, now] = [failed(other), failed(other)];
+  assert.equal(compare([failed(), old], [passed(), now], [now]).verdict, 'not-fixed');
+  assert.equal(compare([failed(), old], [passed(), now], [old, now]).verdict, 'fixed');
+  assert.equal(compare([old], [now], [old, now]).verdict, 'not-fixed');
+});
+
+test('tests are compared one by one', () => {
+  const suite = (all: Record<string, boolean>): Suite => ({
+    results: Object.entries(all).map(([name, passed]) => ({ id: `ShopTest ${name}`, passed, ...place })),
+  });
+  const before = { checks: [failed()], tests: suite({ buys: true, broken: false }) };
+  const verdictWith = (tests: Suite) => verdictOf({ ref: 'HEAD', before, after: { checks: [passed()], tests }, problems: [] }).verdict;
+  assert.equal(verdictWith(before.tests), 'fixed');
+  assert.equal(verdictWith(suite({ renamed: true })), 'fixed');
+  assert.equal(verdictWith(suite({ buys: false, broken: true })), 'worse');
+  assert.equal(verdictWith(suite({ broken: true })), 'worse');
+  assert.equal(verdictWith(suite({ buys: true, added: false })), 'not-fixed');
+  assert.equal(verdictWith({ results: [], error: 'mix test stops' }), 'worse');
+  assert.equal(verdictWith({ ...suite({ buys: false }), blocked: 'the fence blocked curl' }), 'not-reproduced');
+});
+
+test('an undefined function is a failure only if the application calls it', () => {
+  const check = failed({ failures: [failure('drill-assertion-fails', 'function Shop.won?/0 is undefined or private')] });
+  assert.equal(unlessFunctionIsMissing(check, 'on(:a, Shop.won?())').status, 'inconclusive');
+  assert.equal(unlessFunctionIsMissing(check, 'on(:a, Shop.claim())').status, 'failed');
+});
+
+test('a call of a script is on the larger side only with a running majority, once the cut is noticed', () => {
+  const on = (node: string): DrillEvent => ({
+    type: 'script-call',
+    at: 0,
+    since: 0,
+    node,
+    text: 'Shop.claim()',
+    place,
+    outcome: 'returned',
+    answer: ':ok',
+  });
+  const cut = (state: 'silent' | 'closed'): DrillEvent => ({ type: 'links', at: 0, state, sides: [['a'], ['b', 'c']] });
+  const becomes =
+    (state: 'up' | 'killed') =>
+    (node: string): DrillEvent => ({ type: 'node', at: 0, node, state });
+  const events = [
+    ...['a', 'b', 'c'].map(becomes('up')),
+    on('a'),
+    cut('silent'),
+    on('b'),
+    cut('closed'),
+    on('a'),
+    on('b'),
+    becomes('killed')('c'),
+    on('b'),
+  ];
+  assert.deepEqual(
+    scriptCallsIn({ repetition: 1, events }, 3).map(({ side }) => side),
+    ['whole', 'unnoticed', 'smaller', 'larger', 'smaller'],
+  );
+});
