@@ -8,7 +8,7 @@ import { event, type NoArgument, request } from '../nodes/protocol';
 import type { DrillSpec, Expression } from './spec';
 
 export interface Program extends Pick<DrillSpec, 'prelude' | 'setup' | 'observe' | 'write' | 'invariants'> {
-  readonly script?: Expression;
+  readonly steps?: Expression;
   /** The calls that this version makes. */
   readonly traffic?: readonly { readonly index: number; readonly expression: Expression }[];
   /** Only in a deploy. */

@@ -28,7 +28,7 @@ export async function prepareNode(
     ...(setup && { setup }),
     ...(observe && { observe }),
     ...(write && { write }),
-    ...(spec.script && history.drill.script && !version && { script: spec.script.expression }),
+    ...(spec.script && history.drill.script && !version && { steps: spec.script.expression }),
     invariants,
     traffic: calls.flatMap(({ only, expression }, index) => (only && only !== (version ?? 'new') ? [] : [{ index, expression }])),
     version,

@@ -119,7 +119,12 @@ export function problemsOf(drills: readonly Judged[], isShard: boolean): readonl
     for (const { status, scenario, reason = '' } of scenarios)
       if (status === 'inconclusive' && reason !== history.stopped?.message) reasons.set(reason, [...(reasons.get(reason) ?? []), scenario]);
     const prefix = drills.length > 1 ? `${drill.name}: ` : '';
-    return [...reasons].map(([reason, names]) => ({ message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place }));
+    return [...reasons].map(([reason, names]) => {
+      // The reason of a script begins with the place of its step.
+      const [, file, line, text] = (drill.script && /^(.+?\.drill\.exs):(\d+): (.*)$/s.exec(reason)) ?? [];
+      if (file) return { message: `${prefix}${text}`, place: { path: file, line: Number(line) } };
+      return { message: `${prefix}${names.join(', ')}: ${reason}`, place: drill.place };
+    });
   });
   const missed = drills.flatMap(({ history: { stopped, skipped = [] }, result }) => {
     const isExcused = (name: string) => (isShard || result.status !== 'not-run') && skipped.some(({ scenario }) => scenario === name);

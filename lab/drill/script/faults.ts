@@ -143,7 +143,9 @@ export class Faults {
       this.stage.cluster.setFrozen(label, false);
     }
     await this.#watchInvariants();
+    const mustRejoin = labels.some((label) => this.#network.isDropped(label));
     for (const label of labels) this.#forgetFreeze(label);
+    if (mustRejoin) await this.#network.untilJoined();
   }
 
   #forgetFreeze(label: Label): void {

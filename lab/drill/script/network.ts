@@ -64,6 +64,10 @@ export class Network {
     this.#apply();
   }
 
+  isDropped(label: Label): boolean {
+    return this.#dropped.has(label);
+  }
+
   readmit(label: Label): void {
     if (this.#dropped.delete(label)) this.#apply();
   }

@@ -21,7 +21,7 @@ defmodule Netsplit.Drill.Program do
     invariants = Enum.with_index(program[:invariants] || [], &Map.put(&1, :key, &2))
 
     parts =
-      for(key <- [:setup, :observe, :write, :script], program[key], do: {key, program[key]}) ++
+      for(key <- [:setup, :observe, :write, :steps], program[key], do: {key, program[key]}) ++
         for(invariant <- invariants, do: {invariant.key, invariant.expression}) ++
         for call <- program[:traffic] || [], do: {{:call, call.index}, call.expression}
 
@@ -29,7 +29,7 @@ defmodule Netsplit.Drill.Program do
     beam = if parts != [], do: build(@module, program[:prelude], parts, names)
     {expanded, helpers} = if beam, do: expanded(beam), else: {[], []}
     calls = Map.new(expanded, fn {key, code} -> {key, calls(code)} end)
-    if program[:script], do: check_script(expanded[:script], helpers, program.script)
+    if program[:steps], do: check_script(expanded[:steps], helpers, program.steps)
     for {key, source} <- parts, call <- calls[key] || [], do: check(call, source)
     targets = Map.new(calls, fn {key, calls} -> {key, target(calls)} end)
     own = for {key, code} <- expanded, !targets[key], reaches_own?(code, helpers), do: key
@@ -90,7 +90,7 @@ defmodule Netsplit.Drill.Program do
         Keyword.fetch!(modules, name)
 
       %{error: error, line: line} ->
-        error = if quoted[:script], do: Script.Syntax.explain(error), else: error
+        error = if quoted[:steps], do: Script.Syntax.explain(error), else: error
         raise "#{at(path, line)}the drill does not compile: #{error}"
     end
   end

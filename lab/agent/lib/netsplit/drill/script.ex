@@ -23,7 +23,7 @@ defmodule Netsplit.Drill.Script do
     Ending.start()
     :persistent_term.put(__MODULE__, wait_ms)
 
-    case Evaluation.run(fn -> Ending.of(Program.part!(:script)) end, :infinity) do
+    case Evaluation.run(fn -> Ending.of(Program.part!(:steps)) end, :infinity) do
       {:ok, ending} -> ending
       {:error, why} -> %{outcome: :invalid, text: "the script exited: #{why}"}
     end
@@ -130,7 +130,10 @@ defmodule Netsplit.Drill.Script do
 
   defp attempt(condition) do
     value = Remote.evaluate(condition)
-    if value, do: {:ok, value}, else: {:unmet, ["last value: #{inspect(value)}"]}
+
+    if value && not false_somewhere?(value),
+      do: {:ok, value},
+      else: {:unmet, ["last value: #{inspect(value)}"]}
   catch
     kind, reason ->
       case Ending.describe(kind, reason, __STACKTRACE__) do
@@ -144,6 +147,17 @@ defmodule Netsplit.Drill.Script do
             else: {:unmet, []}
       end
   end
+
+  @doc "Fails `assert on(nodes, …)` if a node says `false`, although any list is truthy."
+  @spec assert_everywhere(value) :: value when value: term
+  def assert_everywhere(value) do
+    if false_somewhere?(value),
+      do: raise(ExUnit.AssertionError, "Expected true on each node, got #{inspect(value)}"),
+      else: value
+  end
+
+  defp false_somewhere?(value),
+    do: is_list(value) and false in value and Enum.all?(value, &is_boolean/1)
 
   @doc "Reports that the assertion at this line was evaluated, and returns its value."
   @spec held(value, pos_integer) :: value when value: term

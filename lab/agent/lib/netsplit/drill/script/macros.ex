@@ -30,16 +30,13 @@ defmodule Netsplit.Drill.Script.Macros do
     quote(do: Script.on(unquote(nodes), unquote_splicing(arguments)))
   end
 
-  defmacro wait_until(code, options \\ []) do
-    if is_atom(code) and not is_boolean(code),
-      do: refuse("`wait_until` takes a condition: wait_until(on(:a, …))", __CALLER__)
+  defmacro wait_until(code, options \\ [])
 
-    quote(do: Script.wait_until(unquote_splicing(deferred(code, options, __CALLER__))))
-  end
+  defmacro wait_until(node, code) when is_atom(node) and code != [],
+    do: quote(do: wait_until(on(unquote(node), unquote(code))))
 
-  @spec refuse(String.t(), Macro.Env.t()) :: no_return
-  defp refuse(text, caller),
-    do: raise(CompileError, description: text, file: caller.file, line: caller.line)
+  defmacro wait_until(code, options),
+    do: quote(do: Script.wait_until(unquote_splicing(deferred(code, options, __CALLER__))))
 
   # The closure, the options and the site of a step that takes an expression or a `do` block.
   defp deferred(first, second, caller) do
@@ -75,7 +72,7 @@ defmodule Netsplit.Drill.Script.Macros do
   end
 
   defp assertion(name, arguments, caller) do
-    call = {{:., [], [ExUnit.Assertions, name]}, [line: caller.line], arguments}
+    call = ex_unit(name, arguments, caller)
     parts = Enum.to_list(Macro.prewalker(arguments))
 
     variables =
@@ -88,6 +85,18 @@ defmodule Netsplit.Drill.Script.Macros do
     call = if binds?, do: call, else: showing(variables, call)
     quote(do: Script.held(unquote(call), unquote(caller.line)))
   end
+
+  defp ex_unit(:assert, [{:on, _, [_ | _]}] = arguments, caller),
+    do: quote(do: Script.assert_everywhere(unquote(remote(:assert, arguments, caller))))
+
+  # With a message, `assert` returns `true` rather than its argument.
+  defp ex_unit(:assert, [{:on, _, [_ | _]} = call, message], caller),
+    do: remote(:assert, [quote(do: Script.assert_everywhere(unquote(call))), message], caller)
+
+  defp ex_unit(name, arguments, caller), do: remote(name, arguments, caller)
+
+  defp remote(name, arguments, caller),
+    do: {{:., [], [ExUnit.Assertions, name]}, [line: caller.line], arguments}
 
   defp showing(variables, call) do
     quote do

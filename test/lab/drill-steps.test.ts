@@ -1,0 +1,67 @@
+/** The `steps` of a drill file, on real nodes. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import test from 'node:test';
+import type { DrillResult } from '../../lab/drill/result';
+import { shop } from '../support/drill-projects';
+import { temporaryDirectory } from '../support/lab';
+import { netsplit } from '../support/race';
+
+const script = readFileSync('test/lab/drill/steps.drill.exs', 'utf8');
+const lineOf = (text: string): number => script.split('\n').findIndex((line) => line.includes(text)) + 1;
+const root = temporaryDirectory();
+mkdirSync(path.join(root, 'lib'));
+for (const [file, text] of Object.entries({ ...shop(['votes'], 'Shop.Votes'), 'steps.drill.exs': script }))
+  writeFileSync(path.join(root, file), text);
+
+test('scripts survive every fault, fail at their line, and do not pass without a check', async () => {
+  const { status, stdout, stderr } = await netsplit(root, [
+    'drill',
+    'steps.drill.exs',
+    '--offline',
+    '--format',
+    'json',
+    '--history',
+    'h.json',
+  ]);
+  const { drills } = JSON.parse(stdout);
+  const [faults, winners, raises, hangs, idle] = drills;
+  assert.deepEqual(
+    drills.map((drill: DrillResult) => drill.scenarios.map((each) => `${each.scenario} ${each.status}`).join()),
+    ['steps passed', 'steps failed', 'steps failed', 'steps inconclusive', 'steps inconclusive'],
+    stderr + JSON.stringify(faults.failures),
+  );
+  assert.equal(faults.acceptUnavailable, 'the minority refuses');
+
+  const [overlap, assertion] = winners.failures;
+  assert.deepEqual(
+    [overlap.rule, assertion.rule, assertion.line],
+    ['drill-invariant-broken', 'drill-assertion-fails', lineOf('[user | claims]')],
+  );
+  assert.match(assertion.details.join('\n'), /left: 2\nright: 1\nuser = .*\nclaims = \[:ok, :ok\]/);
+  assert.equal(assertion.steps.at(-1).text, 'Votes.claim() returns :ok');
+  assert.equal(raises.failures[0].line, lineOf('task = '));
+  assert.match(raises.failures[0].message, /after node b is killed: .* on node a fails: \(RuntimeError\) no quorum/);
+  assert.match(hangs.scenarios[0].reason, /did not end within their limit of 1 s/);
+  assert.match(idle.scenarios[0].reason, /the steps checked nothing/);
+
+  const history = readFileSync(path.join(root, 'h.json'), 'utf8');
+  assert.equal(JSON.parse(history).version, 4);
+  assert.doesNotMatch(history + stdout, /hunter2xyzzy/);
+  const rendered = await netsplit(root, ['drill', '--render', 'h.json', '--format', 'json']);
+  assert.deepEqual([rendered.status, JSON.parse(rendered.stdout).drills], [status, drills]);
+});
+
+test('an unknown node, step or function is refused with its line', async () => {
+  for (const [step, expected] of [
+    ['cut [:a], [:b, :z]', /bad\.drill\.exs:6: unknown node :z\. The nodes of this drill are :a and :b\./],
+    ['explode :a', /bad\.drill\.exs:6: .*explode\/1 is neither a step nor a function of this file/],
+    ['on :a, Shop.Votes.clam()', /bad\.drill\.exs:6: .*Shop\.Votes\.clam\/0, which is undefined/],
+  ] as const) {
+    writeFileSync(path.join(root, 'bad.drill.exs'), `version 4\ndrill "bad" do\nnodes 2\nsteps do\nheal()\n${step}\nend\nend\n`);
+    const { status, stderr } = await netsplit(root, ['drill', 'bad.drill.exs']);
+    assert.equal(status, 2);
+    assert.match(stderr, expected);
+  }
+});
