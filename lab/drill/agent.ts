@@ -59,9 +59,9 @@ export interface WriteOutcome {
 export const prepare = request<{ program: Program; labels: ReadonlyMap<string, Label> }, Prepared>('Netsplit.Drill', 'prepare');
 /**
  * Returns within about two seconds even if a registry hangs. `observe` also evaluates that expression and each `eventually`, which may take
- * longer. An observed value has its elements unless its digest is `known`.
+ * longer. An observed value has its elements unless its digest is `known`. `patient` waits two seconds more.
  */
-export const look = request<{ observe: boolean; known?: readonly string[] }, AgentLook>('Netsplit.Drill', 'look');
+export const look = request<{ observe: boolean; patient?: boolean; known?: readonly string[] }, AgentLook>('Netsplit.Drill', 'look');
 /** Runs in a process that lives on. Returns its variables, encoded for `bind` on every node. */
 export const setup = request<NoArgument, string>('Netsplit.Drill', 'setup');
 export const bind = request<{ variables: string }, null>('Netsplit.Drill', 'bind');

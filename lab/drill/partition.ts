@@ -15,7 +15,7 @@ export interface Cut {
 }
 
 /** How long a side gets to react to `:nodedown`, where no takeover is expected. */
-export const reactionMs = 3000;
+const reactionMs = 3000;
 
 /** Cuts the links between `sides`, without any node noticing. */
 export async function silence(stage: Stage, sides: Cut['sides']): Promise<Cut> {
@@ -41,6 +41,7 @@ export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<
   const noticing = (labels: readonly Label[]) => `${enumerated(labels)} ${labels.length > 1 ? 'notice' : 'notices'} the cut`;
   stage.step(noticing(others));
   cluster.setLinks('closed', sides, last);
+  stage.watch.isPatient = stage.history.drill.invariants.some(({ kind }) => kind !== 'eventually');
 
   let isClosed = false;
   const close = () => {
@@ -61,11 +62,37 @@ export async function notice(stage: Stage, { sides, last, held }: Cut): Promise<
   }
   close();
 
-  if (!(await stage.until(() => haveNoticed(stage, sides, sides.flat()), stage.takeoverMs))) return false;
+  const isNoticed = await stage.until(() => haveNoticed(stage, sides, sides.flat()), stage.takeoverMs);
   // `:global` may drop connections within a side too. An overlap that ends now was due to the window alone.
   const isSingle = () => exclusiveHolders(stage).every((holders) => holders.length === 1);
   await stage.until(() => sides.every((side) => stage.watch.areConnected(side)) && isSingle(), reactionMs);
-  return true;
+  stage.watch.isPatient = false;
+  return isNoticed;
+}
+
+/** Waits for a takeover of what the holder gave up when it noticed the cut, such as a lock in the database. */
+export async function untilHandedOver(stage: Stage, cut: Cut): Promise<void> {
+  const others = cut.sides.filter((side) => side !== cut.last).flat();
+  const kept = new Set(cut.last.flatMap((label) => stage.heldBy(label)).map(nameKey));
+  const released = cut.held.filter((holder) => !kept.has(nameKey(holder)));
+  if (released.length > 0) await stage.untilTakenOver(released, others, Math.max(reactionMs, stage.takeoverMs / 4));
+}
+
+/**
+ * Nodes that promote themselves at the same moment can each yield to the other's announcement. Then none of them leads, and a leader that
+ * never steps down goes unchallenged. Apart from each other, they promote themselves again.
+ */
+export async function challengeLeader(stage: Stage, side: readonly Label[]): Promise<void> {
+  const state = stateOf(stage.timeline);
+  const unchallenged = [...liveHolders(state).values()]
+    .flatMap((holders) => (holders.length === 1 ? holders : []))
+    .filter(({ registry, pid }) => registry === 'role' && !side.includes(pid));
+  if (unchallenged.length === 0 || side.length < 2) return;
+  const otherSides = state.links.sides.filter((each) => each !== side);
+  stage.step(`${enumerated(side)} have no leader, and are cut off from each other too`);
+  stage.cluster.setLinks('closed', [...otherSides, ...side.map((label) => [label])]);
+  const isChallenged = (role: Holder) => (liveHolders(stateOf(stage.timeline)).get(nameKey(role))?.length ?? 0) > 1;
+  if (await stage.until(() => unchallenged.some(isChallenged), reactionMs)) await untilSteady(stage);
 }
 
 /** Watches the roles and unique names until they have had the same holders for long enough to confirm an overlap. */

@@ -11,6 +11,8 @@ const lookTimeoutMs = 20_000;
 export class Watch {
   /** Whether looks evaluate `observe` and `eventually`. */
   isObserving = false;
+  /** Whether looks wait 3 s for an invariant instead of 1 s. One that asks silent peers answers only after its own timeout. */
+  isPatient = false;
   /** The last look of each node that answered the last time. */
   latest: ReadonlyMap<Label, Look> = new Map();
   readonly #previous = new Map<Label, { readonly owner: object; readonly look: Look }>();
@@ -71,11 +73,13 @@ export class Watch {
   async #look(since: number): Promise<void> {
     const asked = this.cluster.members.filter(({ state }) => state === 'up');
     const looking = asked.map(({ node }) =>
-      node.call(look, { observe: this.isObserving, known: this.comparison.known }, lookTimeoutMs).catch((error) => {
-        // A node that has ended or is too slow has not answered.
-        if (error instanceof AgentError && this.cluster.up.includes(node.label)) throw error;
-        return undefined;
-      }),
+      node
+        .call(look, { observe: this.isObserving, patient: this.isPatient, known: this.comparison.known }, lookTimeoutMs)
+        .catch((error) => {
+          // A node that has ended or is too slow has not answered.
+          if (error instanceof AgentError && this.cluster.up.includes(node.label)) throw error;
+          return undefined;
+        }),
     );
     const looks = this.comparison.compare(await this.cluster.race(Promise.all(looking)));
     const latest = new Map<Label, Look>();

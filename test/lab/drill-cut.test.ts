@@ -21,8 +21,9 @@ function cutElection(leads: string, files: Files, onStart = '') {
 }
 
 describe('a cut', { concurrency: 2 }, () => {
-  test('a majority counted from Node.list/0 has two leaders until the old one notices', async () => {
-    const leads = 'Node.list() != [] and node() < Enum.min(Node.list())';
+  test('a majority counted from Node.list/0 has two leaders until the old one notices, even if that answers slowly', async () => {
+    const leads =
+      'is_list(:erpc.multicall(Node.list(), :erlang, :node, [], 1_200)) and Node.list() != [] and node() < Enum.min(Node.list())';
     const { status, stdout, stderr } = await cutElection(leads, {}, ':net_kernel.set_net_ticktime(40)');
     assert.equal(status, 1, stdout + stderr);
     assert.match(stdout, /until node a notices a partition.*net_ticktime of 40 s, up to 20 s.*lease.*fencing token/s);

@@ -37,7 +37,7 @@ function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | un
 
   const unread = unreadIn(noticed);
   if (unread.length > 0)
-    return doubt(`"${name}" did not answer on ${nodesText(unread)} during the cut. Make it answer within 1 s, or use a less busy machine.`);
+    return doubt(`"${name}" did not answer on ${nodesText(unread)} during the cut. Make it answer within 3 s, or use a less busy machine.`);
   if (endsInOverlap(noticed) || (endsInOverlap(window) && !isWindowShort))
     return doubt(`"${name}" had two holders during the cut, but too few samples to tell for how long. Run the drill again.`);
   const complete = snapshots.filter((snapshot) => unreadIn([snapshot]).length === 0);
@@ -51,5 +51,5 @@ function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | un
     return doubt(`The nodes answered too slowly to check "${name}" before both sides had noticed the cut. Use a less busy machine.`);
   const blocked = unreadIn(window);
   if (blocked.length === 0) return undefined;
-  return note(`"${name}" was not checked on ${nodesText(blocked)} until both sides had noticed the cut: it took more than 1 s.`);
+  return note(`"${name}" was not checked on ${nodesText(blocked)} until both sides had noticed the cut: it took more than 3 s.`);
 }

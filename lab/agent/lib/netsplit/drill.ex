@@ -15,12 +15,16 @@ defmodule Netsplit.Drill do
     Map.put(Program.compile(program), :landmarks, Places.landmarks())
   end
 
-  @spec look(%{required(:observe) => boolean, optional(:known) => [String.t()]}) :: map
+  @spec look(%{
+          required(:observe) => boolean,
+          optional(:patient) => boolean,
+          optional(:known) => [String.t()]
+        }) :: map
   def look(%{observe: observe?} = request) do
     Reports.attach()
     Swallowed.attach()
     read = if observe?, do: Program.read(request[:known] || []), else: %{}
-    Map.merge(Look.take(), read)
+    Map.merge(Look.take(request[:patient] == true), read)
   end
 
   @spec setup(map) :: String.t()

@@ -11,6 +11,7 @@ defmodule Netsplit.Drill.Look do
   alias Netsplit.Drill.{Evaluation, Libraries, Ownership, Places, Processes, Program, State, Text}
 
   @wait 1_000
+  @patient_wait 3_000
   # Longer than the default timeout of a call.
   @give_up 6_000
   @states_per_module 16
@@ -19,17 +20,18 @@ defmodule Netsplit.Drill.Look do
   @spec start(boolean) :: GenServer.on_start()
   def start(states?), do: GenServer.start(__MODULE__, states?, name: __MODULE__)
 
-  @spec take() :: map
-  def take, do: GenServer.call(__MODULE__, :take, :infinity)
+  @spec take(boolean) :: map
+  def take(patient?), do: GenServer.call(__MODULE__, {:take, patient?}, :infinity)
 
   @impl true
   def init(states?),
     do: {:ok, %{states?: states?, modules: %{}, holders: %{}, late: [], remote: %{}}}
 
   @impl true
-  def handle_call(:take, _from, state) do
+  def handle_call({:take, patient?}, _from, state) do
+    wait = if patient?, do: @patient_wait, else: @wait
     {processes, modules} = Processes.list(state.modules)
-    {answers, late} = ask(Libraries.questions(processes) ++ Program.questions(), state.late)
+    {answers, late} = ask(Libraries.questions(processes) ++ Program.questions(), state.late, wait)
     facts = answers ++ Libraries.read(processes)
 
     new =
@@ -142,9 +144,9 @@ defmodule Netsplit.Drill.Look do
   defp tell(node, message),
     do: Process.send({__MODULE__, node}, message, [:noconnect, :nosuspend])
 
-  defp ask(questions, late) do
+  defp ask(questions, late, wait) do
     late = Enum.filter(late, fn {_, pid} -> Process.alive?(pid) end)
-    deadline = System.monotonic_time(:millisecond) + @wait
+    deadline = System.monotonic_time(:millisecond) + wait
 
     running =
       for {what, question} <- questions,
@@ -158,7 +160,7 @@ defmodule Netsplit.Drill.Look do
              Evaluation.await(task, max(deadline - System.monotonic_time(:millisecond), 0))}
 
     slow = for {what, {pid, _}, :timeout} <- results, do: {what, pid}
-    for {_, pid} <- slow, do: :timer.kill_after(@give_up - @wait, pid)
+    for {_, pid} <- slow, do: :timer.kill_after(@give_up - wait, pid)
 
     answers =
       Enum.flat_map(results, fn
