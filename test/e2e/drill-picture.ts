@@ -14,10 +14,14 @@ export async function takeDrillPicture(file: string): Promise<void> {
   const browser = await startBrowser();
   try {
     cpSync('examples/election', cwd, { recursive: true });
-    const { status, stderr } = spawnSync(process.execPath, [path.resolve('dist/cli.js'), 'drill', '--html', html], {
-      cwd,
-      encoding: 'utf8',
-    });
+    const { status, stderr } = spawnSync(
+      process.execPath,
+      [path.resolve('dist/cli.js'), 'drill', 'test/netsplit/election.drill.exs', '--html', html],
+      {
+        cwd,
+        encoding: 'utf8',
+      },
+    );
     if (status !== 1) throw new Error(`The drill of examples/election must fail, but its exit status is ${status}.\n${stderr}`);
     const page = await browser.newPage({ colorScheme: 'dark', viewport: { width, height: 1000 }, deviceScaleFactor: 2 });
     await page.setContent(readFileSync(html, 'utf8'));

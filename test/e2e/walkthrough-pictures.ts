@@ -110,7 +110,7 @@ function electionHistory(): string {
   const scratch = scratchFolder();
   const file = path.join(scratch, 'history.json');
   try {
-    const args = [path.resolve('dist/cli.js'), 'drill', '--scenario', 'cut', '--history', file];
+    const args = [path.resolve('dist/cli.js'), 'drill', 'test/netsplit/election.drill.exs', '--scenario', 'cut', '--history', file];
     const { status, stderr } = spawnSync(process.execPath, args, { cwd: 'examples/election', encoding: 'utf8' });
     if (status !== 1) throw new Error(`The drill of examples/election found no failure: ${stderr}`);
     return readFileSync(file, 'utf8');

@@ -16,7 +16,7 @@ async function netsplit(cwd: string, status: number, ...args: readonly string[])
   return outcome.stdout;
 }
 
-/** The JSON report of the project's one drill, and the events of each scenario. */
+/** The JSON report of the project's first drill, and the events of each scenario. */
 async function drill(cwd: string, status: number, ...flags: readonly string[]) {
   const file = path.join(cwd, 'history.json');
   const { findings, drills } = JSON.parse(await netsplit(cwd, status, 'drill', '--format', 'json', '--history', file, ...flags));
@@ -32,7 +32,8 @@ async function drill(cwd: string, status: number, ...flags: readonly string[]) {
       current.push(event);
     }
   }
-  return { findings, result: drills[0], events, timelines: history.drills.flatMap(({ clusters }) => clusters) };
+  const statuses = drills.map(({ name, status }: Record<string, string>) => `${name}: ${status}`);
+  return { findings, statuses, result: drills[0], events, timelines: history.drills.flatMap(({ clusters }) => clusters) };
 }
 
 /** The leaders just before each heal and each kill, and at the end, with the sides of the last cut. */
@@ -61,7 +62,7 @@ describe('drills', { concurrency: 2 }, () => {
     const cwd = temporaryDirectory();
     cpSync('examples/election', cwd, { recursive: true });
 
-    const split = await drill(cwd, 1, '--scenario', 'cut');
+    const split = await drill(cwd, 1, 'test/netsplit/election.drill.exs', '--scenario', 'cut');
     assert.equal(split.findings.length, 1);
     assert.match(split.findings[0].message, /leader/);
     const [during] = leadersOver(split.events.get('cut') ?? []);
@@ -79,7 +80,8 @@ describe('drills', { concurrency: 2 }, () => {
     await netsplit(cwd, 0, 'check', '--apply-suggestion', place);
     await netsplit(cwd, 0, 'check', '--fail-on', 'info');
 
-    const { result, timelines } = await drill(cwd, 0);
+    const { result, timelines, statuses } = await drill(cwd, 0);
+    assert.deepEqual(statuses, ['one leader in a 3 | 2 split: passed', 'only a majority has a leader: passed']);
     assert.deepEqual(
       result.scenarios.map(({ scenario, status }: { scenario: string; status: string }) => `${scenario} ${status}`),
       ['cut passed', 'kill-in-cut passed'],

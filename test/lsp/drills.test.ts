@@ -29,7 +29,8 @@ test('an election offers Run this on real nodes only to a client with that comma
     assert.deepEqual([draft.uri, draft.name], [uri, 'shop_scheduler.drill.exs']);
     assert.match(draft.text, /at_most_one "leader", Shop\.Scheduler\.leader\?\(\)/);
 
-    for (const [index, text] of [draft.text, readFileSync('examples/election/test/netsplit/election.drill.exs', 'utf8')].entries()) {
+    const examples = ['election', 'failover'].map((name) => readFileSync(`examples/election/test/netsplit/${name}.drill.exs`, 'utf8'));
+    for (const [index, text] of [draft.text, ...examples].entries()) {
       const file = uriOf(folder, `test/netsplit/${index}.drill.exs`);
       await editor.open(file, text);
       assert.deepEqual(await editor.diagnostics(file), []);

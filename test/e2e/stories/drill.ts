@@ -5,8 +5,8 @@ import path from 'node:path';
 import { ignoreFilter } from '../../../core/text/ignore-filter';
 import { labEnv, temporaryDirectory, writeProject } from '../../support/lab';
 import { design as shown } from '../design-window';
-import { closeDrillPage, dialog, expand, problem, row, slow } from '../testing-view';
-import { folder, story, workbench } from '../window';
+import { closeDrillPage, dialog, expand, problem, row, runItem, slow } from '../testing-view';
+import { folder, setFolderSettings, story, workbench } from '../window';
 
 /** Mix writes this file whenever it loads the project. */
 const loaded = path.join(temporaryDirectory(), 'loaded');
@@ -29,7 +29,7 @@ const step = story('drill', {
   prepare() {
     for (const part of ['lib', 'config']) cpSync(`examples/election/${part}`, path.join(folder, part), { recursive: true });
     const mixExs = readFileSync('examples/election/mix.exs', 'utf8').replace(ignoreFilter, '');
-    writeProject({ 'mix.exs': `File.write!("${loaded}", "")\n${mixExs}`, [drillFile]: mine }, folder);
+    writeProject({ 'mix.exs': `File.write!("${loaded}", "")\n${mixExs}`, [drillFile]: mine, '.vscode/settings.json': '{}' }, folder);
   },
 });
 
@@ -95,4 +95,26 @@ step('a saved history opens as the same page', async () => {
   await workbench.page.locator('.quick-input-list').getByText('history.json').waitFor();
   await input.press('Enter');
   await heading().waitFor();
+});
+
+step('a drill with steps runs from the Testing view, and fails at the line of its assertion', async () => {
+  const file = 'test/netsplit/failover.drill.exs';
+  const text = readFileSync(`examples/election/${file}`, 'utf8');
+  const line = text.split('\n').findIndex((each) => each.includes('assert ')) + 1;
+  await workbench.page.getByRole('tab', { name: /^leader\.ex/ }).click();
+  await workbench.run('File: Revert File');
+  await setFolderSettings('No arguments', { 'netsplit.drill.arguments': [] });
+  writeProject({ [file]: text }, folder);
+  await expand('failover.drill.exs');
+  await runItem('only a majority has a leader');
+  await row(/only a majority has a leader.*Failed/).waitFor(slow);
+  await shown()
+    .getByRole('button', { name: `${file}:${line}` })
+    .first()
+    .click();
+  await workbench.run('View: Focus Problems');
+  await problem('drill-assertion-fails')
+    .filter({ hasText: `Ln ${line},` })
+    .waitFor();
+  await workbench.picture('drill-steps');
 });

@@ -24,7 +24,7 @@ System.put_env("NODE_IP", "127.0.0.1")
 System.put_env("NODE_NUMBER", "1")
 for name <- ~w(CERTFILE KEYFILE CACERTFILE), do: System.put_env("CLUSTER_#{name}", "node.pem")
 # A drill file is parsed, not compiled.
-files = Enum.reject(files, &(&1 =~ "/netsplit-drill/"))
+files = Enum.reject(files, &(&1 =~ "/netsplit-drill"))
 {configs, modules} = Enum.split_with(files, &(&1 =~ "/config/"))
 for file <- configs, env <- [:dev, :prod], do: [_ | _] = Config.Reader.read!(file, env: env)
 
