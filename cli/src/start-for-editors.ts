@@ -1,5 +1,5 @@
 /**
- * What editors start: `mcp` for assistants, `race` and `drill` for the Testing view, `check` for a baseline, else the language server, also in a
+ * What editors start: `mcp` for assistants, `race`, `drill` and `verify` for the lab, `check` for a baseline, else the language server, also in a
  * browser's worker. They are one file, so that the extension carries the parser and the rules once. Each runs as a process of its own.
  */
 const command = typeof process === 'object' ? process.argv?.[2] : undefined;
@@ -12,6 +12,10 @@ else if (command === 'race')
 else if (command === 'drill')
   void Promise.all([import('./process/run-command'), import('./commands/drill')]).then(([{ runAsProcess }, { drill }]) =>
     runAsProcess(drill.run, process.argv.slice(3)),
+  );
+else if (command === 'verify')
+  void Promise.all([import('./process/run-command'), import('./commands/verify')]).then(([{ runAsProcess }, { verify }]) =>
+    runAsProcess(verify.run, process.argv.slice(3)),
   );
 else if (command === 'check')
   void Promise.all([import('./process/run-command'), import('./commands/check')]).then(([{ runAsProcess }, { check }]) =>

@@ -2,7 +2,7 @@
 import { commands, type ExtensionContext, type ViewColumn, type WebviewPanel, window } from 'vscode';
 import { createOutbox, isAcknowledgement, type Outbox } from '../webview/delivery';
 import type { PageKind } from '../webview/html';
-import { isRecord, isToExtension, type ResultType, type RunStatus } from '../webview/messages';
+import { isRecord, isToExtension, isVerdictRequest, type ResultType, type RunStatus, type VerdictRequest } from '../webview/messages';
 import { tell } from './design/outcome';
 import { columnBeside, copy, loadPage } from './panels';
 
@@ -30,7 +30,10 @@ export interface ResultPage<Shown> {
   /** Does what the page's links and buttons ask. A file opens in `column`. */
   receive(message: unknown, shown: Shown, column: ViewColumn): Promise<void>;
   cancelRun?(): void;
+  readonly onVerdictRequest?: OnVerdictRequest;
 }
+
+export type OnVerdictRequest = (request: VerdictRequest, column: ViewColumn) => Promise<void> | undefined;
 
 interface OpenPage<Shown> {
   readonly panel: WebviewPanel;
@@ -43,7 +46,7 @@ const options = { enableFindWidget: true, retainContextWhenHidden: true };
 
 export function createResultPanel<Shown>(
   context: ExtensionContext,
-  { kind, type, titleOf, isShown, receive: act, cancelRun }: ResultPage<Shown>,
+  { kind, type, titleOf, isShown, receive: act, cancelRun, onVerdictRequest }: ResultPage<Shown>,
 ): ResultPanel<Shown> {
   const viewType = `netsplit.${kind}`;
   let current: OpenPage<Shown> | undefined;
@@ -54,6 +57,7 @@ export function createResultPanel<Shown>(
     if (isAcknowledgement(message)) return outbox.acknowledge(message);
     if (isRecord(message) && message.type === 'cancel-run') return cancelRun?.();
     if (isRecord(message) && message.type === 'show-output') return commands.executeCommand('testing.showMostRecentOutput');
+    if (isVerdictRequest(message)) return onVerdictRequest?.(message, columnBeside(panel));
     if (!isToExtension(message)) return shown === undefined ? undefined : act(message, shown, columnBeside(panel));
     if (message.type === 'ready') {
       if (status) sendStatus();

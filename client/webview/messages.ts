@@ -35,11 +35,28 @@ export interface RunStatus {
   readonly title: string;
   readonly text: string;
   readonly state: 'running' | 'cancelling' | 'ended';
+  readonly verification?: Verification;
 }
 
-export interface RunRequest {
-  readonly type: 'cancel-run' | 'show-output';
+/** The result of *Verify my fix*. */
+export interface Verification {
+  readonly verdict: 'fixed' | 'not-fixed' | 'worse' | 'not-reproduced';
+  readonly conclusion: string;
+  readonly reasons: readonly (Partial<Place> & { readonly message: string })[];
+  /** The name of the old version. */
+  readonly against: string;
+  readonly checks: readonly Readonly<Record<'name' | 'before' | 'after', string>>[];
 }
+
+/** A verdict has its own links, because the result below it may be from another project. */
+export type VerdictRequest = { readonly type: 'verify-against' } | ({ readonly type: 'open-reason' } & Place);
+
+export function isVerdictRequest(value: unknown): value is VerdictRequest {
+  if (!isRecord(value)) return false;
+  return value.type === 'verify-against' || (value.type === 'open-reason' && isOpenPlace({ ...value, type: 'open-place' }));
+}
+
+export type RunRequest = { readonly type: 'cancel-run' | 'show-output' } | VerdictRequest;
 
 /** What is shown is a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
 export type ResultType = 'investigation' | 'race' | 'drill';

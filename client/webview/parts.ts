@@ -22,6 +22,10 @@ export function outdatedNotice(why: string | undefined): TemplateResult {
   return html`<div role="status">${why ? html`<p class="callout caution">${sign('caution')} ${why} This page shows an earlier one.</p>` : nothing}</div>`;
 }
 
+export function verifyButton(ask: (request: { readonly type: 'verify-fix' }) => void, isRunning: boolean): TemplateResult {
+  return html`<vscode-button secondary ?disabled=${isRunning} @click=${() => ask({ type: 'verify-fix' })}>Verify my fix</vscode-button>`;
+}
+
 export function section(heading: string, content: unknown): TemplateResult {
   return html`<section><h2>${heading}</h2>${content}</section>`;
 }

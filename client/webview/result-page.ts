@@ -25,7 +25,9 @@ export function runResultPage<Shown>(root: HTMLElement, { type, isShown, view, a
   const line: Line = openLine((message) => {
     if (message.type === 'run-status') {
       run = message.run;
-      return draw();
+      draw();
+      if (run?.verification) window.scrollTo(0, 0);
+      return;
     }
     if (message.type !== type || !isShown(message.shown)) return;
     shown = message.shown;

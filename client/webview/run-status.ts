@@ -2,6 +2,7 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { RunRequest, RunStatus } from './messages';
 import { eyebrow, title } from './parts';
+import { verificationView } from './verification';
 
 type Ask = (request: RunRequest) => void;
 
@@ -16,17 +17,20 @@ export function runNotice(run: RunStatus, ask: Ask): TemplateResult {
     <div class="card">
       <strong>${run.title}</strong>
       ${statusView(run, ask)}
-      <p class="note">The result below may be from an earlier run.</p>
+      <p class="note">The result below ${run.verification ? 'is' : 'may be'} from an earlier run.</p>
     </div>
   </aside>`;
 }
 
-function statusView({ text, state }: RunStatus, ask: Ask): TemplateResult {
+function statusView({ text, state, verification }: RunStatus, ask: Ask): TemplateResult {
   const isCancelling = state === 'cancelling';
   const cancel = html`<vscode-button ?disabled=${isCancelling} @click=${() => ask({ type: 'cancel-run' })}>Cancel</vscode-button>`;
-  return html`<p role="status">${isCancelling ? 'Cancelling…' : text}</p>
+  const against = html`<vscode-button @click=${() => ask({ type: 'verify-against' })}>Verify against another commit…</vscode-button>`;
+  const status = html`<p role="status">${isCancelling ? 'Cancelling…' : text}</p>`;
+  return html`${verification ? verificationView(verification, ask) : status}
     <div class="actions">
       ${state === 'ended' ? nothing : cancel}
+      ${verification?.verdict === 'not-reproduced' ? against : nothing}
       <vscode-button secondary @click=${() => ask({ type: 'show-output' })}>Show output</vscode-button>
     </div>`;
 }

@@ -2,7 +2,7 @@
 import { enumerated } from '../../core/text/words';
 
 /** What a message comes from. `tests` are races from the tests, which have no race file. */
-export type Run = 'race' | 'tests' | 'drill';
+export type Run = 'race' | 'tests' | 'drill' | 'verify';
 
 /** What stands for a flag. A keyword of the file comes before a setting. */
 interface Way {
@@ -64,6 +64,7 @@ const phrases: readonly (readonly [RegExp, string])[] = [
   [/`netsplit drill --from-tests --fix`/g, '“Find a fix”'],
   [/`netsplit\srace\s--fix`/g, '“Find a fix” after a race'],
   [/`netsplit drill --from-tests --scenario rolling`/g, 'A run of the tests on two nodes with restarts'],
+  [/`netsplit verify`/g, '“Verify my fix”'],
   [/`netsplit race --save`/g, '“Save as a race file”'],
   [/`netsplit drill --history PATH`/g, 'A drill on the command line'],
   [/ (?:In a clustered project, )?`netsplit (?:drill (?:--explore |--from \S+ )*--save|check --[a-z-]+)`[^.]*\./g, ''],
@@ -112,6 +113,7 @@ export function inEditor(text: string, run?: Run): string {
 
 /** Undefined if a flag is not Netsplit's. */
 function wordingOf(flags: string, run: Run): string | undefined {
+  if (run === 'verify') return wordingOf(flags, 'drill') ?? wordingOf(flags, 'race');
   const tool = run === 'drill' ? run : 'race';
   const byPlace = new Map<string, string[]>();
   for (const [, name = '', given = ''] of flags.matchAll(new RegExp(flag, 'g'))) {

@@ -20,11 +20,12 @@ test('the markers match the steps, and the keyboard reaches every link and butto
   const { page, said, complaints } = await open(shown(twoLeaders()));
   assert.deepEqual(await page.locator('.on-marker:visible').allTextContents(), ['1', '2', '3']);
   assert.deepEqual(await page.locator('.number:visible').allTextContents(), ['1', '2', '3']);
-  for (let control = 0; control < 10; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  for (let control = 0; control < 11; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await page.evaluate('say({ type: "ready" })');
   const place = (line: number, path = 'lib/shop/election.ex') => ({ type: 'open-place', path, line });
   assert.deepEqual(said.filter(isDrillRequest), [
     place(3, 'test/netsplit/shop.drill.exs'),
+    { type: 'verify-fix' },
     { type: 'run-drill' },
     place(31),
     { type: 'explain-drill', rule: 'drill-invariant' },
@@ -154,3 +155,27 @@ for (const theme of themeNames) {
     await opened.picture(`drill-${theme}`);
   });
 }
+
+test('a verdict stands above the failure, links its reasons, and is green only for a fix', async () => {
+  const place = { path: 'lib/shop/election.ex', line: 31 };
+  const cases = [
+    ['fixed', 'good', 'Fixed: the drill failed before, and now passes.'],
+    ['not-fixed', 'bad', 'Not fixed: the drill still fails.'],
+    ['worse', 'bad', 'Worse: the larger side no longer leads.'],
+    ['not-reproduced', 'caution', 'Not reproduced: nothing failed before.'],
+  ] as const;
+  for (const [index, [verdict, tone, conclusion]] of cases.entries()) {
+    const opened = await open(shown(twoLeaders()), { theme: index % 2 === 0 ? 'Light Modern' : 'Dark Modern', width: 700, height: 620 });
+    const { page, tell, asked } = opened;
+    const reasons = [{ message: '`leader?/0` returns <b>false</b>.', ...place }];
+    const checks = [{ name: 'one leader', before: 'failed', after: 'passed' }];
+    const verification = { verdict, conclusion, reasons, against: 'HEAD (1a2b3c4)', checks };
+    await tell({ type: 'run-status', run: { title: 'Verify my fix: one leader', text: conclusion, state: 'ended', verification } });
+    const status = page.locator(`.run-status .callout.${tone}`);
+    await status.getByText('returns <b>false</b>').waitFor();
+    await Promise.all([asked('open-reason'), status.getByRole('button', { name: 'lib/shop/election.ex:31' }).click()]);
+    assert.equal(await page.getByRole('button', { name: 'another commit' }).count(), verdict === 'not-reproduced' ? 1 : 0);
+    assert.deepEqual(await violations(page), []);
+    await opened.picture(`verdict-${verdict}`);
+  }
+});

@@ -22,14 +22,14 @@ test('each step is in the column of its call, and the keyboard reaches every but
     ['5', 'UPDATE items lib/shop.ex:29 ✕ Reported here', ''],
   ]);
   assert.deepEqual(await page.locator('.evidence li').allTextContents(), failure.differences);
-  for (let control = 0; control < 10; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
+  for (let control = 0; control < 11; control++) for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await asked('explain-race');
   await page.evaluate('say({ type: "ready" })');
   const place = (line: number, path = 'lib/shop.ex') => ({ type: 'open-place', path, line });
   assert.deepEqual(said.filter(isRaceRequest), [
     place(12, 'test/shop_test.exs'),
     place(29),
-    ...['explain-race', 'find-fix', 'save-race', 'run-race'].map((type) => ({ type })),
+    ...['explain-race', 'find-fix', 'verify-fix', 'save-race', 'run-race'].map((type) => ({ type })),
     ...[28, 28, 29, 29].map((line) => place(line)),
   ]);
   assert.deepEqual(complaints, []);

@@ -5,6 +5,8 @@ import test from 'node:test';
 import { flagsOfCommands } from '../../cli/src/options/known-names';
 import { inEditorWords } from '../../client/src/lab/events';
 import { settingsOf } from '../../client/src/lab/settings';
+import { verifyArguments, verifyVariables } from '../../client/src/verify/settings';
+import { haveAllFilesPassed, type VerifyReport, verificationOf } from '../../client/src/verify/verdict';
 import { inEditor, type Run, ways } from '../../client/webview/wording';
 import { judge } from '../../lab/drill/judge';
 import { pictureOf } from '../../lab/drill/picture/picture';
@@ -128,4 +130,40 @@ test('each setting that is advised exists, needs a trusted workspace, and is pas
       [...hosts, '--serial'],
     ],
   );
+});
+
+test('verify gets exactly the flags of the settings that it takes, and the variables that the tests need', () => {
+  for (const flag of tools.flatMap((tool) => flagsOfCommands[tool] ?? []))
+    assert.equal(verifyArguments([`--${flag}`]).length > 0, flagsOfCommands.verify?.includes(flag), flag);
+  const args = ['--offline', '--history', 'h.json', '--nodes', '5', '--seed=1', '--offline'];
+  assert.deepEqual(verifyArguments(args), ['--offline', '--nodes', '5']);
+  const race = { MIX_ENV: 'ci', PGPORT: '1' };
+  assert.deepEqual(verifyVariables(['race'], { race, drill: { A: 'a' } }), { env: race });
+  assert.deepEqual(verifyVariables(['drill'], { race, drill: { A: 'a' } }), { env: { PGPORT: '1', A: 'a' } });
+  assert.deepEqual(verifyVariables(tools, { race, drill: { ...race, PGPORT: '2' } }), { conflict: 'PGPORT' });
+});
+
+test('a verdict advises no flag, sums up the default scenarios, and does not pass a silenced failure', () => {
+  const [failed, passed] = [{ status: 'failed' }, { status: 'passed' }];
+  const report: VerifyReport = {
+    findings: [],
+    verdict: 'fixed',
+    conclusion: 'Fixed.',
+    reasons: [{ kind: 'note', message: 'kill: it did not settle. Use --settle to wait longer.' }],
+    against: { ref: 'HEAD', commit: '1a2b3c4d5e' },
+    checks: [
+      { kind: 'race', name: 'silenced', before: failed, after: failed },
+      { kind: 'default', name: 'boot', before: passed, after: passed },
+      { kind: 'default', name: 'cut', before: failed, after: passed },
+    ],
+    tests: { after: { passed: 4, failed: 0 } },
+  };
+  const { reasons, checks } = verificationOf(report);
+  assert.deepEqual(reasons, [{ message: 'Note: kill: it did not settle. Use `settle` in a drill file to wait longer.' }]);
+  assert.deepEqual(checks.map(Object.values), [
+    ['silenced', 'failed', 'failed'],
+    ['Default scenarios', '1 failed, 1 passed', '2 passed'],
+    ['Tests', 'not run', '4 passed'],
+  ]);
+  assert.equal(haveAllFilesPassed(report), false);
 });

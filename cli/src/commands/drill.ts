@@ -145,6 +145,8 @@ async function report(
     pretty: (all, shown, colours) => formatSummary(all, drills, shown, colours, timeline),
     next: (all) => oneLine(nextStep(all, drills, { kind: 'drill', parsed, host, root, saved: [] })),
   };
+  // An editor offers to save a drill that has no file.
+  const unsaved = parsed.value('format') === 'events' && specs.find(({ place }) => !place);
   const { report: found, status } = await reporter({
     root,
     isSaved: parsed.has('render'),
@@ -152,7 +154,7 @@ async function report(
     problems: [...problemsOf(drills, parsed.has('shard')), ...unwritten, ...undrawn],
     hasStopped: stopOf(drills) !== undefined,
     ...(parsed.has('verbose') ? long : short),
-    json: (all, shown) => jsonDrills(all, drills, shown),
+    json: (all, shown) => ({ ...jsonDrills(all, drills, shown), ...(unsaved && { drillFile: lab.drillFileOf(unsaved) }) }),
   });
   const saved = parsed.has('save') ? saveFiles('drill', specs.map(lab.drillFileOf), root, host) : [];
   const ending: Ending = { kind: 'drill', parsed, host, root, saved };

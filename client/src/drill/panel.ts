@@ -4,7 +4,7 @@ import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/drill/messages';
 import { chooseFix } from '../fixes';
-import { createRunPanel, type RunPanel } from '../lab/panel';
+import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import type { RunAgain } from '../lab/presenter';
 import { tools } from '../lab/tools';
 import { unwrittenId } from '../lab/tree';
@@ -27,6 +27,8 @@ export function createDrillPanel(context: ExtensionContext, client: BaseLanguage
           return chooseFix(client, Uri.joinPath(Uri.parse(shown.root, true), message.path), message, column);
         case 'run-drill':
           return run(shown.item, name, from === undefined ? undefined : { from, explores: isExplored });
+        case 'verify-fix':
+          return commands.executeCommand(verifyCommand, shown);
         case 'explore':
           return from === undefined
             ? run(unwrittenId('explore', shown.root), name)

@@ -2,6 +2,7 @@
 import type { ExtensionContext } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import type { Place } from '../../../core/picture/types';
+import type { LabFile } from '../../../core/workspace/protocol';
 import { isShownDrill, type Picture, type ShownDrill, shownFormat } from '../../webview/drill/messages';
 import type { Failure, Finding, Report, ScenarioResult } from '../lab/cli';
 import type { Origin, Presenter, RunAgain } from '../lab/presenter';
@@ -42,7 +43,14 @@ export interface DrillResult extends ScenarioResult {
 export interface DrillReport extends Report {
   readonly findings: readonly (Finding & { readonly drill: DrillFailure & { readonly drills: readonly string[] } })[];
   readonly drills: readonly DrillResult[];
+  readonly drillFile?: LabFile;
 }
+
+const fileKey = (item: string): string => `drill.file:${item}`;
+
+/** The last failed drill of an item that needs no file, as a drill file. Like its page, it survives a reload of the window. */
+export const unsavedDrillFile = ({ workspaceState }: ExtensionContext, item: string): LabFile | undefined =>
+  workspaceState.get(fileKey(item));
 
 export type DrillPresenter = Presenter<DrillResult, DrillReport, ShownDrill>;
 
@@ -54,6 +62,9 @@ export function createDrillPresenter(context: ExtensionContext, client: BaseLang
     tool: 'drill',
     showCommand: showDrillCommand,
     nothingToShow: 'No drill has run in this window. Run one from the Testing view, or open a saved history.',
+    onUnwrittenReport(item, { drills, drillFile }) {
+      if (drills.some(({ status }) => status === 'failed')) void context.workspaceState.update(fileKey(item), drillFile);
+    },
     reasonOf: ({ status, scenarios }) =>
       (scenarios.find((each) => each.status === status) ?? scenarios.find(({ reason }) => reason))?.reason,
     durationOf: ({ scenarios }) => scenarios.reduce((sum, { durationMs }) => sum + durationMs, 0),

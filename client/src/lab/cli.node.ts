@@ -1,4 +1,4 @@
-/** Starts the bundled `netsplit race`, `drill` or `check` with the editor's own Node. */
+/** Starts the bundled `netsplit race`, `drill`, `verify` or `check` with the editor's own Node. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { type CancellationToken, type ExtensionContext, Uri } from 'vscode';

@@ -58,7 +58,7 @@ export type LabEvent<Result extends ScenarioResult, Whole extends Report> =
   | { readonly type: 'error'; readonly message: string };
 
 export interface Invocation {
-  readonly tool: ToolName;
+  readonly tool: ToolName | 'verify';
   readonly cwd: string;
   readonly args: readonly string[];
   /** Added to the editor's environment. */

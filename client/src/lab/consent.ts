@@ -1,8 +1,10 @@
 /** Whether the editor may run a project: only on a disk, in a trusted workspace, and after one confirmation there. */
 import { commands, type ExtensionContext, type Uri, window, workspace } from 'vscode';
+import { enumerated } from '../../../core/text/words';
+import { verifyArguments, verifyVariables } from '../verify/settings';
 import type { Invocation, LabCli } from './cli';
-import { settingsOf } from './settings';
-import { type RunKind, tools } from './tools';
+import { type Settings, settingsOf } from './settings';
+import { type RunKind, type Tool, type ToolName, tools } from './tools';
 
 /** Whether the tool, or else both, can run in this window. If not, a message says why. */
 export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
@@ -24,27 +26,65 @@ export function canRun(cli: LabCli | undefined, tool?: RunKind): boolean {
   return false;
 }
 
-/** How to start the CLI in the project, or undefined if the user declines. It asks again when the environment or the settings differ. */
-export async function confirm(
-  { workspaceState }: ExtensionContext,
-  cli: LabCli,
-  tool: RunKind,
-  root: Uri,
-): Promise<Invocation | undefined> {
+function readSettings(tool: RunKind, root: Uri): Settings & Pick<Invocation, 'env'> {
   const settings = workspace.getConfiguration('netsplit', root);
-  const { args, described } = settingsOf(tool, (setting) => settings.get(setting));
   // The tests need the same variables as in a race.
   const env = Object.fromEntries(
     Object.entries(settings.get<object>(tool === 'drill' ? 'drill.env' : 'race.env') ?? {}).map(([name, value]) => [name, String(value)]),
   );
-  const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || tools[tool].mixEnv;
-  const key = `${tool}.confirmed:${root}`;
+  return { ...settingsOf(tool, (setting) => settings.get(setting)), env };
+}
+
+/** How to start the CLI in the project, or undefined if the user declines. */
+export function confirm(context: ExtensionContext, cli: LabCli, tool: RunKind, root: Uri): Promise<Invocation | undefined> {
+  return askOnce(context, cli, root, { ...tools[tool], ...readSettings(tool, root), name: tool, tool: tool === 'race' ? tool : 'drill' });
+}
+
+/** Verifying has its own confirmation, because it also runs the tests and the code of a commit. */
+export async function confirmVerify(
+  context: ExtensionContext,
+  cli: LabCli,
+  used: readonly ToolName[],
+  root: Uri,
+): Promise<Invocation | undefined> {
+  const settings = { race: readSettings('race', root), drill: readSettings('drill', root) };
+  const variables = verifyVariables(used, { race: settings.race.env, drill: settings.drill.env });
+  if ('conflict' in variables) {
+    void window.showErrorMessage(
+      `${variables.conflict} differs between netsplit.race.env and netsplit.drill.env, so races and drills cannot be verified together. Choose “Verify my fix” on the page of a failure.`,
+    );
+    return undefined;
+  }
+  const args = verifyArguments(used.flatMap((tool) => settings[tool].args));
+  const runs = used.flatMap((tool) => (tool === 'race' ? 'your races' : ['your drills', 'the default scenarios']));
+  return askOnce(context, cli, root, {
+    name: `verify.${used.join('.')}`,
+    tool: 'verify',
+    question: 'Run your application on real nodes, before and after your change?',
+    mixEnv: used.includes('drill') ? 'dev and test' : 'test',
+    effect: `both as committed and as it is now, and run ${enumerated([...runs, 'mix test'])} on local nodes.`,
+    described: args.length > 0 ? [`Arguments from the settings: ${args.join(' ')}`] : [],
+    args,
+    env: variables.env,
+  });
+}
+
+interface Question extends Settings, Pick<Invocation, 'tool' | 'env'>, Pick<Tool, 'question' | 'effect' | 'mixEnv'> {
+  /** The answer is stored under this name. */
+  readonly name: string;
+}
+
+/** Asks again only when the environment or the settings differ. */
+async function askOnce({ workspaceState }: ExtensionContext, cli: LabCli, root: Uri, asked: Question): Promise<Invocation | undefined> {
+  const { name, tool, question, effect, args, described, env } = asked;
+  const mixEnv = (env.MIX_ENV ?? cli.mixEnv) || asked.mixEnv;
+  const key = `${name}.confirmed:${root}`;
   // The values may be secrets, so only their hash is stored.
   const hash = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(JSON.stringify([mixEnv, args, env])));
   const terms = new Uint32Array(hash).join();
   if (workspaceState.get(key) !== terms) {
     const detail = [
-      `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${tools[tool].effect}`,
+      `Netsplit will compile the Mix project in ${root.fsPath} with MIX_ENV=${mixEnv}, ${effect}`,
       args.includes('--offline')
         ? 'Ecto Repos use a scratch database. After its boot, a node opens no connection, starts no program and writes only in its copy. NIFs, open connections and recorded tests are not fenced.'
         : 'Ecto Repos use a scratch database. Mail, HTTP calls and other stores, such as Redis, are real. The setting netsplit.lab.offline stops new connections.',
@@ -52,8 +92,8 @@ export async function confirm(
       ...(Object.keys(env).length > 0 ? [`Variables from the settings: ${Object.keys(env).join(', ')}`] : []),
       'You are asked once for this project and these settings.',
     ].join('\n\n');
-    if (!(await window.showWarningMessage(tools[tool].question, { modal: true, detail }, 'Run'))) return undefined;
+    if (!(await window.showWarningMessage(question, { modal: true, detail }, 'Run'))) return undefined;
     await workspaceState.update(key, terms);
   }
-  return { tool: tool === 'race' ? tool : 'drill', cwd: root.fsPath, args, env };
+  return { tool, cwd: root.fsPath, args, env };
 }

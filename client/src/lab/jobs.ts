@@ -62,7 +62,7 @@ export function withDeploy(job: Job, deploy: Deploy | undefined): Job {
     : job;
 }
 
-const argumentOf = ({ uri, range }: TestItem): string => `${uri?.fsPath}${range ? `:${range.start.line + 1}` : ''}`;
+export const argumentOf = ({ uri, range }: TestItem): string => `${uri?.fsPath}${range ? `:${range.start.line + 1}` : ''}`;
 
 /** Before Elixir 1.16, `mix test` takes a line only with a single file. */
 function testArguments(items: readonly TestItem[]): readonly string[] {

@@ -11,8 +11,10 @@ import { openHistory, openHistoryCommand } from '../drill/saved-history';
 import { createTwoNodesPresenter, showTwoNodesCommand } from '../drill/two-nodes';
 import { findFix, registerFixes } from '../race/fix';
 import { createRacePresenter, showRaceCommand } from '../race/presenter';
+import { registerVerify } from '../verify/verify';
 import type { LabCli } from './cli';
 import { canRun } from './consent';
+import { verifyCommand } from './panel';
 import type { RunAgain } from './presenter';
 import { createRunner, type Runner } from './runner';
 import { createRuns } from './runs';
@@ -47,6 +49,7 @@ function registerRefusals(): readonly Disposable[] {
       drillFindingCommand,
       async (file: ReproduceArguments) => (await saveForFinding(file)) && canRun(undefined, 'drill'),
     ),
+    commands.registerCommand(verifyCommand, () => canRun(undefined)),
     commands.registerCommand(openHistoryCommand, () => {
       void window.showErrorMessage('A browser cannot draw a drill history. Open it on a desktop or in a codespace.');
     }),
@@ -61,13 +64,14 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
   const entriesOf = (tool: ToolName) => projects().flatMap(({ children }) => childrenOf(children).filter((item) => toolOf(item) === tool));
   const tree = createTree(controller, client, cli, () => {
     const ids = new Set(allItems().map(({ id }) => id));
-    for (const runner of Object.values(runners)) runner.keepOnly(ids);
+    for (const runner of Object.values(runners)) runner.forget((id) => !ids.has(id));
     for (const tool of toolNames) {
       // For the menu of the Testing view.
       void commands.executeCommand('setContext', `netsplit.${tool}.isOffered`, entriesOf(tool).length > 0);
       void commands.executeCommand('setContext', `netsplit.${tool}.hasFiles`, entriesOf(tool).some(isWritten));
     }
   });
+  const settledItemWith = (id: string) => tree.settled().then(() => itemWith(id));
   const drills = createDrillPresenter(context, client, runAgain('drill'));
   const confirmCalls = createExploreConsent(context.workspaceState, cli);
   const races = createRacePresenter(context, runAgain('race'));
@@ -147,8 +151,9 @@ function registerRuns(context: ExtensionContext, client: BaseLanguageClient, cli
       pages: races,
       squigglesOf: ({ isTwoNodes }) => (isTwoNodes ? storeSquiggles : raceSquiggles),
       inTurn,
-      itemWith: (id) => tree.settled().then(() => itemWith(id)),
+      itemWith: settledItemWith,
     }),
+    registerVerify({ context, cli, controller, tree, runners, inTurn, itemWith: settledItemWith }),
     ...toolNames.map((tool) => commands.registerCommand(commandsOf[tool].files, () => runChosen(tool, () => chooseFiles(tool)))),
     ...runKinds.map((tool) => commands.registerCommand(commandsOf[tool].unwritten, () => runChosen(tool, () => chooseInProject(tool)))),
     commands.registerCommand(drillFindingCommand, drillFinding),

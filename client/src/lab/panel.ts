@@ -1,8 +1,10 @@
 /** The panel of a race or a drill, which opens beside the code. */
 import { type CancellationTokenSource, type ExtensionContext, ViewColumn, window } from 'vscode';
 import type { RunStatus } from '../../webview/messages';
-import { createResultPanel, type ResultPage, type ResultPanel } from '../result-panel';
+import { createResultPanel, type OnVerdictRequest, type ResultPage, type ResultPanel } from '../result-panel';
 import type { ToolName } from './tools';
+
+export const verifyCommand = 'netsplit.verify';
 
 /** Shows the progress of a run on the page. With `tab`, the title of a new tab, the page opens now. */
 export type TrackRun = (run: {
@@ -15,6 +17,8 @@ interface TrackedRun {
   report(progress: string): void;
   /** The summary stays on the page, unless the run has updated the result there. */
   end(summary?: string): void;
+  /** Ends the run with an answer that the user waits for, and opens the page again if it was closed. */
+  conclude(answer: Pick<RunStatus, 'text' | 'verification'>, onRequest?: OnVerdictRequest): void;
 }
 
 export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
@@ -28,7 +32,15 @@ export function createRunPanel<Shown>(
 ): RunPanel<Shown> {
   /** The runs that have not ended, oldest first. The page shows the status of the first. */
   const runs: { status: RunStatus; hasShownResult: boolean; readonly cancel: () => void }[] = [];
-  const panel = createResultPanel<Shown>(context, { ...page, kind: tool, type: tool, titleOf: title, cancelRun: () => runs[0]?.cancel() });
+  let onVerdictRequest: OnVerdictRequest | undefined;
+  const panel = createResultPanel<Shown>(context, {
+    ...page,
+    kind: tool,
+    type: tool,
+    titleOf: title,
+    cancelRun: () => runs[0]?.cancel(),
+    onVerdictRequest: (request, column) => onVerdictRequest?.(request, column),
+  });
   const column = (): ViewColumn => (window.activeTextEditor ? ViewColumn.Beside : ViewColumn.Active);
 
   const track: TrackRun = ({ name, tab, cancellation }) => {
@@ -45,14 +57,21 @@ export function createRunPanel<Shown>(
     change({});
     if (tab !== undefined) panel.reveal(tab, { viewColumn: column(), preserveFocus: true });
     const listener = cancellation.token.onCancellationRequested(() => change({ state: 'cancelling' }));
+    function end(answer?: Pick<RunStatus, 'text' | 'verification'>): void {
+      if (!runs.includes(run)) return;
+      listener.dispose();
+      runs.splice(runs.indexOf(run), 1);
+      panel.setStatus(runs[0]?.status ?? (answer && { ...answer, title: name, state: 'ended' }));
+    }
     return {
       report: (text) => change({ text }),
-      end(summary) {
-        if (!runs.includes(run)) return;
-        listener.dispose();
-        runs.splice(runs.indexOf(run), 1);
-        const ended: RunStatus | undefined = summary && !run.hasShownResult ? { title: name, text: summary, state: 'ended' } : undefined;
-        panel.setStatus(runs[0]?.status ?? ended);
+      end: (summary) => end(summary && !run.hasShownResult ? { text: summary } : undefined),
+      conclude(answer, onRequest) {
+        onVerdictRequest = onRequest;
+        end(answer);
+        // The status of a queued run has taken the answer's place.
+        if (runs.length > 0) void window.showInformationMessage(answer.text);
+        else panel.reveal(tab ?? name, { viewColumn: column(), preserveFocus: true });
       },
     };
   };

@@ -25,6 +25,8 @@ export interface Presenter<Result extends ScenarioResult, Whole extends Report, 
 
   /** For a run that has no scenarios: its report as one result. */
   resultOf?(report: Whole): Result;
+  /** Called with the report of an item that needs no file. */
+  onUnwrittenReport?(item: string, report: Whole): void;
   /** Why it is inconclusive, or did not run. */
   reasonOf(result: Result): string | undefined;
   durationOf(result: Result): number;

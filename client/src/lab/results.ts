@@ -135,6 +135,7 @@ export function createResults<Result extends ScenarioResult, Whole extends Repor
 
   /** Only the report has findings, to which the configuration and suppression comments have been applied. */
   function report(whole: Whole): void {
+    if (job.unwritten) presenter.onUnwrittenReport?.(job.unwritten.id, whole);
     const only = presenter.resultOf?.(whole);
     if (only) {
       plan([only]);

@@ -23,8 +23,8 @@ export interface Ending {
 export interface Runner extends Disposable {
   run(job: Job, settings: Invocation, run: TestRun, token: CancellationToken, progress: (message: string) => void): Promise<Ending>;
   readonly track: TrackRun;
-  /** Forgets the results of the items that are gone. */
-  keepOnly(items: ReadonlySet<string>): void;
+  /** Forgets the results of the items whose id matches. */
+  forget(matches: (id: string) => boolean): void;
 }
 
 export function createRunner<Result extends ScenarioResult, Whole extends Report, Shown extends Origin>(
@@ -74,9 +74,9 @@ export function createRunner<Result extends ScenarioResult, Whole extends Report
       const showPage = page && (() => presenter.show(page, { preserveFocus: true }));
       return { showPage, hasFinding: outcome.findings.length > 0, error: outcome.error, summary: outcome.summary };
     },
-    keepOnly(items) {
-      squiggles.clear((id) => !items.has(id));
-      for (const id of views.pages.keys()) if (!items.has(id)) views.pages.delete(id);
+    forget(matches) {
+      squiggles.clear(matches);
+      for (const id of views.pages.keys()) if (matches(id)) views.pages.delete(id);
     },
   };
 }

@@ -10,17 +10,21 @@ export interface Saved {
   readonly hasPlaceholder: boolean;
 }
 
-/** A file with the same name and text is opened; otherwise the name gets a number. The first placeholder is selected. */
-export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<Saved> {
-  const tool = /^\w+\.(race|drill)\.exs$/.exec(name)?.[1] as ToolName | undefined;
-  if (!tool) throw new Error(`${name} is not the name of a race file or a drill file.`);
+/** Where the file is saved. If another text has its name, the name gets a number. */
+export async function labFileUri(root: Uri, { name, text }: LabFile): Promise<Uri> {
+  if (!/^\w+\.(?:race|drill)\.exs$/.test(name)) throw new Error(`${name} is not the name of a race file or a drill file.`);
   const numbered = (n: number) => Uri.joinPath(root, 'test', 'netsplit', n === 1 ? name : name.replace('.', `_${n}.`));
   let n = 1;
   while ((await exists(numbered(n))) && (await textAt(numbered(n))) !== text) n++;
-  const uri = numbered(n);
+  return numbered(n);
+}
+
+/** A file with the same name and text is only opened. The first placeholder is selected. */
+export async function saveLabFile(root: Uri, { name, text }: LabFile, viewColumn?: ViewColumn): Promise<Saved> {
+  const uri = await labFileUri(root, { name, text });
   if (!(await exists(uri))) {
     await workspace.fs.writeFile(uri, new TextEncoder().encode(text));
-    void adviseIgnoreFilter(root, tool);
+    void adviseIgnoreFilter(root, name.endsWith('.race.exs') ? 'race' : 'drill');
   }
   const document = await workspace.openTextDocument(uri);
   const { index = 0, 0: placeholder = '' } = /raise\("TODO.*/.exec(document.getText()) ?? ([''] as RegExpMatchArray);

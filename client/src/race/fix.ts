@@ -1,5 +1,5 @@
 /** *Find a fix*: has the CLI try edits for one finding in its copy of the project, and previews the one that it has proven. */
-import { type Command, commands, Disposable, type ExtensionContext, ProgressLocation, type TestItem, Uri, window, workspace } from 'vscode';
+import { type Command, commands, Disposable, type ExtensionContext, ProgressLocation, type TestItem, Uri, window } from 'vscode';
 import { type Fix, isShownRace, type ShownRace } from '../../webview/race/messages';
 import { offerEdits } from '../design/edits';
 import type { Invocation, LabCli, Report, ScenarioResult } from '../lab/cli';
@@ -10,6 +10,7 @@ import type { Runs } from '../lab/runs';
 import { argumentsOf } from '../lab/settings';
 import type { Squiggles } from '../lab/squiggles';
 import { kindOf } from '../lab/tree';
+import { saveOpenFiles } from '../lab/unsaved-files';
 import { findFixCommand, previewFixCommand, type RacePanel } from './panel';
 
 export const findFix: Command = { title: 'Find a fix', command: findFixCommand };
@@ -38,7 +39,7 @@ export function registerFixes(parts: Parts): Disposable {
     const [job] = item ? jobsOf([kindOf(item) === 'scenario' && item.parent ? item.parent : item]) : [];
     if (!job) return void window.showErrorMessage(`“${scenario.name}” is no longer in the Testing view. Run it again from there.`);
     const invocation = await confirm(context, cli, kind, root);
-    if (!invocation || !(await isSaved(root))) return;
+    if (!invocation || !(await saveOpenFiles(root))) return;
     const place = `${failure.path}:${squigglesOf(shown).lineOf(shown.root, failure)}`;
     const key = `${shown.root} ${place}`;
     if (searching.has(key)) return void window.showInformationMessage(`Netsplit is already looking for a fix for ${place}.`);
@@ -74,26 +75,6 @@ export function registerFixes(parts: Parts): Disposable {
     commands.registerCommand(findFixCommand, (shown: unknown) => isShownRace(shown) && find(shown)),
     commands.registerCommand(previewFixCommand, (shown: unknown) => isShownRace(shown) && preview(shown)),
   );
-}
-
-/** The lab copies the files on disk. They are saved as before a test run, or else after a question. */
-async function isSaved(root: Uri): Promise<boolean> {
-  const unsaved = workspace.textDocuments.filter(
-    ({ isDirty, uri }) => isDirty && uri.toString().startsWith(Uri.joinPath(root, '/').toString()),
-  );
-  if (unsaved.length === 0) return true;
-  const names = unsaved.map(({ uri }) => workspace.asRelativePath(uri)).join(', ');
-  const maySave =
-    workspace.getConfiguration('testing').get('saveBeforeTest', true) ||
-    (await window.showWarningMessage(
-      'A fix is proven for the saved files.',
-      { modal: true, detail: `Unsaved: ${names}` },
-      'Save and Continue',
-    ));
-  if (!maySave) return false;
-  if ((await Promise.all(unsaved.map((document) => document.save()))).every(Boolean)) return true;
-  void window.showErrorMessage(`Could not save ${names}, so no fix was looked for.`);
-  return false;
 }
 
 interface FixReport extends Report {

@@ -2,7 +2,7 @@
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import { designCommand, explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
-import { createRunPanel, type RunPanel } from '../lab/panel';
+import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
 import { tools } from '../lab/tools';
 import { openLine } from '../panels';
@@ -28,6 +28,8 @@ export function createRacePanel(context: ExtensionContext, runAgain: (shown: Sho
           return;
         case 'run-race':
           return runAgain(shown);
+        case 'verify-fix':
+          return commands.executeCommand(verifyCommand, shown);
         case 'find-fix':
           return commands.executeCommand(findFixCommand, shown);
         case 'preview-fix':

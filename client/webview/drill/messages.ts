@@ -22,13 +22,19 @@ export const shownFormat = 2;
 export type DrillRequest =
   | OpenPlace
   | { readonly type: 'fix-cause'; readonly rule: string; readonly path: string; readonly line: number }
-  | { readonly type: 'run-drill' | 'explore' }
+  | { readonly type: 'run-drill' | 'explore' | 'verify-fix' }
   | { readonly type: 'explain-drill'; readonly rule: string };
 
 export function isDrillRequest(value: unknown): value is DrillRequest {
   const { type, rule } = Object(value) as Readonly<Record<string, unknown>>;
   if (type === 'fix-cause') return typeof rule === 'string' && isOpenPlace({ ...Object(value), type: 'open-place' });
-  return isOpenPlace(value) || type === 'run-drill' || type === 'explore' || (type === 'explain-drill' && typeof rule === 'string');
+  return (
+    isOpenPlace(value) ||
+    type === 'run-drill' ||
+    type === 'explore' ||
+    type === 'verify-fix' ||
+    (type === 'explain-drill' && typeof rule === 'string')
+  );
 }
 
 export function isShownDrill(value: unknown): value is ShownDrill {

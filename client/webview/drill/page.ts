@@ -4,7 +4,7 @@ import { unsafeHTML } from 'lit/directives/unsafe-html.js';
 import { bodyOf, errorsFirst, type Host, headerOf } from '../../../core/picture/page';
 import type { PossibleCause } from '../../../core/picture/types';
 import { escaped } from '../../../core/text/svg';
-import { outdatedNotice } from '../parts';
+import { outdatedNotice, verifyButton } from '../parts';
 import { runResultPage } from '../result-page';
 import { type DrillRequest, isDrillRequest, isShownDrill, type ShownDrill } from './messages';
 
@@ -45,6 +45,7 @@ function pageView({ picture, item, outdated }: ShownDrill, ask: (request: DrillR
   const hasChoice = new Set(fixable.map((each) => asking(fixing(each)))).size > 1;
   const buttons = [
     ...(cause ? [html`<vscode-button @click=${() => ask(fixing(cause))}>Apply the fix…</vscode-button>`] : []),
+    ...(picture.status === 'failed' && item !== '' ? [verifyButton(ask, isRunning)] : []),
     ...(canExplore ? [html`<vscode-button @click=${() => ask({ type: 'explore' })}>Explore the application</vscode-button>`] : []),
     ...(item === ''
       ? []

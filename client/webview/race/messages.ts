@@ -100,7 +100,7 @@ export interface ShownRace {
 /** Raise it when `ShownRace` changes: a page that was kept in another format is closed. */
 export const shownFormat = 2;
 
-const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix', 'design-store'] as const;
+const buttons = ['save-race', 'run-race', 'explain-race', 'find-fix', 'preview-fix', 'design-store', 'verify-fix'] as const;
 
 export type RaceRequest = OpenPlace | { readonly type: (typeof buttons)[number] };
 

@@ -3,17 +3,23 @@ import { html, nothing, type TemplateResult } from 'lit';
 import type { Place } from '../../../core/picture/types';
 import { callName, idleRetry } from '../../../core/text/race-calls';
 import { capital } from '../../../core/text/words';
-import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, sign, title } from '../parts';
+import { eyebrow, linkButton, listing, listSection, outdatedNotice, section, sign, title, verifyButton } from '../parts';
 import { bullets, prose } from '../prose';
 import { runResultPage } from '../result-page';
 import { type Failure, isShownRace, type Outcome, type RaceRequest, type ShownRace, type Step } from './messages';
 
 interface Page extends ShownRace {
+  readonly isRunning: boolean;
   ask(request: RaceRequest): void;
 }
 
 export function runRace(root: HTMLElement): void {
-  runResultPage(root, { type: 'race', isShown: isShownRace, view: (shown, ask) => pageView({ ...shown, ask }), arrivesUnasked: true });
+  runResultPage(root, {
+    type: 'race',
+    isShown: isShownRace,
+    view: (shown, ask, isRunning) => pageView({ ...shown, ask, isRunning }),
+    arrivesUnasked: true,
+  });
 }
 
 function pageView(page: Page): TemplateResult | typeof nothing {
@@ -61,6 +67,8 @@ function failureView(page: Page, failure: Failure): TemplateResult {
   const canSave = !isSaved && failure.raceFile !== undefined;
   const { store } = failure;
   const canFix = !isInformation && store?.hasEdit !== false && !page.fix?.applied;
+  const hasFile = isSaved || scenario.path?.endsWith('.race.exs');
+  const canVerify = !isInformation && !page.isTwoNodes && (hasFile || canSave);
   return html`<main class="page race">
     <header>
       ${eyebrow('Prove', html`${store ? 'Test' : failure.isRetry ? 'Crash and retry' : 'Race'} · ${scenario.name} · on ${failure.nodes === 2 ? 'two nodes' : 'one node'}${whereOf(page)}`)}
@@ -71,6 +79,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
       ${placesLine(page, 'The same cause fails at', failure.sameCause ?? [], () => nothing)}
       <div class="actions">
         ${canFix ? html`<vscode-button ?secondary=${page.fix !== undefined} @click=${() => ask({ type: 'find-fix' })}>Find a fix</vscode-button>` : nothing}
+        ${canVerify ? verifyButton(ask, page.isRunning) : nothing}
         ${canSave ? html`<vscode-button secondary @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
         ${store?.design ? html`<vscode-button secondary @click=${() => ask({ type: 'design-store' })}>Design this…</vscode-button>` : nothing}
         <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>

@@ -1,6 +1,8 @@
 /** Drills without a file, on two real nodes: the idle application, explored calls, and a deploy. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync, rmSync } from 'node:fs';
+import path from 'node:path';
 import { labEnv, mixExs, writeProject } from '../../support/lab';
 import { design as shown } from '../design-window';
 import { closeDrillPage, dialog, expand, row, runItem, slow } from '../testing-view';
@@ -93,6 +95,21 @@ step('the confirmed calls show what a restart loses', async () => {
     .waitFor(slow);
   await row(/Explore the application.*Failed/).waitFor();
   await workbench.picture('explore-failure');
+});
+
+step('Verify my fix offers to save the explored calls as a drill file, and then asks before it runs them', async () => {
+  const file = 'test/netsplit/explored.drill.exs';
+  await button('Verify my fix').click();
+  await dialog().getByText(file).waitFor();
+  await dialog().getByRole('button', { name: 'Save and Verify' }).click();
+  await dialog().getByText('your drills, the default scenarios and mix test').waitFor();
+  await workbench.picture('verify-confirmation');
+  await answer('Cancel');
+  assert.match(readFileSync(path.join(folder, file), 'utf8'), /Poll\.vote/);
+  await row('explored.drill.exs').waitFor();
+  await workbench.page.getByRole('tab', { name: /^explored/ }).click({ button: 'middle' });
+  rmSync(path.join(folder, file));
+  await row('explored.drill.exs').waitFor({ state: 'hidden' });
 });
 
 step('the next run asks about no function and shows its progress, and cancelling it is no error', async () => {

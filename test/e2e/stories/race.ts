@@ -1,5 +1,6 @@
 /** Races in VS Code's window, on real nodes and a real PostgreSQL: from the Testing view to a squiggle, its steps, the fix and a pass. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { after } from 'node:test';
@@ -248,4 +249,42 @@ step('Find a fix previews a proven edit, which is refused for a changed file and
   assert.match(shelves(), /Repo\.transaction/);
   await workbench.underlined('error').waitFor({ state: 'hidden' });
   await workbench.run('Notifications: Clear All Notifications');
+});
+
+step('Verify my fix needs git, can be cancelled, and finds a committed fix against an earlier commit', async () => {
+  const verify = () => shown().getByRole('button', { name: 'Verify my fix' }).click();
+  const git = (args: string) => execFileSync('git', `-c user.name=Test -c user.email=test@example.com ${args}`.split(' '), { cwd: folder });
+  await verify();
+  await dialog().getByText('your races and mix test').waitFor();
+  await dialog().getByRole('button', { name: 'Run', exact: true }).click();
+  await shown()
+    .getByRole('status')
+    .getByText(/Could not verify.*git/s)
+    .waitFor(slow);
+
+  git('init -q');
+  for (const text of [files['lib/shelves.ex'], readFileSync(path.join(folder, 'lib/shelves.ex'), 'utf8')]) {
+    writeProject({ 'lib/shelves.ex': text }, folder);
+    for (const args of ['add .', 'commit -qm Shelves']) git(args);
+  }
+  await workbench.run('Netsplit: Verify My Fix');
+  await shown().getByRole('button', { name: 'Cancel' }).click();
+  await shown()
+    .locator('.run-status')
+    .waitFor({ ...slow, state: 'hidden' });
+
+  await verify();
+  await shown().getByRole('button', { name: 'Verify against another commit' }).click(slow);
+  await workbench.picture('verify-not-reproduced');
+  await workbench.page.locator('.quick-input-widget:visible input').first().press('Enter');
+  await shown()
+    .locator('.run-status .callout.good')
+    .getByText(/^Fixed/)
+    .waitFor(slow);
+  await shown()
+    .getByRole('row', { name: /first.*failed.*passed/ })
+    .waitFor();
+  await row(/first.*Passed/).waitFor();
+  await workbench.picture('verify-fixed');
+  assert.deepEqual(scratchDatabases(postgres), []);
 });

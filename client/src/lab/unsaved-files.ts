@@ -1,0 +1,22 @@
+/** Saves the open files of a project before a fix is proven. */
+import { Uri, window, workspace } from 'vscode';
+
+/** The lab copies the files on disk. They are saved as before a test run, or else after a question. */
+export async function saveOpenFiles(root: Uri): Promise<boolean> {
+  const unsaved = workspace.textDocuments.filter(
+    ({ isDirty, uri }) => isDirty && uri.toString().startsWith(Uri.joinPath(root, '/').toString()),
+  );
+  if (unsaved.length === 0) return true;
+  const names = unsaved.map(({ uri }) => workspace.asRelativePath(uri)).join(', ');
+  const maySave =
+    workspace.getConfiguration('testing').get('saveBeforeTest', true) ||
+    (await window.showWarningMessage(
+      'A fix is proven for the saved files.',
+      { modal: true, detail: `Unsaved: ${names}` },
+      'Save and Continue',
+    ));
+  if (!maySave) return false;
+  if ((await Promise.all(unsaved.map((document) => document.save()))).every(Boolean)) return true;
+  void window.showErrorMessage(`Could not save ${names}, so nothing was run.`);
+  return false;
+}

@@ -1,0 +1,55 @@
+/** Chooses the files that *Verify my fix* runs. A failure without a file gets one, if the user agrees. */
+import { type ExtensionContext, type TestItem, Uri, ViewColumn, window, workspace } from 'vscode';
+import { isShownDrill, type ShownDrill } from '../../webview/drill/messages';
+import type { ShownRace } from '../../webview/race/messages';
+import { unsavedDrillFile } from '../drill/presenter';
+import { exists } from '../folders';
+import { labFileUri, saveLabFile } from '../lab/save';
+import { childrenOf, isWritten } from '../lab/tree';
+
+export type ItemWith = (id: string) => Promise<TestItem | undefined>;
+
+/** The race or drill of a failure's page. Returns nothing if the user declines, or after a message. */
+export async function targetsOfPage(
+  context: ExtensionContext,
+  shown: ShownRace | ShownDrill,
+  itemWith: ItemWith,
+): Promise<readonly TestItem[]> {
+  const item = await itemWith(shown.item);
+  const written = [item, item?.parent].find((each) => each && isWritten(each));
+  if (written) return [written];
+  const { tool, name, file } = isShownDrill(shown)
+    ? { tool: 'drill', name: shown.picture.name, file: unsavedDrillFile(context, shown.item) }
+    : { tool: 'race', name: shown.scenario.name, file: shown.failure?.raceFile };
+  if (!file) {
+    void window.showErrorMessage(
+      `“${name}” has no ${tool} file to verify. Run it again from the Testing view, or write one in test/netsplit.`,
+    );
+    return [];
+  }
+  const root = Uri.parse(shown.root, true);
+  const uri = await labFileUri(root, file);
+  const path = workspace.asRelativePath(uri);
+  if (!(await exists(uri))) {
+    const detail = `Netsplit verifies a fix by running the same file on the old code and on the new. It will write ${path}.`;
+    if (!(await window.showInformationMessage(`Save this failure as a ${tool} file?`, { modal: true, detail }, 'Save and Verify')))
+      return [];
+    await saveLabFile(root, file, ViewColumn.One);
+  }
+  const saved = await itemWith(`file ${uri}`);
+  if (!saved) void window.showErrorMessage(`${path} is not in the Testing view. Open its project’s folder to verify it.`);
+  return saved ? [saved] : [];
+}
+
+/** All race files and drill files of one project, which the user picks if several have any. */
+export async function targetsInProject(projects: readonly TestItem[]): Promise<readonly TestItem[]> {
+  const choices = projects
+    .map(({ label, children }) => ({ label, files: childrenOf(children).filter(isWritten) }))
+    .filter(({ files }) => files.length > 0);
+  if (choices.length === 0)
+    void window.showInformationMessage(
+      'There are no race files or drill files in test/netsplit. Run a race or a drill that shows the bug, then choose “Verify my fix” on its page.',
+    );
+  const chosen = choices.length > 1 ? await window.showQuickPick(choices, { placeHolder: 'Verify which project?' }) : choices[0];
+  return chosen?.files ?? [];
+}

@@ -1,0 +1,56 @@
+/** The report of `netsplit verify` as a page shows it. See docs/verify.md. */
+import type { Verification } from '../../webview/messages';
+import { inEditor } from '../../webview/wording';
+import type { Report } from '../lab/cli';
+
+type Version = 'before' | 'after';
+type Amounts = Readonly<Record<string, number>>;
+
+interface Check extends Partial<Record<Version, { readonly status: string }>> {
+  readonly kind: 'race' | 'drill' | 'default';
+  readonly name: string;
+}
+
+const labels = { worse: 'Worse', 'not-fixed': 'Not fixed', unknown: 'Cannot tell', accepted: 'Accepted', note: 'Note' } as const;
+
+export interface VerifyReport extends Report, Pick<Verification, 'verdict' | 'conclusion'> {
+  readonly reasons: readonly (Verification['reasons'][number] & { readonly kind: keyof typeof labels })[];
+  readonly against: { readonly ref: string; readonly commit: string };
+  readonly checks: readonly Check[];
+  readonly tests?: Partial<Record<Version, Amounts>>;
+}
+
+/** The verdict alone does not say this: a failure that was already silenced may remain beside a fix. */
+export const haveAllFilesPassed = ({ checks }: VerifyReport): boolean =>
+  checks.every(({ kind, after }) => kind === 'default' || after?.status === 'passed');
+
+export function verificationOf({ verdict, conclusion, reasons, against, checks, tests }: VerifyReport): Verification {
+  const commit = against.commit.slice(0, 7);
+  const defaults = checks.filter(({ kind }) => kind === 'default');
+  return {
+    verdict,
+    conclusion,
+    reasons: reasons.map(({ kind, message, ...place }) => ({ ...place, message: `${labels[kind]}: ${inEditor(message, 'verify')}` })),
+    against: against.commit.startsWith(against.ref) ? commit : `${against.ref} (${commit})`,
+    checks: [
+      ...checks.filter(({ kind }) => kind !== 'default').map((check) => row(check.name, (version) => check[version]?.status)),
+      ...(defaults.length > 0 ? [row('Default scenarios', (version) => describe(countStatuses(defaults, version)))] : []),
+      ...(tests ? [row('Tests', (version) => describe(tests[version]))] : []),
+    ],
+  };
+}
+
+function row(name: string, cell: (version: Version) => string | undefined): Verification['checks'][number] {
+  return { name, before: cell('before') || 'not run', after: cell('after') || 'not run' };
+}
+
+function countStatuses(checks: readonly Check[], version: Version): Amounts {
+  const statuses = checks.flatMap((check) => check[version]?.status ?? []).sort();
+  return Object.fromEntries(statuses.map((status) => [status, statuses.filter((each) => each === status).length]));
+}
+
+function describe(amounts: Amounts = {}): string {
+  return Object.entries(amounts)
+    .flatMap(([status, count]) => (count > 0 ? `${count} ${status}` : []))
+    .join(', ');
+}

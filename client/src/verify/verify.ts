@@ -1,0 +1,151 @@
+/** *Verify my fix*: runs `netsplit verify`, and shows its progress and its verdict on the page of the race or drill. */
+import {
+  CancellationTokenSource,
+  commands,
+  type Disposable,
+  type ExtensionContext,
+  ProgressLocation,
+  type TestController,
+  type TestItem,
+  TestRunRequest,
+  Uri,
+  window,
+} from 'vscode';
+import { isShownDrill } from '../../webview/drill/messages';
+import { isShownRace } from '../../webview/race/messages';
+import type { Invocation, LabCli, LabEvent, ScenarioResult } from '../lab/cli';
+import { canRun, confirmVerify } from '../lab/consent';
+import { argumentOf } from '../lab/jobs';
+import { verifyCommand } from '../lab/panel';
+import { progressText } from '../lab/results';
+import type { Runner } from '../lab/runner';
+import type { Runs } from '../lab/runs';
+import { type ToolName, toolNames, tools } from '../lab/tools';
+import { childrenOf, projectOf, rootOf, type Tree, toolOf, withDescendants } from '../lab/tree';
+import { saveOpenFiles } from '../lab/unsaved-files';
+import { openLine } from '../panels';
+import { type ItemWith, targetsInProject, targetsOfPage } from './targets';
+import { haveAllFilesPassed, type VerifyReport, verificationOf } from './verdict';
+
+interface Parts extends Pick<Runs, 'inTurn'> {
+  readonly context: ExtensionContext;
+  readonly cli: LabCli;
+  readonly controller: TestController;
+  readonly tree: Tree;
+  readonly runners: Readonly<Record<ToolName, Runner>>;
+  readonly itemWith: ItemWith;
+}
+
+interface Request {
+  /** Files, races or drills of one project. */
+  readonly targets: readonly TestItem[];
+  readonly against: string;
+  /** The id of the item whose failure the page shows. */
+  readonly origin?: string | undefined;
+}
+
+/** The command takes the page of a failure. Without one, it verifies all files of a project. */
+export function registerVerify(parts: Parts): Disposable {
+  return commands.registerCommand(verifyCommand, async (argument: unknown) => {
+    if (!canRun(parts.cli)) return;
+    await parts.tree.settled();
+    const shown = isShownDrill(argument) || isShownRace(argument) ? argument : undefined;
+    const targets = shown
+      ? await targetsOfPage(parts.context, shown, parts.itemWith)
+      : await targetsInProject(childrenOf(parts.controller.items));
+    await verify(parts, { targets, against: 'HEAD', origin: shown?.item });
+  });
+}
+
+async function verify(parts: Parts, request: Request): Promise<void> {
+  const { context, cli, controller, tree, runners, inTurn } = parts;
+  const { targets, against, origin } = request;
+  const [first] = targets;
+  if (!first) return;
+  const root = rootOf(first);
+  const used = toolNames.filter((tool) => targets.some((item) => toolOf(item) === tool));
+  const settings = await confirmVerify(context, cli, used, root);
+  if (!settings || !(await saveOpenFiles(root))) return;
+
+  const name = `Verify my fix: ${targets.length === 1 ? first.label : projectOf(first).label}`;
+  const cancellation = new CancellationTokenSource();
+  const { token } = cancellation;
+  const page = runners[toolOf(first)].track({ name, tab: tools[toolOf(first)].tab, cancellation });
+  // The test run holds the output, and lets the Testing view cancel too.
+  const run = controller.createTestRun(new TestRunRequest(targets), name);
+  run.token.onCancellationRequested(() => cancellation.cancel());
+  const cancelWhileQueued = token.onCancellationRequested(() => page.end());
+  const write = (text: string) => run.appendOutput(`${text}\n`.replace(/\r?\n/g, '\r\n'));
+
+  function conclude(result: VerifyReport | string): void {
+    if (typeof result === 'string') {
+      write(result);
+      page.conclude({ text: `Could not verify: ${result}` });
+      return;
+    }
+    const verification = verificationOf(result);
+    write([result.conclusion, ...verification.reasons.map(({ message }) => message)].join('\n  '));
+    if (result.verdict === 'fixed' && haveAllFilesPassed(result)) {
+      const passed = targets.flatMap(withDescendants);
+      for (const item of passed) if (item.children.size === 0) run.passed(item);
+      for (const tool of used) runners[tool].forget((id) => id === origin || passed.some((item) => item.id === id));
+    }
+    page.conclude({ text: result.conclusion, verification }, (message, column) =>
+      message.type === 'open-reason'
+        ? openLine(Uri.joinPath(root, message.path), message.line, column)
+        : verifyAgainstOther(parts, request),
+    );
+  }
+
+  try {
+    await inTurn(async () => {
+      cancelWhileQueued.dispose();
+      // Formatting on save may have moved the line of a target.
+      await tree.settled();
+      if (token.isCancellationRequested) return;
+      const args = [...targets.map(argumentOf), `--against=${against}`, ...settings.args];
+      const result = await runCli(cli, { ...settings, args }, cancellation, { report: page.report, write });
+      if (!token.isCancellationRequested) conclude(result);
+    });
+  } finally {
+    page.end();
+    run.end();
+  }
+}
+
+/** Returns the report, or the error in its place. */
+function runCli(
+  cli: LabCli,
+  invocation: Invocation,
+  { token }: CancellationTokenSource,
+  { report, write }: Readonly<Record<'report' | 'write', (text: string) => void>>,
+): Thenable<VerifyReport | string> {
+  return window.withProgress({ location: ProgressLocation.Window, title: 'Verify' }, async (progress) => {
+    let result: VerifyReport | string = '';
+    const tell = (message: string): void => {
+      progress.report({ message });
+      report(message);
+    };
+    const handle = (event: LabEvent<ScenarioResult, VerifyReport>): void => {
+      if (event.type === 'message') write(event.text);
+      if (event.type === 'message' && !event.text.startsWith('This runs')) tell(event.text);
+      if (event.type === 'progress') tell(progressText(event));
+      if (event.type === 'error') result = event.message;
+      if (event.type === 'report') result = event;
+    };
+    tell('Starting');
+    await cli.run(invocation, handle, token);
+    return result;
+  });
+}
+
+/** Once the fix is committed, `HEAD` no longer has the bug. */
+async function verifyAgainstOther(parts: Parts, request: Request): Promise<void> {
+  const against = await window.showInputBox({
+    title: 'Verify against another commit',
+    prompt: 'A commit, branch or tag that still has the bug',
+    value: `${request.against}~1`,
+    ignoreFocusOut: true,
+  });
+  if (against?.trim()) await verify(parts, { ...request, against: against.trim() });
+}
