@@ -193,11 +193,12 @@ const borders: readonly Border[] = [
     refuses: [['lab/drill/judge', 'lab/drill/cluster']],
   },
   {
-    name: 'a scenario acts only through its stage, and the partition that it shares with scripts',
+    name: 'a scenario acts only through its stage, a partition or the session of a script',
     files: /^lab\/drill\/scenarios\//,
     allows: ({ from, isType }) =>
       /^(?:lab\/drill\/scenarios|lab\/history|core\/text)\//.test(from) ||
       from === 'lab/drill/partition' ||
+      from === 'lab/drill/script/session' ||
       (isType && /^lab\/drill\/(?:stage|traits)$/.test(from)),
     refuses: [['lab/drill/scenarios/cut', 'lab/nodes/relay']],
   },

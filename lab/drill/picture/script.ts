@@ -10,7 +10,7 @@ export function answerChanges(events: readonly DrillEvent[]): readonly Change[] 
     if (event.type === 'node' && hasEnded(event.state)) return [{ at: event.at, value: undefined }];
     if (event.type !== 'script-call') return [];
     const detail = shortened(`${event.text} ${outcomeText(event)}`, longestDetail);
-    const kind = event.outcome === 'returned' ? 'agree' : 'raises';
+    const kind = event.outcome === 'returned' ? 'sees' : 'raises';
     return [{ at: event.at, value: { kind, label: shortened(detail, 80), short: shortened(event.answer, 24), detail } }];
   });
 }
