@@ -9,5 +9,5 @@ export function unlessFunctionIsMissing(check: Check, source: string): Check {
   const name = missing.find(([, called = '']) => words.has(called))?.[0];
   if (name === undefined) return check;
   const reason = `the file calls ${name}, which that version lacks. Use functions that both versions have, or commit this one first.`;
-  return { ...check, status: 'inconclusive', reason, failures: [] };
+  return { ...check, status: 'inconclusive', reason, failures: [], inTurn: undefined };
 }
