@@ -38,7 +38,11 @@ test('the same mistake gets the same error, exit status 2 and no report', async 
     ['--fromat json', /^unknown flag `--fromat`\. Did you mean `--format`\?$/],
     ['--json', /^unknown flag `--json`\. Did you mean `--format json`\?$/],
     ['--html a.html', /^unknown flag `--html`\. It is a flag of `netsplit drill`\.$/, ['check', 'doctor', 'race']],
-    ['--shard 1/2', /^unknown flag `--shard`\. It is a flag of `netsplit race` and `netsplit drill`\.$/, ['check', 'doctor']],
+    [
+      '--shard 1/2',
+      /^unknown flag `--shard`\. It is a flag of `netsplit race`, `netsplit drill` and `netsplit verify`\.$/,
+      ['check', 'doctor'],
+    ],
     ['app/mix.exs:2:3', /^`app\/mix\.exs:2:3`: a path takes no line\..+`--why app\/mix\.exs:2`/, ['check']],
     ['--rule cookies-differ=off', /does not report `cookies-differ`; `netsplit doctor` does\.$/, ['check', 'race', 'drill']],
     ['--format', /^`--format` needs a value: `--format FORMAT`\.$/],

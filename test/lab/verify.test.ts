@@ -56,9 +56,9 @@ test('tells a fix from a refusal and from a silenced finding, and reuses the res
   assert.match(refusing.stderr, /Reusing the results of the races at HEAD[\s\S]*Reusing the results of the tests/);
 
   writeProject({ 'lib/shop.ex': faulty, '.netsplit.json': '{ "rules": { "race-not-serializable": "off" } }' }, root);
-  const silenced = await verify('--no-tests');
+  const silenced = await verify('--no-tests', '--format', 'junit');
   assert.equal(silenced.status, 1, silenced.stderr);
-  assert.match(silenced.stdout, /now silences race-not-serializable[\s\S]*^Not fixed/m);
+  assert.match(silenced.stdout, /<failure .*Not fixed.*now silences race-not-serializable/);
 
   const { child, ended } = startVerify(root, ['--format', 'events']);
   child.stdout.once('data', () => child.kill('SIGINT'));

@@ -11,6 +11,7 @@ export function formatJunit(report: Report): string {
       own.map(({ finding }) => finding),
     ),
   );
+  if (suites.length === 0) suites.push(...verdictSuite(report));
   const cases = suites.reduce((sum, suite) => sum + suite.cases, 0);
   // Readers of the format take a report without any case for a broken one.
   const passed =
@@ -21,6 +22,15 @@ export function formatJunit(report: Report): string {
     suites.length > 0 ? suites.map(({ xml }) => xml).join('') : passed,
     '</testsuites>\n',
   ].join('');
+}
+
+/** A run of the lab can end without a finding and still be no pass. */
+function verdictSuite({ conclusion, notes }: Report): readonly ReturnType<typeof suiteOf>[] {
+  const problems = notes.flatMap(({ fatal, message }) => (fatal ? message : []));
+  if (conclusion === undefined || problems.length === 0) return [];
+  const failure = `<failure type="error" message="${escapeXml(conclusion)}">${escapeXml(problems.join('\n'))}</failure>`;
+  const testCase = `    <testcase name="verdict" classname="netsplit">\n      ${failure}\n    </testcase>\n`;
+  return [{ xml: `  <testsuite name="netsplit" tests="1" failures="1">\n${testCase}  </testsuite>\n`, cases: 1 }];
 }
 
 function suiteOf(report: Report, path: string, findings: readonly LintFinding[]): { readonly xml: string; readonly cases: number } {
