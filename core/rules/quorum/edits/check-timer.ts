@@ -29,20 +29,14 @@ export const checkMessageOf = (file: FileFacts, module: ModuleDef): string =>
 export const checkAgain = (message: string): string => `Process.send_after(self(), ${message}, 500)`;
 
 /** Makes a `GenServer` run `check` when it starts, on a message of its own. */
-export function checkEdits(
-  file: FileFacts,
-  module: ModuleDef,
-  message: string,
-  check: string,
-  state = 'state',
-): readonly TextEdit[] | undefined {
+export function checkEdits(file: FileFacts, module: ModuleDef, message: string, check: string): readonly TextEdit[] | undefined {
   const init = module.behaviours.includes('GenServer') ? findFunction(module, 'init', 1) : undefined;
   if (!init) return undefined;
   const firsts = init.clauses.map(({ clause }) => statementsOf(clause.body)[0]?.range ?? clause.body.range);
   const starts = firsts.map((range) => replaceCode(file, range, `send(self(), ${message})\n${codeOf(file, range)}`));
   const clause = elixir`
     # Steps down without a majority, and elects again after a boot or a partition.
-    def handle_info(${message}, ${state}) do
+    def handle_info(${message}, ${/\bstate\b/.test(check) ? 'state' : '_state'}) do
       ${check}
     end`;
   return [...starts, ...addCallbackClause(file, module, 'handle_info', message.slice(1), clause)];

@@ -201,13 +201,8 @@ export interface QuorumCheck {
   readonly isDefined: boolean;
 }
 
-interface QuorumOptions {
-  /** The check counts its argument instead of all nodes that reply. */
-  readonly takesNodes?: boolean;
-  /** The caller collects the replies itself, so `reachable` is not defined. */
-  readonly hasReplies?: boolean;
-  readonly mayExist?: boolean;
-}
+/** With `takesNodes` the check counts its argument. With `hasReplies` the caller asks the nodes itself, and `reachable` is not defined. */
+type QuorumOptions = Readonly<Partial<Record<'takesNodes' | 'hasReplies' | 'mayExist', boolean>>>;
 
 export const waitsForReplies = 'While a node is silent, each check waits half a second.';
 

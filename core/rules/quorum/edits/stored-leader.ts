@@ -69,11 +69,8 @@ export function recheckEdits(file: FileFacts, election: Expr, gate: TextEdit, is
     if (!inputs.every(({ at }) => at === patterns[1] && isVariable(at, 'state')) || !exprsRunBy(file, statements).every(isRepeatable))
       continue;
     const message = checkMessageOf(file, module);
-    const check = [
-      checkAgain(message),
-      ...statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : [])),
-    ].join('\n');
-    return checkEdits(file, module, message, check, inputs.length > 0 ? 'state' : '_state');
+    const repeated = statements.map(({ range }) => codeOf(file, range, contains(range, gate.range) ? [gate] : []));
+    return checkEdits(file, module, message, [checkAgain(message), ...repeated].join('\n'));
   }
   return undefined;
 }
