@@ -51,6 +51,7 @@ test('help: of everything, and of every command', async (t) => {
     'check',
     'race',
     'drill',
+    'verify',
     'rules',
     'explain',
     'review',
