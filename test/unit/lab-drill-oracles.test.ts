@@ -144,6 +144,15 @@ const faults: readonly (readonly [string, string, string, Plant, Partial<Design>
   ],
   ['two leaders', 'invariant-broken', 'Election', { distort: (look, label) => ({ ...look, names: [...look.names, leader(label)] }) }],
   ['a false invariant', 'invariant-broken', 'Stock', onOther(() => ({ broken: ['in stock'] }))],
+  [
+    'a failed assertion of a script',
+    'assertion-fails',
+    'Script',
+    {
+      act: (cluster) =>
+        cluster.emit({ type: 'script-end', outcome: 'failed', place: placeOf('Script'), text: '`assert won`', details: [], assertions: 0 }),
+    },
+  ],
 ];
 
 test('a correct application gives no alarm', () => {
