@@ -1,7 +1,7 @@
 // What the bundles get beside their source, and what is left out of their libraries.
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { gzipSync } from 'node:zlib';
+import { brotliCompressSync, gzipSync } from 'node:zlib';
 import type { OnLoadResult, Plugin } from 'esbuild';
 import type { Page } from '../../core/lint/pages/page';
 import { readPage } from '../../core/lint/pages/read';
@@ -85,7 +85,13 @@ export const agentSources: Plugin = {
           .sort()
           .map((file) => [file, withoutProse(readText(path.join(folder, file)))]),
       );
-      return { contents: `export default ${JSON.stringify(sources)};` };
+      if (!build.initialOptions.minify) return { contents: `export default ${JSON.stringify(sources)};` };
+      // Brotli packs this a fifth smaller than the VSIX's deflate does. It takes a second, so only the product gets it.
+      const base64 = brotliCompressSync(JSON.stringify(sources)).toString('base64');
+      return {
+        contents: `import { brotliDecompressSync } from 'node:zlib';
+export default JSON.parse(brotliDecompressSync(Buffer.from("${base64}", 'base64')).toString());`,
+      };
     });
   },
 };

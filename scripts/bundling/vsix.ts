@@ -53,7 +53,7 @@ export function stageAssets(stage: string): void {
   writeFileSync(changes, readFileSync(changes, 'utf8').replace(/\[([^\]]*)\]\((?!https?:)[^)]*\)/g, '$1'));
   rewordPages(path.join(stage, 'docs/rules'));
   writeFileSync(path.join(stage, 'README.md'), extensionPage(readText(path.join(root, page)), process.env.NETSPLIT_IMAGES_URL));
-  writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest(), null, 2));
+  writeFileSync(path.join(stage, 'package.json'), JSON.stringify(manifest()));
 }
 
 /** The pages of the rules are written for the command line. */
