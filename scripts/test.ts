@@ -2,10 +2,9 @@
 // npm run test:all: every suite; with CI=true none may be skipped. With --rest, only what npm test leaves out.
 // npm test -- FILTER…: the files of any suite whose path holds a filter: `unit`, `e2e/ui`. Options go to node: --test-name-pattern=….
 // npm run test:hex: only test/hex, which all the others leave out.
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { writeBytecode } from '../cli/src/process/bytecode';
 import { buildProducts } from './bundling/products';
 import { buildEditorTests, buildTests, bundleOf } from './bundling/tests';
 import { packageExtension } from './bundling/vsix';
@@ -72,14 +71,8 @@ async function build(): Promise<NodeJS.ProcessEnv> {
   if (needs.has('product') || needs.has('extension')) await buildProducts();
   if (needs.has('extension')) await Promise.all([packageExtension(path.join(root, 'out/netsplit.vsix')), buildEditorTests()]);
   await buildTests(chosen.map(({ file }) => file));
-  // A whole run starts hundreds of processes from these bundles, and each would compile its own. For a few files it does not pay.
-  if (filters.length > 0) return {};
-  const written = ['dist/commands.js', 'dist/server.js'].map((bundle) => writeBytecode(path.join(root, bundle)));
-  // Users do not get these, so a benchmark must not find them.
-  process.on('exit', () => {
-    for (const file of written) rmSync(file, { force: true });
-  });
-  return { NETSPLIT_TEST_BYTECODE: 'true' };
+  // Many tests start with an empty cache, and each would compile the bytecode again.
+  return { NETSPLIT_BYTECODE_DIR: path.join(root, 'out/bytecode'), ...(filters.length === 0 && { NETSPLIT_TEST_BYTECODE: 'true' }) };
 }
 
 /** These only compute, so they get one process per core. */

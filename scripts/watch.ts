@@ -4,21 +4,26 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import esbuild, { type BuildContext, type BuildFailure } from 'esbuild';
+import { everywhere } from './bundling/options';
 import { clearPluginCache } from './bundling/plugins';
-import { products } from './bundling/products';
+import { bundles } from './bundling/products';
 import { stampOfSources } from './bundling/stamp';
-import { assets, builtParts, stageAssets } from './bundling/vsix';
+import { assets, extensionBundles, stageAssets } from './bundling/vsix';
 import { root } from './root';
 
 const stage = path.join(root, 'out/extension');
 rmSync(stage, { recursive: true, force: true });
 
+// These bundles share no chunks, because linking them would lose the source maps.
 const contexts = await Promise.all(
-  products
-    .filter(({ outfile }) => builtParts.includes(outfile))
-    .map(({ entry, outfile, options }) =>
+  bundles
+    .filter(({ outfile }) => extensionBundles.includes(outfile))
+    .map(({ entry, outfile, browserEntry }) =>
       esbuild.context({
-        ...options,
+        ...everywhere,
+        format: browserEntry ? 'iife' : 'cjs',
+        external: ['vscode'],
+        supported: { 'dynamic-import': false },
         entryPoints: [entry],
         outfile: path.join(stage, outfile),
         sourcemap: 'linked',

@@ -1,6 +1,6 @@
 /** Where the command line starts. `check` has a bundle of its own, which loads faster. */
 import path from 'node:path';
-import { runBundle } from './process/bytecode';
+import { loadBundle } from './process/bytecode';
 import { restartUnderLimit } from './process/memory-limit';
 import { watchOutput } from './process/output-errors';
 import { useRelayedInput } from './process/relayed-input';
@@ -9,5 +9,15 @@ watchOutput();
 
 if (!restartUnderLimit()) {
   useRelayedInput();
-  runBundle(path.join(__dirname, process.argv[2] === 'check' ? 'check.js' : 'commands.js'));
+  loadCommand()?.();
+}
+
+function loadCommand(): (() => void) | undefined {
+  try {
+    return loadBundle(path.join(__dirname, process.argv[2] === 'check' ? 'check.js' : 'commands.js'), !process.argv.includes('--no-cache'));
+  } catch (error) {
+    process.stderr.write(`netsplit: cannot load its code: ${(error as Error).message}. Install Netsplit again.\n`);
+    process.exitCode = 2;
+    return undefined;
+  }
 }

@@ -30,7 +30,7 @@ function offerNode() {
   setOutputs({ path: process.execPath });
 }
 
-/** The key is a hash of the sources: an action's folder has no `.git`, and a ref such as `main` moves. The bytecode fits one Node. */
+/** The key is a hash of the sources: an action's folder has no `.git`, and a ref such as `main` moves. */
 function identify() {
   if (process.platform === 'win32') throw new Error('The action needs Linux or macOS. Use `runs-on: ubuntu-latest`.');
   const hash = createHash('sha256').update(`${process.version} ${process.platform} ${process.arch}`);

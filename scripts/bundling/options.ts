@@ -4,18 +4,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { BuildOptions } from 'esbuild';
 import { root } from '../root';
-import {
-  agentSources,
-  decoders,
-  embeddedText,
-  gzippedWasm,
-  parserAsCommonjs,
-  prose,
-  rulePages,
-  withoutBuffer,
-  withoutForms,
-  withoutZod3,
-} from './plugins';
+import { agentSources, decoders, embeddedText, gzippedWasm, prose, rulePages, withoutBuffer, withoutForms, withoutZod3 } from './plugins';
 
 const { version } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
 
@@ -43,17 +32,11 @@ export const commonjs = {
   banner: { js: 'const importMetaUrl = require("node:url").pathToFileURL(__filename).href;' },
 } satisfies BuildOptions;
 
-/** Without `import()`, which starts Node's loader of modules and does not work in code that is loaded as bytecode. */
-export const script = {
-  ...commonjs,
-  plugins: [...commonjs.plugins, parserAsCommonjs, withoutZod3],
-  supported: { 'dynamic-import': false },
-};
-
 /** One file for a worker or a web page, which has no modules to load; the parser is never asked for its own address. */
 export const browser = {
   ...shared,
   platform: 'browser',
+  external: ['node:zlib'],
   plugins: [gzippedWasm(decoders.anywhere), agentSources, rulePages(decoders.anywhere), prose, embeddedText],
   mainFields: ['browser', 'module', 'main'],
   define: { ...define, 'import.meta.url': '"file:///"' },

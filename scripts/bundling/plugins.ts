@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
-import type { OnLoadResult, Plugin } from 'esbuild';
+import { type OnLoadResult, type Plugin, transform } from 'esbuild';
 import type { Page } from '../../core/lint/pages/page';
 import { readPage } from '../../core/lint/pages/read';
 import { retiredRule } from '../../core/lint/retired';
@@ -39,6 +39,7 @@ export const decoders = {
 const decode = (base64) => gunzipSync(Buffer.from(base64, 'base64'));`,
   anywhere: `import { gunzipSync } from 'fflate/browser';
 function decode(base64) {
+  if (typeof process === 'object' && process.versions?.node) return require('node:zlib').gunzipSync(Buffer.from(base64, 'base64'));
   const text = atob(base64);
   const bytes = new Uint8Array(text.length);
   for (let i = 0; i < bytes.length; i++) bytes[i] = text.charCodeAt(i);
@@ -127,11 +128,17 @@ export const withoutBuffer: Plugin = {
   },
 };
 
-/** The other build of the parser's library calls `import()`. */
-export const parserAsCommonjs: Plugin = {
-  name: 'parser-as-commonjs',
+/** The protocol's libraries `require` these ES modules, which `refuseLiveBindings` forbids. */
+export const protocolTypesAsCommonjs: Plugin = {
+  name: 'protocol-types-as-commonjs',
   setup(build) {
-    build.onResolve({ filter: /^web-tree-sitter$/ }, () => ({ path: path.join(root, 'node_modules/web-tree-sitter/web-tree-sitter.cjs') }));
+    // A path that a plugin returns loses the `"type": "module"` of its package.
+    build.onResolve({ filter: /^vscode-languageserver-(?:types|textdocument)$/ }, async ({ path: name, kind, resolveDir, pluginData }) =>
+      pluginData ? undefined : { path: (await build.resolve(name, { kind, resolveDir, pluginData: true })).path },
+    );
+    build.onLoad({ filter: /\bvscode-languageserver-(?:types|textdocument)\b.+\.js$/ }, async ({ path: file }) => ({
+      contents: (await transform(readText(file), { format: 'cjs' })).code,
+    }));
   },
 };
 

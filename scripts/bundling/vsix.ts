@@ -6,7 +6,11 @@ import { inEditor } from '../../client/webview/wording';
 import { root } from '../root';
 import { copyWithLf, readText } from './text-files';
 
-export const builtParts = ['dist/client.js', 'dist/lab.js', 'dist/licenses.txt', 'dist/server.js'];
+/** The bundles that the extension runs. */
+export const extensionBundles = ['dist/client.js', 'dist/lab.js', 'dist/server.js'];
+
+/** `server.js` shares its commands with `check.js` and `commands.js`. */
+const builtParts = [...extensionBundles, 'dist/check.js', 'dist/commands.js', 'dist/shared-chunks.js', 'dist/licenses.txt'];
 
 /** Files and folders of the repository that are shipped. */
 export const assets = [
@@ -27,7 +31,7 @@ const data = ['client/netsplit.schema.json', 'snippets/elixir.code-snippets'];
 const page = 'client/extension-page.md';
 
 /** The most that the compressed extension may weigh, in bytes. */
-const budget = 3.125 * 1024 * 1024;
+const budget = 3_000_000;
 
 /** Writes the extension, whose parts are built, to `file` and returns its size in bytes. Throws when it is above the budget. */
 export async function packageExtension(file: string): Promise<number> {

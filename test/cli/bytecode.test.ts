@@ -1,26 +1,102 @@
-/** The bytecode that the build writes for `netsplit check`. */
+/** The bytecode that the first run of the command line caches, and the chunks that its bundles share. */
 import assert from 'node:assert/strict';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, cpSync, existsSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import test from 'node:test';
-import { writeBytecode } from '../../cli/src/process/bytecode';
-import { asProcess, directory } from './netsplit';
+import test, { type TestContext } from 'node:test';
+import { asProcess, directory, write } from './netsplit';
+
+const printing = (word: string): string => `console.log('${word}')`;
+
+/** The real loader with a one-line bundle and an empty cache. `run` returns what was printed, and how the bundle was loaded. */
+function installation(t: TestContext) {
+  const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'check.js': printing('old') });
+  const folder = path.join(cwd, 'cache/netsplit/bytecode');
+  async function run(flags: readonly string[] = [], more: Readonly<Record<string, string>> = {}): Promise<string> {
+    const env = { NODE_DEBUG: 'netsplit', NETSPLIT_BYTECODE_DIR: '', XDG_CACHE_HOME: path.join(cwd, 'cache'), ...more };
+    const { status, stdout, stderr } = await asProcess(['check', ...flags], { cwd, env, bundle: path.join(cwd, 'cli.js') });
+    assert.equal(status, 0, stderr);
+    return `${stdout.trim()}, ${/compiled|bytecode/.exec(stderr)}`;
+  }
+  return { cwd, folder, run, entry: () => path.join(folder, readdirSync(folder)[0]!) };
+}
 
 // A run would hide it if V8 refused it: it would only be slower.
-test('V8 accepts the bytecode of the build', async () => {
-  const { stderr } = await asProcess(['check', '--help'], { cwd: '.', env: { NODE_DEBUG: 'netsplit' } });
-  assert.match(stderr, /loaded as bytecode: .+check\.js$/m);
+test('V8 accepts the bytecode of both bundles on the second run', async () => {
+  for (const command of ['check', 'rules']) {
+    const run = () => asProcess([command, '--help'], { cwd: '.', env: { NODE_DEBUG: 'netsplit' } });
+    await run();
+    assert.match((await run()).stderr, /loaded as bytecode/);
+  }
 });
 
-test('the source runs where the bytecode is missing, cut off, or that of another source of the same length', async (t) => {
-  const printing = (word: string): string => `console.log('${word}')`;
-  const cwd = directory(t, { 'cli.js': readFileSync('dist/cli.js'), 'check.js': printing('old') });
-  const printed = async (): Promise<string> => (await asProcess(['check'], { cwd, bundle: path.join(cwd, 'cli.js') })).stdout;
-  assert.equal(await printed(), 'old\n');
-  const bytecode = writeBytecode(path.join(cwd, 'check.js'));
-  writeFileSync(path.join(cwd, 'check.js'), printing('new'));
-  assert.equal(await printed(), 'new\n');
-  writeBytecode(path.join(cwd, 'check.js'));
-  writeFileSync(bytecode, readFileSync(bytecode).subarray(0, -20));
-  assert.equal(await printed(), 'new\n');
+test('another source of the same length, or other flags of V8, get bytecode of their own', async (t) => {
+  const { cwd, run } = installation(t);
+  const flags = { NODE_OPTIONS: '--max-old-space-size=999' };
+  assert.equal(await run(), 'old, compiled');
+  await run([], flags);
+  assert.deepEqual([await run(), await run([], flags)], ['old, bytecode', 'old, bytecode']);
+  write(cwd, { 'check.js': printing('new') });
+  assert.deepEqual([await run(), await run()], ['new, compiled', 'new, bytecode']);
+});
+
+test('bytecode that is empty, cut off, altered or writable by others is replaced', async (t) => {
+  const { run, entry } = installation(t);
+  await run();
+  const intact = readFileSync(entry(), 'latin1');
+  for (const damaged of ['', intact.slice(0, -20), intact.replace('old', 'odd')]) {
+    writeFileSync(entry(), damaged, 'latin1');
+    assert.equal(await run(), 'old, compiled');
+  }
+  assert.equal(await run(), 'old, bytecode');
+  if (process.platform === 'win32') return;
+  chmodSync(entry(), 0o666);
+  assert.deepEqual([await run(), await run()], ['old, compiled', 'old, bytecode']);
+});
+
+test('parallel first runs leave one entry that loads', async (t) => {
+  const { run, folder } = installation(t);
+  await Promise.all([run(), run(), run(), run()]);
+  assert.deepEqual([readdirSync(folder).length, await run()], [1, 'old, bytecode']);
+});
+
+test('--no-cache writes no bytecode, and a cache that cannot be written is no error', async (t) => {
+  const { cwd, run, folder } = installation(t);
+  assert.deepEqual([await run(['--no-cache']), existsSync(folder)], ['old, compiled', false]);
+  write(cwd, { cache: 'a file' });
+  assert.equal(await run(), 'old, compiled');
+});
+
+test('the oldest entries and abandoned temporary files are removed, and other files stay', async (t) => {
+  const { run, folder } = installation(t);
+  const entries = [...'012345678'].map((digit) => `${digit.repeat(40)}.bytecode`);
+  const oldestFirst = ['notes.txt', `${entries[0]}.abandoned`, ...entries];
+  for (const [seconds, name] of oldestFirst.entries()) {
+    write(folder, { [name]: '' });
+    utimesSync(path.join(folder, name), seconds, seconds);
+  }
+  await run();
+  assert.deepEqual(
+    oldestFirst.filter((name) => existsSync(path.join(folder, name))),
+    ['notes.txt', ...entries.slice(2)],
+  );
+});
+
+test('the rules and the design engine are each in one bundle', () => {
+  const holdersOf = (text: string) =>
+    readdirSync('dist').filter((name) => name.endsWith('.js') && readFileSync(`dist/${name}`).includes(text));
+  assert.deepEqual([holdersOf('across midnight'), holdersOf('@behaviour :ra_machine\n')], [['server.js'], ['client.js']]);
+});
+
+test('shared chunks load after a conversion to CRLF, and a damaged installation is named', async (t) => {
+  const cwd = directory(t, {});
+  cpSync('dist', cwd, { recursive: true });
+  const run = () => asProcess(['check', '--no-cache', '--help'], { cwd, bundle: path.join(cwd, 'cli.js') });
+  for (const name of ['check.js', 'server.js']) write(cwd, { [name]: readFileSync(`dist/${name}`, 'utf8').replaceAll('\n', '\r\n') });
+  assert.match((await run()).stdout, /Usage: netsplit check/);
+  for (const damage of [() => write(cwd, { 'server.js': '' }), () => rmSync(path.join(cwd, 'server.js'))]) {
+    damage();
+    const { status, stderr } = await run();
+    assert.equal(status, 2);
+    assert.match(stderr, /^netsplit: cannot load its code: .+server\.js.+ Install Netsplit again\.\n$/);
+  }
 });

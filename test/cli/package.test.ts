@@ -29,7 +29,6 @@ test('what npm packs can be installed without a network, and lints with npx', as
   const root = directory(t, { 'lib/elapsed.ex': elapsed });
   const { tarball, paths } = await pack();
   for (const file of [
-    'dist/check.bytecode',
     'dist/check.js',
     'dist/cli.js',
     'dist/commands.js',
@@ -43,10 +42,9 @@ test('what npm packs can be installed without a network, and lints with npx', as
     'README.md',
   ])
     assert.ok(paths.includes(file), file);
-  // npm takes along what `main` and `browser` name, which is the extension's.
   const foreign = paths.filter(
     (file) =>
-      !/^(?:dist\/(?:(?:check|cli|commands|lab|parser-thread|server|client)\.js|check\.bytecode|licenses\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
+      !/^(?:dist\/(?:(?:check|cli|commands|lab|parser-thread|server|client|shared-chunks)\.js|licenses\.txt)|docs\/.+\.md|LICENSE|README\.md|package\.json)$/.test(
         file,
       ),
   );

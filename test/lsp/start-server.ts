@@ -1,9 +1,9 @@
-/** Runs dist/server.js from the bytecode that scripts/test.ts writes beside it. Its arguments are V8's flags, then the server's. */
+/** Runs dist/server.js from cached bytecode. Its arguments are V8's flags, then the server's. */
 import path from 'node:path';
 import { setFlagsFromString } from 'node:v8';
-import { runBundle } from '../../cli/src/process/bytecode';
+import { loadBundle } from '../../cli/src/process/bytecode';
 
 const flags = process.argv.splice(2, process.argv.indexOf('--stdio') - 2);
-runBundle(path.resolve('dist/server.js'));
+loadBundle(path.resolve('dist/server.js'))();
 // Not before: V8 refuses bytecode that was written under other flags.
 for (const flag of flags) setFlagsFromString(flag);

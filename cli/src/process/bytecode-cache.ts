@@ -1,0 +1,86 @@
+/** The user's cache of bytecode. Nothing here throws: a cache that is missing, full, damaged or read-only only makes the start slower. */
+import { createHash, randomUUID } from 'node:crypto';
+import { accessSync, constants, lstatSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import path from 'node:path';
+import { cachedDataVersionTag } from 'node:v8';
+import zlib from 'node:zlib';
+import { folderOf } from '../cache/user-folder';
+
+export interface BytecodeEntry {
+  read(): Buffer | undefined;
+  /** Creates the folder if it is missing. */
+  isWritable(): boolean;
+  /** Replaces the entry atomically, so that parallel starts never read a part of it, and removes the oldest entries. */
+  write(bytecode: Buffer): void;
+  remove(): void;
+}
+
+/** An installation has two entries of about 10 MB, and a user's projects may pin several versions. */
+const maxEntries = 8;
+
+const checksumLength = 8;
+
+/** The entry for this source and this V8, or undefined if the user has no home directory. */
+export function openBytecodeEntry(source: Buffer): BytecodeEntry | undefined {
+  const folder = attempt(bytecodeFolder);
+  if (folder === undefined) return undefined;
+  // Of the source, V8 itself compares only the length. The tag covers V8's version and flags, and the features of the CPU.
+  const runtime = `${process.version} ${process.platform} ${process.arch} ${cachedDataVersionTag()}`;
+  const file = path.join(folder, `${createHash('sha1').update(runtime).update(source).digest('hex')}.bytecode`);
+  return {
+    read: () => attempt(() => readEntry(file)),
+    isWritable: () => attempt(() => prepareFolder(folder)) ?? false,
+    write(bytecode) {
+      const temporary = `${file}.${randomUUID()}`;
+      attempt(() => {
+        writeFileSync(temporary, Buffer.concat([Buffer.from(checksumOf(bytecode)), bytecode]), { flag: 'wx', mode: 0o600 });
+        renameSync(temporary, file);
+      });
+      attempt(() => rmSync(temporary, { force: true }));
+      attempt(() => removeOldEntries(folder));
+    },
+    remove: () => attempt(() => rmSync(file)),
+  };
+}
+
+function bytecodeFolder(): string {
+  const chosen = process.env.NETSPLIT_BYTECODE_DIR;
+  return chosen && path.isAbsolute(chosen) ? chosen : path.join(folderOf(process.env), 'bytecode');
+}
+
+function prepareFolder(folder: string): true {
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  accessSync(folder, constants.W_OK);
+  return true;
+}
+
+/** V8 runs bytecode without validating it, so the file must be intact, and no other user may have written it. */
+function readEntry(file: string): Buffer | undefined {
+  const stat = lstatSync(file);
+  const isPrivate = !process.geteuid || (stat.uid === process.geteuid() && (stat.mode & 0o022) === 0);
+  if (!stat.isFile() || !isPrivate) return undefined;
+  const bytes = readFileSync(file);
+  const bytecode = bytes.subarray(checksumLength);
+  return bytes.toString('latin1', 0, checksumLength) === checksumOf(bytecode) ? bytecode : undefined;
+}
+
+/** CRC-32 is the faster one, but Node has it only since 20.15. */
+function checksumOf(bytes: Buffer): string {
+  const digest = zlib.crc32 ? zlib.crc32(bytes).toString(16) : createHash('sha1').update(bytes).digest('hex');
+  return digest.padStart(checksumLength, '0').slice(0, checksumLength);
+}
+
+/** The temporary file of a killed process counts as an entry, so it goes too in time. */
+function removeOldEntries(folder: string): void {
+  const files = readdirSync(folder).flatMap((name) => (/^[0-9a-f]{40}\.bytecode/.test(name) ? [path.join(folder, name)] : []));
+  const newestFirst = files.map((file) => ({ file, written: lstatSync(file).mtimeMs })).sort((a, b) => b.written - a.written);
+  for (const { file } of newestFirst.slice(maxEntries)) rmSync(file, { force: true });
+}
+
+function attempt<T>(action: () => T): T | undefined {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,73 @@
+// Distributes the chunks over the files of dist/. The first bundle that needs a chunk holds it, and the others read it from there when they start.
+import path from 'node:path';
+import { Script } from 'node:vm';
+import { chunkMarker, type SharedChunks, sharedMarker } from '../../cli/src/process/shared-chunks';
+import type { Chunk } from './chunks';
+import { everywhere } from './options';
+
+export interface Bundle {
+  readonly entry: string;
+  readonly outfile: string;
+  /** The module that a browser runs. A browser cannot read shared chunks, so the bundle holds all that this module needs. */
+  readonly browserEntry?: string;
+}
+
+/** Returns the source of each bundle by its `outfile`. */
+export function link(bundles: readonly Bundle[], chunks: readonly Chunk[]): ReadonlyMap<string, string> {
+  const byId = new Map(chunks.map((chunk) => [chunk.id, chunk]));
+  const idOf = (entry: string): string => {
+    const chunk = chunks.find((candidate) => candidate.entry === entry);
+    if (!chunk) throw new Error(`${entry} is neither an entry point nor the target of an import().`);
+    return chunk.id;
+  };
+  const neededBy = (entry: string, imports: 'static' | 'all'): ReadonlySet<string> => {
+    const ids = new Set([idOf(entry)]);
+    for (const id of ids) for (const to of byId.get(id)?.imports ?? []) if (imports === 'all' || !to.isDynamic) ids.add(to.id);
+    return ids;
+  };
+
+  const held = new Map<string, ReadonlySet<string>>();
+  const holderOf = (id: string): string | undefined => [...held].find(([, ids]) => ids.has(id))?.[0];
+  for (const { entry, outfile, browserEntry } of bundles)
+    if (browserEntry) held.set(outfile, new Set([...neededBy(entry, 'static'), ...neededBy(browserEntry, 'all')]));
+  // The bundles for browsers come last here, so that an editor does not parse code that another file can hold.
+  for (const { entry, outfile } of [...bundles].sort((a, b) => Number(held.has(a.outfile)) - Number(held.has(b.outfile))))
+    held.set(outfile, new Set([...(held.get(outfile) ?? []), ...[...neededBy(entry, 'all')].filter((id) => !holderOf(id))]));
+
+  return new Map(
+    bundles.map(({ entry, outfile }) => {
+      const needed = neededBy(entry, 'all');
+      const own: Chunk[] = [];
+      const shared: Record<string, string[]> = {};
+      for (const chunk of chunks.filter(({ id }) => needed.has(id))) {
+        if (held.get(outfile)?.has(chunk.id)) own.push(chunk);
+        else (shared[path.basename(holderOf(chunk.id) as string)] ??= []).push(chunk.id);
+      }
+      const source = sourceOf(idOf(entry), own, shared);
+      // This throws if an import or an export was not rewritten.
+      new Script(source, { filename: outfile });
+      return [outfile, source];
+    }),
+  );
+}
+
+/** The parentheses around a chunk's function tell V8 to compile it at once, instead of scanning it now and again when it is called. */
+function sourceOf(entry: string, own: readonly Chunk[], shared: SharedChunks): string {
+  const definitions = own.map(({ id, body }) => `${chunkMarker}${id}\n"${id}":(function(){${body}}),`);
+  return `(function () {
+${everywhere.banner.js}
+const chunkTable = {${sharedMarker}${JSON.stringify(shared)}${definitions.join('')}${chunkMarker}end
+};
+const requireExternal = (name) => require(name);
+const chunkExports = new Map();
+function loadChunk(id) {
+  if (!chunkTable[id])
+    Object.assign(chunkTable, require("./shared-chunks.js").compileSharedChunks(__filename, { require, requireExternal, __filename, __dirname, importMetaUrl, loadChunk }));
+  if (!chunkExports.has(id)) chunkExports.set(id, chunkTable[id].call());
+  return chunkExports.get(id);
+}
+const entryExports = loadChunk("${entry}");
+if (entryExports) module.exports = entryExports;
+})();
+`;
+}
