@@ -1,7 +1,7 @@
 // Distributes the chunks over the files of dist/. The first bundle that needs a chunk holds it, and the others read it from there when they start.
 import path from 'node:path';
 import { Script } from 'node:vm';
-import { chunkMarker, type SharedChunks, sharedMarker } from '../../cli/src/process/shared-chunks';
+import { chunkMarker, compileSharedChunks, type SharedChunks, sharedMarker } from '../../cli/src/process/shared-chunks';
 import type { Chunk } from './chunks';
 import { everywhere } from './options';
 
@@ -62,7 +62,7 @@ const requireExternal = (name) => require(name);
 const chunkExports = new Map();
 function loadChunk(id) {
   if (!chunkTable[id])
-    Object.assign(chunkTable, require("./shared-chunks.js").compileSharedChunks(__filename, { require, requireExternal, __filename, __dirname, importMetaUrl, loadChunk }));
+    Object.assign(chunkTable, require("./shared-chunks.js").${compileSharedChunks.name}(__filename, { require, requireExternal, __filename, __dirname, importMetaUrl, loadChunk }));
   if (!chunkExports.has(id)) chunkExports.set(id, chunkTable[id].call());
   return chunkExports.get(id);
 }
