@@ -9,7 +9,7 @@ import { repositoryOf } from '../nodes/repository';
 import { Run } from '../nodes/run';
 import type { VerifyRun } from './result';
 
-export interface Base extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed'> {
+export interface Base extends Pick<VerifyRun, 'root' | 'repository' | 'commit' | 'changed' | 'edited'> {
   /** The code and settings that git ignores, such as `config/dev.secret.exs`, absolute. Both versions run with them. */
   readonly ignored: readonly string[];
 }
@@ -29,7 +29,10 @@ export async function findBase({ cwd, env, cache }: LabOptions, ref: string): Pr
   const run = new Run(env, path.join(cache, 'lab'), () => {});
   try {
     const { hidden } = await exportCommit(run, repository, commit);
-    return { root, repository, commit, ignored, changed: [...hidden].map((file) => path.relative(root, file)).sort() };
+    const changed = [...hidden].map((file) => path.relative(root, file)).sort();
+    const written = changed.filter((file) => /\.(?:race|drill)\.exs$/.test(file));
+    const committed = written.length > 0 ? await git.read(['ls-tree', '-z', '--name-only', commit, '--', ...written]) : '';
+    return { root, repository, commit, ignored, changed, edited: committed.split('\0').filter(Boolean) };
   } finally {
     run.removeDirectory();
   }

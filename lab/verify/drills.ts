@@ -6,7 +6,7 @@ import type { DrillStatus } from '../drill/result';
 import type { DrillSpec } from '../drill/spec';
 import type { DrillHistory } from '../history/drill';
 import type { Check } from './result';
-import { scriptCallsIn, servicesIn } from './services';
+import { basicsIn, scriptCallsIn, servicesIn } from './services';
 
 export async function drillChecks(kind: Check['kind'], planner: DrillPlanner, options: DrillOptions): Promise<readonly Check[]> {
   const { histories } = await drill(planner, options);
@@ -33,6 +33,7 @@ const statuses: Readonly<Record<DrillStatus, Check['status']>> = {
 function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] {
   const { id, name, place, acceptUnavailable } = history.drill;
   const { scenarios, failures, watched } = judge(history);
+  const basics = basicsIn(history);
   return scenarios.map(({ scenario, status, reason, runs }): Check => {
     const isSkipped = status === 'not-run' && history.skipped?.some((each) => each.scenario === scenario);
     return {
@@ -46,6 +47,7 @@ function checksOf(kind: Check['kind'], history: DrillHistory): readonly Check[] 
       acceptUnavailable,
       runs: runs.of,
       watchesOwnCode: Object.values(watched.own ?? {}).some((list) => list.length > 0),
+      basics,
       services: history.clusters.flatMap((timeline) => servicesIn(history, timeline, scenario)),
       calls: history.clusters.map((timeline) => scriptCallsIn(timeline, history.drill.nodes)).filter((calls) => calls.length > 0),
     };

@@ -3,68 +3,118 @@
  * reshape an answer, so here only a loss counts, and another difference is a note.
  */
 import { shortened } from '../../core/text/words';
-import type { History, Run, Side } from '../history/race';
-import { type Outcome, outcomesOf, sides } from '../oracles/race/outcome';
-import { createHider } from '../oracles/race/secrets';
+import type { History, Side } from '../history/race';
+import { sides } from '../oracles/race/outcome';
 import { changeOfBehaviour } from '../race/proof/behaviour';
-import { isOtherTag, isRefusal } from './answers';
+import type { FailureKind } from '../race/scenario';
+import { isFalse, isOtherTag, isRefusal, isSuccess } from './answers';
+import { type Effect, effectOf } from './race-effects';
 import type { Changes, Check, Reason } from './result';
 
-/** What a call did as the last one of a serial run. */
-interface Effect {
-  readonly answer: string;
-  /** The `table.column`s that it changed, of all `columns`. */
-  readonly written: readonly string[];
-  readonly columns: readonly string[];
-  readonly changesObserved: boolean;
-  /** Whether it changes any state. Where no state is compared, its steps tell. */
-  readonly acts: boolean;
+/** One call on one version. A race that only crashes has no second call. */
+interface Call {
+  readonly alone: Effect;
+  readonly second: Effect | undefined;
+}
+
+interface Change {
+  readonly kind: 'loss' | Reason['kind'];
+  readonly message: string;
 }
 
 export function raceChanges(old: Check, now: Check): Changes {
   const [before, after] = [old.inTurn, now.inTurn];
-  if (typeof before !== 'object' || after === undefined) return { losses: [], others: [] };
-  if (typeof after === 'string') return { losses: [], others: [{ kind: 'worse', message: `the calls no longer run alone: ${after}` }] };
+  const only = (kind: Reason['kind'], message: string): Changes => ({ losses: [], others: [{ kind, message }] });
+  if (typeof before === 'object' && typeof after === 'string') return only('worse', `the calls no longer run alone: ${after}`);
+  if (typeof before !== 'object' || typeof after !== 'object') {
+    const seemsFixed = old.status === 'failed' && now.status === 'passed' && typeof before !== 'string';
+    return seemsFixed
+      ? only('unknown', 'the calls did not run alone on both versions, so they may now do less.')
+      : { losses: [], others: [] };
+  }
   const losses: string[] = [];
   const hangs = old.status === 'inconclusive' ? [] : (now.hangs ?? []).filter((hang) => !old.hangs?.includes(hang));
   const others = hangs.map((hang): Reason => ({ kind: 'worse', message: `${hang}, which did not happen before.` }));
   for (const side of sides) {
-    const [was, is] = [effectOf(before, side, false), effectOf(after, side, false)];
-    if (!was || !is || isRefusal(was.answer)) continue;
-    const lost = lostWrite(was, is);
-    if (isRefused(was, is)) losses.push(`call ${side} alone returned ${was.answer}, and is now refused: ${is.answer}.`);
-    else if (lost) others.push({ kind: 'worse', message: `call ${side} alone no longer ${lost}.` });
-    else if (isOnlyOverlap(old)) others.push(...secondCallChanges(side, was, effectOf(before, side, true), effectOf(after, side, true)));
+    const [was, is] = [callOf(before, side), callOf(after, side)];
+    const change = was && is && (changeAlone(side, was, is, old) ?? changeAsSecond(side, was, is, old));
+    if (change?.kind === 'loss') losses.push(change.message);
+    else if (change) others.push({ kind: change.kind, message: change.message });
   }
   const calling = after.runs.filter(({ order }) => order);
   const difference = losses.length + others.length === 0 && changeOfBehaviour(before, calling, false);
-  return { losses, others: difference ? [{ kind: 'note', message: difference }] : others };
+  return difference ? only('note', difference) : { losses, others };
 }
 
-/** The cure of a crash, of an exception or of state on one node may well change what a second call does. */
-const isOnlyOverlap = ({ failures }: Check): boolean =>
-  failures.length > 0 && failures.every(({ rule }) => rule === 'race-not-serializable');
+function callOf(history: History, side: Side): Call | undefined {
+  const alone = effectOf(history, side, false);
+  return alone && { alone, second: effectOf(history, side, true) };
+}
 
-const isRefused = (was: Effect, is: Effect): boolean =>
-  isRefusal(is.answer) ||
-  (isOtherTag(is.answer) && is.answer !== was.answer && !is.changesObserved && is.written.length === 0 && isPositive(was));
+const failedIn = ({ failures }: Check, kind: FailureKind): boolean => failures.some((each) => 'kind' in each && each.kind === kind);
 
-/** A read that returns another atom is not refused. */
-const isPositive = ({ answer, acts }: Effect): boolean => acts || !isOtherTag(answer);
+const shown = ({ answer }: Effect): string => shortened(answer, 80);
+
+function isRefused(was: Effect, is: Effect): boolean {
+  if (isRefusal(was.answer) || is.answer === was.answer) return false;
+  if (isRefusal(is.answer) || (isFalse(is.answer) && isSuccess(was.answer))) return true;
+  // A read that returns another atom is not refused.
+  return isOtherTag(is.answer) && !(is.hasState && is.acts) && (was.acts || !isOtherTag(was.answer));
+}
+
+function changeAlone(side: Side, { alone: was, second: formerSecond }: Call, { alone: is, second }: Call, old: Check): Change | undefined {
+  // Without state to compare, `:acquired` differs from `:busy` only in that a second call gets another answer.
+  const isRenamed = !is.hasState && !isRefusal(is.answer) && !isFalse(is.answer) && second !== undefined && isRefused(is, second);
+  if (isRefused(was, is) && !isRenamed)
+    return { kind: 'loss', message: `call ${side} alone returned ${shown(was)}, and is now refused: ${shown(is)}.` };
+  // A call that counts failed attempts returns an error and still writes. Other failed calls may rightly be rolled back now.
+  const isWriteRaced = failedIn(old, 'state') && formerSecond?.answer === was.answer && !was.answer.startsWith('** ');
+  const lost = isRefusal(was.answer) && !isWriteRaced ? undefined : lostWrite(was, is);
+  return lost ? { kind: 'worse', message: `call ${side} alone no longer ${lost}.` } : undefined;
+}
+
+/** These rules take a serial order as right. The cure of another failure, such as a crash, may well change what a second call does. */
+const trustingSerial: readonly string[] = ['race-not-serializable', 'race-nodes-differ', 'race-call-fails'];
 
 /** The oracle compares with the serial orders, so a race also passes once those have the bug. */
-function secondCallChanges(side: Side, alone: Effect, was: Effect | undefined, is: Effect | undefined): readonly Reason[] {
-  if (!was || !is || isRefusal(is.answer)) return [];
-  const subject = `after the other call, call ${side}`;
-  if (isRefused(alone, was) && is.answer === alone.answer)
-    return [{ kind: 'worse', message: `${subject} was refused with ${was.answer}. Now both succeed, even without an overlap.` }];
-  return was.acts && !is.acts && !isRefused(was, is)
-    ? [{ kind: 'worse', message: `${subject} succeeds, but no longer changes any state.` }]
-    : [];
+function changeAsSecond(side: Side, former: Call, present: Call, old: Check): Change | undefined {
+  const [was, is] = [former.second, present.second];
+  if (!was || !is || !old.failures.every(({ rule }) => trustingSerial.includes(rule))) return undefined;
+  const change = (kind: Change['kind'], predicate: string): Change => ({
+    kind,
+    message: `after the other call, call ${side} ${predicate}`,
+  });
+  const wasRefused = isRefusal(was.answer) || isRefused(former.alone, was);
+  const isNowRefused = isRefusal(is.answer) || isRefused(present.alone, is);
+  // A race that passed may have had the bug in every order, as with a duplicate that a new index refuses.
+  const hasFailed = old.status === 'failed';
+  if (hasFailed && was.acts && !wasRefused) {
+    if (isNowRefused) return change('loss', `returned ${shown(was)}, and is now refused: ${shown(is)}.`);
+    if (!is.acts) return change('worse', 'succeeds, but no longer changes any state.');
+  }
+  const onlyRaised = was.answer.startsWith('** ') || (hasFailed && old.failures.every(({ rule }) => rule === 'race-call-fails'));
+  const mayBeIdempotent = !is.acts && (old.acceptsAnswers || onlyRaised);
+  if (isNowRefused || mayBeIdempotent || was.answer === former.alone.answer) return undefined;
+
+  const isAsAlone = is.answer === present.alone.answer;
+  if (wasRefused && (isAsAlone || (is.acts && is.shape === present.alone.shape))) {
+    const advice = is.acts || failedIn(old, 'answers') ? '' : ' If it is meant to be idempotent, add `accept :answers, "REASON"`.';
+    return change('worse', `was refused with ${shown(was)}. Now both succeed, even without an overlap.${advice}`);
+  }
+  // Answers with a masked value, such as `<id>`, may differ in it.
+  if (!hasFailed || !isAsAlone || is.answer.includes('<')) return undefined;
+  if ([was.answer, former.alone.answer].includes(is.answer))
+    return change(
+      'worse',
+      `now returns ${shown(is)}, as it does alone. It used to return ${shown(was)}, and ${shown(former.alone)} alone.`,
+    );
+  return is.hasState ? undefined : change('unknown', 'now answers as it does alone, so the race checks nothing. Add `observe`.');
 }
 
 function lostWrite(was: Effect, is: Effect): string | undefined {
   if (was.changesObserved && !is.changesObserved) return 'changes what `observe` returns';
+  const part = lostPart(was, is);
+  if (part) return `changes \`${part}\` of what \`observe\` returns`;
   const tableOf = (column: string) => column.slice(0, column.lastIndexOf('.'));
   const [former, present] = [was.written.map(tableOf), is.written.map(tableOf)];
   // The work may have moved, as from a mail to a job.
@@ -75,30 +125,8 @@ function lostWrite(was: Effect, is: Effect): string | undefined {
   return was.acts && !is.acts ? 'changes any state' : undefined;
 }
 
-function effectOf(history: History, side: Side, isSecond: boolean): Effect | undefined {
-  const other = side === 'a' ? 'b' : 'a';
-  const runOf = (wanted: string): Run | undefined => history.runs.find(({ order }) => order === wanted);
-  // A call that races with itself runs alone only as `a`, and second only as `b`.
-  if (isSecond && side === 'a' && !runOf('b')) return effectOf(history, 'b', true);
-  const first = isSecond ? other : '';
-  const [base, run] = [runOf(first), runOf(first + side)];
-  if (!base || !run) return undefined;
-  const { of } = outcomesOf(history);
-  const [from, to] = [of(base), of(run)];
-  const [former, present] = [columnsOf(from), columnsOf(to)];
-  const columns = [...new Set([...former.keys(), ...present.keys()])];
-  const written = columns.filter((column) => !column.endsWith('.updated_at') && former.get(column) !== present.get(column));
-  const changesObserved = from.observed.join('\n') !== to.observed.join('\n');
-  const mayWrite = run.steps.some((step) => step.side === side && (step.effect === 'write' || step.effect === 'message'));
-  const acts = columns.length + to.observed.length > 0 ? changesObserved || written.length > 0 : mayWrite;
-  return { answer: shortened(createHider(history.runs)(to.answers[side]), 80), written, columns, changesObserved, acts };
-}
-
-/** The values of each `table.column`, as one text. */
-function columnsOf({ tables }: Outcome): ReadonlyMap<string, string> {
-  return new Map(
-    Object.entries(tables).flatMap(([table, rows]) =>
-      Object.keys(rows[0] ?? {}).map((column) => [`${table}.${column}`, JSON.stringify(rows.map((row) => row[column]).sort())] as const),
-    ),
-  );
+/** If another part has begun to change, the work may have moved there. */
+function lostPart({ parts: former }: Effect, { parts: present }: Effect): string | undefined {
+  if ([...present].some(([path, isChanged]) => isChanged && !former.get(path))) return undefined;
+  return [...former].find(([path, isChanged]) => isChanged && present.get(path) === false)?.[0];
 }

@@ -13,13 +13,15 @@ import type { Check } from './result';
 export async function raceChecks(planner: Planner, options: RaceOptions, deadline: number): Promise<readonly Check[]> {
   const behaviour = new Map<string, Pick<Check, 'inTurn' | 'hangs'>>();
   const afterwards = async ({ lanes, results, sightings }: Finished) => {
-    await lanes.map(results, async ({ scenario }, runner) => {
+    await lanes.map(results, async ({ scenario, failures }, runner) => {
       const hangs = [...sightings.of(scenario).mishaps].filter(isStuck);
-      behaviour.set(scenario.id, { hangs, inTurn: await inTurn(runner, scenario, deadline) });
+      // Where two nodes differ from one, the serial runs on two nodes have the bug themselves.
+      const sound: Scenario = failures.some(({ rule }) => rule === 'race-nodes-differ') ? { ...scenario, nodes: [1] } : scenario;
+      behaviour.set(scenario.id, { hangs, inTurn: await inTurn(runner, sound, deadline) });
     });
   };
   const { results } = await race(planner, { ...options, afterwards });
-  return results.map(({ scenario: { id, name, place, acceptUnavailable }, status, reason, failures }) => ({
+  return results.map(({ scenario: { id, name, place, accept, acceptUnavailable }, status, reason, failures }) => ({
     id,
     kind: 'race',
     name,
@@ -28,6 +30,7 @@ export async function raceChecks(planner: Planner, options: RaceOptions, deadlin
     reason,
     failures: failures.filter(({ severity }) => severity !== 'info'),
     acceptUnavailable,
+    acceptsAnswers: accept?.includes('answers'),
     ...behaviour.get(id),
   }));
 }

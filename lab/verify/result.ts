@@ -42,17 +42,23 @@ export interface Check {
   readonly runs?: number;
   /** Of a drill: whether it saw an expression, a name or a group of the user's own. */
   readonly watchesOwnCode?: boolean;
+  /** Of a drill: what any node did at any time, with or without a fault. */
+  readonly basics?: readonly Service[];
   readonly services?: readonly Service[];
   /** Of a script: the calls of each run. */
   readonly calls?: readonly (readonly ScriptCall[])[];
   /** Of a race: its calls without an overlap, or why they cannot run so. */
   readonly inTurn?: History | string | undefined;
+  /** Of a race: whether it accepts two successes as long as the state is sound. */
+  readonly acceptsAnswers?: boolean | undefined;
   /** Of a race: its deadlocks and hangs, also accepted ones. */
   readonly hangs?: readonly string[];
 }
 
 export interface Suite {
   readonly results: readonly TestResult[];
+  /** The ids of the skipped and excluded tests. */
+  readonly skipped?: readonly string[];
   /** Why `mix test` did not get to its end. */
   readonly error?: string;
   /** What the fence blocked, which may be the cause of any failure. */
@@ -69,6 +75,8 @@ export interface Comparison {
   readonly ref: string;
   readonly before: VersionResults;
   readonly after: VersionResults;
+  /** The race and drill files of the commit that have been changed or deleted. */
+  readonly edited?: readonly string[];
   /** Why parts did not run. */
   readonly problems: readonly string[];
 }

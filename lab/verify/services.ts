@@ -1,6 +1,8 @@
 /** What the application did for its users during a drill, from the history. */
 import type { DrillEvent, DrillHistory, EventOf, Label, ScenarioName, Timeline } from '../history/drill';
+import { isAbout, isExclusive, isUnanswered } from '../oracles/drill/invariants';
 import { largerSidesOf } from '../oracles/drill/larger-side';
+import { liveHolders, replay } from '../oracles/drill/state';
 import { calledIn } from '../oracles/drill/text';
 import type { ScriptCall, Service } from './result';
 
@@ -17,6 +19,27 @@ export function servicesIn(history: DrillHistory, timeline: Timeline, scenario: 
   if (scenario === 'kill' && history.drill.nodes > 2)
     seen.push({ what: 'accepts writes while a node is down', isProvided: writesWhileDown(timeline.events) });
   return seen.flatMap(({ what, isProvided }) => (isProvided === undefined ? [] : { what, isProvided }));
+}
+
+/** Whether any node ever led or wrote. If none did, the drill is only inconclusive, and a scenario without a cut has no larger side. */
+export function basicsIn({ drill, clusters, stopped }: DrillHistory): readonly Service[] {
+  if (stopped) return [];
+  const seen = new Map<string, boolean>();
+  const note = (what: string, isProvided: boolean) => seen.set(what, seen.get(what) || isProvided);
+  for (const timeline of clusters)
+    for (const [event, state] of replay(timeline)) {
+      // The fence may be the cause of any refusal.
+      if (event.type === 'fence') return [];
+      if (event.type === 'write') note('accepts a write', event.outcome === 'acknowledged');
+      if (event.type !== 'look') continue;
+      const holders = [...liveHolders(state).values()].flat();
+      for (const invariant of drill.invariants.filter(isExclusive)) {
+        const isHeld = holders.some((holder) => isAbout(invariant, holder));
+        const wasRead = state.looks.size === drill.nodes && [...state.looks.values()].every((look) => !isUnanswered(look, invariant.name));
+        if (isHeld || wasRead) note(`holds "${invariant.name}"`, isHeld);
+      }
+    }
+  return [...seen].map(([what, isProvided]) => ({ what, isProvided }));
 }
 
 function writesWhileDown(events: readonly DrillEvent[]): boolean | undefined {

@@ -6,7 +6,8 @@ export function testChanges(before: Suite | undefined, after: Suite | undefined,
   if (!before || !after) return [];
   const broken = after.blocked ? 'unknown' : 'worse';
   const blocked = after.blocked ? ` During the tests ${after.blocked}.` : '';
-  if (after.error) return [{ kind: before.results.some(({ passed }) => passed) ? broken : 'unknown', message: after.error + blocked }];
+  if (after.error && before.results.some(({ passed }) => passed)) return [{ kind: broken, message: after.error + blocked }];
+  if (after.error) return [{ kind: 'unknown', message: `${after.error}${blocked}\n\`--no-tests\` verifies without the tests.` }];
   const former = new Map(before.results.map(({ id, passed }) => [id, passed]));
   const failing = (was: boolean | undefined) => after.results.filter(({ id, passed }) => !passed && former.get(id) === was);
   const { gone, replaced } = missingTests(before, after);
@@ -19,7 +20,7 @@ export function testChanges(before: Suite | undefined, after: Suite | undefined,
   ];
 }
 
-/** A test counts as replaced by a new one in its file, or by one of the same name in another module. */
+/** A deleted test counts as replaced by a new one in its file, or by one of the same name in another module. */
 function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', readonly TestResult[]> {
   const [former, present] = [new Set(before.results.map(({ id }) => id)), new Set(after.results.map(({ id }) => id))];
   const added = after.results.filter(({ id }) => !former.has(id));
@@ -27,7 +28,9 @@ function missingTests(before: Suite, after: Suite): Record<'gone' | 'replaced', 
   const gone: TestResult[] = [];
   const replaced: TestResult[] = [];
   for (const test of before.results.filter(({ id, passed }) => passed && !present.has(id))) {
-    const index = added.findIndex((other) => other.path === test.path || nameOf(other) === nameOf(test));
+    const index = after.skipped?.includes(test.id)
+      ? -1
+      : added.findIndex((other) => other.path === test.path || nameOf(other) === nameOf(test));
     if (index >= 0) added.splice(index, 1);
     (index >= 0 ? replaced : gone).push(test);
   }

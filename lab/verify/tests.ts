@@ -13,6 +13,7 @@ import { runSuite } from '../race/proof/suite';
 import type { Suite } from './result';
 
 const testsStart = event<null>('tests_start');
+const testSkipped = event<string>('test_skipped');
 
 export const isTestFile = (file: string): boolean => file.endsWith('_test.exs');
 
@@ -33,7 +34,9 @@ export async function runTests(options: LabOptions, deadline: number, onOpen: (l
     if (!hasTests(lab.project.compiledIn)) return { results: [] };
     const met: string[] = [];
     if (lab.fence) lab.fence.onMet = (_node, target, isBoot) => isBoot || met.push(target);
+    const skipped: string[] = [];
     const beforeGuard = (vm: Vm) => {
+      vm.on(testSkipped, (id) => skipped.push(id));
       vm.on(testsStart, async () => {
         await lab.closeFence();
         vm.call(resume, {}).catch(() => {});
@@ -41,7 +44,7 @@ export async function runTests(options: LabOptions, deadline: number, onOpen: (l
       return lab.encloseTests(vm, lab.temporaryDirectory());
     };
     const suite = await runSuite(lab, { args: ['--formatter', 'Netsplit.TestStart'], deadline, beforeGuard }).then(
-      (results): Suite => ({ results }),
+      (results): Suite => ({ results, skipped }),
       (error) => (error instanceof Rejection ? { results: [], error: mask(error.message) } : Promise.reject(error)),
     );
     return { ...suite, ...(met.length > 0 && { blocked: metText(met) }) };

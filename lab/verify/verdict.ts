@@ -18,7 +18,7 @@ interface Context {
 }
 
 /** `silenced` has the failures of both versions that a comment, a baseline or a setting of that version hides. */
-export function verdictOf({ ref, before, after, problems }: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
+export function verdictOf({ ref, before, after, problems, edited = [] }: Comparison, silenced: ReadonlySet<Failure> = new Set()): Verdict {
   const pairs = after.checks.map((now) => ({ now, old: before.checks.find(({ id }) => id === now.id) }));
   const reproduced = before.checks.filter(({ kind, status }) => kind !== 'default' && status === 'failed');
   const cured = pairs.filter(({ now, old }) => old && reproduced.includes(old) && isCured(old, now));
@@ -29,6 +29,9 @@ export function verdictOf({ ref, before, after, problems }: Comparison, silenced
       [...statusReasons(old, now, context), ...(old ? behaviourReasons(old, now) : [])].map(
         (reason): Reason => ({ ...reason, message: `${now.name}: ${reason.message}`, place: now.place }),
       ),
+    ),
+    ...edited.map(
+      (file): Reason => ({ kind: 'note', message: `${file} was changed or deleted since ${ref}; its old version did not run.` }),
     ),
     ...testChanges(before.tests, after.tests, ref),
     ...[...problems, ...missed.map(({ name }) => `${name}: it did not run again.`)].map(

@@ -85,7 +85,9 @@ class Verification implements Comparison {
       } catch (error) {
         stop = stopOf(error, this.options.signal);
         if (!stop && (!(error instanceof LabError) || this.after.checks.length === 0)) throw error;
-        this.problems.push(`The ${part.name} were not compared: ${(stop ?? (error as LabError)).message}`);
+        const { message } = stop ?? (error as LabError);
+        const isRepeated = this.problems.some((problem) => problem.includes(message.split('\n')[0] ?? message));
+        this.problems.push(`The ${part.name} were not compared${isRepeated ? ', for the same reason.' : `: ${message}`}`);
         if (stop) break;
       }
     }

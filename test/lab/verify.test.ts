@@ -48,7 +48,10 @@ test('tells a fix from a refusal and from a silenced finding, and reuses the res
   assert.deepEqual(tests, { before: { passed: 2, failed: 0 }, after: { passed: 2, failed: 0 } });
   assert.deepEqual(stateOf(top), untouched);
 
-  writeProject({ 'lib/shop.ex': lock('{:error, :locked}'), 'test/shop_test.exs': suite('@tag :skip') }, root);
+  writeProject(
+    { 'lib/shop.ex': lock('{:error, :locked}'), 'test/shop_test.exs': suite('test "is new", do: assert(Shop.state())\n  @tag :skip') },
+    root,
+  );
   const refusing = await verify();
   assert.equal(refusing.status, 1, refusing.stderr);
   assert.match(refusing.stdout, /worse: one holder: call a alone returned :ok, and is now refused: \{:error, :locked\}/);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { DrillEvent } from '../../lab/history/drill';
-import type { History, Rows, Run, Term } from '../../lab/history/race';
+import type { History, Rows, Run, Side, Step, Term } from '../../lab/history/race';
 import { unlessFunctionIsMissing } from '../../lab/verify/missing-function';
 import type { Check, Failure, ScriptCall, Suite } from '../../lab/verify/result';
 import { scriptCallsIn } from '../../lab/verify/services';
@@ -71,6 +71,47 @@ function race([a, b]: readonly [Term, Term], stocks: readonly number[], rowsAfte
 const lastItem = race([ok, error], [1, 0, 0]);
 const withRowIn = (table: string) => race([ok, error], [1, 0, 0], (calls) => ({ [table]: calls > 0 ? [{ note: 'sold' }] : [] }));
 
+/** A call with itself in memory: its answers, and what `observe` returns after none, one and both. */
+function inMemory(answers: readonly [Term, Term], states: readonly Term[] = []): Partial<Check> {
+  const history = race(answers, []).inTurn as History;
+  const step = (side: Side): Step => ({
+    actor: side,
+    alternatives: [],
+    side,
+    node: 0,
+    process: null,
+    store: 'process',
+    effect: 'message',
+    label: 'call',
+    target: null,
+    stack: [],
+  });
+  const runs = history.runs.map((run, calls) => ({
+    ...run,
+    rows: {},
+    steps: [step('a'), step('b')].slice(0, calls),
+    observed: states.slice(calls, calls + 1).map((value) => ({ value })),
+  }));
+  return { kind: 'race', inTurn: { ...history, runs } };
+}
+const [yes, no, busy] = [{ atom: 'true' }, { atom: 'false' }, { atom: ':busy' }];
+const okWith = (value: Term): Term => ({ tuple: [ok, value] });
+const transfer = (balances: (calls: number) => readonly Term[]) =>
+  inMemory(
+    [ok, ok],
+    [0, 1, 2].map((calls) => ({ tuple: balances(calls) })),
+  );
+const idempotent = race([ok, ok], [1, 0, 0]);
+const callsOf = (callee: string, ...calls: readonly (readonly [ScriptCall['side'], string])[]) =>
+  script(...calls)
+    .calls.flat()
+    .map((call) => ({ ...call, callee }));
+const leaders = (answer: string) => ({ calls: [callsOf('Shop.leader?', ['whole', 'true'], ['smaller', answer], ['larger', answer])] });
+const readsDeleted = (answer: string) => ({
+  calls: [[...callsOf('Shop.delete', ['larger', ':ok']), ...callsOf('Shop.fetch', ['whole', answer], ['whole', answer])]],
+});
+const everWrites = (isProvided: boolean) => ({ basics: [{ what: 'accepts a write', isProvided }] });
+
 const cases: readonly (readonly [verdict: string, title: string, before: readonly Check[], after: readonly Check[]])[] = [
   ['fixed', 'a failure is gone', [failed(), passed(other)], [passed(), passed(other)]],
   ['not-fixed', 'one of two failures remains', [failed(), failed(other)], [passed(), failed(other)]],
@@ -108,10 +149,44 @@ const cases: readonly (readonly [verdict: string, title: string, before: readonl
   ['worse', 'a call does nothing', [failed(lastItem)], [passed(race([ok, ok], [1, 1, 1]))]],
   ['worse', 'the check is removed', [failed(lastItem)], [passed(race([ok, ok], [1, 0, -1]))]],
   ['worse', 'an update is always lost', [failed(race([ok, ok], [5, 4, 3]))], [passed(race([ok, ok], [5, 4, 4]))]],
+  ['worse', 'only the first call is served', [failed(race([ok, ok], [5, 4, 3]))], [passed(race([ok, error], [5, 4, 4]))]],
+  ['fixed', 'another race loses a duplicate', [failed(other), passed(race([ok, ok], [1, 0, -1]))], [passed(other), passed(lastItem)]],
+  ['worse', 'another race loses its check', [failed(other), passed(lastItem)], [passed(other), passed(race([ok, ok], [1, 0, -1]))]],
+  ['worse', 'a reshaped answer hides the removed check', [failed(lastItem)], [passed(race([okWith(0), okWith(-1)], [1, 0, -1]))]],
+  ['worse', 'a node-local check is removed', [failed({ ...lastItem, failures: [failure('race-nodes-differ')] })], [passed(idempotent)]],
+  ['fixed', 'the race accepts an idempotent call', [failed({ ...lastItem, acceptsAnswers: true })], [passed(idempotent)]],
+  ['fixed', 'an upsert replaces an exception', [failed({ ...lastItem, failures: [failure('race-call-fails')] })], [passed(idempotent)]],
+  ['worse', 'failed attempts are no longer counted', [failed(race([error, error], [5, 4, 3]))], [passed(race([error, error], [5, 5, 5]))]],
+  ['worse', 'true turns false, despite a write', [failed(race([yes, no], [1, 0, 0]))], [passed(race([no, no], [1, 0, 0]))]],
+  ['worse', 'a wrapped answer turns false', [failed(inMemory([okWith(yes), okWith(no)]))], [passed(inMemory([okWith(no), okWith(no)]))]],
+  ['worse', 'every id is the same', [failed(inMemory([1, 2]))], [passed(inMemory([1, 1]))]],
+  ['not-reproduced', 'the answers no longer show the state', [failed(inMemory([1, 2]))], [passed(inMemory([ok, ok]))]],
+  ['fixed', 'the answers are renamed', [failed(inMemory([ok, error]))], [passed(inMemory([{ atom: ':acquired' }, busy]))]],
+  ['worse', 'the lock is always busy', [failed(inMemory([ok, error]))], [passed(inMemory([busy, busy]))]],
+  ['worse', 'a transfer only debits', [failed(transfer((n) => [9 - n, n]))], [passed(transfer((n) => [9 - n, 0]))]],
+  ['fixed', 'a credit moves to a new field', [failed(transfer((n) => [9 - n, n]))], [passed(transfer((n) => [9 - n, 0, n]))]],
+  [
+    'fixed',
+    'a list grows at its other end',
+    [failed(inMemory([ok, ok], [[0], [1, 0], [1, 1, 0]]))],
+    [passed(inMemory([ok, ok], [[0], [0, 1], [0, 1, 1]]))],
+  ],
+  ['not-reproduced', 'the serial runs are missing', [failed(lastItem)], [passed({ kind: 'race' })]],
+  ['worse', 'no write is ever accepted', [failed(everWrites(true))], [unclear(everWrites(false))]],
+  ['worse', 'a script sees a leader only before the cut', [failed(leaders('true'))], [passed(leaders('false'))]],
+  ['worse', 'a refusal ends with the cut', [claimsTwice], [passed(script(['whole', ':ok'], ['larger', ':busy'], ['whole', ':ok']))]],
+  ['fixed', 'a deleted value is gone from every node', [failed(readsDeleted('{:ok, 1}'))], [passed(readsDeleted(':error'))]],
   ['worse', 'the calls deadlock', [failed(lastItem)], [passed({ ...lastItem, hangs: ['the calls deadlock'] })]],
 ];
 for (const [verdict, title, before, after] of cases)
   test(`${verdict}: ${title}`, () => assert.equal(compare(before, after).verdict, verdict));
+
+test('an edited race file is named, since it may now accept a failure', () => {
+  const versions = { before: { checks: [failed()] }, after: { checks: [passed()] } };
+  const { verdict, reasons } = verdictOf({ ref: 'HEAD', ...versions, problems: [], edited: ['lock.race.exs'] });
+  assert.equal(verdict, 'fixed');
+  assert.match(reasons[0]?.message ?? '', /lock.race.exs was changed or deleted/);
+});
 
 test('a run that stopped early is not fixed', () => {
   assert.equal(compare([failed()], [passed()], [], ['the run was interrupted.']).verdict, 'not-reproduced');
@@ -141,6 +216,7 @@ test('tests are compared one by one', () => {
   assert.equal(verdictWith(before.tests), 'fixed');
   assert.equal(verdictWith(suite({ renamed: true })), 'fixed');
   assert.equal(verdictWith(suite({ buys: false, broken: true })), 'worse');
+  assert.equal(verdictWith({ ...suite({ added: true }), skipped: ['ShopTest buys'] }), 'worse');
   assert.equal(verdictWith(suite({ broken: true })), 'worse');
   assert.equal(verdictWith(suite({ buys: true, added: false })), 'not-fixed');
   assert.equal(verdictWith({ results: [], error: 'mix test stops' }), 'worse');

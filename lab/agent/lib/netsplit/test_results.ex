@@ -27,6 +27,8 @@ defmodule Netsplit.TestResults do
         line: tags.line,
         passed: state == nil
       })
+    else
+      Netsplit.Control.emit(:test_skipped, id(test))
     end
 
     {:noreply, nil}

@@ -1,0 +1,79 @@
+/** What one call of a race answers and changes, from the serial runs. */
+import type { History, Run, Side, Term } from '../history/race';
+import { type Outcome, outcomesOf } from '../oracles/race/outcome';
+import { createHider } from '../oracles/race/secrets';
+
+/** What a call did as the last one of a serial run. */
+export interface Effect {
+  readonly answer: string;
+  /** The answer without its details: `{:ok, _}`. */
+  readonly shape: string;
+  /** The `table.column`s that it changed, of all `columns`. */
+  readonly written: readonly string[];
+  readonly columns: readonly string[];
+  readonly changesObserved: boolean;
+  /** For each field or element of the observed value, such as `.balance` or `[1]`, whether the call changed it. */
+  readonly parts: ReadonlyMap<string, boolean>;
+  /** Whether the race compares any rows or observed value. */
+  readonly hasState: boolean;
+  /** Whether it changes any state. Where no state is compared, its steps tell. */
+  readonly acts: boolean;
+}
+
+export function effectOf(history: History, side: Side, isSecond: boolean): Effect | undefined {
+  const other = side === 'a' ? 'b' : 'a';
+  const runsOf = (wanted: string) => history.runs.filter(({ order }) => order === wanted);
+  // A call that races with itself runs alone only as `a`, and second only as `b`.
+  if (isSecond && side === 'a' && runsOf('b').length === 0) return effectOf(history, 'b', true);
+  const first = isSecond ? other : '';
+  const [bases, runs] = [runsOf(first), runsOf(first + side)];
+  const [base, run] = [bases[0], runs[0]];
+  if (!base || !run) return undefined;
+  const { of } = outcomesOf(history);
+  const [from, to] = [of(base), of(run)];
+  const [former, present] = [columnsOf(from), columnsOf(to)];
+  const columns = [...new Set([...former.keys(), ...present.keys()])];
+  const written = columns.filter((column) => !column.endsWith('.updated_at') && former.get(column) !== present.get(column));
+  const changesObserved = from.observed.join('\n') !== to.observed.join('\n');
+  const mayWrite = run.steps.some((step) => step.side === side && (step.effect === 'write' || step.effect === 'message'));
+  const hasState = columns.length + to.observed.length > 0;
+  const acts = hasState ? changesObserved || written.length > 0 : mayWrite;
+  const hide = createHider(history.runs);
+  const parts = new Map(changedParts(bases, runs).map(([path, isChanged]) => [hide(path), isChanged]));
+  return { answer: hide(to.answers[side]), shape: to.kinds[side], written, columns, changesObserved, parts, hasState, acts };
+}
+
+/** The values of each `table.column`, as one text. */
+function columnsOf({ tables }: Outcome): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(tables).flatMap(([table, rows]) =>
+      Object.keys(rows[0] ?? {}).map((column) => [`${table}.${column}`, JSON.stringify(rows.map((row) => row[column]).sort())] as const),
+    ),
+  );
+}
+
+function changedParts(bases: readonly Run[], runs: readonly Run[]): readonly (readonly [string, boolean])[] {
+  const former = stableParts(bases);
+  return [...stableParts(runs)].flatMap(([path, value]) => (former.has(path) ? [[path, former.get(path) !== value] as const] : []));
+}
+
+/** The parts that are the same on every node and in every round. That leaves out times and ids. */
+function stableParts(runs: readonly Run[]): ReadonlyMap<string, string> {
+  const [first = [], ...others] = runs.flatMap(({ observed }) =>
+    observed.map((answer) => new Map('value' in answer ? partsOf(answer.value, '') : [])),
+  );
+  return new Map([...first].filter(([path, value]) => others.every((parts) => parts.get(path) === value)));
+}
+
+function partsOf(term: Term, path: string): readonly (readonly [path: string, value: string])[] {
+  return childrenOf(term).flatMap(([key, child]) => [[path + key, JSON.stringify(child)] as const, ...partsOf(child, path + key)]);
+}
+
+function childrenOf(term: Term): readonly (readonly [string, Term])[] {
+  if (typeof term !== 'object') return [];
+  if ('tuple' in term) return term.tuple.map((item, index) => [`[${index}]`, item]);
+  // Elements of lists with different lengths do not correspond.
+  if ('length' in term) return term.map((item, index) => [`[${index + 1} of ${term.length}]`, item]);
+  const nameOf = (key: Term) => (typeof key === 'object' && 'atom' in key ? key.atom.replace(':', '.') : `[${JSON.stringify(key)}]`);
+  return 'map' in term ? term.map.map(([key, value]) => [nameOf(key), value]) : [];
+}
