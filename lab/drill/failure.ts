@@ -6,14 +6,13 @@ import { type Baseline, baselineOf } from '../oracles/drill/baseline';
 import { type Cause, ruleOf } from '../oracles/drill/causes';
 import type { Problem, Sighting } from '../oracles/drill/index';
 import { cascadeMs, gaveUpText, isUnusual } from '../oracles/drill/lifecycle';
-import { outcomeText } from '../oracles/drill/script';
 import { nodesText } from '../oracles/drill/text';
 import { madeUpCallsOf } from './made-up-calls';
 import type { DrillFailure, DrillStep } from './result';
+import { rowsOf } from './script/timeline';
 
 const mostDetails = 12;
 const mostReports = 8;
-const mostCalls = 100;
 const longestMessage = 160;
 
 export function describeFailure(history: DrillHistory, timeline: Timeline, cause: Cause): Omit<DrillFailure, 'runs' | 'cluster'> {
@@ -119,7 +118,7 @@ function headlineOf(problem: Problem, subjects: number, written: number, observe
     const where = kind === 'write-lost' ? 'every running node' : lacking(nodes);
     return `${count} of ${counted(written, 'write')} ${count === 1 ? 'is' : 'are'} missing from ${shortened(observe, 60)} on ${where}`;
   }
-  if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject}`;
+  if (kind === 'assertion-fails') return `Line ${problem.place?.line}: ${subject.replaceAll('`', '')}`;
   if (kind === 'stop-hangs') return `Graceful shutdown hangs on ${nodesText(nodes)}`;
   const [before = '', after = ''] = sentenceOf({ ...problem, subject }, subjects, '\0').split(' \0');
   const named = [subject, problem.module].find((name) => name && after.includes(name) && !before.includes(name));
@@ -238,17 +237,10 @@ function stepsOf(
     const key = `${event.node} ${event.report.kind === 'crash' || event.report.kind === 'child-exit' ? event.report.module : step.text}`;
     if (!reports.has(key)) reports.set(key, step);
   }
-  const calls = new Set(past.filter(({ type }) => type === 'script-call').slice(-mostCalls));
-  const done = past.flatMap((event): readonly DrillStep[] => {
-    const { at } = event;
-    if (event.type === 'step') return [{ at, text: event.text }];
-    if (event.type !== 'script-call' || !calls.has(event)) return [];
-    return [{ at, node: event.node, text: `${shortened(event.text, 80)} ${outcomeText(event)}`, place: event.origin ?? event.place }];
-  });
   // An exit goes back to the first crash.
   const all = [...reports.values()];
   const earliest = isExit ? all.filter(({ node }) => node === first.problem.nodes[0]).slice(0, mostReports / 2) : [];
-  return [...done, ...new Set([...earliest, ...all.slice(-mostReports)])].sort((one, other) => one.at - other.at);
+  return [...rowsOf(past), ...new Set([...earliest, ...all.slice(-mostReports)])].sort((one, other) => one.at - other.at);
 }
 
 function reportText(report: Report, details: readonly string[]): string {

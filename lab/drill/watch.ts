@@ -17,6 +17,7 @@ export class Watch {
   latest: ReadonlyMap<Label, Look> = new Map();
   readonly #previous = new Map<Label, { readonly owner: object; readonly look: Look }>();
   #waiting: (() => void)[] = [];
+  #isUrgent = false;
   #hurry = () => {};
 
   constructor(
@@ -30,11 +31,12 @@ export class Watch {
     for (;;) {
       const waiting = this.#waiting;
       this.#waiting = [];
+      this.#isUrgent = false;
       const since = this.cluster.now();
       await this.#look(since);
       for (const resolve of waiting) resolve();
       // On a busy machine, looking takes at most half the time.
-      const pause = this.cluster.sleep(Math.min(Math.max(this.intervalMs, this.cluster.now() - since), 1000));
+      const pause = this.cluster.sleep(this.#isUrgent ? 0 : Math.min(Math.max(this.intervalMs, this.cluster.now() - since), 1000));
       await Promise.race([pause, new Promise<void>((resolve) => (this.#hurry = resolve))]);
     }
   }
@@ -47,6 +49,7 @@ export class Watch {
   /** Like `next`, without the pause between two looks. */
   now(): Promise<void> {
     const looked = this.next();
+    this.#isUrgent = true;
     this.#hurry();
     return looked;
   }

@@ -12,7 +12,10 @@ const script = readFileSync('test/lab/drill/steps.drill.exs', 'utf8');
 const lineOf = (text: string): number => script.split('\n').findIndex((line) => line.includes(text)) + 1;
 const root = temporaryDirectory();
 mkdirSync(path.join(root, 'lib'));
-for (const [file, text] of Object.entries({ ...shop(['votes'], 'Shop.Votes'), 'steps.drill.exs': script }))
+for (const [file, text] of Object.entries({
+  ...shop(['votes'], 'Shop.Votes'),
+  'steps.drill.exs': `\uFEFF${script.replaceAll('\n', '\r\n')}`,
+}))
   writeFileSync(path.join(root, file), text);
 
 test('scripts survive every fault, fail at their line, and do not pass without a check', async () => {
@@ -41,10 +44,11 @@ test('scripts survive every fault, fail at their line, and do not pass without a
   );
   assert.match(assertion.details.join('\n'), /left: 2\nright: 1\nuser = .*\nclaims = \[:ok, :ok\]/);
   assert.equal(assertion.steps.at(-1).text, 'Votes.claim() returns :ok');
-  assert.equal(raises.failures[0].line, lineOf('task = '));
-  assert.match(raises.failures[0].message, /after node b is killed: .* on node a fails: \(RuntimeError\) no quorum/);
+  assert.match(raises.failures[0].message, /"flag" is false on node a/);
+  assert.equal(raises.failures[1].line, lineOf('task = '));
+  assert.match(raises.failures[1].message, /after node b is killed: .* on node a fails: \(RuntimeError\) no quorum/);
   assert.match(hangs.scenarios[0].reason, /did not end within their limit of 1 s/);
-  assert.match(idle.scenarios[0].reason, /the steps checked nothing/);
+  assert.match(idle.scenarios[0].reason, /`Votes\.leader\(\) == node\(\)` runs on no node/);
 
   const history = readFileSync(path.join(root, 'h.json'), 'utf8');
   assert.equal(JSON.parse(history).version, 4);

@@ -33,7 +33,8 @@ const tree = /^core\/elixir\/(?:node|parser|read|highlight|lower|lowering\/.+|la
 const forRules =
   /^core\/(?:analysis\/|elixir\/(?:ir|facts|kernel|step-budget)$|project\/|libraries\/|text\/|lint\/(?:edits\/.+|coverage|rule|suggestion)$)/;
 /** What makes a result or a picture of a saved history. */
-const judging = 'lab/drill/(?:judge|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|picture/.+)$';
+const judging =
+  'lab/drill/(?:judge|failure|clash|crossing|made-up-calls|fenced|coverage|traffic-coverage|result|spec|script/timeline|picture/.+)$';
 
 const borders: readonly Border[] = [
   {

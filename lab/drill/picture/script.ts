@@ -1,5 +1,5 @@
 /** The calls that a script made on one node. */
-import { shortened } from '../../../core/text/words';
+import { seconds, shortened } from '../../../core/text/words';
 import type { DrillEvent } from '../../history/drill';
 import { outcomeText } from '../../oracles/drill/script';
 import { type Change, hasEnded, longestDetail } from './spans';
@@ -9,7 +9,7 @@ export function answerChanges(events: readonly DrillEvent[]): readonly Change[] 
   return events.flatMap((event): readonly Change[] => {
     if (event.type === 'node' && hasEnded(event.state)) return [{ at: event.at, value: undefined }];
     if (event.type !== 'script-call') return [];
-    const detail = shortened(`${event.text} ${outcomeText(event)}`, longestDetail);
+    const detail = shortened(`at ${seconds(event.at)}, ${event.text} ${outcomeText(event)}`, longestDetail);
     const kind = event.outcome === 'returned' ? 'sees' : 'raises';
     return [{ at: event.at, value: { kind, label: shortened(detail, 80), short: shortened(event.answer, 24), detail } }];
   });

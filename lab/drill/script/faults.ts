@@ -1,5 +1,7 @@
 /** Carries out the faults of a script, one at a time. */
 import type { Label } from '../../history/drill';
+import { hasMajority } from '../../oracles/drill/script';
+import { stateOf } from '../../oracles/drill/state';
 import { shiftClock } from '../agent';
 import { isAlive } from '../member';
 import { untilSteady } from '../partition';
@@ -33,6 +35,8 @@ export class Faults {
   /** Gives the invariants time to see the state that the script has left. */
   async finish(): Promise<void> {
     await this.#queue;
+    // The election after a last `kill` may yet have two winners.
+    if (hasMajority(this.stage.history, stateOf(this.stage.timeline))) await this.stage.untilRolesAreHeld();
     await this.#watchInvariants();
   }
 

@@ -41,9 +41,11 @@ export class Network {
     // The script waits in this step, so only invariants and writes can observe that the sides notice at different times.
     if (this.#unaware.length === 0 && (invariants.some(isExclusive) || expressions.write)) await notice(stage, cut);
     else {
-      stage.step(`the cut is noticed by ${enumerated(noticing)}`);
+      const running = noticing.filter((label) => stage.cluster.up.includes(label));
+      if (running.length > 0) stage.step(`the cut is noticed by ${enumerated(running)}`);
       this.#apply();
     }
+    stage.watch.isPatient = true;
     await this.untilNoticed();
   }
 
@@ -51,6 +53,7 @@ export class Network {
     if (!this.isCut) return;
     this.#sides = [this.labels];
     this.#unaware = [];
+    this.stage.watch.isPatient = false;
     this.stage.step('the cut heals');
     this.#apply();
     await this.untilJoined();

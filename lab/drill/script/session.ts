@@ -25,6 +25,8 @@ import {
 const waitMs = 20_000;
 /** Keeps the history of a tight loop small. */
 const mostRecordedCalls = 5000;
+/** How long a call waits for the look after it. A slow invariant must not change the timing of the script. */
+const lookMs = 200;
 
 export class Session {
   readonly faults: Faults;
@@ -38,6 +40,7 @@ export class Session {
   #calls = 0;
   #hasEnded = false;
   #end: (ending: Ending) => void = () => {};
+  #fail: (error: unknown) => void = () => {};
 
   constructor(
     private readonly stage: Stage,
@@ -52,7 +55,7 @@ export class Session {
     const host = await this.stage.bootScriptHost();
     const ended = new Promise<Ending>((resolve, reject) => {
       this.#end = resolve;
-      host.on(commanded, ({ from, command }) => void this.#serve(host, from, command).catch(reject));
+      this.#fail = reject;
     });
     this.#listenTo(host);
     this.stage.step('the steps begin');
@@ -80,18 +83,19 @@ export class Session {
   #listenTo(node: LabNode): void {
     if (this.#heard.has(node)) return;
     this.#heard.add(node);
+    node.on(commanded, ({ from, command }) => void this.#serve(node, from, command).catch(this.#fail));
     node.on(asserted, (line) => this.#assertedLines.add(line));
     node.on(refused, this.#end);
   }
 
-  async #serve(host: LabNode, from: string, command: Command): Promise<void> {
+  async #serve(sender: LabNode, from: string, command: Command): Promise<void> {
     if (this.#hasEnded) return;
     this.#last = command;
     this.#pending.add(command);
     try {
       const value = await this.#execute(command);
-      // The request `run` reports it if the VM has ended.
-      host.call(reply, { to: from, reply: { value } }).catch(() => {});
+      // The request `run` or `callClosure` reports it if the VM has ended.
+      sender.call(reply, { to: from, reply: { value } }).catch(() => {});
     } catch (error) {
       if (!(error instanceof StepError)) throw error;
       this.#end({ outcome: 'invalid', line: command.line, text: error.message });
@@ -119,7 +123,7 @@ export class Session {
   }
 
   async #call({ node: name, closure, timeoutMs, isPoll, text, line }: Extract<Command, { step: 'on' }>): Promise<CallReply> {
-    const { cluster } = this.stage;
+    const { cluster, history, watch } = this.stage;
     const node = labelNamed(name, this.#names);
     const member = cluster.member(node);
     const down = () => ({
@@ -142,6 +146,8 @@ export class Session {
       if (this.#calls === mostRecordedCalls) this.stage.step(`calls after the first ${mostRecordedCalls} are not listed`);
     }
     if (result === null && member.state !== 'up') return down();
+    // The next call could repair an `always` before any periodic look has seen it broken.
+    if (!isPoll && history.drill.invariants.some(({ kind }) => kind === 'always')) await Promise.race([watch.now(), cluster.sleep(lookMs)]);
     return { result, failure: `\`${text}\` on node ${node} ${outcomeText(call)}` };
   }
 }

@@ -111,7 +111,7 @@ function learnFromLook(learned: Learned): void {
   for (const process of processes.values()) if (process.waits) learned.waits.add(waitKey(process));
   for (const { broken, observed } of state.looks.values()) {
     for (const name of broken) learned.broken.add(name);
-    if (observed && 'digest' in observed && state.expected && 'digest' in state.expected)
+    if (state.scriptCalls.size === 0 && observed && 'digest' in observed && state.expected && 'digest' in state.expected)
       learned.drifts ||= observed.digest !== state.expected.digest;
   }
 }

@@ -13,8 +13,18 @@ export interface BlindSpot {
 
 export function blindSpotsOf({ drill }: DrillHistory, partition: Partition): readonly BlindSpot[] {
   // Only a cut that both sides have noticed is sure to have been watched. A script may leave any other state at once.
-  if (partition.unaware.length === 0 || partition.lastNoticedAt === Infinity) return [];
-  return drill.invariants.flatMap((invariant) => (invariant.kind === 'eventually' ? [] : (blindSpotOf(invariant, partition) ?? [])));
+  const isStaggered = partition.unaware.length > 0 && partition.lastNoticedAt !== Infinity;
+  if (!isStaggered && partition.scenario !== 'steps') return [];
+  const find = isStaggered ? blindSpotOf : unansweredIn;
+  return drill.invariants.flatMap((invariant) => (invariant.kind === 'eventually' ? [] : (find(invariant, partition) ?? [])));
+}
+
+/** A call to a silent peer blocks by design, so only a cut that all have noticed is inconclusive. */
+function unansweredIn({ name }: Invariant, { snapshots, up, lastNoticedAt }: Partition): BlindSpot | undefined {
+  const unread = up.filter((label) => snapshots.every(({ looks }) => isUnanswered(looks.get(label), name)));
+  if (snapshots.length === 0 || unread.length === 0) return undefined;
+  const text = `"${name}" was not checked on ${nodesText(unread)} during a cut: it did not answer in time.`;
+  return { text, isInconclusive: snapshots.filter(({ since }) => since >= lastNoticedAt).length > 1 };
 }
 
 function blindSpotOf(invariant: Invariant, partition: Partition): BlindSpot | undefined {

@@ -67,6 +67,8 @@ export interface ClusterState {
   readonly calls: Map<string, CallRecord>;
   setupAt: number | undefined;
   expected: Observation | undefined;
+  /** The expressions that a script has run on a node. */
+  readonly scriptCalls: Set<string>;
   readonly writes: EventOf<'write'>[];
   /** Every name that has had a live holder, by `nameKey`. */
   readonly names: Map<string, NameRecord>;

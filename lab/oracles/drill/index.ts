@@ -19,7 +19,7 @@ import { observed } from './observed';
 import { partitionsOf } from './partitions';
 import type { LookOracle, Moment, Problem } from './problem';
 import { reset } from './reset';
-import { scriptProblem } from './script';
+import { scriptProblem, vacancyNotes } from './script';
 import { singletons } from './singletons';
 import { allAnswered, nameKey, nodeOf, replay, stateOf, upNodes } from './state';
 import { calledIn, listOf, nodesText } from './text';
@@ -124,6 +124,8 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
   const noted = new Set<string>();
   const unsettled = events.flatMap((event) => (event.type === 'judged' && !event.settled ? [event] : []));
   const first = events.find((event) => event.type === 'scenario')?.scenario ?? history.drill.scenarios[0] ?? 'boot';
+  const firstCallAt = events.find((event) => event.type === 'script-call')?.since ?? Infinity;
+  const isScriptFinished = events.some((event) => event.type === 'script-end' && event.outcome === 'finished');
   /** The nodes that will restart with their files, and the writes that no other node had meanwhile. */
   const down = new Set<Label>();
   let absent: { readonly key: string; readonly values: readonly number[] } | undefined;
@@ -148,9 +150,15 @@ export function examine(history: DrillHistory, timeline: Timeline, baseline: Bas
       if (event.state === 'up') down.delete(event.node);
     }
     if (event.type === 'node' && isBroken(event.state)) sight(lifecycleProblem(event, events.slice(0, events.indexOf(event)), baseline));
-    if (event.type === 'report' && event.report.kind === 'crash') sight(crashProblem(moment, event.node, event.report));
+    if (event.type === 'report' && event.report.kind === 'crash') {
+      const crash = crashProblem(moment, event.node, event.report);
+      // The control runs no script, so it cannot show that the same calls would leave a single node unharmed.
+      if (crash && !state.fault && event.at >= firstCallAt) note(crash.key, `Before any fault, ${crash.details[0]}`);
+      else sight(crash);
+    }
     if (event.type === 'report' && event.report.kind === 'mnesia-inconsistent') note('mnesia', 'Mnesia reported inconsistent_database.');
     if (event.type === 'script-end') sight(scriptProblem(history, event));
+    if (event.type === 'scenario-end' && isScriptFinished) for (const text of vacancyNotes(moment)) note(text, text);
     if (event.type === 'disagreement' && !noted.has(`read ${event.call}`) && exclusiveIn(history, state, event.call).length === 0) {
       noted.add(`read ${event.call}`);
       note(

@@ -5,6 +5,7 @@ import type { Place } from '../../history/place';
 import type { ClusterState } from './cluster-state';
 import { belongsToNode } from './names';
 import type { LookOracle, Moment, Problem } from './problem';
+import { mayHaveWritten } from './script';
 import { upNodes } from './state';
 import { byAnswer, listOf } from './text';
 
@@ -71,7 +72,11 @@ export const observed: LookOracle = (moment) => {
     const lines = asDifference
       ? byAnswer(values.map(([label, value]) => [label, changeOf(value)]))
       : [`before: ${expected.text}`, ...details];
-    if (changed.length > 0)
+    if (mayHaveWritten(history, state)) {
+      const [[, value] = []] = changed.filter(([, { lost }]) => lost?.count !== 0);
+      const why = `${subject} changed from ${expected.text} to ${value?.text}, by a fault or by a call of the steps. Assert its value there, and remove \`observe\`.`;
+      if (value && nodesAgree) return problem('unknown', [], [why]);
+    } else if (changed.length > 0)
       return problem(
         'state-lost',
         changed.map(([label]) => label),

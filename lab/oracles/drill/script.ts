@@ -2,7 +2,10 @@
 import { counted } from '../../../core/text/words';
 import type { DrillHistory } from '../../history/drill';
 import type { ScriptCall, ScriptEnd } from '../../history/script';
-import type { Problem } from './problem';
+import type { ClusterState } from './cluster-state';
+import type { Moment, Problem } from './problem';
+import { allAnswered, liveHolders, upNodes } from './state';
+import { calledIn } from './text';
 
 export function scriptProblem({ drill }: DrillHistory, { outcome, place, text, details, assertions }: ScriptEnd): Problem | undefined {
   const about = { key: 'script', subject: text, place, nodes: [] };
@@ -20,6 +23,26 @@ export function checkedByScript({ clusters }: DrillHistory): readonly string[] {
     .flatMap(({ events }) => events.flatMap((event) => (event.type === 'script-end' ? event.assertions : [])));
   const most = Math.max(0, ...counts);
   return most > 0 ? [counted(most, 'assertion')] : [];
+}
+
+/** Whether the script has made a call that may change state. Predicates and the expression of `observe` only read. */
+export function mayHaveWritten({ drill }: DrillHistory, { scriptCalls }: ClusterState): boolean {
+  return [...scriptCalls].some((text) => text !== drill.expressions.observe?.text && !calledIn(text).endsWith('?'));
+}
+
+/** Whether a majority of the nodes runs on one side. */
+export function hasMajority({ drill }: DrillHistory, state: ClusterState): boolean {
+  const up = upNodes(state);
+  const sides = state.links.state === 'open' ? [up] : state.links.sides;
+  return sides.some((side) => side.filter((label) => up.includes(label)).length * 2 > drill.nodes);
+}
+
+/** A role that nobody takes over never has two holders, so a pass has to say it. `largerSideNotes` does that for a cut. */
+export function vacancyNotes({ history, state }: Moment): readonly string[] {
+  if (state.links.state !== 'open' || !allAnswered(state) || !hasMajority(history, state)) return [];
+  return [...state.names]
+    .filter(([key, { registry }]) => registry === 'role' && !liveHolders(state).has(key))
+    .map(([, { name }]) => `No node held "${name}" after the last step, although a majority ran. To require that, add a \`wait_until\`.`);
 }
 
 const verbs: Readonly<Record<ScriptCall['outcome'], string>> = { returned: 'returns', raised: 'fails:', unanswered: 'does not return:' };

@@ -33,6 +33,7 @@ export function emptyState(): ClusterState {
     calls: new Map(),
     setupAt: undefined,
     expected: undefined,
+    scriptCalls: new Set(),
     writes: [],
     names: new Map(),
     exits: new Map(),
@@ -76,6 +77,9 @@ export function applyEvent(state: ClusterState, event: DrillEvent): void {
       break;
     case 'expected':
       state.expected = event.observed;
+      break;
+    case 'script-call':
+      state.scriptCalls.add(event.text);
       break;
     case 'write':
       state.writes.push(event);

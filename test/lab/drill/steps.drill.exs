@@ -19,6 +19,15 @@ drill "every fault" do
     tasks = for n <- 1..2, do: Task.async(fn -> on(:b, base + n) end)
     assert [41, answer] = Task.await_many(tasks, :infinity)
     refute match?({:error, _}, answer)
+    assert on(:a, node_name(:b) in Node.list())
+    refute on(nodes(), Process.whereis(:absent))
+    assert on(:a, [true, false])
+    on(:a, assert(Votes.quorum!()))
+    pids = on(nodes(), Process.whereis(:absent))
+    assert_raise ExUnit.AssertionError, fn -> assert pids, "none" end
+    assert_raise ExUnit.AssertionError, fn -> assert on([], true) end
+    assert_raise ExUnit.AssertionError, fn -> refute on(nodes(), Votes.leader() == node()) end
+    assert_raise RuntimeError, fn -> wait_until(on(nodes(), nil), timeout: 1) end
     on(:a, :ets.new(:kept, [:named_table]))
     0 = on(:a, fn -> :ets.info(:kept, :size) end)
 
@@ -74,9 +83,11 @@ end
 
 drill "raises in a task" do
   nodes 2
+  always "flag", :persistent_term.get(:flag, true)
 
   steps do
     kill :b
+    for _ <- 1..3, flag <- [false, true], do: on(:a, :persistent_term.put(:flag, flag))
     task = Task.async(fn -> on(:a, Votes.quorum!()) end)
     Task.await(task, :infinity)
   end
@@ -90,10 +101,10 @@ drill "hangs" do
   end
 end
 
-drill "checks nothing" do
+drill "asks no node" do
   nodes 2
 
   steps do
-    for node <- nodes(), node == :none, do: assert(on(node, Votes.claim()))
+    wait_until(Votes.leader() == node())
   end
 end

@@ -7,12 +7,13 @@ defmodule Netsplit.Drill.Script do
   """
 
   alias Netsplit.Control
-  alias Netsplit.Drill.{Evaluation, Program, Text}
-  alias Netsplit.Drill.Script.{Ending, Remote, Syntax}
+  alias Netsplit.Drill.{Evaluation, Places, Program, Text}
+  alias Netsplit.Drill.Script.{Answers, Ending, Remote, Syntax}
 
   @type site :: %{line: pos_integer, text: String.t()}
 
   @deadline {__MODULE__, :deadline}
+  @queries [:nodes, :running_nodes, :node_name]
   @poll_ms 100
   # Longer than the default timeout of `GenServer.call/2`.
   @last_attempt_ms 6_000
@@ -72,7 +73,10 @@ defmodule Netsplit.Drill.Script do
   @doc "Returns what the function returns on the node, or raises, exits or throws as it does."
   @spec on(term, function, term, site) :: term
   def on(nodes, function, options, site) when is_list(nodes),
-    do: Enum.map(nodes, &on(&1, function, options, site))
+    do: Answers.of_several(Enum.map(nodes, &on(&1, function, options, site)))
+
+  def on(%MapSet{} = nodes, function, options, site),
+    do: on(Enum.sort(nodes), function, options, site)
 
   def on(node, function, options, site) do
     deadline = Process.get(@deadline)
@@ -88,7 +92,7 @@ defmodule Netsplit.Drill.Script do
 
       %{result: result, failure: text} ->
         case Remote.decode(result) do
-          {:ok, value} -> value
+          {:ok, value} -> Answers.of_one(value)
           {kind, reason, stack} -> Ending.raise_remote(text, site, kind, reason, stack)
         end
     end
@@ -131,7 +135,7 @@ defmodule Netsplit.Drill.Script do
   defp attempt(condition) do
     value = Remote.evaluate(condition)
 
-    if value && not false_somewhere?(value),
+    if Answers.truthy?(value),
       do: {:ok, value},
       else: {:unmet, ["last value: #{inspect(value)}"]}
   catch
@@ -148,16 +152,12 @@ defmodule Netsplit.Drill.Script do
       end
   end
 
-  @doc "Fails `assert on(nodes, …)` if a node says `false`, although any list is truthy."
-  @spec assert_everywhere(value) :: value when value: term
-  def assert_everywhere(value) do
-    if false_somewhere?(value),
-      do: raise(ExUnit.AssertionError, "Expected true on each node, got #{inspect(value)}"),
-      else: value
+  @doc "Refuses a condition on the user's modules in the script's VM, where no application runs."
+  @spec require_node([module], site) :: nil
+  def require_node(modules, site) do
+    if :persistent_term.get(__MODULE__, nil) && Enum.any?(modules, &Places.own?/1),
+      do: refuse("`#{site.text}` runs on no node. Put the call inside `on(:a, …)`.", site)
   end
-
-  defp false_somewhere?(value),
-    do: is_list(value) and false in value and Enum.all?(value, &is_boolean/1)
 
   @doc "Reports that the assertion at this line was evaluated, and returns its value."
   @spec held(value, pos_integer) :: value when value: term
@@ -172,7 +172,7 @@ defmodule Netsplit.Drill.Script do
   end
 
   defp command(name, fields, site) do
-    unless :persistent_term.get(__MODULE__, nil),
+    unless :persistent_term.get(__MODULE__, nil) || (name in @queries and Remote.inside?()),
       do: refuse("`#{name}` works only in `steps`, and not inside `on`. Move it.", site)
 
     command = fields |> Map.merge(site) |> Map.put(:step, name)

@@ -32,11 +32,41 @@ defmodule Netsplit.Drill.Script.Macros do
 
   defmacro wait_until(code, options \\ [])
 
-  defmacro wait_until(node, code) when is_atom(node) and code != [],
-    do: quote(do: wait_until(on(unquote(node), unquote(code))))
+  defmacro wait_until(node, code)
+           when is_atom(node) and node not in [nil, true, false] and code != [],
+           do: quote(do: wait_until(on(unquote(node), unquote(code))))
 
-  defmacro wait_until(code, options),
-    do: quote(do: Script.wait_until(unquote_splicing(deferred(code, options, __CALLER__))))
+  defmacro wait_until(code, options) do
+    [closure | _] = arguments = deferred(code, options, __CALLER__)
+    requiring_node(quote(do: Script.wait_until(unquote_splicing(arguments))), closure, __CALLER__)
+  end
+
+  # A condition without a variable, a helper or a step cannot depend on any node.
+  defp requiring_node(check, condition, caller) do
+    parts = Enum.to_list(Macro.prewalker(condition))
+    modules = for {:., _, [{:__aliases__, _, _} = module, _]} <- parts, do: module
+
+    if modules == [] or Enum.any?(parts, &uses_script?(&1, caller)) do
+      check
+    else
+      quote do
+        Script.require_node(unquote(modules), unquote(site(condition, caller)))
+        unquote(check)
+      end
+    end
+  end
+
+  defp uses_script?({:&, _, _}, _caller), do: true
+
+  defp uses_script?({name, _, arguments}, _caller) when is_atom(name) and is_list(arguments) do
+    arity = length(arguments)
+
+    not (Macro.special_form?(name, arity) or name == :-> or
+           function_exported?(Kernel, name, arity) or macro_exported?(Kernel, name, arity))
+  end
+
+  defp uses_script?({name, _, nil}, caller), do: Macro.Env.has_var?(caller, {name, nil})
+  defp uses_script?(_part, _caller), do: false
 
   # The closure, the options and the site of a step that takes an expression or a `do` block.
   defp deferred(first, second, caller) do
@@ -83,17 +113,31 @@ defmodule Netsplit.Drill.Script.Macros do
     # A `try` would hide the variables that a pattern binds.
     binds? = name not in [:assert, :refute] or Enum.any?(parts, &match?({:=, _, _}, &1))
     call = if binds?, do: call, else: showing(variables, call)
+
+    call =
+      if name in [:assert, :refute], do: requiring_node(call, hd(arguments), caller), else: call
+
     quote(do: Script.held(unquote(call), unquote(caller.line)))
   end
 
-  defp ex_unit(:assert, [{:on, _, [_ | _]}] = arguments, caller),
-    do: quote(do: Script.assert_everywhere(unquote(remote(:assert, arguments, caller))))
-
-  # With a message, `assert` returns `true` rather than its argument.
-  defp ex_unit(:assert, [{:on, _, [_ | _]} = call, message], caller),
-    do: remote(:assert, [quote(do: Script.assert_everywhere(unquote(call))), message], caller)
+  defp ex_unit(name, [code | message] = arguments, caller) when name in [:assert, :refute] do
+    if explained?(code) do
+      remote(name, arguments, caller)
+    else
+      arguments = [name, code, Macro.escape({name, [], [code]}) | message]
+      {{:., [], [Script.Answers, :check]}, [line: caller.line], arguments}
+    end
+  end
 
   defp ex_unit(name, arguments, caller), do: remote(name, arguments, caller)
+
+  # ExUnit shows the operands of these forms, and binds the variables of a match.
+  defp explained?({{:., _, [_module, _function]}, _, _}), do: true
+
+  defp explained?({name, _, [_, _]}) when is_atom(name),
+    do: name == :match? or (name != :|> and Macro.operator?(name, 2))
+
+  defp explained?(_code), do: false
 
   defp remote(name, arguments, caller),
     do: {{:., [], [ExUnit.Assertions, name]}, [line: caller.line], arguments}

@@ -18,6 +18,10 @@ defmodule Netsplit.Drill.Script.Remote do
   @spec evaluate(function) :: term
   def evaluate(closure), do: with(inner when is_function(inner, 0) <- closure.(), do: inner.())
 
+  @doc "Whether the calling process runs the closure of an `on`."
+  @spec inside?() :: boolean
+  def inside?, do: Process.get(__MODULE__, false)
+
   @spec encode(term) :: String.t()
   def encode(term), do: Base.encode64(:erlang.term_to_binary(term))
 
@@ -25,6 +29,7 @@ defmodule Netsplit.Drill.Script.Remote do
   def decode(text), do: :erlang.binary_to_term(Base.decode64!(text))
 
   defp attempt(closure) do
+    Process.put(__MODULE__, true)
     {:ok, evaluate(decode(closure))}
   catch
     kind, reason -> {kind, reason, __STACKTRACE__}

@@ -24,11 +24,11 @@ defmodule Netsplit.Drill.Script.Syntax do
 
   defp statement({:heal, meta, nil}), do: {:heal, meta, []}
 
-  # `:ok = on(…)` fails as an assertion does, so it counts as one.
+  # `:ok = on(…)` and `[leader] = …` fail as assertions do, so they count as such.
   defp statement({:=, meta, [pattern, _]} = match) do
     expects? = &(is_atom(&1) or is_number(&1) or is_binary(&1) or match?({:^, _, _}, &1))
 
-    if Enum.any?(Macro.prewalker(pattern), expects?),
+    if is_list(pattern) or Enum.any?(Macro.prewalker(pattern), expects?),
       do: quote(do: Script.held(unquote(match), unquote(meta[:line]))),
       else: match
   end

@@ -1,0 +1,49 @@
+defmodule Netsplit.Drill.Script.Answers do
+  @moduledoc """
+  `on` returns a list for several nodes, and any list is truthy. The calling process remembers
+  these lists, so that `assert`, `refute` and `wait_until` can judge the answer of each node.
+  """
+
+  @spec of_several([term]) :: [term]
+  def of_several(answers) do
+    if answers == [] or not Enum.all?(answers), do: Process.put({__MODULE__, answers}, true)
+    answers
+  end
+
+  @doc "A list that one node returned is an ordinary value."
+  @spec of_one(value) :: value when value: term
+  def of_one(answer) do
+    if falsy_somewhere?(answer), do: Process.put({__MODULE__, answer}, false)
+    answer
+  end
+
+  @spec truthy?(term) :: boolean
+  def truthy?(value), do: value not in [nil, false] and not falsy_somewhere?(value)
+
+  @doc "Asserts or refutes a value. `code` is the assertion, and `message` the user's own, if any."
+  @spec check(:assert | :refute, value, Macro.t(), String.t() | keyword) :: value when value: term
+  def check(name, value, code, message \\ []) do
+    each? = falsy_somewhere?(value)
+    answers = if each?, do: value, else: [value]
+
+    {holds?, expected} =
+      case name do
+        :assert -> {Enum.all?(answers), "truthy"}
+        :refute -> {not Enum.any?(answers), "false or nil"}
+      end
+
+    unless holds? and answers != [] do
+      text = "Expected #{expected}#{if each?, do: " on each node"}, got #{inspect(value)}"
+      own = if is_binary(message), do: [message: "#{message}\n#{text}"], else: message
+      raise ExUnit.AssertionError, Keyword.merge([expr: code, message: text], own)
+    end
+
+    value
+  end
+
+  # A `for` over the nodes also gives a list of answers, which only its booleans give away.
+  defp falsy_somewhere?(list) when length(list) >= 0,
+    do: Process.get({__MODULE__, list}, false in list and Enum.all?(list, &is_boolean/1))
+
+  defp falsy_somewhere?(_value), do: false
+end

@@ -1,0 +1,134 @@
+/** How the history of a script is judged beside invariants and `observe`, and how its calls are listed. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { judge } from '../../lab/drill/judge';
+import { answerChanges } from '../../lab/drill/picture/script';
+import { rowsOf } from '../../lab/drill/script/timeline';
+import type { DrillEvent, Look, Outline } from '../../lab/history/drill';
+
+const at = 0;
+const labels = ['a', 'b', 'c'];
+const place = { path: 'a.drill.exs', line: 3 };
+const idle: Look = { peers: labels, names: [], views: [], processes: {}, broken: [], unread: [] };
+const kill: DrillEvent = { at, type: 'node', node: 'a', state: 'killed' };
+const leader: Partial<Outline> = { invariants: [{ kind: 'at-most-one', name: 'leader', target: place }] };
+
+const call = (text: string, node = 'a', answer = ':ok'): DrillEvent => ({
+  at,
+  type: 'script-call',
+  since: at,
+  node,
+  text,
+  place,
+  outcome: 'returned',
+  answer,
+});
+const look = (seenBy: (node: string) => Partial<Look>): DrillEvent => ({
+  at,
+  type: 'look',
+  since: at,
+  answered: labels,
+  changed: Object.fromEntries(labels.map((node) => [node, { ...idle, ...seenBy(node) }])),
+});
+const ledBy = (pid: string): DrillEvent => look((node) => (node === pid ? { names: [{ registry: 'role', name: 'leader', pid }] } : {}));
+
+/** Judges a script with these events, which come half a second apart. */
+function verdictOf(steps: readonly DrillEvent[], outline: Partial<Outline> = {}, assertions = 1): string {
+  const untimed: readonly DrillEvent[] = [
+    { at, type: 'scenario', scenario: 'steps' },
+    ...labels.map((node) => ({ at, type: 'node', node, state: 'up' }) as const),
+    { at, type: 'judged', since: at, settled: true },
+    ...steps,
+    { at, type: 'script-end', outcome: 'finished', place, text: '', details: [], assertions },
+    { at, type: 'scenario-end', scenario: 'steps' },
+  ];
+  const events = untimed.map((event, index) => ({ ...event, at: index * 500, since: index * 500 }));
+  const { status, failures, scenarios } = judge({
+    drill: {
+      id: 'steps',
+      name: 'steps',
+      nodes: 3,
+      split: [2, 1],
+      scenarios: ['steps'],
+      repeat: 1,
+      invariants: [],
+      expressions: {},
+      ...outline,
+    },
+    settle: { ms: 12_000, because: 'the default' },
+    landmarks: { application: place },
+    control: { repetition: 1, events: [] },
+    clusters: [{ repetition: 1, events }],
+    notes: [],
+  });
+  return [status, ...failures.map(({ rule }) => rule), ...scenarios.flatMap(({ reason, notes }) => reason ?? notes)].join(' ');
+}
+
+test('a script without a check is inconclusive', () => {
+  assert.match(verdictOf([call('Shop.add(1)')], {}, 0), /^inconclusive .*checked nothing/);
+});
+
+test('a change of `observe` is a loss only if no call of the script can explain it', () => {
+  const expressions = { setup: { text: 'Shop.add(1)', target: place }, observe: { text: 'Shop.all()', target: place } };
+  const after = (steps: readonly DrillEvent[], lost: number, valueOn: (node: string) => string) =>
+    verdictOf(
+      [
+        { at, type: 'setup', node: 'a' },
+        { at, type: 'expected', observed: { text: '[1]', digest: '[1]' } },
+        ...steps,
+        look((node) => ({ observed: { text: valueOn(node), digest: valueOn(node), lost: { count: lost, some: [] } } })),
+        { at, type: 'judged', since: at, settled: false },
+      ],
+      { expressions },
+    );
+  for (const faults of [[], [kill]])
+    assert.equal(
+      after([call('Shop.add(2)'), ...faults], 0, () => '[1, 2]'),
+      'passed',
+    );
+  assert.equal(after([call('Shop.add(2)'), kill], 0, String), 'failed drill-state-differs');
+  assert.match(
+    after([call('Shop.remove(1)'), kill], 1, () => '[]'),
+    /^inconclusive .*from \[1\] to \[\]/,
+  );
+  assert.equal(
+    after([call('Shop.leader?()'), call('Shop.all()'), kill], 1, () => '[]'),
+    'failed drill-state-lost',
+  );
+});
+
+test('a crash that a script provokes before any fault is a note', () => {
+  const crash: DrillEvent = { at, type: 'report', node: 'b', report: { kind: 'crash', module: 'Shop', reason: 'bad input', place } };
+  assert.match(verdictOf([call('Shop.add(nil)'), crash]), /^passed Before any fault, Shop crashed/);
+  for (const steps of [
+    [crash, call('Shop.add(1)')],
+    [call('Shop.add(1)'), kill, crash],
+  ])
+    assert.equal(verdictOf(steps), 'failed drill-process-crashes');
+});
+
+test('a pass says if a majority ends without a leader', () => {
+  assert.match(verdictOf([ledBy('a'), kill, ledBy('none')], leader), /^passed No node held "leader"/);
+  assert.equal(verdictOf([ledBy('a'), kill, ledBy('b')], leader), 'passed');
+  assert.equal(verdictOf([ledBy('a'), kill, { ...kill, node: 'b' }, ledBy('none')], leader), 'passed');
+});
+
+test('an invariant that never answers during a scripted cut gives no plain pass', () => {
+  const late = look((node) => (node === 'a' ? { unread: ['the invariant "leader": no answer'] } : {}));
+  const during = (state: 'silent' | 'closed') =>
+    verdictOf([ledBy('a'), { at, type: 'links', state, sides: [['a'], ['b', 'c']], tickMs: 60_000 }, late, late], leader);
+  assert.match(during('closed'), /^inconclusive "leader" was not checked on node a/);
+  assert.match(during('silent'), /^passed "leader" was not checked on node a/);
+});
+
+test('repeated calls share a row until the answer changes or a step comes between', () => {
+  const round = labels.map((node) => call('f()', node));
+  assert.deepEqual(
+    rowsOf([...round, ...round, { at, type: 'step', text: 'the cut heals' }, ...round, call('f()', 'a', ':error')]).map(({ text }) => text),
+    ['f() returns :ok on nodes a, b and c (6 calls)', 'the cut heals', 'f() returns :ok on nodes a, b and c', 'f() returns :error'],
+  );
+});
+
+test('the picture dates an answer, since its bar outlasts the call', () => {
+  assert.equal(answerChanges([{ ...call('f()'), at: 7500 }])[0]?.value?.label, 'at 7.5 s, f() returns :ok');
+});
