@@ -46,8 +46,8 @@ jobs:
       # An archive that the oldest supported versions compile also loads on later ones.
       - uses: erlef/setup-beam@v1
         with:
-          otp-version: '25'
-          elixir-version: '1.14'
+          otp-version: "25"
+          elixir-version: "1.14"
       - run: npm ci
       - run: npm run package
       - run: npm pack
