@@ -128,7 +128,7 @@ const borders: readonly Border[] = [
   {
     name: 'no folder of the design imports one that stands above or beside it',
     files: /^design\//,
-    allows: layers('design', ['shared', 'decide', 'code simulate', 'evaluate', 'show']),
+    allows: layers('design', ['shared', 'assistant decide', 'code simulate', 'evaluate', 'show']),
     refuses: [
       ['design/decide/project', 'design/code/project'],
       ['design/evaluate/operating', 'design/show/document'],
