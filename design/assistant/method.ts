@@ -1,5 +1,5 @@
 /** The forms in which coding assistants get the text of `method.md`. */
-import source from './method.md';
+import source from './method.md?raw';
 
 const bodies = new Map(
   source

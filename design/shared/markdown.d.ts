@@ -3,3 +3,8 @@ declare module '*.md' {
   const document: import('./prose').Document;
   export default document;
 }
+
+declare module '*.md?raw' {
+  const text: string;
+  export default text;
+}

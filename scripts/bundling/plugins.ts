@@ -168,10 +168,13 @@ function readRulePages(): Record<string, Page> {
   );
 }
 
-/** An imported Markdown file is its fields and sections, as plain data. */
+/** An imported Markdown file is its fields and sections, as plain data. With `?raw` it is its text. */
 export const prose: Plugin = {
   name: 'prose',
   setup(build) {
+    build.onLoad({ filter: /\.md$/ }, ({ path: file, suffix }) =>
+      suffix === '?raw' ? { contents: readText(file), loader: 'text' } : undefined,
+    );
     build.onLoad({ filter: /\.md$/ }, ({ path: file }) =>
       moduleOf(() =>
         once(
