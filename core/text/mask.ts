@@ -1,8 +1,8 @@
 /** Hides cookies, passwords, tokens and the credentials of URLs in text that is shown. */
 
-const hidden = '***';
+export const hidden = '***';
 
-const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
+export const secretWord = '(?:cookie|passw(?:or)?d|passphrase|pwd|secret|token|credential|authorization|(?:api|access|private)[_-]?key)';
 const value = String.raw`(?:(?:~c|:|<<|\\)?(?:"[^"]{0,4096}"?|'[^']{0,4096}'?)|(?:(?:Bearer|Basic) )?[^\s,;&)\]}"']{1,4096})`;
 
 /** Words that also name harmless things, as in `auth: true`, so only a quoted value counts. */

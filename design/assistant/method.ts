@@ -1,4 +1,5 @@
 /** The forms in which coding assistants get the text of `method.md`. */
+import type { Section } from '../shared/learnings';
 import source from './method.md?raw';
 
 const bodies = new Map(
@@ -49,4 +50,36 @@ export const tasks = {
 /** `subject` is Markdown, in which the caller has quoted all code and logs. */
 export function promptOf({ title }: Task, subject?: string): string {
   return [bodyOf(title), ...(subject ? [subject] : []), method].join('\n\n');
+}
+
+/** Claude Code reads only the second; Codex reads only the first. */
+export const skillPaths = ['.agents/skills/netsplit/SKILL.md', '.claude/skills/netsplit/SKILL.md'] as const;
+
+/** Assistants read this section of `AGENTS.md` before every task, so it only points to the method. */
+export const agentsSection: Section = {
+  id: 'assistant',
+  heading: '## Distributed Elixir',
+  body: `This code runs on several nodes. For a bug, review or design across nodes or concurrent calls, first read
+\`${skillPaths[0]}\`.
+
+${bodyOf('Tools')}`,
+};
+
+/** A JSON string is also a YAML string. */
+const frontMatter = (name: string, description: string): string => `---\nname: ${name}\ndescription: ${JSON.stringify(description)}\n---`;
+
+/** In the Agent Skills format. An assistant decides from the description alone whether to load it. */
+export function skill(): string {
+  const description =
+    'Reproduces bugs of distributed Elixir on real nodes, and verifies their fixes. Use it for two leaders, lost updates, duplicate jobs, races, nodes that disagree, or state lost in a partition or deploy, and to review or design clustered code.';
+  const requests = Object.values(tasks).map(({ title }) => `### ${title}\n\n${bodyOf(title)}`);
+  return `${[frontMatter('netsplit', description), '# Netsplit', method, '## Tasks', 'Do the one that the user asked for.', ...requests].join('\n\n')}\n`;
+}
+
+/** VS Code's prompt files, by file name. The chat adds what the user types after the slash command. */
+export function promptFiles(): readonly (readonly [name: string, text: string])[] {
+  return Object.entries(tasks).map(([name, task]) => [
+    `netsplit-${name}.prompt.md`,
+    `${frontMatter(`netsplit-${name}`, task.description)}\n\n${promptOf(task)}\n`,
+  ]);
 }

@@ -19,6 +19,7 @@ export const assets = [
   'client/media/icon.png',
   'client/media/walkthrough',
   'client/netsplit.schema.json',
+  'client/prompts',
   'docs/rules',
   'snippets/elixir.code-snippets',
   'syntaxes',

@@ -8,6 +8,7 @@ import { pageMarker, proofOpening } from '../../core/lint/pages/read';
 import { explainRetired, retiredRules } from '../../core/lint/retired';
 import type { Rule } from '../../core/lint/rule';
 import { rules } from '../../core/rules/index';
+import { promptFiles } from '../../design/assistant/method';
 import { provingCommands } from '../../test/proofs/list';
 import { root } from '../root';
 import { cliPage } from './cli-page';
@@ -37,6 +38,7 @@ const pages = new Map<string, string>([
 /** Content by path. */
 const files = new Map<string, string>([
   ...lists(),
+  ...promptFiles().map(([name, text]) => [`client/prompts/${name}`, text] as const),
   ...[...pages].map(([file, page]) => [file, wrapped(page)] as const),
   ['cli/src/options/known-names.json', formatted('names.json', namesSource())],
   ['snippets/elixir.code-snippets', formatted('snippets.json', snippetsFile(snippets))],

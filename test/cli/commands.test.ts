@@ -8,6 +8,8 @@ import { commands } from '../../cli/src/commands/index';
 import { parseConfiguration } from '../../core/lint/configuration';
 import { explain } from '../../core/lint/explain';
 import { rules } from '../../core/rules/index';
+import { checksum } from '../../core/text/checksum';
+import { skill, skillPaths } from '../../design/assistant/method';
 import { asProcess, bundle, directory, elapsed, mix, needProcess, netsplit, outcomeOf, read, start, write } from './netsplit';
 
 test('--version tells the version of the package', async (t) => {
@@ -153,6 +155,37 @@ test('init --assistant tells assistants of the tools, and changes nothing else o
   write(cwd, { 'AGENTS.md': `${agents}\nMore.\n` });
   assert.match((await netsplit(['init', '--assistant'], { cwd })).stderr, /AGENTS\.md: unchanged.*\n.*CLAUDE\.md: unchanged/);
   assert.deepEqual([read(cwd, 'AGENTS.md'), read(cwd, 'CLAUDE.md')], [`${agents}\nMore.\n`, claude]);
+});
+
+test('init --assistant updates what an earlier release wrote, also with CRLF and a BOM', async (t) => {
+  const onWindows = (text: string) => `\uFEFF${text.replaceAll('\n', '\r\n')}`;
+  const old = '---\nname: netsplit\ndescription: Old.\n---\n';
+  const cwd = directory(t, {
+    'AGENTS.md': onWindows(readFileSync('test/releases/e4dcad4/AGENTS.md', 'utf8')),
+    [skillPaths[0]]: onWindows(`${old}\n<!-- netsplit:skill sum=${checksum(old)} -->\n`),
+  });
+  assert.match((await netsplit(['init', '--assistant'], { cwd })).stderr, /updated.*\n.*created.*\n.*AGENTS\.md: updated/);
+  assert.ok(read(cwd, skillPaths[1]).startsWith(skill()));
+  assert.equal(read(cwd, skillPaths[0]), onWindows(read(cwd, skillPaths[1])));
+  assert.ok(read(cwd, 'AGENTS.md').includes(skillPaths[0]));
+  assert.equal((await netsplit(['init', '--assistant'], { cwd })).stderr.match(/: unchanged/g)?.length, 3);
+});
+
+test('init --assistant keeps edited text, and says so', async (t) => {
+  const cwd = directory(t, {});
+  await netsplit(['init', '--assistant'], { cwd });
+  const edited = {
+    'AGENTS.md': read(cwd, 'AGENTS.md').replace('several', 'five'),
+    [skillPaths[0]]: read(cwd, skillPaths[0]).replace('two leaders', 'two primaries'),
+    [skillPaths[1]]: `${read(cwd, skillPaths[1])}Use five nodes.\n`,
+  };
+  write(cwd, edited);
+  const { status, stderr } = await netsplit(['init', '--assistant'], { cwd });
+  assert.equal(status, 0);
+  for (const [name, text] of Object.entries(edited)) {
+    assert.equal(read(cwd, name), text);
+    assert.ok(stderr.includes(`${name}: kept, because`), stderr);
+  }
 });
 
 test('init --assistant writes through no link that leads out of the project', async (t) => {

@@ -1,21 +1,19 @@
 /** `netsplit init`: a configuration to start from. */
-import { existsSync } from 'node:fs';
 import path from 'node:path';
 import type { Rule } from '../../../core/lint/rule';
 import { rules } from '../../../core/rules/index';
 import { configurationName } from '../../../core/workspace/configurations';
-import type { Section } from '../../../design/shared/learnings';
 import { reasonOf } from '../../../host/disk';
-import { saveSection } from '../design/knowledge-base';
 import { Failure } from '../failure';
 import { writeFile } from '../files/atomic-write';
+import { instructAssistants } from '../init/assistant';
 import { describeFlags, type Flags, helpFlag, type Parsed } from '../options/arguments';
 import type { ExitStatus, Host } from '../terminal/host';
 import { defineCommand } from './command';
 
 const flags: Flags = {
   assistant: {
-    help: 'instead, add instructions for coding assistants on when to use `netsplit mcp`\nto AGENTS.md, and to CLAUDE.md if it exists',
+    help: 'instead, write a skill for coding assistants, and point to it in AGENTS.md\nand an existing CLAUDE.md; edited text is kept',
   },
   ...helpFlag,
 };
@@ -52,27 +50,6 @@ function createConfiguration(host: Host): void {
   }
   if (!written) throw new Failure(`\`${configurationName}\` already exists.`);
   host.stdout.write(`Created ${configurationName}. All settings in it are commented out.\n`);
-}
-
-/** What assistants read at the beginning of every task, so each word counts. */
-const instructions: Section = {
-  id: 'assistant',
-  heading: '## Distributed Elixir',
-  body: `This code runs on several nodes. Use the tools of the MCP server \`netsplit\`:
-
-- \`check\`: after you change Elixir code. Fix what it finds.
-- \`explain_rule\`: when a finding does not tell you what to change.
-- \`review_cluster\`: before you change how nodes find each other or share state.
-- \`decide\`: before you choose where shared state is kept, or which node does a job.
-- \`doctor\`: when nodes do not connect or drop out. Pass it the log.
-
-Without the server: \`netsplit check\`, \`explain RULE\`, \`review\`.`,
-};
-
-function instructAssistants(host: Host): void {
-  saveSection(path.join(host.cwd, 'AGENTS.md'), instructions, host);
-  const other = path.join(host.cwd, 'CLAUDE.md');
-  if (existsSync(other)) saveSection(other, instructions, host);
 }
 
 /** A configuration that says what can be said, and says nothing. */

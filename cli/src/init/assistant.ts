@@ -1,0 +1,61 @@
+/** `netsplit init --assistant`: the skill, and the section that leads to it. Text that the user has edited is kept. */
+import { existsSync, mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { checksum } from '../../../core/text/checksum';
+import { lineEnding } from '../../../core/text/positions';
+import type { SourceText } from '../../../core/workspace/files';
+import { agentsSection, skill, skillPaths } from '../../../design/assistant/method';
+import { sectionsOf } from '../../../design/shared/learnings';
+import { bytesOf, disk, reasonOf } from '../../../host/disk';
+import { saveSection } from '../design/knowledge-base';
+import { Failure } from '../failure';
+import { placeOf, writeFile } from '../files/atomic-write';
+import type { Host } from '../terminal/host';
+
+export function instructAssistants(host: Host): void {
+  // The skill comes first, so that no section points to a missing file.
+  for (const name of skillPaths) host.note(`${name}: ${saveSkill(name, host.cwd)}`);
+  savePointer('AGENTS.md', host);
+  if (existsSync(path.join(host.cwd, 'CLAUDE.md'))) savePointer('CLAUDE.md', host);
+  host.note('Now describe a symptom to your assistant. Its MCP server is `netsplit mcp`; `--allow-run` lets it run your code.');
+}
+
+function savePointer(name: string, host: Host): void {
+  const found = sectionsOf(read(name, host.cwd)?.text ?? '').filter(({ id }) => id === agentsSection.id);
+  if (found.length === 0 || found.some(({ intact }) => intact)) saveSection(path.join(host.cwd, name), agentsSection, host);
+  else host.note(`${name}: kept, because its Netsplit section was edited. For the current text, delete the section and run this again.`);
+}
+
+/** Returns what was done. */
+function saveSkill(name: string, cwd: string): string {
+  const file = path.join(cwd, name);
+  const old = read(name, cwd);
+  const text = withChecksum(skill());
+  if (old) {
+    const current = `${old.text.trim().replaceAll('\r\n', '\n')}\n`;
+    if (current === text) return 'unchanged.';
+    if (current !== withChecksum(current.slice(0, current.lastIndexOf(checksumOpening))))
+      return 'kept, because it was edited. For the current text, delete it and run this again.';
+  }
+  try {
+    mkdirSync(path.dirname(placeOf(file, cwd)), { recursive: true });
+    const content = old ? bytesOf(text.replaceAll('\n', lineEnding(old.text)), old.encoding) : text;
+    if (writeFile(file, content, old ? bytesOf(old.text, old.encoding) : 'nothing', cwd)) return old ? 'updated.' : 'created.';
+  } catch (error) {
+    throw new Failure(`\`${name}\` cannot be written: ${reasonOf(error)}.`);
+  }
+  throw new Failure(`\`${name}\` was changed by another program in the meantime. Run this again.`);
+}
+
+const checksumOpening = '\n<!-- netsplit:skill sum=';
+
+/** The checksum tells an earlier release's text from an edited one. Unlike a section's, it covers the front matter too. */
+const withChecksum = (text: string): string => `${text}${checksumOpening}${checksum(text)} -->\n`;
+
+function read(name: string, cwd: string): SourceText | undefined {
+  const file = path.join(cwd, name);
+  if (!existsSync(file)) return undefined;
+  const source = disk.read(file);
+  if (source.kind !== 'text') throw new Failure(`\`${name}\` was not changed, because it cannot be read: ${source.reason}.`);
+  return source;
+}

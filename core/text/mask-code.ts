@@ -1,0 +1,40 @@
+/** Hides secrets in source files, where a value need not follow its name directly: `cookie = System.get_env("X") || "x"`. */
+import { hidden, mask, maskElixir, secretWord } from './mask';
+
+const secretName = new RegExp(String.raw`(?:${secretWord}|salt|(?:signing|encryption)_key)\w*`, 'i');
+const literal = /"(?:[^"\\]|\\.)*"?|(?<!\w)'[^']*'?|~[a-z](?:\([^)]*\)?|[[{<|/'].*)|(?<![\w:]):\w+(?![\w.])/gi;
+
+/** Masks the literals from a secret's name to the end of its statement. Outside Elixir values need no quotes, so all of that is masked. */
+export function maskCode(lines: readonly string[], isElixir: boolean): readonly string[] {
+  let statement: { readonly indentation: number; readonly isCookie: boolean } | undefined;
+  /** The delimiter that closes a secret heredoc or a PEM block. */
+  let closing: string | undefined;
+
+  function maskFrom(line: string, start: number, isCookie: boolean): string {
+    if (!isElixir) return start < line.length ? `${line.slice(0, start)} ${hidden}` : line;
+    if (line.trimEnd().endsWith('"""')) closing = '"""';
+    // A cookie is the one secret that is written as an atom.
+    return line.replace(literal, (text, at: number) => (at >= start && (isCookie || !text.startsWith(':')) ? `"${hidden}"` : text));
+  }
+
+  function maskValues(line: string): string {
+    const indentation = line.search(/\S/);
+    if (statement && (indentation > statement.indentation || /^\s*\|[|>]/.test(line)))
+      return maskFrom(line, indentation, statement.isCookie);
+    statement = undefined;
+    const name = secretName.exec(line);
+    if (!name) return line;
+    const isCookie = /cookie/i.test(line);
+    // A clause that only takes a secret, as in `def write(token) do`, has ordinary code in its body.
+    const isParameter = /(?:\bdo|->)$/.test(line.trimEnd()) && !/^\s*defp? \w*$/.test(line.slice(0, name.index));
+    if (!isParameter) statement = { indentation, isCookie };
+    return maskFrom(line, name.index + name[0].length, isCookie);
+  }
+
+  return lines.map((line) => {
+    if (line.includes('-----BEGIN ')) closing ??= '-----END ';
+    if (closing === undefined) return isElixir ? maskElixir(maskValues(line)).replace(/#.*|:\/\/.*/, mask) : maskValues(mask(line));
+    if (line.includes(closing)) closing = undefined;
+    return hidden;
+  });
+}

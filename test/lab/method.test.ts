@@ -1,0 +1,24 @@
+/** The examples in the assistants' method reproduce the bugs of examples/polls and examples/election, with the method's own commands. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import test from 'node:test';
+import { skill } from '../../design/assistant/method';
+import { bundle, outcomeOf } from '../cli/netsplit';
+import { labEnv, writeProject } from '../support/lab';
+
+const examples = [...skill().matchAll(/^```elixir\n([^`]+)/gm)].map(([, text = '']) => text);
+
+for (const [command, project, failure] of [
+  ['race', 'polls', /one of two updates is lost/],
+  ['drill', 'election', /Two leaders/],
+] as const) {
+  test(`the method's ${command} file fails on examples/${project}`, async () => {
+    const [, line = assert.fail(), file = ''] = new RegExp(`^netsplit (${command} .* (\\S+))$`, 'm').exec(skill()) ?? [];
+    const cwd = writeProject({ [file]: examples.find((text) => text.includes(`\n${command} "`)) ?? assert.fail() });
+    cpSync(`examples/${project}`, cwd, { recursive: true });
+    const { status, stdout, stderr } = await outcomeOf(spawn(process.execPath, [bundle, ...line.split(' ')], { cwd, env: labEnv }));
+    assert.equal(status, 1, stdout + stderr);
+    assert.match(stdout, failure);
+  });
+}
