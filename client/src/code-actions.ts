@@ -2,6 +2,7 @@
 import {
   type CodeAction,
   commands,
+  type Diagnostic,
   type Disposable,
   CodeActionKind as EditorKind,
   type Range,
@@ -23,6 +24,8 @@ import {
   TextDocumentEdit,
 } from 'vscode-languageclient';
 import { type BaselineParams, caveatCommand, explainCommand } from '../../core/workspace/protocol';
+import { investigateActions } from './chat/investigate';
+import { ruleOf } from './chat/subjects';
 import type { Confirmed, ConfirmedFinding } from './confirmed';
 import { previewEdit } from './refactor-preview';
 
@@ -58,8 +61,20 @@ export const codeActionsOf =
     const keyOf = ({ title, edit }: SentAction) => JSON.stringify([title, edit]);
     const more = new Map(behind.flat().map((action) => [keyOf(action), action]));
     for (const action of more.size > 0 ? own : []) more.delete(keyOf(action));
-    return Promise.all([...more.values(), ...own].map((action) => asCodeAction(client, action)));
+    const actions = await Promise.all([...more.values(), ...own].map((action) => asCodeAction(client, action)));
+    const hasFix = (diagnostic: Diagnostic): boolean =>
+      (diagnostic.source === 'netsplit race' ? behind.flat() : own.filter((action) => isEditFor(diagnostic, action))).some(isComplete);
+    const unfixed = wantsFixes ? context.diagnostics.filter((diagnostic) => !hasFix(diagnostic)) : [];
+    const firstDisabling = actions.findIndex(({ title }) => title.startsWith('Disable '));
+    actions.splice(firstDisabling < 0 ? actions.length : firstDisabling, 0, ...investigateActions(document.uri, unfixed));
+    return actions;
   };
+
+const isEditFor = (diagnostic: Diagnostic, action: SentAction): boolean =>
+  isFixOf(ruleOf(diagnostic), action) && (action.diagnostics ?? []).some(({ range }) => range.start.line === diagnostic.range.start.line);
+
+/** A template is not yet a fix. */
+const isComplete = ({ title }: SentAction): boolean => !title.includes('(fill in)');
 
 export const isAction = (sent: SentAction | Command): sent is SentAction => !Command.is(sent);
 

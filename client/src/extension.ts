@@ -16,6 +16,7 @@ import {
 } from '../../core/workspace/protocol';
 import { writeBaseline } from './baseline';
 import { discardCancelledPulls } from './cancelled-pulls';
+import { registerChat } from './chat/investigate';
 import { codeActionsOf, registerPreview, showCaveatWhole } from './code-actions';
 import { createConfiguration } from './configuration';
 import { configure } from './configure';
@@ -117,6 +118,7 @@ export async function activate(
     showStatus(started, linted.event),
     provideSnippets(context),
     provideTasks(),
+    registerChat(),
     answerFileRequests(started),
     registerReview(context, started),
     registerLab(context, started, labCli, confirmed),

@@ -3,6 +3,9 @@ import { commands, type ExtensionContext, type ViewColumn, type WebviewPanel, wi
 import { createOutbox, isAcknowledgement, type Outbox } from '../webview/delivery';
 import type { PageKind } from '../webview/html';
 import { isRecord, isToExtension, isVerdictRequest, type ResultType, type RunStatus, type VerdictRequest } from '../webview/messages';
+import { hasChat, onDidChangeChat } from './chat/availability';
+import { openInChat, pageSubjects } from './chat/investigate';
+import type { Subject } from './chat/subjects';
 import { tell } from './design/outcome';
 import { columnBeside, copy, loadPage } from './panels';
 
@@ -29,6 +32,8 @@ export interface ResultPage<Shown> {
   isShown(state: unknown): state is Shown;
   /** Does what the page's links and buttons ask. A file opens in `column`. */
   receive(message: unknown, shown: Shown, column: ViewColumn): Promise<void>;
+  /** The failures that an assistant can investigate. */
+  subjectsOf?(shown: Shown): readonly Subject[];
   cancelRun?(): void;
   readonly onVerdictRequest?: OnVerdictRequest;
 }
@@ -46,21 +51,24 @@ const options = { enableFindWidget: true, retainContextWhenHidden: true };
 
 export function createResultPanel<Shown>(
   context: ExtensionContext,
-  { kind, type, titleOf, isShown, receive: act, cancelRun, onVerdictRequest }: ResultPage<Shown>,
+  { kind, type, titleOf, isShown, receive: act, subjectsOf, cancelRun, onVerdictRequest }: ResultPage<Shown>,
 ): ResultPanel<Shown> {
   const viewType = `netsplit.${kind}`;
   let current: OpenPage<Shown> | undefined;
   let status: RunStatus | undefined;
-  const sendStatus = (): void => current?.outbox.send({ type: 'run-status', ...(status && { run: status }) });
+  const sendStatus = (): void => current?.outbox.send({ type: 'run-status', hasChat: hasChat(), ...(status && { run: status }) });
+  const subjects = (): readonly Subject[] => (current?.shown && subjectsOf?.(current.shown)) || [];
+  pageSubjects.add(() => (current?.panel.active ? subjects() : []));
 
   async function receive(message: unknown, { panel, outbox, shown }: OpenPage<Shown>): Promise<void> {
     if (isAcknowledgement(message)) return outbox.acknowledge(message);
     if (isRecord(message) && message.type === 'cancel-run') return cancelRun?.();
     if (isRecord(message) && message.type === 'show-output') return commands.executeCommand('testing.showMostRecentOutput');
+    if (isRecord(message) && message.type === 'ask-assistant') return openInChat(subjects());
     if (isVerdictRequest(message)) return onVerdictRequest?.(message, columnBeside(panel));
     if (!isToExtension(message)) return shown === undefined ? undefined : act(message, shown, columnBeside(panel));
     if (message.type === 'ready') {
-      if (status) sendStatus();
+      if (status || subjectsOf) sendStatus();
       outbox.resend();
     }
     if (message.type === 'copy') await copy(message.text);
@@ -99,6 +107,7 @@ export function createResultPanel<Shown>(
   }
 
   context.subscriptions.push(
+    onDidChangeChat(sendStatus),
     window.registerWebviewPanelSerializer(viewType, {
       async deserializeWebviewPanel(panel, state: unknown) {
         // VS Code restores a page only when its tab is shown, which may be after a newer result.

@@ -28,7 +28,7 @@ export type ToPage =
   | { readonly type: 'simulation'; readonly scenario: unknown }
   | { readonly type: ResultType; readonly shown: unknown }
   /** Without `run`, the page removes the status that it shows. */
-  | { readonly type: 'run-status'; readonly run?: RunStatus };
+  | { readonly type: 'run-status'; readonly run?: RunStatus; readonly hasChat?: boolean };
 
 /** A race or drill that is running, or that has ended without a result for its page. */
 export interface RunStatus {
@@ -56,7 +56,7 @@ export function isVerdictRequest(value: unknown): value is VerdictRequest {
   return value.type === 'verify-against' || (value.type === 'open-reason' && isOpenPlace({ ...value, type: 'open-place' }));
 }
 
-export type RunRequest = { readonly type: 'cancel-run' | 'show-output' } | VerdictRequest;
+export type RunRequest = { readonly type: 'cancel-run' | 'show-output' | 'ask-assistant' } | VerdictRequest;
 
 /** What is shown is a `ShownInvestigation`, a `ShownRace` or a `ShownDrill`. */
 export type ResultType = 'investigation' | 'race' | 'drill';

@@ -1,5 +1,5 @@
 /** What the pages of a diagnosis, a race and a drill do alike: they show a result that the extension sends, and keep it over a reload. */
-import { render } from 'lit';
+import { html, render, type TemplateResult } from 'lit';
 import { type Line, openLine } from './host';
 import type { ResultType, RunStatus } from './messages';
 import { runNotice, runPage } from './run-status';
@@ -7,7 +7,8 @@ import { runNotice, runPage } from './run-status';
 interface ResultPage<Shown> {
   readonly type: ResultType;
   isShown(value: unknown): value is Shown;
-  view(shown: Shown, ask: Line['say'], isRunning: boolean): unknown;
+  /** `assistantButton` is undefined in an editor without a chat. */
+  view(shown: Shown, ask: Line['say'], isRunning: boolean, assistantButton: TemplateResult | undefined): unknown;
   /** The result of a run can arrive while the user types elsewhere. */
   readonly arrivesUnasked: boolean;
 }
@@ -16,15 +17,21 @@ export function runResultPage<Shown>(root: HTMLElement, { type, isShown, view, a
   let shown: Shown | undefined;
   /** The status is not kept, because a reload of the window ends the run. */
   let run: RunStatus | undefined;
+  let hasChat = false;
+  const assistantButton = html`<vscode-button secondary @click=${() => line.say({ type: 'ask-assistant' })}>Investigate with the assistant</vscode-button>`;
 
   function draw(): void {
     const status = run && (shown ? runNotice : runPage)(run, line.say);
-    render([status, shown && view(shown, line.say, run !== undefined && run.state !== 'ended')], root);
+    render(
+      [status, shown && view(shown, line.say, run !== undefined && run.state !== 'ended', hasChat ? assistantButton : undefined)],
+      root,
+    );
   }
 
   const line: Line = openLine((message) => {
     if (message.type === 'run-status') {
       run = message.run;
+      hasChat = message.hasChat === true;
       draw();
       if (run?.verification) window.scrollTo(0, 0);
       return;

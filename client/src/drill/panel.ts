@@ -3,6 +3,7 @@ import { commands, type ExtensionContext, Uri } from 'vscode';
 import type { BaseLanguageClient } from 'vscode-languageclient';
 import { explainCommand } from '../../../core/workspace/protocol';
 import { isDrillRequest, isShownDrill, type ShownDrill } from '../../webview/drill/messages';
+import { subjectsOfDrill } from '../chat/subjects';
 import { chooseFix } from '../fixes';
 import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import type { RunAgain } from '../lab/presenter';
@@ -17,6 +18,7 @@ export function createDrillPanel(context: ExtensionContext, client: BaseLanguage
     tool: 'drill',
     title: () => tools.drill.tab,
     isShown: isShownDrill,
+    subjectsOf: subjectsOfDrill,
     async receive(message, shown, column) {
       if (!isDrillRequest(message)) return;
       const { name, from, isExplored = false } = shown.picture;

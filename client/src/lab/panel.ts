@@ -28,7 +28,11 @@ export interface RunPanel<Shown> extends Pick<ResultPanel<Shown>, 'update'> {
 
 export function createRunPanel<Shown>(
   context: ExtensionContext,
-  { tool, title, ...page }: Pick<ResultPage<Shown>, 'isShown' | 'receive'> & { readonly tool: ToolName; title(shown: Shown): string },
+  {
+    tool,
+    title,
+    ...page
+  }: Pick<ResultPage<Shown>, 'isShown' | 'receive' | 'subjectsOf'> & { readonly tool: ToolName; title(shown: Shown): string },
 ): RunPanel<Shown> {
   /** The runs that have not ended, oldest first. The page shows the status of the first. */
   const runs: { status: RunStatus; hasShownResult: boolean; readonly cancel: () => void }[] = [];

@@ -2,6 +2,7 @@
 import { commands, type ExtensionContext, Uri } from 'vscode';
 import { designCommand, explainCommand } from '../../../core/workspace/protocol';
 import { isRaceRequest, isShownRace, type ShownRace } from '../../webview/race/messages';
+import { subjectsOfRace } from '../chat/subjects';
 import { createRunPanel, type RunPanel, verifyCommand } from '../lab/panel';
 import { saveLabFile } from '../lab/save';
 import { tools } from '../lab/tools';
@@ -17,6 +18,7 @@ export function createRacePanel(context: ExtensionContext, runAgain: (shown: Sho
     tool: 'race',
     title: ({ isTwoNodes }) => tools[isTwoNodes ? 'twoNodes' : 'race'].tab,
     isShown: isShownRace,
+    subjectsOf: subjectsOfRace,
     async receive(message, shown, column) {
       if (!isRaceRequest(message)) return;
       const root = Uri.parse(shown.root, true);

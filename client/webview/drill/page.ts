@@ -34,7 +34,12 @@ export function runDrill(root: HTMLElement): void {
 }
 
 /** `core/picture` escapes every text of the drill. */
-function pageView({ picture, item, outdated }: ShownDrill, ask: (request: DrillRequest) => void, isRunning: boolean): TemplateResult {
+function pageView(
+  { picture, item, outdated }: ShownDrill,
+  ask: (request: DrillRequest) => void,
+  isRunning: boolean,
+  assistantButton: TemplateResult | undefined,
+): TemplateResult {
   const follow = ({ target }: Event): void => {
     const request: unknown = JSON.parse((target instanceof HTMLElement && target.dataset.request) || 'null');
     if (isDrillRequest(request)) ask(request);
@@ -46,6 +51,7 @@ function pageView({ picture, item, outdated }: ShownDrill, ask: (request: DrillR
   const buttons = [
     ...(cause ? [html`<vscode-button @click=${() => ask(fixing(cause))}>Apply the fix…</vscode-button>`] : []),
     ...(picture.status === 'failed' && item !== '' ? [verifyButton(ask, isRunning)] : []),
+    ...(picture.failures.length > 0 && assistantButton ? [assistantButton] : []),
     ...(canExplore ? [html`<vscode-button @click=${() => ask({ type: 'explore' })}>Explore the application</vscode-button>`] : []),
     ...(item === ''
       ? []

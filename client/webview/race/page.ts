@@ -10,6 +10,7 @@ import { type Failure, isShownRace, type Outcome, type RaceRequest, type ShownRa
 
 interface Page extends ShownRace {
   readonly isRunning: boolean;
+  readonly assistantButton: TemplateResult | undefined;
   ask(request: RaceRequest): void;
 }
 
@@ -17,7 +18,7 @@ export function runRace(root: HTMLElement): void {
   runResultPage(root, {
     type: 'race',
     isShown: isShownRace,
-    view: (shown, ask, isRunning) => pageView({ ...shown, ask, isRunning }),
+    view: (shown, ask, isRunning, assistantButton) => pageView({ ...shown, ask, isRunning, assistantButton }),
     arrivesUnasked: true,
   });
 }
@@ -80,6 +81,7 @@ function failureView(page: Page, failure: Failure): TemplateResult {
       <div class="actions">
         ${canFix ? html`<vscode-button ?secondary=${page.fix !== undefined} @click=${() => ask({ type: 'find-fix' })}>Find a fix</vscode-button>` : nothing}
         ${canVerify ? verifyButton(ask, page.isRunning) : nothing}
+        ${page.assistantButton}
         ${canSave ? html`<vscode-button secondary @click=${() => ask({ type: 'save-race' })}>Save as a race file</vscode-button>` : nothing}
         ${store?.design ? html`<vscode-button secondary @click=${() => ask({ type: 'design-store' })}>Design this…</vscode-button>` : nothing}
         <vscode-button ?secondary=${canFix} @click=${() => ask({ type: 'run-race' })}>Run again</vscode-button>

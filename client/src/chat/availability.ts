@@ -1,0 +1,24 @@
+/** Whether the editor has a chat. Some editors that run VS Code's extensions have none, and users can turn it off. */
+import { commands, Disposable, EventEmitter, workspace } from 'vscode';
+
+export const openChatCommand = 'workbench.action.chat.open';
+const disablingSetting = 'chat.disableAIFeatures';
+
+let hasCommand = false;
+const changed = new EventEmitter<void>();
+
+export const onDidChangeChat = changed.event;
+
+export const hasChat = (): boolean => hasCommand && workspace.getConfiguration().get(disablingSetting) !== true;
+
+export function watchChat(): Disposable {
+  async function refresh(): Promise<void> {
+    hasCommand = (await commands.getCommands(true)).includes(openChatCommand);
+    changed.fire();
+  }
+  void refresh();
+  return Disposable.from(
+    changed,
+    workspace.onDidChangeConfiguration((change) => change.affectsConfiguration(disablingSetting) && refresh()),
+  );
+}

@@ -1,0 +1,73 @@
+/** *Investigate with the assistant*, and the command that copies the same prompt. Neither sends or runs anything. */
+import {
+  CodeAction,
+  CodeActionKind,
+  commands,
+  type Diagnostic,
+  DiagnosticSeverity,
+  Disposable,
+  env,
+  languages,
+  type Uri,
+  window,
+} from 'vscode';
+import { hasChat, openChatCommand, watchChat } from './availability';
+import { promptFor } from './prompt';
+import { ruleOf, type Subject, subjectOfDiagnostic } from './subjects';
+
+const investigateCommand = '_netsplit.investigateInChat';
+
+/** One function for each panel. It returns the page's failures while the panel is active. */
+export const pageSubjects = new Set<() => readonly Subject[]>();
+
+export function registerChat(): Disposable {
+  return Disposable.from(
+    watchChat(),
+    commands.registerCommand(investigateCommand, openInChat),
+    commands.registerCommand('netsplit.copyPrompt', copyPrompt),
+  );
+}
+
+export async function openInChat(subjects: readonly Subject[]): Promise<void> {
+  // Without `isPartialQuery`, VS Code would send it.
+  await commands.executeCommand(openChatCommand, { query: await promptFor(subjects), isPartialQuery: true });
+}
+
+const isFinding = ({ source, code }: Diagnostic): boolean => source?.split(' ')[0] === 'netsplit' && code !== undefined;
+
+/** One entry of the light bulb, for all of Netsplit's errors and warnings among `diagnostics`. */
+export function investigateActions(uri: Uri, diagnostics: readonly Diagnostic[]): readonly CodeAction[] {
+  const findings = diagnostics.filter(
+    (each) => isFinding(each) && each.severity <= DiagnosticSeverity.Warning && !ruleOf(each).endsWith('-suppression'),
+  );
+  if (findings.length === 0 || !hasChat()) return [];
+  const action = new CodeAction('Investigate with the assistant', CodeActionKind.QuickFix);
+  action.diagnostics = findings;
+  action.command = {
+    title: action.title,
+    command: investigateCommand,
+    arguments: [findings.map((each) => subjectOfDiagnostic(uri, each))],
+  };
+  return [action];
+}
+
+async function copyPrompt(): Promise<void> {
+  const onPage = [...pageSubjects].flatMap((subjectsOf) => subjectsOf());
+  const subjects = onPage.length > 0 ? onPage : subjectsAtCursor();
+  await env.clipboard.writeText(await promptFor(subjects));
+  void window.showInformationMessage(
+    subjects[0]
+      ? `Copied the prompt for ${subjects[0].rule}.`
+      : 'Copied the prompt without a finding. Paste it into your assistant, and add the symptom.',
+  );
+}
+
+function subjectsAtCursor(): readonly Subject[] {
+  if (!window.activeTextEditor) return [];
+  const { document, selection } = window.activeTextEditor;
+  return languages
+    .getDiagnostics(document.uri)
+    .filter((each) => isFinding(each) && each.range.start.line <= selection.end.line && each.range.end.line >= selection.start.line)
+    .sort((a, b) => a.severity - b.severity)
+    .map((each) => subjectOfDiagnostic(document.uri, each));
+}

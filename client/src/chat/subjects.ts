@@ -1,0 +1,73 @@
+/** A diagnostic, or the failure on a page, as the subject of an investigation. */
+import { type Diagnostic, Uri } from 'vscode';
+import { errorsFirst } from '../../../core/picture/page';
+import type { Place } from '../../../core/picture/types';
+import { callName } from '../../../core/text/race-calls';
+import type { ShownDrill } from '../../webview/drill/messages';
+import type { ShownRace } from '../../webview/race/messages';
+
+/** One line of evidence. `line` counts from 1. */
+export interface Evidence {
+  readonly text: string;
+  readonly place?: { readonly uri: Uri; readonly line: number };
+}
+
+export interface Subject {
+  readonly rule: string;
+  /** True if a run showed it; a finding of `check` is only a suspicion. */
+  readonly isReproduced: boolean;
+  /** The finding itself comes first. */
+  readonly evidence: readonly Evidence[];
+}
+
+export const ruleOf = ({ code }: Diagnostic): string => String(typeof code === 'object' ? code.value : code);
+
+export function subjectOfDiagnostic(uri: Uri, diagnostic: Diagnostic): Subject {
+  const { message, range, source, relatedInformation = [] } = diagnostic;
+  const rule = ruleOf(diagnostic);
+  const evidence = [{ message: `[${rule}] ${message}`, location: { uri, range } }, ...relatedInformation].map(({ message, location }) => ({
+    text: message,
+    place: { uri: location.uri, line: location.range.start.line + 1 },
+  }));
+  return { rule, isReproduced: source !== 'netsplit', evidence };
+}
+
+const evidenceIn =
+  (root: string) =>
+  (text: string, { path, line = 1 }: Partial<Place> = {}): Evidence =>
+    path === undefined ? { text } : { text, place: { uri: Uri.joinPath(Uri.parse(root, true), path), line } };
+
+export function subjectsOfRace({ root, scenario, failure, isTwoNodes }: ShownRace): readonly Subject[] {
+  if (!failure) return [];
+  const at = evidenceIn(root);
+  const { rule, message, calls, steps, isRetry, store, differences, confirms = [], sameCause = [] } = failure;
+  const evidence = [
+    at(`[${rule}] ${message}`, failure),
+    at(`${isTwoNodes ? 'Test on two nodes' : 'Race'}: ${scenario.name}`, scenario),
+    ...(isTwoNodes ? [] : (['a', 'b'] as const).map((side) => at(`${callName(side, isRetry)}: ${calls[side]}`))),
+    ...(store ? [at(`Store: ${store.name}`, store.declared)] : []),
+    ...steps.map((step, index) =>
+      at(`${index + 1}. ${isTwoNodes ? `node ${step.node}` : callName(step.side, isRetry)}: ${step.label}`, step),
+    ),
+    ...differences.map((text) => at(text)),
+    ...confirms.map((finding) => at(`Confirms ${finding.rule}`, finding)),
+    ...sameCause.map((place) => at('The same cause fails here', place)),
+  ];
+  return [{ rule, isReproduced: true, evidence }];
+}
+
+export function subjectsOfDrill({ root, picture }: ShownDrill): readonly Subject[] {
+  const at = evidenceIn(root);
+  const deploy = picture.from === undefined ? '' : `, deployed from ${picture.from}`;
+  return errorsFirst(picture).map(({ rule, message, place, scenario, steps, details, possibleCauses = [] }) => ({
+    rule,
+    isReproduced: true,
+    evidence: [
+      at(`[${rule}] ${message}`, place),
+      at(`Drill: ${picture.name}; scenario ${scenario} on ${picture.nodes} nodes${deploy}`, picture.place),
+      ...possibleCauses.map((cause) => at(`Possible cause: [${cause.rule}] ${cause.message}`, cause.place)),
+      ...steps.map((step) => at(`${(step.at / 1000).toFixed(1)} s ${step.node ? `${step.node}: ` : ''}${step.text}`, step.place)),
+      ...details.map((text) => at(text)),
+    ],
+  }));
+}
