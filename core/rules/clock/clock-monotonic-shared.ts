@@ -30,7 +30,7 @@ export default {
         const elsewhere = !contains(sink.call.range, value.range);
         yield {
           range: value.range,
-          // Only its name says that such a receiver is a store.
+          // The called module is unknown, so only names suggest that this is a store.
           ...(sink.call.module === undefined && { severity: 'warning' as const }),
           ...(/broadcast/.test(sink.what) && !deadline && { severity: 'info' as const, strict: true }),
           message: `Monotonic time ${sink.what}: it is meaningless on another node or after a restart. ${advice}`,
@@ -45,7 +45,7 @@ export default {
   },
 } satisfies Rule;
 
-/** `now + ttl`: who gets it compares it with a clock of its own. */
+/** Whether the value is a sum such as `now + ttl`, which the receiver will compare with its own clock. */
 function isDeadline(file: FileFacts, e: Expr): boolean {
   const value = definitionOf(file, e);
   return value.kind === 'binary' && value.operator === '+';

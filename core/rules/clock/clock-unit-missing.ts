@@ -27,7 +27,7 @@ export default {
   *check(file) {
     for (const e of file.exprs) {
       if (e.kind !== 'binary') continue;
-      // `now + 15` and `now - started > 5_000`.
+      // Match both `now + 15` and `now - started > 5_000`.
       const clockIn = e.operator === '+' ? nativeClock : /^[<>]=?$/.test(e.operator) ? elapsed : undefined;
       const clock = clockIn?.(file, e.left) ?? clockIn?.(file, e.right);
       const duration = clock && (shortDuration(file, e.right) ?? shortDuration(file, e.left));
@@ -56,7 +56,7 @@ function nativeClock(file: FileFacts, e: Expr): Call | undefined {
 
 const tenMilliseconds = 10_000_000;
 
-/** A number that cannot be meant in nanoseconds. */
+/** Returns the numeric value of `e` if it is too small to be meant as nanoseconds. */
 function shortDuration(file: FileFacts, e: Expr): number | undefined {
   const value = numberOf(file, e) ?? 0;
   return value > 1 && value < tenMilliseconds ? value : undefined;

@@ -53,17 +53,17 @@ export default {
   },
 } satisfies Rule;
 
-/** Functions that choose between two copies of one thing. */
+/** Matches the names of functions that resolve a conflict between two copies. */
 const choosing = /(?:^|_)(?:merge|resolve)(?:_|[?!]|$)/;
 
-/** The function that chooses, when the expression stands in one. */
+/** Returns the `Map.merge` callback or the merge/resolve function clause that contains `e`. */
 function scopeOf(file: FileFacts, e: Expr): Expr | undefined {
   for (const [by, fn] of stepsUpFrom(file, e)) if (fn.kind === 'fn' && calledName(by) === 'Map.merge') return fn;
   const clause = functionClauseOf(file, e);
   return clause && choosing.test(clause.def.name) ? clause.clause : undefined;
 }
 
-/** The part that is compared, when it is the same one of two parameters of the function that chooses. */
+/** Returns the compared field or tuple element, if the operands are the same part of two different parameters of `scope`. */
 function comparedPart(file: FileFacts, { left, right }: Operation, scope: Expr): Step | undefined {
   const [a, b] = [parameterPart(file, left), parameterPart(file, right)];
   if (a?.of !== scope || b?.of !== scope || a.index === b.index || JSON.stringify(a.path) !== JSON.stringify(b.path)) return undefined;
@@ -71,7 +71,7 @@ function comparedPart(file: FileFacts, { left, right }: Operation, scope: Expr):
 }
 
 interface ParameterPart {
-  /** The clause of a function, or the anonymous function. */
+  /** The function clause or anonymous function that declares the parameter. */
   readonly of: Expr;
   readonly index: number;
   readonly path: Path;
@@ -87,7 +87,7 @@ function parameterPart(file: FileFacts, e: Expr): ParameterPart | undefined {
 
 const knownWrites = onceFor((_: ModuleDef) => new Map<string, readonly Expr[]>());
 
-/** Where the module sets a field or a place of a tuple from the wall clock; nowhere if it keeps a hybrid logical clock there. */
+/** Returns the wall-clock values that the module writes to a field or tuple element. Empty if any write there is a hybrid logical clock. */
 function wallWrites(file: FileFacts, module: ModuleDef, part: Step): readonly Expr[] {
   const key = JSON.stringify(part);
   const known = knownWrites(module).get(key);
@@ -113,7 +113,9 @@ function copiesIn(file: FileFacts, { left, right }: Operation) {
   return received && stored && !alsoStored ? [received, stored] : undefined;
 }
 
-/** Messages to other nodes that carry a value. A heartbeat has only its sender and a time, and overwrites nobody's write. */
+/**
+ * Returns the messages to other nodes that carry data. Excludes heartbeats, which hold only a sender and a time, and so overwrite nothing.
+ */
 const sentWritesIn = onceFor((file: FileFacts): readonly Expr[] => {
   const isValue = (e: Expr): boolean => e.kind !== 'atom' && !comesOnlyFrom(file, e, 'clock', 'this-node', 'self');
   return sinksIn(file).flatMap(({ data, what }) =>
@@ -130,10 +132,10 @@ const stamps: Flow<Expr> = {
   },
 };
 
-/** `max(now, previous + 1)` */
+/** Whether `e` looks like a hybrid logical clock update, such as `max(now, previous + 1)`. */
 const isHybrid = (e: Expr): boolean => e.kind === 'call' && e.name === 'max';
 
-/** An earlier comparison of another part of the two copies, such as a version: the time only breaks its ties. */
+/** Finds an earlier comparison of another part of the two copies, such as a version. The timestamp is then only a tie-breaker. */
 function counterIn(file: FileFacts, scope: Expr, byTime: Expr): Related | undefined {
   const earlier = comparisonsIn(file, scope).filter(({ expr }) => expr.range.end <= byTime.range.start);
   const other = earlier.find((comparison) => comparedPart(file, comparison, scope) ?? copiesIn(file, comparison));

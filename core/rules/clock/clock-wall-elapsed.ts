@@ -14,7 +14,7 @@ import { purposeOf } from './analysis/purposes';
 import { timeCheckAt } from './analysis/time-checks';
 import { elapsedSuggestions, useMonotonicTime } from './edits/elapsed';
 
-/** A public function that only reads the clock: the difference may be taken in another file. */
+/** Matches a public function that only reads the clock. Its results may be subtracted in another file. */
 const handsOutTime = /\bdef \w+(?:\(\))?,? do:?\s+[\w.:]*(?:time|timestamp|now)\b/;
 
 export default {
@@ -60,7 +60,7 @@ const keptMessage =
 const timeOfDayMessage =
   'Elapsed time measured with `Time`: it has no date, so the difference is negative across midnight. Use `System.monotonic_time/1`.';
 
-/** `first + div(second - first, 2)` is a time of the wall clock again. */
+/** Whether the difference is part of `first + div(second - first, 2)`, which yields a timestamp, not an elapsed time. */
 function isMidpoint(file: FileFacts, { expr, right: first }: Operation): boolean {
   const part = parentOf(file, expr);
   const sum = part && parentOf(file, part);
@@ -74,12 +74,12 @@ function isZoneOffset(file: FileFacts, { left, right }: Operation): boolean {
   return isLocal(left) !== isLocal(right);
 }
 
-/** Whether both ends are read here: a date that is stored may be one of them by default only. */
+/** Whether both operands always come from a clock call. Excludes a stored date that only defaults to the current time. */
 function readsClocks(file: FileFacts, { left, right }: Operation): boolean {
   return [left, right].every((end) => comesOnlyFrom(file, end, 'clock'));
 }
 
-/** Wrong every night, and not only when the clock is set. */
+/** Whether the difference uses `Time`, which goes wrong every midnight and not only on a clock step. */
 const isTimeOfDay = ({ expr }: Operation): boolean => expr.kind === 'call' && expr.module === 'Time';
 
 function messageFor(file: FileFacts, difference: Operation): string {
@@ -87,7 +87,7 @@ function messageFor(file: FileFacts, difference: Operation): string {
   return [difference.left, difference.right].some((side) => isKept(file, side)) ? keptMessage : message;
 }
 
-/** Whether the reading is also stored, sent or shown as the date that it is. */
+/** Whether the reading is also used as a date, that is, for anything other than time arithmetic or logging. */
 function isKept(file: FileFacts, side: Expr): boolean {
   const isMeasuring = (by: Expr) =>
     by.kind === 'binary' || comparisonsIn(file, by).length > 0 || (by.kind === 'call' && doesAny(by, 'subtracts time', 'shifts time'));
@@ -98,7 +98,7 @@ function isKept(file: FileFacts, side: Expr): boolean {
 const sharedMessage =
   'Elapsed time measured with the wall clock: callers subtract these readings, so a clock step makes the result wrong. Use `System.monotonic_time/1`.';
 
-/** Public functions that only read the wall clock, where another module of the project measures with them. */
+/** Reports public functions that only read the wall clock, if another file measures elapsed time with them. */
 function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
   if (!context.project) return;
   for (const def of functionsIn(file)) {
@@ -115,7 +115,7 @@ function* sharedHelpers(file: FileFacts, context: Context): Iterable<Finding> {
   }
 }
 
-/** The differences of two results of one function. */
+/** Finds subtractions whose operands both come from the same zero-arity function, such as `Clock.now()`. */
 function measurementsIn(file: FileFacts) {
   return differencesIn(file).flatMap(({ expr, left, right }) => {
     const origins = [...originsOf(file, left), ...originsOf(file, right)];

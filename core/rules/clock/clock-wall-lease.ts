@@ -61,7 +61,7 @@ export default {
         continue;
       }
 
-      // Only names tell a longer margin from the duration of the lease, and a duration from a deadline.
+      // Only its name distinguishes a long skew margin from the lease duration, or a duration from a deadline.
       const namesMargin = [...dependenciesOf(file, expr)].some((e) => 'name' in e && hasWord(e.name, /^(?:skew|drift)$/));
       const margin = marginIn(file, expr);
       yield {
@@ -107,7 +107,10 @@ function needsWallClock(file: FileFacts, { expr, trace }: TimeCheck, project: Pr
   return isStoredByProject(file, expr, [...trace.fields.keys()], project);
 }
 
-/** A lease kept in a database is compared with the clock of the database's clients: another matter, and often the only clock there is. */
+/**
+ * Finds the query that stores or loads the lease. Such leases are not reported: the database clients' wall clock is often the only clock
+ * available.
+ */
 function queryOf(file: FileFacts, { time, trace }: TimeCheck, project: ProjectFacts | undefined): Place | undefined {
   const queries = [...file.calls].flatMap(([name, calls]) => (ectoFunctions.test(name) ? calls : []));
   if (queries.length === 0) return undefined;

@@ -28,7 +28,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the value is made from the element of a loop or, if asked, from a node that comes up. */
+/** Whether the value depends on a loop variable or, if `events` is set, on the node in a `:nodeup` message. */
 function comesOneByOne(file: FileFacts, value: Expr, events: boolean): boolean {
   const bindings = [...dependenciesOf(file, value)].flatMap((e) => bindingOf(file, e) ?? []);
   const isAdded = ({ source, at }: Binding): boolean => source.from === 'parameter' && tagOf(parentOf(file, at)) === 'nodeup';

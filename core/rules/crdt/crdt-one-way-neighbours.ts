@@ -30,10 +30,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Stands for a replica that is not known, which may be any. */
+/** Wildcard id for an unknown replica. */
 const any = '?';
 
-/** Who has whom among its neighbours, as `from to`. */
+/** Returns a `"from to"` string for each replica `from` that has `to` as a neighbour. */
 function pairsIn(file: FileFacts, all: readonly Neighbours[]): ReadonlySet<string> {
   const pairs = new Set<string>();
   for (const { crdt, neighbours } of all) {
@@ -44,7 +44,7 @@ function pairsIn(file: FileFacts, all: readonly Neighbours[]): ReadonlySet<strin
   return pairs;
 }
 
-/** The local neighbours that do not have this replica among theirs. */
+/** Returns the local neighbours that do not list this replica as a neighbour in return. */
 function missingMirrors(file: FileFacts, pairs: ReadonlySet<string>, { crdt, neighbours }: Neighbours): readonly Expr[] {
   const self = localReplica(file, crdt);
   if (self === undefined || !neighbours) return [];

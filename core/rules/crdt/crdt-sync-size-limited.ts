@@ -33,7 +33,7 @@ function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Findi
   const message =
     'DeltaCrdt data loss: when replicas differ in more than `max_sync_size` keys (default 200), both delete the excess keys. Set `max_sync_size: :infinite`.';
   const options = definitionOf(file, given);
-  // Only the type is given.
+  // The only argument is the CRDT module, with no options.
   if (options.kind === 'alias') {
     const edit = start.kind === 'call' && spliceArguments(file, start, 1, 0, [setting]);
     return { range, message, suggestions: () => (edit ? suggestFix(title, edit) : []) };
@@ -42,7 +42,8 @@ function limited(file: FileFacts, start: Expr, range: Range, given: Expr): Findi
   const size = keywordPair(options, 'max_sync_size')?.value;
   if (size && size.kind !== 'integer') return undefined;
   const edit = size ? replace(size.range, ':infinite') : (appendItem(file, options, setting) ?? replace(options.range, `[${setting}]`));
-  // Options behind a name may have other users, and a long line needs the layout of a suggestion.
+  // Use a suggestion instead of a fix if the edit appends to options defined elsewhere, which may be shared, or if the line would need
+  // wrapping.
   const isFix = (size || options === given) && !makesLineTooLong(file.text, [edit]);
   return { range, message, ...(isFix ? { fix: { title, edits: [edit] } } : { suggestions: () => suggestFix(title, edit) }) };
 }

@@ -39,7 +39,7 @@ export default {
 const jobs = searchFor(/Oban/, (_, { calls, arity }) => /^Oban\.insert!?$/.test(calls) && arity === 1);
 const rows = searchFor(/[Rr]epo/, (_, { calls }) => /(?:^|\.)\w*Repo\.insert(?:_or_update)?!?$|^repo\.insert/.test(calls));
 
-/** The calls that insert a job, themselves or through a function of the project. */
+/** Returns the calls that insert a job, directly or through a function of the project. */
 function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
   const places = new Set(callSitesIn(file, body).flatMap((site) => (jobs(code, site, 2) ? [placeOf(site).range.end] : [])));
   if (places.size === 0) return [];
@@ -47,16 +47,16 @@ function jobsIn(code: Code, file: FileFacts, body: Expr): readonly Call[] {
   return found.filter((call) => !found.some((other) => other !== call && contains(call.range, other.range)));
 }
 
-/** The call that has inserted the row which the job is about, in the same function. */
+/** Returns an earlier call in the same function that inserts a row on which the job's arguments depend. */
 function insertedBefore(code: Code, file: FileFacts, job: Call): Call | undefined {
   const calls = [...dependenciesOf(file, job)].filter((e) => e.kind === 'call');
   return calls.find((call) => precedes(file, call, job) && findIn(rows, code, file, call, 2));
 }
 
-/** Whether the code runs in a transaction here, or in that of a caller. */
+/** Whether the call may run in a transaction opened by this function or by a caller. */
 function isInTransaction(code: Code, file: FileFacts, call: Call): boolean {
   const def = functionClauseOf(file, call)?.def;
-  // Whoever was handed the function may call it anywhere.
+  // A captured function may be called anywhere, including in a transaction.
   if (def && capturesOf(file, def).length > 0) return true;
   return callSitesIn(file, call).some((site) => isRunBy(code, site, 'transaction'));
 }

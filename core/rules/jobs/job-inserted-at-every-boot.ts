@@ -33,7 +33,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether it is a job of a worker of the project, and neither says `unique:`. */
+/** Whether `job` is a `new` call on one of the project's workers, with no `unique:` option in effect. */
 function mayBeThereTwice(job: Expr, { code }: ProjectFacts): boolean {
   if (job.kind !== 'call' || job.name !== 'new' || job.module === undefined) return false;
   const [, options] = job.args;
@@ -44,7 +44,10 @@ function mayBeThereTwice(job: Expr, { code }: ProjectFacts): boolean {
   return code.gatherAt(job.module, workersIn).some(({ name, isUnique }) => name === job.module && (isDisabled || !isUnique));
 }
 
-/** An application, a supervisor, or a process that is a child of one, and not of one that runs it on a single node. */
+/**
+ * Whether the module starts on every node: it is an application, a supervisor, or a child that is neither a singleton nor started under a
+ * runtime condition.
+ */
 function runsOnEachNode({ module, behaviour }: Summary, project: ProjectFacts): boolean {
   if (behaviour === 'Application' || behaviour === 'Supervisor') return true;
   const places = project.children.get(module) ?? [];

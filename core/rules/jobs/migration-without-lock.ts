@@ -49,7 +49,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The last migration that turns the lock off: of those before it most have run everywhere. */
+/** Returns the newest migration that disables the lock. Older ones have probably been run everywhere already. */
 function newestWithoutLock(file: FileFacts, run: Call | undefined, project: ProjectFacts): Place | undefined {
   const { code } = project;
   const unlocked = code.filesWith(['@disable_migration_lock true']);
@@ -58,7 +58,7 @@ function newestWithoutLock(file: FileFacts, run: Call | undefined, project: Proj
   return first && { path: first.path, range: first.places.name };
 }
 
-/** What shows that every instance migrates when it starts. */
+/** Finds evidence that every instance runs migrations at startup. */
 function startOf(file: FileFacts, run: Call, context: Context): Related | undefined {
   const { project } = context;
   const callback = startCallbackOf(file, run, context);

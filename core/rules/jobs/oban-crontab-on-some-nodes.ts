@@ -38,15 +38,15 @@ export default {
   },
 } satisfies Rule;
 
-/** What one kind of node tells an instance of Oban, a value for each call of `config`, the last one first. */
+/** The options of one Oban instance for one node role: one value per `config` call, the last call first. */
 type Oban = readonly Value[];
 
-/** Entries that this kind of node has and the other, which may lead too, has not. */
+/** Returns the cron entries of `oban` that `other` lacks, if `other` can become the leader. */
 function missingFrom(oban: Oban, other: Oban | undefined, isSetElsewhere: () => boolean): readonly Value[] {
   const crontab = crontabOf(oban) ?? [];
   if (!other || crontab.length === 0 || !mayLead(other) || sameQueues(oban, other)) return [];
   const theirs = crontabOf(other);
-  // Plugins of another file remain where this one sets none.
+  // If this file sets no plugins, those from another config file still apply.
   if (!theirs && !other.some((options) => lookUp(options, 'plugins')) && isSetElsewhere()) return [];
   return crontab.filter((entry) => !theirs?.some((theirEntry) => theirEntry.expr === entry.expr || same(theirEntry, entry)));
 }
@@ -69,7 +69,7 @@ function sameQueues(a: Oban, b: Oban): boolean {
   return left === right || (left !== undefined && right !== undefined && same(left, right));
 }
 
-/** Whether two values are written alike. */
+/** Whether two config values are structurally equal. */
 function same(a: Value, b: Value): boolean {
   if (a.kind === 'list' || a.kind === 'tuple') {
     return b.kind === a.kind && a.items.length === b.items.length && a.items.every((item, i) => same(item, b.items[i] as Value));
@@ -85,10 +85,10 @@ function isSetElsewhere(file: FileFacts, project: ProjectFacts | undefined, name
   return settings?.some(hasCrontab) ?? true;
 }
 
-/** The whole configuration is read once for each: more are not looked at. */
+/** The maximum number of conditions examined, since each one evaluates the whole config again. */
 const roleLimit = 20;
 
-/** For every variable of the system that branches depend on: what they come to, for each kind of node. */
+/** For each condition on an environment variable, returns its alternatives. Each represents a node role by the branches that it takes. */
 function rolesIn(file: FileFacts): readonly (readonly Taken[])[] {
   const conditions = new Map<string, If[]>();
   const roles: Taken[][] = [];

@@ -37,7 +37,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Signs of a cluster that connect no nodes. */
+/** Matches signs of a cluster that do not imply that the nodes are connected. */
 const onlyNamesNodes = /^(?:-name|RELEASE_DISTRIBUTION=name|\d+ replicas)$/;
 
 function alwaysConnects({ signs, code }: ProjectFacts): boolean {
@@ -45,7 +45,7 @@ function alwaysConnects({ signs, code }: ProjectFacts): boolean {
   return signs.some(({ what }) => !onlyNamesNodes.test(what)) && (starts.length === 0 || starts.includes(true));
 }
 
-/** Whether another notifier may be set, or be the default of the engine. */
+/** Whether a notifier other than Postgres may be in use, either set explicitly or as the engine's default. */
 function hasOtherNotifier(settings: readonly ConfigEntry[]): boolean {
   const [notifiers = [], engines = []] = ['notifier', 'engine'].map((name) =>
     settings.filter(isSetting(name)).map(({ evaluated }) => moduleIn(evaluated)),

@@ -23,7 +23,7 @@ export default {
   triggers: { words: ['plugins', 'queues'], pattern: /\bOban\b/ },
 
   *check(file, { project }) {
-    // Before 2.11 there is no such plugin. What a package configures is for its own development.
+    // Skip Oban before 2.11, which has no Lifeline, and packages, whose config only applies to their own development.
     if (!project || !isProduction(file.path) || compareVersions(versionOf(project, 'oban') ?? '0', '2.11') < 0) return;
     if (coverageOf(project, 'oban') === 'incompatible' || project.package) return;
     const production = project.config.filter(isInProduction);
@@ -63,7 +63,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the application relies on its jobs: several kinds of them, or a unique one, do not come again by the crontab. */
+/** Whether lost jobs matter: several workers, or one unique worker, are not in the crontab, which would enqueue them again. */
 function reliesOn(workers: readonly Worker[], settings: readonly ConfigEntry[]): boolean {
   const named = settings.filter(hasCrontab).flatMap(({ value }) => [...descendants(value)]);
   const lost = workers.filter(({ name }) => !named.some((e) => isAlias(e, name)));
@@ -76,10 +76,10 @@ const mayHaveLifeline = (settings: readonly ConfigEntry[]): boolean =>
   holding(settings.filter(isSetting('lifeline'))).some(({ evaluated }) => !isDisabled(evaluated)) ||
   holding(settings.filter(isSetting('plugins'))).some((list) => pluginsOf(list)?.some(mayRescue) ?? list.value.kind !== 'atom');
 
-/** A plugin of Oban that is not in our table may be Lifeline's successor. */
+/** Whether the plugin may rescue jobs. An unknown `Oban.` plugin counts, as it may be Lifeline's successor. */
 const mayRescue = (plugin: string): boolean => /^Oban\.|Lifeline$/.test(plugin) && !otherPlugins.test(plugin);
 
-/** The setting, if it is one of the atoms on every node. Under a condition it may be for one role only. */
+/** Returns the setting `key` if it is one of `atoms` on every node. A conditional setting alone may apply to only one node role. */
 function alwaysSet(settings: readonly ConfigEntry[], key: string, atoms: readonly string[]): ConfigEntry | undefined {
   const entries = holding(settings.filter(isSetting(key)));
   return entries.every(({ value }) => atoms.some((atom) => isAtom(value, atom))) ? entries.find(isUnconditional) : undefined;
@@ -91,36 +91,42 @@ const isNeverStarted = (project: ProjectFacts): boolean =>
   !project.children.has('Oban') &&
   !project.code.filesWith([/[{(]\s*Oban,|use Oban,|Oban\.(?:start_link|child_spec)/]).some(({ path }) => isProduction(path));
 
-/** The list of Oban's plugins, where it stands in this file and is wholly known. */
+/** Returns the range of Oban's plugin list, if it is in this file and all its plugins are known. */
 function pluginsIn(file: FileFacts, lists: readonly ConfigEntry[], isOban: boolean): Range | undefined {
   const list = lists.find((entry) => entry.path === file.path && !isNone(entry));
   return list?.value.kind === 'list' && pluginsOf(list)?.some((each) => isOban || each.startsWith('Oban.')) ? list.value.range : undefined;
 }
 
-/** Without any plugins, the finding stands where the queues are first set. */
+/** Returns the range of the first `queues:` key if it is in this file. The finding goes there when there are no plugins. */
 function queuesIn(file: FileFacts, settings: readonly ConfigEntry[]): Range | undefined {
   const first = settings.find(isSetting('queues'));
   return first?.path === file.path ? first.keyRange : undefined;
 }
 
-/** The settings that may hold: the last one that stands under no condition but that of the environment, and those after it. */
+/**
+ * Returns the settings that may be in effect: the last unconditional one (a check of the Mix environment does not count as a condition),
+ * and all later ones.
+ */
 const holding = (settings: readonly ConfigEntry[]): readonly ConfigEntry[] =>
   settings.slice(Math.max(settings.map(isUnconditional).lastIndexOf(true), 0));
 
-/** The modules of a list of plugins that is wholly known. */
+/** Returns the modules in a plugin list, or undefined if any is unknown. */
 function pluginsOf({ evaluated: value }: ConfigEntry): readonly string[] | undefined {
   if (value.kind !== 'list' || value.open) return undefined;
   const names = value.items.map(moduleIn);
   return names.every((name) => name !== undefined) ? names : undefined;
 }
 
-/** The repository and prefix. */
+/** Identifies an instance's job table by its repo and prefix. */
 function tableOf(settings: readonly ConfigEntry[]): string {
   const values = ['repo', 'prefix'].map((name) => settings.filter(isSetting(name)).at(-1)?.evaluated);
   return values.map((value) => value && (textOf(value) ?? '?')).join(' ');
 }
 
-/** Code that names Lifeline, or that selects `executing` jobs and updates jobs. If it does only one of these two, it is not certain. */
+/**
+ * Finds code that may rescue jobs. It certainly does if it names Lifeline, or both selects `executing` jobs and updates jobs. Only
+ * selecting or only updating leaves `isCertain` false.
+ */
 function rescuesIn(file: FileFacts): readonly (Place & { readonly isCertain: boolean })[] {
   const { path, exprs } = file;
   if (path.endsWith('.exs') || !isProduction(path)) return [];

@@ -33,7 +33,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Workers whose jobs may take longer, the slowest first. */
+/** Returns the retryable workers whose timeout exceeds `limit` (in ms), the slowest first. */
 function slowerThan({ code }: ProjectFacts, limit: number) {
   return code
     .gather(['Oban', 'def timeout'], workersIn)

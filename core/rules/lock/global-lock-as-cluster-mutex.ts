@@ -32,13 +32,15 @@ export default {
   },
 } satisfies Rule;
 
-/** No nodes are given, or those that are visible. */
+/** Whether the lock is taken on the currently connected nodes, by default or explicitly. */
 function asksAllVisible(file: FileFacts, call: Call): boolean {
   const nodes = call.args[call.name === 'trans' ? 2 : 1];
   return !nodes || mayComeFrom(file, nodes, 'nodes');
 }
 
-/** What runs while the lock is held: the function that it is given, or what follows in the same function. */
+/**
+ * Finds a call site that satisfies `is` and runs under the lock: in the function passed to `trans`, or after `set_lock` in the same clause.
+ */
 function findUnderLock(file: FileFacts, call: Call, is: (site: CallSite) => unknown): CallSite | undefined {
   if (call.name === 'trans') return call.args[1] && callSitesIn(file, definitionOf(file, call.args[1])).find(is);
   const end = functionClauseOf(file, call)?.ids.end ?? 0;

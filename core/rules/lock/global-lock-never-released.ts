@@ -28,7 +28,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether what is done with the lock is done here: in a `case` or `if` on the answer. */
+/** Whether a `case` or `if` tests the call's result directly, so that the locked work is in this function. */
 function decidesHere(file: FileFacts, call: Call): boolean {
   const parent = parentOf(file, call);
   return parent !== undefined && conditionOf(parent) === call;

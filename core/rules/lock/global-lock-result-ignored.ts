@@ -39,7 +39,7 @@ export default {
   },
 } satisfies Rule;
 
-/** What the message adds where a refusal is not noticed; undefined where it is. */
+/** If a failure to acquire the lock is unhandled, returns a suffix for the message (possibly empty). Undefined if it is handled. */
 function unnoticed(file: FileFacts, call: Call): string | undefined {
   if (loggedRefusalOf(file, call)) return ', but the work still runs';
   const refusal = call.name === 'trans' ? 'aborted' : 'false';
@@ -50,7 +50,7 @@ function unnoticed(file: FileFacts, call: Call): string | undefined {
   return ', which no clause matches';
 }
 
-/** The branch for a refused `set_lock`, if it only writes to the log and the code after the branches runs all the same. */
+/** Returns the failure branch of a `set_lock`, if it only logs and the following code runs anyway. */
 function loggedRefusalOf(file: FileFacts, call: Call): Expr | undefined {
   const refused = call.name === 'set_lock' ? notFoundBranches(file, { call, absent: 'false' }) : [];
   const branching = refused[0] && enclosing(file, refused[0], 'if', 'case');

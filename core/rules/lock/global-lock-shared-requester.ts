@@ -40,7 +40,7 @@ export default {
         message:
           'No mutual exclusion: all callers share one requester, so they can all hold this `:global` lock at once. ' +
           'Use `{resource, self()}` as the lock id.',
-        // Of what is no constant, only the name says that callers share it.
+        // For a non-constant requester, only its name suggests that callers share it.
         ...(!comesOnlyFrom(file, requester, 'constant') && { severity: 'warning' }),
         ...(!isHere && { related: [{ message: 'The requester in this lock id is the same for every caller.', range: requester.range }] }),
         ...(fix ? { fix } : { suggestions: () => requesterSuggestions(file, pair, project) }),
@@ -49,9 +49,9 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the lock is held to start a process under a name of the cluster, which only one can have, with a lock or without. */
+/** Whether the lock guards the start of a process under a cluster-wide name, which is unique even without the lock. */
 function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
-  // A task takes no name. It is the standby that a node starts if the name is taken.
+  // Ignore `Task.start_link`: it takes no name, and starts the standby when the name is already taken.
   const calls = work?.kind === 'fn' ? callsBelow(work).filter((e) => e.module !== 'Task' || e.name !== 'start_link') : [];
   const starts = calls.filter((e) => e.name === 'start_link' || (calls.length === 1 && doesAny(e, 'starts child')));
   return starts.length > 0 && starts.every((start) => hasClusterName(file, start));
@@ -59,7 +59,7 @@ function startsSingleton(file: FileFacts, { args: [, work] }: Call): boolean {
 
 function hasClusterName(file: FileFacts, { args }: Call): boolean {
   const last = args.at(-1);
-  // A child is `{module, options}`.
+  // If the last argument is a child spec `{module, options}`, unwrap the options.
   const options = last && (tupleItems(definitionOf(file, last), 2)[1] ?? last);
   const name = options && optionsIn(file, options).get('name');
   return name !== undefined && nameBehind(file, name)?.isConditional === false;

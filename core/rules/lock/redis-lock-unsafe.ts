@@ -18,10 +18,10 @@ export default {
   *check(file, { project }) {
     const commands = redisCommandsIn(file);
     const locks = commands.filter((command) => setsOnce(command) && isLock(file, command));
-    // Beside a lock that is taken properly, a plain `SET` renews it.
+    // If the file acquires a lock with `NX`, assume that a plain `SET` only renews it.
     if (locks.length === 0) yield* takenInTwoSteps(file, commands, project);
     for (const lock of locks) {
-      // What nobody deletes may mark what was done once and for all.
+      // A key that is never deleted may be a permanent "done" marker rather than a lock.
       const deleted = commands.some(
         ({ verb, key }) => verb.startsWith('EVAL') || (/^(?:DEL|UNLINK)$/.test(verb) && isSameKey(file, lock.key, key)),
       );
@@ -79,7 +79,7 @@ function* takenInTwoSteps(file: FileFacts, commands: readonly RedisCommand[], pr
   }
 }
 
-/** Whether names or the key's text say that this is a lock. */
+/** Whether the key, the function or the module is named after a lock or lease. */
 function isLock(file: FileFacts, { key, list }: RedisCommand): boolean {
   const words = [
     ...wordsOf(key),

@@ -29,7 +29,7 @@ export default {
       range: first.range,
       silencedBy: protectionOf(file, first.range, project),
       ...(!first.kept && { severity: 'info' as const }),
-      // Replicas on nodes that are named are their own sign of a cluster.
+      // An explicit list of replica nodes is evidence enough of a cluster.
       ...(tables.some(({ copies }) => copies.some(({ value }) => definitionOf(file, value).kind === 'list')) && { onlyInCluster: false }),
       message: isGrowing
         ? 'Mnesia split-brain: both sides of a partition can write, with no automatic merge. Subscribe to system events, and handle `:inconsistent_database`.'
@@ -55,17 +55,17 @@ const changedTablesIn = (file: FileFacts): readonly string[] =>
 
 interface Replicated {
   readonly range: Range;
-  /** The table is on disk from the start: what is only in memory is mostly a cache, and a copy that is added later may be the only one. */
+  /** Whether the table is created with disk copies. RAM-only tables are mostly caches, and a copy added later may be the only one. */
   readonly kept: boolean;
 }
 
-/** The first replicated table of the project, where it is in this file. */
+/** Returns the project's first replicated table, if it is in this file. */
 function firstReplicated(file: FileFacts, { code }: ProjectFacts): Replicated | undefined {
   const others = code.gather([/:mnesia|Memento/], replicationIn).filter(({ path }) => path !== file.path && roleOf(path) === 'production');
   const earlier = others.filter(({ path }) => path < file.path);
   const [own] = replicationIn(file);
   if (own.created) return earlier.some(({ created }) => created) ? undefined : own.created;
-  // A copy that is added later counts where no table is seen to be replicated, or to be protected, from the start.
+  // Report `add_table_copy` only if no table is created as replicated, or possibly with `majority`.
   if ([own, ...others].some(({ created, mayBeProtected }) => created || mayBeProtected)) return undefined;
   return earlier.some(({ added }) => added) ? undefined : own.added;
 }

@@ -76,7 +76,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Tables in memory need none, and `change_table_copy_type(:schema, …)` writes it while Mnesia runs. */
+/**
+ * Whether the project needs `create_schema` to succeed. RAM tables need no schema on disk, and `change_table_copy_type(:schema, …)` writes
+ * one while Mnesia runs.
+ */
 const needsSchemaOnDisc = (code: Code): boolean =>
   ['disc_copies', 'disc_only_copies'].some(code.names) && code.gather(['change_table_copy_type'], schemaConversionsIn).length === 0;
 

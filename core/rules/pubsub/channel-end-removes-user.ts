@@ -51,15 +51,15 @@ const namesGiven = (call: Call): readonly string[] =>
 /** Fields of `Phoenix.Socket` that differ in each connection. */
 const ofSocket: ReadonlySet<string> = new Set(['channel_pid', 'transport_pid', 'join_ref']);
 
-/** Whether an argument tells this connection from another one of the same user. */
+/** Whether an argument distinguishes this connection from the user's other connections. */
 const isOfConnection = (file: FileFacts, call: Call): boolean =>
   partsGiven(call).some((e) => mayComeFrom(file, e, 'self')) ||
   namesGiven(call).some((name) => ofSocket.has(name) || ofConnection(file).has(name));
 
-/** `assign(socket, :window, Ecto.UUID.generate())`: it is another one in each connection. */
+/** Whether the value may be generated anew for each connection, as in `assign(socket, :window, Ecto.UUID.generate())`. */
 const isMade = ({ kind }: Origin): boolean => kind === 'call' || kind === 'self' || kind === 'reference';
 
-/** The names under which a file assigns to sockets what each connection has for itself. */
+/** Returns the keys of the socket assigns that hold a per-connection value. */
 const ofConnection = onceFor((file: FileFacts): ReadonlySet<string> => {
   const pairs = callsTo(file, ['Phoenix.Socket.assign', '?.assign']).flatMap(({ args: [, key, value] }) =>
     key && value ? { key, value } : pairsOf(key),
@@ -67,10 +67,13 @@ const ofConnection = onceFor((file: FileFacts): ReadonlySet<string> => {
   return new Set(pairs.flatMap(({ key, value }) => (key.kind === 'atom' && originsOf(file, value).some(isMade) ? key.value : [])));
 });
 
-/** Functions between the end of the channel and the removal. */
+/** The maximum call depth followed from `terminate/2` to the removal. */
 const depth = 4;
 
-/** A removal for all processes, or what may lead to one: a function, or the clauses of a server that take a message. */
+/**
+ * Either the location of a removal from shared state, or a callee to search next. With `tag`, the callee is the server clauses that handle
+ * that message.
+ */
 type Lead = Place | (Callee & { readonly tag?: string });
 
 function removalBy(project: ProjectFacts, file: FileFacts, leads: readonly Lead[], hops = depth): Place | undefined {
@@ -95,14 +98,14 @@ function leadsOf(file: FileFacts, call: Call): readonly Lead[] {
   if (isCounted(file, call)) return [];
   if (deletesKey(call) && call.args.length > 1) return [{ path: file.path, range: call.range }];
   if (call.module !== 'GenServer') return [calleeOf(call)];
-  // The server that is named, or whose client function this is.
+  // The server is the module given as the first argument, or else the module that contains this client function.
   const named = call.args[0] && definitionOf(file, call.args[0]);
   const module = named?.kind === 'alias' ? named.name : (call.writtenIn ?? moduleOf(file, call)?.name);
   const tag = tagOf(call.args[1]);
   return tag ? [{ module, name: `handle_${call.name}`, arity: call.name === 'call' ? 3 : 2, tag }] : [];
 }
 
-/** What a server removes without looking at who asks. */
+/** Returns, per function, the removals in `handle_cast` clauses and in `handle_call` clauses that ignore `from`. */
 const serverRemovalsIn = (file: FileFacts) =>
   perFunction(file, ({ name, clauses }) =>
     clauses.flatMap((clause) => {
@@ -117,7 +120,7 @@ const removing = /^(?:(?:Map|MapSet|Keyword|List)\.(?:delete|pop|drop)|(?:Enum|M
 
 const deletesKey = (call: Call): boolean => (call.module === ':ets' && call.name === 'delete') || doesAny(call, 'deletes from store');
 
-/** Where a server removes what it is told to, itself or in a function of its file. */
+/** Finds where a server clause removes a key taken from its message, directly or in a function of the same file. */
 function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefined {
   const isOther = (e: Expr) => e.kind === 'call' && (isCounted(file, e) || !isTold(file, e));
   const calls = exprsRunBy(file, [clause], isOther).filter((e) => e.kind === 'call');
@@ -126,14 +129,14 @@ function removalIn(file: FileFacts, { clause }: FunctionClause): Place | undefin
   return call && { path: file.path, range: call.range };
 }
 
-/** Whether it is made of the message, or of what a function is given that the callback calls. */
+/** Whether `e` uses the callback's message, or any parameter of a helper function. */
 const isTold = (file: FileFacts, e: Expr): boolean =>
   [...descendants(e)].some((part) => {
     const source = bindingOf(file, part)?.source;
     return source?.from === 'parameter' && (source.clause.def.callback === undefined || source.index === 0);
   });
 
-/** Whether it depends on a comparison: of how many connections are left, or of who has the entry. */
+/** Whether the call is guarded by a comparison, such as of the remaining connection count or of the entry's owner. */
 function isCounted(file: FileFacts, call: Call): boolean {
   const asked = [...branchesAround(file, call)].flatMap(({ branch, within }) => {
     if (branch.kind === 'if') return branch.condition;
@@ -143,7 +146,7 @@ function isCounted(file: FileFacts, call: Call): boolean {
   return asked.some((e) => [...descendants(e)].some(compares)) || isLeftEmpty(file, call);
 }
 
-/** Whether another clause of a `case` around the call takes `[_ | _]`, so that the call runs only if none is left. */
+/** Whether another clause of an enclosing `case` matches `[_ | _]`, so that the call runs only for an empty list. */
 function isLeftEmpty(file: FileFacts, call: Call): boolean {
   const takesSome = (pattern: Expr): boolean => [...descendants(pattern)].some((e) => e.kind === 'list' && e.tail);
   return [...branchesAround(file, call)].some(

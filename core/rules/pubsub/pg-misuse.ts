@@ -42,7 +42,7 @@ export default {
     if (first && project && !startsScope(project)) {
       yield {
         range: first.callee,
-        // The call may be meant for one of the named scopes, and then the default one is no remedy.
+        // Only `info` if other scopes are started: the call may be meant for one of them, and starting the default scope would not help.
         ...(startedScopes(project).length > 0 && { severity: 'info' as const }),
         message:
           'The default `:pg` scope is never started: `get_members` returns `[]` and `join` exits. Add `%{id: :pg, start: {:pg, :start_link, []}}` to a supervisor.',
@@ -96,7 +96,10 @@ function isOnAnotherNode(file: FileFacts, origin: Origin): boolean {
   return origin.kind === 'call' && lookupOf(file, origin.at) !== undefined;
 }
 
-/** The kernel starts before Mix or a release reads configuration: only a value built into a release, or a reboot, reaches it. */
+/**
+ * Whether the kernel's `start_pg` setting takes effect. The kernel starts before runtime config is read, so the value must be built into
+ * the release, or the release must reboot.
+ */
 function isKernelStartingScope(project: ProjectFacts): boolean {
   const settings = project.config.filter(({ app, keys }) => app === 'kernel' && keys[0] === 'start_pg');
   if (settings.length === 0) return project.code.names('start_pg');
@@ -105,7 +108,9 @@ function isKernelStartingScope(project: ProjectFacts): boolean {
   return settings.some((entry) => isInProduction(entry) && !isAtom(entry.value, 'false') && isRead(entry.path));
 }
 
-/** A `start_pg` that takes effect, a call of `:pg.start…`, or a child `{:pg, :start_link, []}`. */
+/**
+ * Whether the project starts the default scope: by `start_pg`, a `:pg.start` or `:pg.start_link` call, or a child `{:pg, :start_link, []}`.
+ */
 function startsScope(project: ProjectFacts): boolean {
   if (isKernelStartingScope(project) || project.release.some(({ name }) => name.endsWith('start_pg'))) return true;
   const scopes = startedScopes(project);

@@ -32,7 +32,7 @@ export default {
         yield { range, ...unhandled(file, module, project, missed) };
       } else if (previous && evidenceOf(project) === 'signs') {
         const finding = betweenVersions(listener, project, previous, (messages) => clauseSuggestions(file, module, messages));
-        // A page mounts again by itself, and this lasts only as long as the deployment.
+        // Only `info` for a LiveView: it remounts automatically, and the problem ends with the deploy.
         if (finding) yield { range, ...finding, ...(module.behaviours.includes('Phoenix.LiveView') && { severity: 'info' as const }) };
       }
     }
@@ -53,12 +53,12 @@ function unhandled(file: FileFacts, module: ModuleDef, project: ProjectFacts, mi
     ...((isUnrouted(module, project.code) || filesWithHooks(module.behaviours, project.code).length > 0) && { severity: 'info' }),
     message: `Unhandled broadcast: this subscriber crashes with \`FunctionClauseError\`. ${remedy} ${listed(missed)}.`,
     related: [...missed.map(broadcastOf), ...nearMisses, ...subscribed],
-    // A clause that ignores the message would hide that another one was meant to take it.
+    // No suggestion for a near miss: a clause that ignores the message would hide the mistake in the existing one.
     suggestions: () => (nearMisses.length > 0 ? [] : clauseSuggestions(file, module, messages)),
   };
 }
 
-/** A LiveView that no router of the project names, and that no other page renders. */
+/** Whether the module is a LiveView that no router mentions and no other LiveView renders. */
 const isUnrouted = ({ name, behaviours }: ModuleDef, code: Code): boolean =>
   behaviours.includes('Phoenix.LiveView') &&
   code.mentions('pipe_through') &&
@@ -92,7 +92,7 @@ function betweenVersions(
 interface Listener {
   readonly name: string;
   readonly path: string;
-  /** What each clause of `handle_info/2` takes; undefined where no message can crash the process. */
+  /** The message pattern of each `handle_info/2` clause. Undefined if there is nothing to check, as with a catch-all clause. */
   readonly clauses: readonly Shape[] | undefined;
 }
 
@@ -111,7 +111,10 @@ interface Missed {
   readonly subscription: CallSite;
 }
 
-/** The messages of `sending` that a process of `own` subscribes to and has no clause for. They may be two versions of a project. */
+/**
+ * Returns the messages broadcast in `sending` that the listener in `own` subscribes to but has no clause for. The two may be different
+ * versions of one project.
+ */
 function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending: ProjectFacts): readonly Missed[] {
   const module = clauses && own.code.moduleNamed(name);
   if (!module || mayHaveHiddenClauses(module, own.code) || hasHooks(module, own.code)) return [];
@@ -120,7 +123,7 @@ function missedBy({ name, path, clauses }: Listener, own: ProjectFacts, sending:
   for (const subscription of callbacks.flatMap((fn) => [...subscriptionsOf(own.code, fn)])) {
     for (const { message, at } of broadcastsTo(sending.code, subscription.topic).filter((one) => mayReach(one, subscription))) {
       const what = shown(message);
-      // What an endpoint sends on the topic of a channel goes to its client, or to `handle_out/3`.
+      // A channel forwards endpoint broadcasts to its client or to `handle_out/3`, not to `handle_info/2`.
       const isSentOn = 'event' in message && module.behaviours.includes('Phoenix.Channel');
       if (isSentOn || missed.has(what) || clauses.some((pattern) => overlap(pattern, shapeOfMessage(message)))) continue;
       if (!isApplication(sending) || isRun(sending.code, at.function))
@@ -138,9 +141,12 @@ const broadcastOf = ({ what, at }: Missed): Related => ({ message: `${what} is b
 const filesWithHooks = (behaviours: readonly string[], code: Code): ReturnType<Code['filesWith']> =>
   behaviours.includes('Phoenix.LiveView') ? code.filesWith(['attach_hook', ':handle_info']) : [];
 
-/** `attach_hook(socket, :toasts, :handle_info, …)` takes messages of a page before its own clauses do: which ones, its function decides. */
+/**
+ * Whether an `attach_hook(socket, name, :handle_info, …)` may apply to this LiveView. Such a hook can consume any message before the
+ * LiveView's own clauses.
+ */
 function hasHooks({ name, behaviours }: ModuleSummary, code: Code): boolean {
-  // A hook that another page attaches in its own `mount/3` applies only to that page.
+  // A hook that another LiveView attaches in its `mount/3` applies only to that LiveView.
   const isOfOtherPage = (fn: Summary): boolean => fn.module !== name && fn.name === 'mount' && fn.behaviour === 'Phoenix.LiveView';
   const files = filesWithHooks(behaviours, code);
   const attaching = files.map(({ functions }) => functions.filter(({ steps }) => steps.some(({ calls }) => calls.endsWith('attach_hook'))));

@@ -33,7 +33,7 @@ export default {
       if (list?.kind !== 'list' || !runsInProduction(file, pair)) continue;
       const start = starts.get(adapter);
       const given = keywordValue(list, 'node_name') ?? optionsIn(file, start?.options).get('node_name');
-      // Options that are put together elsewhere may get one.
+      // If this list is not the complete options, `node_name` may be added elsewhere.
       const isWhole = start !== undefined && definitionOf(file, start.options) === list && !list.tail;
       if (!given && !isWhole && (project?.code.mentions('node_name') ?? true)) continue;
       const finding = sharedName(file, given, project);
@@ -42,7 +42,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the option is missing, or says what its default is. */
+/** Whether `node_name` is absent, `nil`, or set to its default, the node's own name. */
 function isOwnName(file: FileFacts, given: Expr | undefined): boolean {
   const value = given && definitionOf(file, given);
   if (value?.kind === 'call' && value.name === 'to_string') return isOwnName(file, value.args[0]);

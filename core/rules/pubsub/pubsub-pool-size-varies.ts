@@ -50,7 +50,7 @@ export default {
   },
 } satisfies Rule;
 
-/** A variable that only holds the size gets the number, so that it stays in use. */
+/** Suggests a constant size. If the size is a variable with no other use, replaces its value instead, to avoid an unused variable. */
 function fixedSizeSuggestions(file: FileFacts, size: Expr, project: ProjectFacts | undefined): readonly Suggestion[] {
   const value = (size.kind === 'variable' && leavesUnusedVariable(file, size) && boundTo(file, size)) || size;
   const { code, request } = openValue(file, project, 'fixed_pool_size', 'the size that the running nodes have');
@@ -61,7 +61,7 @@ function fixedSizeSuggestions(file: FileFacts, size: Expr, project: ProjectFacts
 
 type Input = 'machine' | 'variable' | { readonly app: string; readonly keys: readonly string[] };
 
-/** What a size is computed from: the machine, a variable of the environment, or a setting. */
+/** Traces a pool size back to the CPU count, an environment variable or an application setting. */
 const inputs = defineFlow<Input>('inputs of a pool size', {
   isComputed: true,
   crosses: ['result', 'caller'],
@@ -75,12 +75,15 @@ const inputs = defineFlow<Input>('inputs of a pool size', {
   },
 });
 
-/** The input that differs from machine to machine, here or in the configuration; a variable last. */
+/**
+ * Finds an input of the size that can differ between nodes, following application config too. Prefers the CPU count to an environment
+ * variable.
+ */
 function varyingSource(file: FileFacts, size: Expr, project: ProjectFacts | undefined) {
   const sources = inputs.into(file, size, project?.code).sources.flatMap((source) => {
     const { found, expr } = source;
     if (typeof found === 'string') return source;
-    // Options that a call computes are one setting, which overrides the options before it.
+    // Computed options are a single config entry that overrides earlier ones, so trace the key inside that value.
     const whole = project && settingOf(project.config, found.app, found.keys.slice(0, 1));
     const inside = found.keys.slice(1).map((key) => `.${key}` as const);
     if (whole && !/^(?:list|map)$/.test(whole.value.kind)) return inputs.at(project.code, whole.path, whole.value.id, inside);

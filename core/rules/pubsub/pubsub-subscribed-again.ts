@@ -31,7 +31,7 @@ export default {
       if (!module.behaviours.some((behaviour) => knownBehaviours.get(behaviour)?.per === 'LiveView')) continue;
       const clauses = module.functions.flatMap((def) => def.clauses);
       const again = clauses.flatMap((clause) => subscriptionAgain(file, module, clause, project) ?? []);
-      // One way back to `mount` leads all of them there.
+      // Report only the first: moving the subscription to `mount` addresses the others too.
       const [first] = again;
       if (!first || clauses.some(({ clause }) => findIn(unsubscribes, project.code, file, clause.body))) continue;
       const { name } = functionClauseOf(file, first.call)?.def ?? {};
@@ -47,11 +47,11 @@ export default {
 
 interface Subscribing {
   readonly call: Call;
-  /** What subscribes: the call, or one that it leads to. */
+  /** The actual `subscribe` call: `call` itself, or one that it reaches. */
   readonly to: CallSite;
 }
 
-/** The first call of a callback that subscribes to what the page may have subscribed to before. */
+/** Returns the first call in a callback clause that may subscribe to a topic the LiveView is already subscribed to. */
 function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionClause, project: ProjectFacts): Subscribing | undefined {
   const { code } = project;
   const { def } = clause;
@@ -68,13 +68,13 @@ function subscriptionAgain(file: FileFacts, module: ModuleDef, clause: FunctionC
   return undefined;
 }
 
-/** What subscribes when a call runs, whatever the page has done before. */
+/** Returns the `subscribe` call that `site` reaches regardless of the LiveView's state. */
 function subscribingBy(project: ProjectFacts, site: CallSite, hops = 3): CallSite | undefined {
   const { code } = project;
   const found = subscribes(code, site, hops);
   if (!found || found === site) return found;
   for (const fn of calleesOf(code, stepAt(site))) {
-    // `apply_action(socket, :show, params)`: what runs depends on the page.
+    // Skip functions that dispatch on a constant, such as `apply_action(socket, :show, params)`: the clause that runs depends on the page.
     if (fn.heads.some((head) => head.some((constant) => constant !== undefined))) continue;
     for (const [at, { start }] of fn.places.steps.entries()) {
       const to = subscribingBy(project, { function: fn, at }, hops - 1);
@@ -84,24 +84,27 @@ function subscribingBy(project: ProjectFacts, site: CallSite, hops = 3): CallSit
   return undefined;
 }
 
-/** Whether a topic that is made of it is another one each time: of the message that came, or of a row that was not there. */
+/**
+ * Whether a topic built from `source` likely differs each time, for example because it comes from the incoming message or a newly inserted
+ * row.
+ */
 function isNew(code: Code, callback: string, source: number | string): boolean {
   if (typeof source === 'number') return source === 0 && callback === 'handle_info';
   if (does(code, { calls: source }, makesRows)) return true;
   return callback === 'handle_event' && !does(code, { calls: source }, rowsRead);
 }
 
-/** Whether the module sends itself the message that a clause takes. */
+/** Whether the module sends itself a message with the tag of this pattern. */
 function sendsItself(code: Code, module: string, message: Expr | undefined): boolean {
   const tag = atomOrTagOf(message);
   return tag !== undefined && messagesToItself(code, module).has(`:${tag}`);
 }
 
-/** The page ends with it. */
+/** Matches the navigation functions that terminate the LiveView. */
 const leaves = /^(?:push_navigate|push_redirect|redirect)$/;
 
 function mayRunAgain(file: FileFacts, module: ModuleDef, { def }: FunctionClause): boolean {
-  // Of several clauses each may be for an address that is visited once.
+  // With several clauses, each may handle a URL that is visited only once.
   if (def.name === 'handle_params') return def.callback !== undefined && def.clauses.length === 1 && hasPatch(file, module);
   return /\.(?:handle_event|handle_async|handle_info|update)\/\d$/.test(def.callback ?? '');
 }
@@ -111,13 +114,13 @@ const hasPatch = (file: FileFacts, module: ModuleDef): boolean =>
     (e) => (e.kind === 'call' && /^(?:push|live)_patch$/.test(e.name)) || (e.kind === 'sigil' && /\bpatch=|\blive_patch\b/.test(e.text)),
   );
 
-/** Whether the clause is only for a certain state of the page: `%{assigns: %{watching: false}} = socket`. */
+/** Whether the clause matches only a specific socket state, such as `%{assigns: %{watching: false}} = socket`. */
 const isTold = ({ clause }: FunctionClause): boolean =>
   [...descendants(clause.patterns.at(-1) ?? clause)].some(
     (e) => e.kind === 'pair' && (e.value.kind === 'atom' || e.value.kind === 'string'),
   );
 
-/** Whether it is looked first if that has to be done: only `connected?` says nothing of it. */
+/** Whether `e` is under a condition that may check for an existing subscription. `connected?` does not count. */
 function isAsked(file: FileFacts, e: Expr): boolean {
   for (const { branch, within } of branchesAround(file, e)) {
     if (branch.kind === 'if' && !isConnected(branch.condition)) return true;

@@ -6,7 +6,7 @@ import { clients, doesAny, libraryFunctionOf, libraryModuleOf, modulesThat } fro
 import type { Related, Rule } from '../../lint/rule';
 import { diffCallbacks } from './analysis/tracker';
 
-/** By module, which functions wait for something, and for what. */
+/** Blocking functions, and what each waits for. An entry without `name` covers the whole module. */
 const waits: readonly { readonly module: RegExp; readonly name?: RegExp; readonly what: string }[] = [
   { module: new RegExp(`^(?:${modulesThat('reads rows').join('|')})$`), what: 'the database' },
   { module: new RegExp(`^(?:${clients.join('|')})$`), what: 'another service' },
@@ -52,7 +52,7 @@ function waitsFor(file: FileFacts, call: Call | Capture): string | undefined {
   return what && !isInTask(file, call) ? what : undefined;
 }
 
-/** A tracker sends a heartbeat every 1.5 seconds, so a wait of at most this many milliseconds misses none. */
+/** The longest harmless wait, in milliseconds. A tracker sends a heartbeat every 1.5 seconds. */
 const harmlessWait = 500;
 
 function shortTimeoutOf(file: FileFacts, call: Call | Capture): Related | undefined {

@@ -25,7 +25,7 @@ export default {
       const isInCallback = (call: Call): boolean => functionClauseOf(file, call)?.def === def;
       for (const call of broadcasts.slice(0, 1)) {
         const isOwn = isInCallback(call);
-        // Others may call another function, and mean every node.
+        // Fix only broadcasts in the callback itself: a helper's other callers may need to reach every node.
         const edits = broadcasts.filter(isInCallback).flatMap((each) => makeLocal(file, each) ?? []);
         const fix = edits.length === broadcasts.length && { title: 'Broadcast to this node only', edits };
         yield {

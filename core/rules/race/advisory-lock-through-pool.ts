@@ -37,7 +37,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The calls that send matching SQL through a Repo, as opposed to a connection of their own. */
+/** Returns the calls that run matching SQL through a Repo's pool, rather than on a dedicated connection. */
 const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
   file.exprs.filter((e): e is Call => {
     if (e.kind !== 'call' || !/^(?:query|one|all)!?$/.test(e.name)) return false;
@@ -46,7 +46,7 @@ const pooledQueries = (file: FileFacts, sql: RegExp): readonly Call[] =>
     return parts.some(({ kind, range }) => (kind === 'string' || kind === 'sigil') && sql.test(textOf(file, range)));
   });
 
-/** Whether the call runs in a checkout or a transaction, also one that a function of the project opens. */
+/** Whether the call runs inside a checkout or transaction, including one opened by a project function. */
 function keepsConnection(code: Code, site: CallSite): boolean {
   const opens = /\.(?:checkout|transact)|Multi\.run/;
   return stepAt(site).under.some((name) => opens.test(name) || code.mayReach(name, opens, 1));

@@ -4,7 +4,7 @@ import { functionsWhere, libraryFunctionOf } from '../../libraries/functions';
 import type { Finding, Rule } from '../../lint/rule';
 import { argumentsBehind, askedFor, namesIn } from './analysis/cache-keys';
 
-/** Look for an entry, and make it with a function where there is none. */
+/** Cache functions that look up an entry and compute it with a callback on a miss. */
 const fetching = functionsWhere(({ onMiss }) => onMiss === true);
 
 export default {
@@ -46,7 +46,7 @@ function* omitted(
   }
 }
 
-/** Functions with `@decorate cacheable(key: …)` above them, and the key. */
+/** Yields each clause annotated with `@decorate cacheable(key: …)`, and its key. */
 function* decoratedIn(module: ModuleDef): Iterable<{ readonly key: Expr; readonly clause: FunctionClause }> {
   const clauses = module.functions.flatMap((def) => def.clauses);
   for (const decorator of module.attributes.get('decorate') ?? []) {

@@ -45,7 +45,7 @@ export default {
         yield {
           range,
           suggestions: () => (isNeeded ? [] : startAfter(file, range, other.range)),
-          // Starting the later child first fixes all that use it.
+          // Group by the later child: starting it earlier resolves the findings of all children that use it.
           cause: String(other.range.start),
           message: `Startup order race: this child uses \`${lastPart(other.module)}\`, which starts later and may not be running yet. Move this child after it in the list.`,
           related: [{ message: 'The later child is used here.', ...placeOf(found.site) }],
@@ -55,7 +55,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Children stop in reverse order, and a `Registry` is linked to the processes that it registers. */
+/**
+ * Reports children listed before a `Registry` that they register in. Children stop in reverse order, and a `Registry` is linked to its
+ * registered processes.
+ */
 function* registriesStoppedFirst(code: Code, file: FileFacts, children: readonly Child[]): Iterable<Finding> {
   const nameOf = ({ module, range }: Child): string =>
     constantOf(file, optionsIn(file, tupleItems(exprsAt(file, range).at(-1))[1]).get('name')) ?? module;
@@ -101,7 +104,7 @@ function startAfter(file: FileFacts, child: Range, other: Range): readonly Sugge
     : [];
 }
 
-/** The children by the function that lists them. */
+/** Returns the file's supervisor children, grouped by the function clause that lists them. */
 function listsOf(file: FileFacts): readonly (readonly Child[])[] {
   return [
     ...groupBy(childrenIn(file), ({ range }) => {
@@ -140,7 +143,7 @@ function findUses(code: Code, module: string): readonly Use[] {
   });
 }
 
-/** Milliseconds in which the children behind one may not have been started yet. */
+/** The time after a child's start, in milliseconds, during which its later siblings may not be running yet. */
 const moments = 5000;
 
 /** The messages that a process sends itself when it starts, to arrive at once or soon. */

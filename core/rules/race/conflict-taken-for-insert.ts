@@ -46,7 +46,7 @@ function isIgnoring(insert: Call): boolean {
   return isRepo(insert) && /^insert!?$/.test(insert.name) && isAtom(conflict, 'nothing');
 }
 
-/** Where the key of the row is compared with nil: `%{id: nil}`, `when is_nil(id)`. */
+/** Returns the branch's nil checks on the primary key: `%{id: nil}` or `when is_nil(id)`. */
 function nilTests({ pattern, guard }: Branch, key: string): readonly Expr[] {
   return [...descendants(pattern)].flatMap((pair) => {
     const value = valueOfPair(pair, key);
@@ -58,7 +58,7 @@ function nilTests({ pattern, guard }: Branch, key: string): readonly Expr[] {
   });
 }
 
-/** The search for a row of the schema in the branch of an error. */
+/** Returns the lookup of a `schema` row in a branch that handles an error. */
 function lookupAfterError(file: FileFacts, { pattern, body }: Branch, schema: string | undefined): Call | undefined {
   if (!takesError(pattern) || schema === undefined) return undefined;
   return callsBelow(body).find((e) => readsOneRow(e) && schemaOf(file, e.args[0]) === schema);

@@ -7,7 +7,7 @@ import { callsBelow, isEnumeration } from '../../elixir/ir';
 import type { Rule } from '../../lint/rule';
 import { isRepo, statementsIn, transactionOf, transactionText, writes } from './analysis/commits';
 
-/** How many calls deep a request is sought if none is near. So long a chain may never run, so its finding is only `info`. */
+/** The call depth searched if the default depth finds no request. Such a long chain may never run, so its finding is only `info`. */
 const far = { hops: 5 };
 
 export default {
@@ -20,7 +20,7 @@ export default {
   *check(file, { project }) {
     const code = codeAround(file, project);
     for (const { body, steps } of collect(file.exprs, (e) => (e.kind === 'call' ? transactionOf(file, e) : []))) {
-      // Rows can only be streamed in a transaction, and are often streamed to somebody.
+      // Skip `Repo.stream`: it requires a transaction, and its rows are often sent to an external system.
       if (callsBelow(body).some((e) => isRepo(e) && e.name === 'stream')) continue;
       // Before the first write there are no locks to keep, and nothing to roll back.
       let hasWritten = steps.some((step) => step.id < body.id && /^(?:insert|update|delete)/.test(step.name));
@@ -38,13 +38,13 @@ export default {
         yield {
           range: at.callee,
           silencedBy: lock && lock.id <= at.id ? guardAt(file, lock, 'This lock is taken to be held during the request.') : undefined,
-          // As the last step it fails with the transaction, but for the commit itself.
+          // Only `info` for a distant request, or a single one with no later write, after which only the commit can fail.
           ...((!isNear || (!mayFailAfter && !isRepeated)) && { severity: 'info' as const }),
           message:
             'External request in a transaction: a rollback cannot undo it, and locks stay held while it runs. Send it after the commit, or from a background job.',
           ...(!isCall(does, at) && { related: [{ message: 'The request is sent here.', ...placeOf(does) }] }),
         };
-        // The next ones are moved with it.
+        // Report once per transaction: later requests would be moved along with this one.
         break;
       }
     }

@@ -45,7 +45,7 @@ interface Siblings {
   readonly file: FileFacts;
   readonly project: ProjectFacts;
   readonly list: ChildList;
-  /** What a child starts, with itself. */
+  /** Returns the specs of a child and all its descendants. */
   specsOf(child: Expr): readonly Spec[];
 }
 
@@ -54,7 +54,7 @@ interface Late {
   readonly endpoint: Expr;
   readonly sibling: Expr;
   readonly use: Use;
-  /** Nearly all requests need it. */
+  /** Whether the order merits a warning: the sibling is essential, does not need the endpoint, and requests are not drained first. */
   readonly isHarmful: boolean;
   readonly isDrained: boolean;
   needs(child: Expr): boolean;
@@ -99,7 +99,10 @@ function findingOf(siblings: Siblings, first: Late, all: readonly Late[]): Findi
   };
 }
 
-/** Moves the endpoints behind the siblings. Where a child on the way needs an endpoint, it moves the siblings, if all can go first. */
+/**
+ * Suggests moving the endpoints after the siblings they use. If a child in between needs an endpoint, moves the siblings up instead,
+ * provided all can start first.
+ */
 function suggestionsFor({ file, project, list: all, specsOf }: Siblings, first: Late, late: readonly Late[]): readonly Suggestion[] {
   const list = parentOf(file, first.endpoint);
   if (list?.kind !== 'list') return [];

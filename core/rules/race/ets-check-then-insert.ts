@@ -34,7 +34,7 @@ export default {
       if (
         !harm ||
         mayBeCallback(file, insert) ||
-        // A counter of `:atomics` is there for many processes.
+        // An `:atomics` or `:counters` counter implies that several processes are involved.
         !(harm === 'counter replaced' || (isWritableByMany(file, table) ?? makesPublicTables(file)))
       )
         continue;
@@ -65,12 +65,12 @@ export default {
   },
 } satisfies Rule;
 
-/** Every table that the file makes is public. */
+/** Whether the file creates tables, and all of them are public. */
 function makesPublicTables(file: FileFacts): boolean {
   const created = callsTo(file, [':ets.new/2']);
   return created.length > 0 && created.every((call) => hasTableOption(file, call, 'public'));
 }
 
-/** A fix is applied as it is, without the layout of a suggestion. */
+/** Whether the edits need no reformatting. Unlike suggestions, fixes are applied verbatim. */
 const isLaidOut = ({ text }: FileFacts, { edits }: Fix): boolean =>
   edits.every(({ range }) => wholeLines(text, range) && text.endsWith('end', range.end)) && !makesLineTooLong(text, edits);

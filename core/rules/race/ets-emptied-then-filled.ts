@@ -25,7 +25,7 @@ export default {
     for (const clear of callsTo(file, [':ets.delete_all_objects/1'])) {
       const clause = functionClauseOf(file, clear);
       if (!clause || told.has(clause)) continue;
-      // What is not filled after the first time is not filled after the second.
+      // Check each table once per clause: if no refill follows the first clear, none follows the second.
       const before = seen.get(clause) ?? new Set();
       const tables = tablesOf(file, clear).filter((table) => !before.has(table));
       seen.set(clause, before);
@@ -33,7 +33,7 @@ export default {
       const read = tables.flatMap((table) => readsByOthers(file).get(table) ?? [])[0];
       const fill = read && fillAfter(file, clause, tables, clear);
       const site = fill && project && callSiteOf(file, clear);
-      // While its process starts, the table was empty before.
+      // Skip a refill that runs only at process start, when the table is empty anyway.
       if (!fill || (site && onEveryWayTo(project.code, site, isAtStart))) continue;
       told.add(clause);
       const end = functionClauseOf(file, fill) === clause ? fill.range.start : clause.clause.range.end;
@@ -41,7 +41,7 @@ export default {
       const isSlow = project && between.some((call) => findIn(waits, project.code, file, call));
       yield {
         range: clear.range,
-        // From memory the rows are back in microseconds. A test double may stand in `lib`.
+        // Only `info` for a refill from memory, which takes microseconds, and for a test double in `lib`.
         ...((!isSlow || clause.def.module.name.endsWith('Test')) && { severity: 'info' as const }),
         message:
           'Non-atomic ETS refresh: readers see missing rows between this delete and the last insert. Insert the new rows first, then delete the stale ones.',
@@ -60,10 +60,10 @@ const reads = 'lookup lookup_element member select select_count match match_obje
   .map((name) => `:ets.${name}`);
 const inserts = [':ets.insert/2', ':ets.insert_new/2'];
 
-/** Calls that take long: another system or the database is asked for the new rows. */
+/** Searches for slow calls: database reads and requests to external systems. */
 const waits = searchFor(clientOr('Repo'), (code, step) => /^(?:asks another system|reads rows)$/.test(libraryOf(code, step)?.does ?? ''));
 
-/** The tables that a call may be for: by their names where they are written in the file, else by where they are created. */
+/** Identifies the tables that a call may access: by constant name, or else by their `:ets.new` call. */
 function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | Call)[] {
   const names = table ? namesOf(file, table) : [];
   const created = table && names.length === 0 ? tableOf(file, table) : undefined;
@@ -73,7 +73,7 @@ function tablesOf(file: FileFacts, { args: [table] }: Call): readonly (string | 
 const namesOf = (file: FileFacts, table: Expr): readonly string[] =>
   originsOf(file, table).flatMap((origin) => (origin.kind === 'constant' && constantOf(file, origin.at)) || []);
 
-/** By the table: where a process reads it that is not its only one, in a function that does not fill it with what it misses. */
+/** Maps each table to its first read outside the owner process, unless that clause also inserts into the table, as on a cache miss. */
 const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call> => {
   const found = new Map<string | Call, Call>();
   const filling = groupBy(callsTo(file, inserts), (insert) => functionClauseOf(file, insert));
@@ -90,7 +90,7 @@ const readsByOthers = onceFor((file: FileFacts): ReadonlyMap<string | Call, Call
   return found;
 });
 
-/** Where rows are put into one of the tables after a call: in the same function, or in one that it calls then. */
+/** Finds a bulk insert into one of the tables after `clear`, in the same clause or in a function that it calls. */
 function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (string | Call)[], clear: Call): Call | undefined {
   const later = callsIn(file, clause).filter((call) => precedes(file, clear, call));
   const run = new Set(exprsRunBy(file, later));
@@ -99,7 +99,7 @@ function fillAfter(file: FileFacts, clause: FunctionClause, tables: readonly (st
   );
 }
 
-/** Several rows, or one in a loop. */
+/** Whether the insert may write several rows: it is not given a single tuple, or runs in a loop. */
 function hasMany(file: FileFacts, insert: Call): boolean {
   const rows = insert.args[1] && definitionOf(file, insert.args[1]);
   return rows?.kind !== 'tuple' || runInLoops(file).has(insert);

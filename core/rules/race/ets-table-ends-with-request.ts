@@ -37,18 +37,18 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether rows build on earlier ones, so that they cannot be made again as those of a cache can. */
+/** Whether the file accumulates data in ETS, such as counters. Unlike cache entries, such rows cannot be recomputed. */
 const accumulates = onceFor(
   (file: FileFacts) => callsTo(file, [':ets.update_counter', ':ets.select_count']).length > 0 || lostUpdates(file, etsApi(file)).length > 0,
 );
 
-/** Supervisors call `start_link` without a call that is written down. */
+/** Whether the entry point may run in a long-lived process. An uncalled `start_link` counts, since supervisors call it implicitly. */
 function mayStay(entry: Entry): boolean {
   if (entry.kind === 'uncalled') return /^(?:start|start_link|child_spec)$/.test(entry.function.name);
   return entry.kind !== 'task' && lifetimeOf(entry) === undefined;
 }
 
-/** Whether a file that names the table, or its module, may create it in a process that stays. */
+/** Whether a file that mentions the table or its module may create the table in a long-lived process. */
 function isCreatedElsewhere(code: Code, name: string, own: CallSite): boolean {
   const files = [name.replace(/^:/, ''), own.function.module].flatMap((word) => code.filesWith([lastPart(word), ':ets.new']));
   return files

@@ -74,7 +74,9 @@ export default {
 
 const isOnArray = ({ module }: Call): boolean => module === ':atomics' || module === ':counters';
 
-/** An `:atomics` or `:counters` array inside a struct that the caller passes in is often private to one process, as a mutable array. */
+/**
+ * Whether the `:atomics` or `:counters` array comes from inside a data structure. Such an array is often just one process's mutable array.
+ */
 function isGivenArray(file: FileFacts, call: Call): boolean {
   const [array] = call.args;
   return (
@@ -84,12 +86,12 @@ function isGivenArray(file: FileFacts, call: Call): boolean {
   );
 }
 
-/** The condition of a lost update that the code rules out, for `--why`. */
+/** Returns the reason why the update cannot be lost, if there is one. `--why` shows it. */
 function unmetCondition(code: Code, file: FileFacts, update: LostUpdate, isPackage: boolean): string | undefined {
   const { module, args } = update.write.call;
   if (module === ':ets' && args[0] && isWritableByMany(file, args[0]) === false) return 'Only its owner can write this table.';
   if (isNamed(update) && usesDifferentKeys(code, file, update)) return 'The read and the write use different keys or stores.';
   if (isNamed(update) && isThreadedValue(code, file, update)) return 'The value is part of a data structure that the caller passes along.';
-  // A package has callers that are not in sight.
+  // A package's callers are unknown, so do not rely on the call graph.
   return isPrivateStore(isPackage ? undefined : code, file, update) ? 'Only the process that creates this store uses it.' : undefined;
 }

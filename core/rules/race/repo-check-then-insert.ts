@@ -35,7 +35,7 @@ export default {
       const isSafe = index && index.kind !== 'partial' && index.kind !== 'other' ? index.kind === 'unique' : undefined;
       const isRescued = callSitesIn(file, insert).some((site) => stepAt(site).under.includes('rescue'));
       const refused = isSafe !== false && (isRescued || !raises) ? guardAt(file, insert, refusal(isSafe)) : undefined;
-      // `prepare_query/3` may add the index's other columns through code that is out of sight.
+      // `prepare_query/3` may filter by the index's other columns in code that is not analysed.
       const isCertain =
         isSafe === false && !isByQuery && !(index?.kind === 'wider' && project?.code.functionsNamed(`${found.repo}.prepare_query`)[0]);
       const isLong = isCertain && waitsMeanwhile(codeAround(file, project), file, clause.clause.body, found);
@@ -49,7 +49,7 @@ export default {
           : (refused ?? ownProcessOf(file, insert)),
         ...(!isLong && { severity: 'info' as const }),
         message: `Check-then-insert race: ${consequenceOf(index, isByQuery)}`,
-        // An upsert needs an index that has the looked-up columns and every row. Without one, PostgreSQL rejects each insert.
+        // An upsert needs a non-partial unique index on the lookup columns. Without one, PostgreSQL rejects every insert.
         suggestions: () =>
           isByQuery || ((project || index) && index?.kind !== 'unique')
             ? []
@@ -64,7 +64,7 @@ export default {
 const refusal = (isUnique: true | undefined): string =>
   `${isUnique ? 'A unique index refuses' : 'The migrations do not rule out a constraint that refuses'} the second row, and this insert does not crash on that.`;
 
-/** Whether the second request has seconds and not microseconds: another system is asked between the look-up and the insert, or before the commit. */
+/** Whether an external request between the lookup and the insert or commit widens the race window from microseconds to seconds. */
 function waitsMeanwhile(code: Code, file: FileFacts, body: Expr, { asked, insert }: ConditionalInsert): boolean {
   const until = transactionAround(file, insert)?.range.end ?? insert.range.start;
   const starts = knownRequests(code, body, () =>
@@ -75,11 +75,14 @@ function waitsMeanwhile(code: Code, file: FileFacts, body: Expr, { asked, insert
 
 const knownRequests = onceInCode<Expr, readonly number[]>();
 
-/** The fields and keys that each function names, itself or in the file's functions that it calls. */
+/** Returns, per function, the field names and atoms that it or its same-file callees mention. */
 const columnsNamedIn = (file: FileFacts) =>
   perFunction(file, (def) => exprsRunBy(file, bodiesOf(def)).flatMap((e) => fieldOf(file, e) ?? (e.kind === 'atom' ? e.value : [])));
 
-/** `id` is the primary key as `Repo.get` calls it, and `key` that of `@primary_key {:code, :string, []}`. */
+/**
+ * Returns how a unique index covers the lookup columns. The primary key appears as `id` for `Repo.get`, or as `key`, its name in
+ * `@primary_key`.
+ */
 function uniquenessOf(
   project: ProjectFacts | undefined,
   table: string | undefined,
@@ -91,7 +94,7 @@ function uniquenessOf(
   if (columns.includes('id') || (key !== undefined && columns.includes(key))) return { kind: 'unique', columns: [key ?? 'id'] };
   const found = project && uniquenessIn(project, table, columns);
   if (!project || found?.kind !== 'wider') return found;
-  // A query, or the repository itself, may ask for the other columns of the index.
+  // The query, or the repo's `prepare_query/3`, may filter by the index's other columns.
   return isNarrowed || uniquenessIn(project, table, [...columns, ...added])?.columns ? { kind: 'other' } : found;
 }
 

@@ -65,7 +65,7 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether a query takes the first row that is free, whoever asks: `limit: 1`, and no pinned value comes from the caller. */
+/** Whether the query picks the same next row for every caller: it has `limit: 1`, and no pinned value comes from the caller. */
 function isAnyRow(file: FileFacts, read: Call): boolean {
   const made = [...dependenciesOf(file, read)];
   const isOne = made.some((e) => {

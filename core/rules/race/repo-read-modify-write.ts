@@ -33,7 +33,7 @@ export default {
 
   *check(file, { project }) {
     const code = codeAround(file, project);
-    // One update writes all of its fields at once: they are one finding.
+    // Report one finding per update, since it writes all its fields at once.
     for (const [first, ...others] of groupBy(fieldUpdates(file, project), ({ update }) => update).values()) {
       if (!first) continue;
       const { update, row, field, value, read } = first;
@@ -54,7 +54,7 @@ export default {
           const schema = schemaOfRow(code, file, row);
           const safe = usesPrefixes(code) || harmOfReload(code, file, update, schema.module) ? [] : increments;
           const locks = read || safe.length === 0 ? rowLockSuggestions(file, project, { row, update, read, guarded: checks }) : [];
-          // An increment computes with the stored columns too, as a reload does.
+          // An increment uses the stored value, so like a reload it would discard changes made in memory.
           if (isChangedInMemory(code, [[row, file]], schema.unloaded)) return locks;
           const isWhole = checks.length > 0 || !isCheckedByCaller(code, [row, file], field);
           return [...safe, ...locks].map((each) => (isWhole ? each : { ...each, class: 'lab' as const }));

@@ -18,7 +18,7 @@ export default {
   },
 
   *check(file, { project }) {
-    // A database that is a file is the node's own.
+    // A SQLite database is local to the node, not shared.
     if (roleOf(file.path) !== 'production' || ['exqlite', 'esqlite'].some((name) => project?.dependencies.has(name))) return;
     const code = codeAround(file, project);
     for (const e of file.exprs) {
@@ -44,7 +44,7 @@ const starting = /^(?:Application\.start\/2|GenServer\.(?:init\/1|handle_continu
 
 const wipes = searchFor(/delete_all|clear_table|truncate|delete\s+from/i, isWipe);
 
-/** Whether a call deletes every row of a table that is not its own. */
+/** Whether the call deletes every row of a table. */
 function isWipe(code: Code, { calls, args }: Step): boolean {
   if (libraryFunctions.get(calls)?.does === 'empties store') return true;
   const [source] = args;
@@ -52,5 +52,5 @@ function isWipe(code: Code, { calls, args }: Step): boolean {
   return /query!?$/.test(calls) && args.some(({ constant = '' }) => everyRow.test(constant));
 }
 
-/** SQL that deletes without a condition. */
+/** Matches `TRUNCATE`, and `DELETE FROM` without a condition. */
 const everyRow = /\b(?:delete\s+from\s+[\w."]+\s*(?:;|$)|truncate\s)/i;

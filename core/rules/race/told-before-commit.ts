@@ -43,7 +43,7 @@ export default {
       const together = [...new Set(all.filter((each) => each.body === body).map((each) => each.at))];
       yield {
         range: at.range,
-        // What one transaction does too early is moved together.
+        // Group the findings by transaction, since one edit moves all its early calls.
         ...(body && { about: `${kind} ${body.id}` }),
         ...(needsReader && !reader && { silencedBy: { message: 'No clause that matches it reads the database.', range: at.range } }),
         ...(((told && !message?.onlyNames) || !showsHarm(code, file, early)) && { severity: 'info' as const }),
@@ -59,7 +59,10 @@ export default {
   },
 } satisfies Rule;
 
-/** Whether the old row stays in the cache, or the commit comes late: one that follows at once is mostly faster than any reader. */
+/**
+ * Whether harm is likely: a stale row would stay in the cache, or more writes follow the broadcast. An immediate commit usually beats any
+ * subscriber's query.
+ */
 function showsHarm(code: Code, file: FileFacts, { kind, at, does, body }: Early): boolean {
   if (!does) return false;
   if (kind !== 'told in transaction') return keepsEntries(code, does);

@@ -39,7 +39,7 @@ export default {
       const parallel = someWayTo(code, site, (way) => runsInParallel(code, way) || undefined);
       const isOneJob = writersOf(code, site).every(({ function: fn }) => isUniqueWorker(code, fn.module));
       if (!parallel && (isOneJob || !isRunByMany(code, file, call))) continue;
-      // Who removes duplicates from a batch, or adds to a row, expects the same key again.
+      // Deduplicating a batch or incrementing on conflict suggests that the same keys recur.
       const repeats = parts.some((e) => /^Enum\.(?:uniq|dedup)/.test(calledName(e))) || /\binc:|\+/.test(textOf(file, conflict.range));
       yield {
         range: call.callee,
@@ -53,7 +53,7 @@ export default {
   },
 } satisfies Rule;
 
-/** The rows of each are followed through the whole file, so only so many of a file are looked at. */
+/** The maximum number of upserts checked per file, since each one's rows are traced through the whole file. */
 const mostUpserts = 25;
 
 interface Upsert {
@@ -64,7 +64,7 @@ interface Upsert {
   readonly target: readonly string[];
 }
 
-/** The calls that update rows of a list whose order the code does not spell out. */
+/** Returns the `insert_all` calls that update on conflict, and whose rows are neither a list literal nor a query. */
 const upsertsIn = (file: FileFacts): readonly Upsert[] =>
   collect(file.exprs, (call) => {
     if (call.kind !== 'call' || call.name !== 'insert_all' || !(isRepo(call) || doesAny(call, 'inserts rows'))) return [];
@@ -84,7 +84,7 @@ const upsertsIn = (file: FileFacts): readonly Upsert[] =>
     };
   });
 
-/** The rows depend on the keys by which they are sorted or made unique, too. */
+/** Traces the inputs of the rows, including the keys by which they are sorted or deduplicated. */
 const operands: Flow<never> = {
   isComputed: true,
   through: (file, e) =>
@@ -96,17 +96,17 @@ const operands: Flow<never> = {
       : undefined,
 };
 
-/** What the rows are computed from, also by the callers in the file; the nearest first. */
+/** Returns the expressions that the rows are computed from, nearest first, including those in same-file callers. */
 const partsOf = (file: FileFacts, rows: Expr): readonly Expr[] =>
   traceBack(file, operands, [[rows, [everything]]]).visits.map(({ e }) => e);
 
 const sorting = /^(?:Enum\.sort(?:_by)?|List\.keysort|:lists\.\w*sort|[\w.]+\.order_by)$/;
-/** Maps and sets of one size list their keys in one order. */
+/** Matches map and set functions, which count as ordering: maps and sets of the same size enumerate keys in the same order. */
 const keying = /^(?:Enum\.(?:group_by|frequencies(?:_by)?)|Map\.(?:values|keys|to_list)|MapSet\.\w+)$/;
 
 const isSort = (e: Expr): boolean => keywordValue(e, 'order_by') !== undefined || sorting.test(calledName(e));
 
-/** What the summary of a function leaves out: whether it sorts, and the loops that start tasks. */
+/** Returns, per function, facts missing from its summary: whether it sorts, and where it starts tasks in a loop. */
 const traitsIn = (file: FileFacts) =>
   functionsIn(file).map((def) => {
     const exprs = def.clauses.flatMap((clause) => exprsIn(file, clause));
@@ -133,13 +133,13 @@ function isOrdered(file: FileFacts, code: Code, site: CallSite, parts: readonly 
   return parts.some(orders) || someWayTo(code, site, sortsFirst) !== undefined;
 }
 
-/** Chunks of a list without duplicates. */
+/** Whether the batches are chunks of a deduplicated list, and so share no rows. */
 function areDisjoint(parts: readonly Expr[]): boolean {
   const at = (name: RegExp): number => parts.findIndex((e) => name.test(calledName(e)));
   return at(/\.chunk_every$/) >= 0 && at(/\.chunk_every$/) < at(/\.uniq(?:_by)?$/);
 }
 
-/** Whether a column of the key has one value for the whole batch, such as its owner: then other batches may have other rows. */
+/** Whether a conflict target column, such as an owner id, has one value for the whole batch. Different batches may then share no rows. */
 const isScoped = (file: FileFacts, parts: readonly Expr[], target: readonly string[]): boolean =>
   parts.some((row) =>
     target.some((key) => {
@@ -149,7 +149,7 @@ const isScoped = (file: FileFacts, parts: readonly Expr[], target: readonly stri
     }),
   );
 
-/** In a stream of tasks, or in tasks that a loop starts. */
+/** Whether the call runs in an `async_stream`, a Flow, or a task started in a loop. */
 function runsInParallel(code: Code, site: CallSite): boolean {
   const { function: fn } = site;
   const { under } = stepAt(site);

@@ -1,4 +1,4 @@
-/** Clock arithmetic in a file: where times are subtracted and compared, and of which clock they are. */
+/** Finds where a file subtracts or compares times, and which clock they were read from. */
 
 import { definitionOf, sameValue } from '../../../analysis/values/data-flow';
 import type { Clock } from '../../../analysis/values/known-functions';
@@ -19,7 +19,7 @@ const dates = modulesThat('shifts time').join('|');
 const comparisonCalls = new RegExp(String.raw`^(?:${dates})\.(?:compare|after\?|before\?)$`);
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=']);
 
-/** Both stand in a file that subtracts times: only those that are numbers do without `diff`. */
+/** Text prefilter: a file that subtracts times matches both patterns. Only numeric times can be subtracted without `diff`. */
 export const differenceText = [/diff\b|-\s|\)-|now-/, /diff\b|_time\b|to_unix|:(?:os|erlang|calendar)\./];
 
 export const differencesIn = onceFor((file: FileFacts): readonly Operation[] =>
@@ -38,7 +38,7 @@ function operandsOf(expr: Binary | Call): readonly Operation[] {
 const isComparison = (e: Expr): e is Binary | Call =>
   e.kind === 'binary' ? comparisons.has(e.operator) : comparisonCalls.test(calledName(e));
 
-/** `total + now - started` is also the difference of `now` and `started`. */
+/** Splits a sum into its terms, so that `total + now - started` counts as a difference of `now` and `started`. */
 function addends(e: Expr): readonly Expr[] {
   return e.kind === 'binary' && e.operator === '+' ? [...addends(e.left), ...addends(e.right)] : [e];
 }
@@ -46,34 +46,34 @@ function addends(e: Expr): readonly Expr[] {
 export const comparisonsIn = (file: FileFacts, within?: Expr): readonly Operation[] =>
   (within ? [...descendants(within)] : file.exprs).filter(isComparison).flatMap(operandsOf);
 
-/** Whether the value is certainly a reading of the clock: as it was read, or `shifted` to a deadline or the start of a window. */
+/** Whether the value is always an unmodified reading of `clock`. With `shifted`: always a reading plus or minus a duration. */
 export function isReading(file: FileFacts, e: Expr, clock: Clock, { shifted = false } = {}): boolean {
   return allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === clock && o.shifted === shifted);
 }
 
-/** Whether the value is certainly of the monotonic clock, as it was read or moved. */
+/** Whether the value is always a monotonic reading, possibly plus or minus a duration. */
 export const isMonotonic = (file: FileFacts, e: Expr): boolean =>
   allOrigins(originsOf(file, e), (o) => o.kind === 'clock' && o.clock === 'monotonic');
 
-/** The first reading of a clock from which the value comes. */
+/** Returns the first clock call among the origins of the value. */
 export function readingOf(file: FileFacts, e: Expr): Call | undefined {
   return originsOf(file, e).find((o) => o.kind === 'clock')?.at;
 }
 
-/** Both are readings of the wall clock, at two moments of one run. */
+/** Whether the operands are two different wall-clock readings. */
 export function isWallElapsed(file: FileFacts, { left, right }: Operation): boolean {
   if (sameValue(file, left, right)) return false;
   return (isReading(file, left, 'wall') && isPassedReading(file, right)) || (isReading(file, right, 'wall') && isPassedReading(file, left));
 }
 
-/** A reading of the wall clock, at least in one call of the function: what other callers pass is not known. */
+/** Whether the value is a wall-clock reading in at least one call of its function. Unknown callers may pass something else. */
 function isPassedReading(file: FileFacts, e: Expr): boolean {
   const value = definitionOf(file, e);
-  // Of `stored || now` only what was stored makes a difference.
+  // In `stored || now`, only `stored` matters: the fallback gives no elapsed time.
   if (value.kind === 'binary' && value.operator === '||') return isPassedReading(file, value.left);
   const origins = originsOf(file, e);
   const isWall = (o: Origin): boolean => o.kind === 'clock' && o.clock === 'wall' && !o.shifted;
-  // A time in the state of a process has a rule of its own.
+  // Exclude the state parameter of a callback: another rule covers times kept in process state.
   const isGiven = (o: Origin): boolean => o.kind === 'parameter' && !(o.clause.def.callback && o.index === o.clause.def.arity - 1);
   return origins.some(isWall) && origins.every((o) => isWall(o) || isGiven(o) || o.kind === 'message');
 }

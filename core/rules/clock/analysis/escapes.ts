@@ -1,4 +1,7 @@
-/** The wall-clock readings that leave their module. Code that is not seen may store them, send them or take them for dates, so they stay wall-clock time. */
+/**
+ * Finds wall-clock readings that escape their module. Unknown code may store them, send them or use them as dates, so they must stay
+ * wall-clock time.
+ */
 
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { nounOfWrite } from '../../../analysis/stores/operations';
@@ -23,7 +26,7 @@ import type { ProjectFacts } from '../../../project/project';
 import { sinksIn } from '../../../project/usage/sinks';
 import { isAmong, isStandard, readingsIn, type Trace } from './time-flow';
 
-/** Modules that show a value or compute with it, and keep nothing. */
+/** Matches modules that only print a value or compute with it, and never store it. */
 const keepingNothing =
   /^(?:Logger|IO|:logger|:io|:telemetry|(?:Naive)?DateTime|Date|Time|Calendar|:calendar|Integer|Float|String|:lists|:maps)$/;
 
@@ -50,10 +53,10 @@ const sharedReadings = onceFor((file: FileFacts): ReadonlySet<Call> => {
   return readingsIn(file, [...sinksIn(file).flatMap(({ data }) => data), ...written]);
 });
 
-/** Whether the time is sent to another node or written to a store. Only the wall clock means anything there. */
+/** Whether the time is sent to another node or written to a store, where monotonic time would be meaningless. */
 export const isShared = (file: FileFacts, trace: Trace): boolean => isAmong(trace, sharedReadings(file));
 
-/** The readings in the result of a clause; of a callback, in its reply. */
+/** Returns the clock readings in a clause's result. For a callback, only the reply counts. */
 export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file: FileFacts): ReadonlySet<Call> => {
   if (def.callback === undefined) return readingsIn(file, [clause.body]);
   const results = resultsOf(clause.body).map((result) => definitionOf(file, result));
@@ -62,8 +65,8 @@ export const readingsReturnedBy = onceFor(({ def, clause }: FunctionClause, file
 });
 
 /**
- * The clauses through which a module returns what it stores. A module that stores nothing has none: its callers only hold its records, as in
- * `grant` and `valid?`, and pass them back.
+ * Returns the public clauses through which a module may expose stored values. Empty for a stateless module, whose callers only hold its
+ * records and pass them back, as with `grant` and `valid?`.
  */
 const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly FunctionClause[] => {
   const stores =
@@ -77,7 +80,10 @@ const gettersOf = onceFor((module: ModuleDef, file: FileFacts): readonly Functio
 export const returnedReadings = (file: FileFacts, module: ModuleDef): readonly Call[] =>
   gettersOf(module, file).flatMap((getter) => [...readingsReturnedBy(getter, file)]);
 
-/** Whether another module calls the function; for `handle_call`, sends the request or calls a function that does. */
+/**
+ * Whether another module calls the function. For a `handle_call` clause: whether another module sends its request, directly or through a
+ * client function.
+ */
 function isUsedByOthers(file: FileFacts, { def, clause }: FunctionClause, project: ProjectFacts | undefined): boolean {
   const { module } = def;
   const isNamed = (word: string): boolean =>

@@ -1,4 +1,4 @@
-/** Tells the holder of a lease from code that sweeps, validates or takes over the leases of others. */
+/** Distinguishes a lease holder's own expiry check from code that sweeps, validates or takes over other holders' leases. */
 
 import { patternIds } from '../../../analysis/summaries/field-writes';
 import { bindingOf } from '../../../analysis/values/bindings';
@@ -10,7 +10,10 @@ import { bothOrders, descendants, type Expr } from '../../../elixir/ir';
 import type { TimeCheck } from './time-checks';
 import { shiftedTime } from './time-flow';
 
-/** Whether the check counts only if the record with the deadline also names this node or this process. A loop over leases is a sweep. */
+/**
+ * Whether the expiry check applies only when the lease record names this node or process. False inside a loop, which is taken to be a sweep
+ * over all leases.
+ */
 export function isCheckedByHolder(file: FileFacts, { expr, time }: TimeCheck): boolean {
   const lease = recordOf(file, shiftedTime(file, time) ?? time);
   if (!lease || enclosing(file, expr, 'for', 'fn')) return false;
@@ -23,7 +26,7 @@ export function isCheckedByHolder(file: FileFacts, { expr, time }: TimeCheck): b
   return [...descendants(lease)].some(pinsSelf) || premisesOf(file, expr).some((e) => comparesHolder(definitionOf(file, e, 1)));
 }
 
-/** The whole pattern that binds a value, or the record of which it is a field. */
+/** Returns the outermost pattern that binds a variable. For `lease.expiry`, the variable is `lease`. */
 function recordOf(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'field' || e.kind === 'access') return recordOf(file, e.subject);
   const bound = bindingOf(file, e)?.at;

@@ -1,4 +1,4 @@
-/** Words that tell a lease, lock or leadership from other things that expire. */
+/** Name-based heuristics that distinguish a lease, lock or leadership from other things that expire. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { branchesOf, reachedFrom } from '../../../analysis/values/data-flow';
@@ -12,7 +12,7 @@ import { purposeOf } from './purposes';
 import type { TimeCheck } from './time-checks';
 import { isRecorded } from './time-flow';
 
-/** Expiries of which somebody outside decides, in wall-clock time: credentials and accounts. */
+/** Matches words for credentials and accounts, whose expiry an external party sets in wall-clock time. */
 const outside = /^(?:jwks|tokens?|sessions?|users?)$/;
 
 /** Whether the value is named after something whose expiry is decided elsewhere. */
@@ -21,10 +21,13 @@ export function outsideWords(file: FileFacts, e: Expr): boolean {
   return [...namesOf(file, e), clause?.def.name ?? '', moduleOf(file, e)?.name ?? ''].some((name) => hasWord(name, outside));
 }
 
-/** Certificates and tokens are valid between dates, and a replay window has to move with the dates that it accepts. */
+/**
+ * Matches words for things that need real dates: certificates and tokens are valid between two dates, and a replay window must follow the
+ * timestamps it accepts.
+ */
 const credentialWords = /^(?:certs?|certificates?|x509|token|jwt|signed|signature|issued|replay|nonces?)$/;
 
-/** Whether the value, its function or its module is named after a credential. A token bucket is none. */
+/** Whether the value, its function or its module is named after a credential. Token buckets are excluded. */
 export function isCredential(file: FileFacts, e: Expr): boolean {
   const module = moduleOf(file, e)?.name.split('.').at(-1) ?? '';
   const words = [...namesOf(file, e), functionClauseOf(file, e)?.def.name ?? '', module].flatMap(wordsIn);
@@ -38,15 +41,18 @@ function leaseWordsAround(file: FileFacts, at: Expr, e: Expr): boolean {
   return [...namesOf(file, e), def?.name ?? '', tagOf(clause?.patterns[0]) ?? '', module].some(namesLease);
 }
 
-/** Names of a point in time until which something holds, or at which it was granted. */
+/** Matches names for the time at which something expires or was granted. */
 const untilWords = /expir|until|deadline|renew|acquired|granted|obtained/;
 const waitingWords = /^(?:acquire|a?wait|retry|try|poll)$/;
 
-/** A comparison decides something unless it is only shown; a difference has to be compared. */
+/**
+ * Whether the check affects behaviour. A comparison does unless its result is only displayed; a difference only if it reaches a comparison
+ * or branch.
+ */
 export const decides = (file: FileFacts, { expr, isDifference }: TimeCheck): boolean =>
   isDifference ? purposeOf(file, expr) === 'decides' : purposeOf(file, expr) !== 'shown';
 
-/** Whether the check decides that a lease, a lock or leadership still holds; how long to wait for one is another question. */
+/** Whether the check decides if a lease, lock or leadership is still valid. Timeouts for acquiring one are excluded. */
 export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   const { expr, time, trace } = check;
   if (!leaseWordsAround(file, expr, time) || outsideWords(file, time)) return false;
@@ -58,7 +64,7 @@ export function decidesLease(file: FileFacts, check: TimeCheck): boolean {
   return names.some((name) => untilWords.test(name)) || (isRecorded(trace) && decides(file, check));
 }
 
-/** Whether the time is that of the last log line or metric: by its name, or because a branch only logs and records it anew. */
+/** Whether the check only throttles logs or metrics: the time is named accordingly, or the `if` only logs and resets that time. */
 function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[]): boolean {
   if (names.flatMap(wordsIn).some((word) => /^(?:log(?:ged)?|warn(?:ed|ing)?|report(?:ed)?|metrics?|alert(?:ed)?)$/.test(word)))
     return true;
@@ -71,14 +77,17 @@ function throttlesOutput(file: FileFacts, check: Expr, names: readonly string[])
   return onlyLogs && keys.length > 0 && keys.every((key) => names.includes(key));
 }
 
-/** The names by which a value is reached: `lease.expiry` is `lease` and `expiry`, of a variable also what it was taken out of. */
+/**
+ * Returns the names on the access path to a value: `lease` and `expiry` for `lease.expiry`. For a variable, includes the names in the
+ * expression it was bound from.
+ */
 export function namesOf(file: FileFacts, e: Expr): readonly string[] {
   const names = new Set<string>();
   reachedFrom([e], (at) => partsNamedIn(file, at, names));
   return [...names];
 }
 
-/** Adds the names that stand in `e` itself, and returns what else it is reached by. */
+/** Adds the names that appear directly in `e` to `names`, and returns the expressions to visit next. */
 function partsNamedIn(file: FileFacts, e: Expr, names: Set<string>): readonly Expr[] {
   switch (e.kind) {
     case 'variable': {

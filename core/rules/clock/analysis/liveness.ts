@@ -1,4 +1,7 @@
-/** Tells a failure detector from an age or a throttle: events refresh the time, and its expiry removes, stops or marks something down. */
+/**
+ * Distinguishes a failure detector from an age calculation or a throttle. In a failure detector, events refresh a timestamp, and its expiry
+ * removes something, stops it or marks it as down.
+ */
 
 import { branchesAround, branchesOf, usingClausesOf } from '../../../analysis/values/data-flow';
 import { hasWord, wordsOf } from '../../../analysis/values/name-words';
@@ -13,7 +16,7 @@ const startWords = /^(?:init|new|mount|start(?:ed)?|created|boot(?:ed)?|joined|c
 const expiryWords =
   /^(?:remove|delete|drop|reject|filter|evict|prune|purge|detach|stop|exit|kill|close|terminate|shutdown|(?:dis|re)connect|failover|election|down|up|dead|alive|offline|unreachable|unhealthy|failed|suspect(?:ed|s)?)$/;
 
-/** The name of a function, and of the message that the clause handles. */
+/** Returns the clause's function name and the tag of the message it handles. */
 function headOf(own: FunctionClause | undefined): readonly string[] {
   return [own?.def.name ?? '', atomOrTagOf(own?.clause.patterns[0]) ?? ''];
 }
@@ -43,7 +46,10 @@ export function decidesLiveness(file: FileFacts, check: TimeCheck): boolean {
   return isRefreshed && anyHasWord(consequencesOf(file, expr, own), expiryWords);
 }
 
-/** Not a reading at the start, nor one with which the checking clause, or its caller, resets its own throttle. */
+/**
+ * Whether the reading refreshes the timestamp on an event. Excludes start-up code, and the checking clause or its caller resetting a
+ * throttle.
+ */
 function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): boolean {
   if ([...branchesAround(file, reading)][0]?.branch.kind === 'receive') return true;
   const own = functionClauseOf(file, reading);
@@ -52,7 +58,10 @@ function refreshes(file: FileFacts, reading: Call, checking: FunctionClause): bo
   );
 }
 
-/** The names in the branches that the check chooses between; where it is no condition, those of its function and of the callers. */
+/**
+ * Returns names that hint at the effect of the check: those in the branches of its `if`, or, if it is not an `if` condition, those in its
+ * clause and the callers.
+ */
 function consequencesOf(file: FileFacts, expr: Expr, own: FunctionClause): readonly string[] {
   const around = [expr, ...ancestorsOf(file, expr)];
   const branch = around.find((e) => e.kind === 'if' && around.includes(e.condition));

@@ -14,15 +14,15 @@ import { isAmong, isRecorded, readingsIn, traceOf } from './time-flow';
 
 export interface LocalCheck extends TimeCheck {
   readonly isLiveness: boolean;
-  /** Other code gets the time too, and may need it as a date. */
+  /** Whether other modules receive the time too. They may need it as a date. */
   readonly isEscaping: boolean;
-  /** It is named after a credential, which is valid between dates. */
+  /** Whether the time is named after a credential, whose validity needs real dates. */
   readonly mayBeDate: boolean;
 }
 
 /**
- * Without leases and differences of two readings in one call, which have rules of their own. Of several checks of one time the first is reported,
- * so those that matter most come first.
+ * Returns the checks of node-local times, most important first, because only the first check of each time is reported. Excludes leases and
+ * differences of two readings within one call, which other rules cover.
  */
 export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined): readonly LocalCheck[] {
   const elapsed = new Set<unknown>(differencesIn(file).flatMap((difference) => (isWallElapsed(file, difference) ? difference.expr : [])));
@@ -43,7 +43,10 @@ export function localChecksIn(file: FileFacts, project: ProjectFacts | undefined
   return checks.sort((a, b) => rank(a) - rank(b) || a.expr.range.start - b.expr.range.start);
 }
 
-/** Fields are matched by name, so an unrelated record with a `timestamp` counts too. This keeps the readings that the checked record holds. */
+/**
+ * Narrows the trace to the readings that the checked record holds. The tracer matches fields by name, so it also picks up the `timestamp`
+ * of unrelated records.
+ */
 function ofOwnRecord(file: FileFacts, check: TimeCheck): TimeCheck {
   const { time, trace } = check;
   if (time.kind !== 'field' || traceOf(file, time.subject).isExternal) return check;
@@ -51,7 +54,7 @@ function ofOwnRecord(file: FileFacts, check: TimeCheck): TimeCheck {
   return readings.size > 0 ? { ...check, trace: { ...trace, readings } } : check;
 }
 
-/** `now > now - 100 + ttl`: no clock step can come between a reading and itself. */
+/** Whether both operands come from a single reading, as in `now > now - 100 + ttl`. A clock step cannot affect such a check. */
 const hasOneReading = (file: FileFacts, { now, trace }: TimeCheck): boolean =>
   new Set([...trace.readings, ...traceOf(file, now).readings]).size === 1;
 
@@ -67,7 +70,10 @@ function isHistoryQuery(file: FileFacts, { expr, trace }: TimeCheck): boolean {
   return isAmong(trace, readingsReturnedBy(own, file));
 }
 
-/** A module that takes the later of the wall clock and another time keeps a hybrid logical clock, which needs wall time and allows for steps. */
+/**
+ * Whether the module takes the `max` of the wall clock and another value. That indicates a hybrid logical clock, which needs wall time and
+ * tolerates clock steps.
+ */
 const isHybridClock = onceFor((module: ModuleDef, file: FileFacts): boolean =>
   callsTo(file, ['Kernel.max', 'Enum.max'], module).some(({ args }) =>
     args.flatMap((arg) => (arg.kind === 'list' ? arg.items : [arg])).some((e) => isReading(file, e, 'wall')),

@@ -1,4 +1,4 @@
-/** The columns of an ETS table that a match specification names. */
+/** Resolves the variables of an ETS match specification to the values inserted into those columns. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { partsAt } from '../../../analysis/values/flow/backward';
@@ -7,7 +7,7 @@ import { tableOf } from '../../../analysis/values/flow/places';
 import { ancestorsOf, type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { type Atom, type Call, descendants, type Expr, hasPart, isAtom, tagOf, tupleItems } from '../../../elixir/ir';
 
-/** All that the file inserts into the table of an `:ets` call. */
+/** Returns the values at `path` in everything the file inserts into the table of this `:ets` call. */
 export const rowsOf = (file: FileFacts, { args: [table] }: Call, path: Selectors): readonly Part[] =>
   table ? partsAt(file, tableOf(file, table), path)[0] : [];
 
@@ -16,7 +16,7 @@ function columnOf(file: FileFacts, select: Call, head: readonly Expr[], { value 
   return index < 0 ? undefined : rowsOf(file, select, ['item', `${index}/${head.length}`, ...path]);
 }
 
-/** All that `:ets.select` returns: the columns that the bodies of its match specification name, or else whole rows. */
+/** Returns the values an `:ets.select` call may yield: the columns named in the bodies of its match specification, or else whole rows. */
 export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
   const [, spec] = call.args;
   if (!spec || !/^select(?:_reverse)?$/.test(call.name)) return [];
@@ -32,7 +32,10 @@ export function selectedBy(file: FileFacts, call: Call): readonly Part[] {
   });
 }
 
-/** The parts of the rows that `:ets.select` or `:ets.match` uses other than by comparing a whole column, which the tracer follows. */
+/**
+ * Returns the row parts that `:ets.select` or `:ets.match` uses in ways the tracer cannot follow. The tracer only follows ordering
+ * comparisons of a whole column.
+ */
 export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] {
   const spec = call.args[1] && definitionOf(file, call.args[1]);
   const rows = (depth: string) => rowsOf(file, call, [depth]);
@@ -52,10 +55,10 @@ export function untracedColumnsOf(file: FileFacts, call: Call): readonly Part[] 
   });
 }
 
-/** `{:<, :"$1", cutoff}` */
+/** Whether `e` is an ordering guard of a match specification, such as `{:<, :"$1", cutoff}`. */
 export const isOrderingGuard = (e: Expr | undefined): boolean => /^(?:<|>|=<|>=)$/.test(tagOf(e) ?? '');
 
-/** The column that `:"$1"` stands for in a match specification. */
+/** Returns the values of the column that a match specification variable such as `:"$1"` refers to. */
 export function matchSpecColumn(file: FileFacts, atom: Atom, path: Selectors): readonly Part[] | undefined {
   if (!/^\$\d+$/.test(atom.value)) return undefined;
   const spec = [...ancestorsOf(file, atom)].find((e) => tupleItems(e, 3)[0]?.kind === 'tuple');

@@ -1,4 +1,4 @@
-/** The uses of a recorded time that a change of its clock would not cover. */
+/** Finds uses of a recorded time that an edit switching its clock would not update. */
 
 import { lastPart } from '../../../analysis/sources/project-sources';
 import { fieldWritesIn, patternIds } from '../../../analysis/summaries/field-writes';
@@ -41,7 +41,7 @@ import {
 } from './time-flow';
 import { heldReadings } from './travels';
 
-/** Whether code other than the traced operations may read or write the time. `exposedReadings` has the uses that the tracer can follow. */
+/** Whether code that the tracer cannot follow may read or write the time. For uses that it can follow, see `exposedReadings`. */
 export function hasOtherUse(file: FileFacts, module: ModuleDef, traces: readonly Trace[], project: ProjectFacts | undefined): boolean {
   if (traces.some(({ isStored }) => isStored) && checksUntracedTime(file, module)) return true;
   return traces.some((trace) => hasUntracedWriter(file, module, trace) || isUsedElsewhere(file, module, trace, project));
@@ -69,7 +69,10 @@ function hasUntracedWriter(file: FileFacts, module: ModuleDef, trace: Trace): bo
 
 const setsField = (call: Call): boolean => doesAny(call, 'sets field') || (call.local && call.name === 'assign');
 
-/** Whether other modules pass such a time in, or name a field or a store that holds it; or a template may show it. */
+/**
+ * Whether the time may be used outside the module: other modules pass it in or mention the field or store that holds it, or a template may
+ * render it.
+ */
 function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, project: ProjectFacts | undefined): boolean {
   const fields = [...trace.fields.keys()];
   const isInTemplate = (field: string) =>
@@ -93,7 +96,7 @@ function isUsedElsewhere(file: FileFacts, module: ModuleDef, trace: Trace, proje
   });
 }
 
-/** The module through which any code on the node can read a store. */
+/** For each kind of store that any code on the node can read, the text to search for to find such reads. */
 const readers: Partial<Record<Place['kind'], string>> = { table: ':ets.', term: ':persistent_term.', agent: 'Agent.get' };
 
 export function placesHolding(file: FileFacts, module: ModuleDef, trace: Trace): readonly Place[] {
@@ -145,13 +148,16 @@ function exposedBy(file: FileFacts, e: Expr): readonly Part[] {
 
 const isDateModule = (name: string | undefined): boolean => /^(?:Naive)?(?:DateTime|Date|Time)$/.test(name ?? '');
 
-/** `DateTime`, `{:desc, DateTime}` or `&DateTime.before?/2`. */
+/** Whether `e` is a sorter argument for dates: `DateTime`, `{:desc, DateTime}` or `&DateTime.before?/2`. */
 function isDateSorter(e: Expr): boolean {
   if (e.kind === 'tuple') return e.items.some(isDateSorter);
   return e.kind === 'alias' ? isDateModule(e.name) : e.kind === 'capture' && isDateModule(e.module);
 }
 
-/** The value that a pattern such as `%DateTime{} = time` matches. Without a variable, that may be any value of its function. */
+/**
+ * Returns the values that a pattern such as `%DateTime{} = time` requires to be dates. If it binds no used variable, conservatively returns
+ * every value in the clause.
+ */
 function matchedAsDate(file: FileFacts, pattern: Expr): readonly Part[] {
   if (pattern.kind !== 'map' || pattern.struct?.kind !== 'alias' || !isDateModule(pattern.struct.name)) return [];
   const match = parentOf(file, pattern);

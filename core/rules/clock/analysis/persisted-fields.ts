@@ -1,4 +1,4 @@
-/** How long a field lives: in this run of the program only, or also in a row, a file or a message of somebody else. */
+/** Determines whether a field exists only in the running VM, or also in a database row, a file or an external message. */
 
 import { defineFlow } from '../../../analysis/solver/flow';
 import { writersOf } from '../../../analysis/summaries/field-writes';
@@ -11,8 +11,8 @@ import type { ProjectFacts } from '../../../project/project';
 import { isStandard, shiftedTime, wallReadingIn } from './time-flow';
 
 /**
- * Whether the field that `read` reads lives in this run only. A column, or a field that another module sets, may be stored, sent and shown, so its
- * times have to stay dates. Such a field of the same name counts only if the value that is read may be that one.
+ * Whether the field that `read` accesses exists only in memory. A database column, or a field that another module sets, may be stored, sent
+ * or displayed, so it must remain a date. Sharing a name with such a field matters only if the value may come from it.
  */
 export function livesInThisRun(file: FileFacts, read: Expr, name: string, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, read);
@@ -21,7 +21,7 @@ export function livesInThisRun(file: FileFacts, read: Expr, name: string, projec
   const isColumn = project.code.gather([`:${name}`, /field|attribute/], columnsIn).includes(name);
   if (!isColumn && writersOf(project.code, name).every((writer) => writer.module === module.name)) return true;
   const { sources, ends } = recorders.into(file, read, project.code);
-  // A function that nobody calls yet is taken to get the module's own struct.
+  // Assume that a function without callers receives the module's own struct.
   const isTraced = [...ends].every((end) => end === 'literal' || (end === 'parameter' && module.struct?.has(name)));
   return isTraced && (sources.length > 0 || ends.has('parameter')) && sources.every(({ found }) => found === module.name);
 }
@@ -34,7 +34,10 @@ const recorders = defineFlow<string>('modules that record a time', {
   },
 });
 
-/** Whether the project stores a lease: a schema or table of that name has the field, or a caller of the function uses a database or a store. */
+/**
+ * Whether the project persists the lease: a schema or table in a file that mentions leases or locks has one of the fields, or a caller
+ * passes in a value from a database, a store or another node.
+ */
 export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly string[], project: ProjectFacts | undefined): boolean {
   const def = functionClauseOf(file, read)?.def;
   if (!project || !def) return false;
@@ -44,7 +47,7 @@ export function isStoredByProject(file: FileFacts, read: Expr, fields: readonly 
   return project.code.gatherCalling(name, callsWithExternalValues).includes(name);
 }
 
-/** The functions to which a file passes what a database, a store or another node returned. */
+/** Returns the names of the functions that the file calls with a value from a database, a store or another node. */
 function callsWithExternalValues(file: FileFacts): readonly string[] {
   const isStore = (call: Call): boolean =>
     !isStandard(call) && (libraryFunctionOf(call) !== undefined || ectoFunctions.test(calledName(call)));
@@ -55,7 +58,7 @@ function callsWithExternalValues(file: FileFacts): readonly string[] {
 /** Columns that `timestamps()` adds. */
 const timestamps: ReadonlySet<string> = new Set(['inserted_at', 'updated_at']);
 
-/** Names that a schema declares, or a list of attributes of a Mnesia table. */
+/** Returns the field names that the file declares in schemas or in the `attributes:` of Mnesia tables. */
 function columnsIn(file: FileFacts): readonly string[] {
   const declarations = file.modules.flatMap(({ schema, body }) => (schema ? body.flatMap(callsBelow) : []));
   const fields = declarations.flatMap(({ name, args }) => (/^(?:field|attribute)$/.test(name) ? args.slice(0, 1) : []));

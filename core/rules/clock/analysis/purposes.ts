@@ -1,4 +1,4 @@
-/** What a value is for: whether something depends on it, or it is only shown to people. */
+/** Classifies how a value is used: to make a decision, to set a timer, or only for display. */
 
 import { branchesOf, calledFunction, resultsOf, resultsOfFunction } from '../../../analysis/values/data-flow';
 import { type Holder, type Onward, traceForward } from '../../../analysis/values/flow/forward';
@@ -7,26 +7,27 @@ import { type FileFacts, onceFor, parentOf } from '../../../elixir/facts';
 import { calledName, callsBelow, type Expr, isAtom } from '../../../elixir/ir';
 
 /**
- * `shown`: it ends in a log line, a text or a metric, wherever it goes. `waits`: a timer takes it, and comes early or late. `decides`: a comparison
- * or a branch depends on it.
+ * - `shown`: every use ends in a log line, a string or a metric.
+ * - `waits`: the value is a timer's delay, so an error makes the timer fire early or late.
+ * - `decides`: a comparison or a branch depends on the value.
  */
 export type Purpose = 'shown' | 'waits' | 'decides';
 
-/** What is done with the value of an expression; undefined where it cannot be followed to its end, or is kept. */
+/** Returns how the value is used. Undefined if it is stored or cannot be traced to all its uses. */
 export const purposeOf = (file: FileFacts, e: Expr): Purpose | undefined => knownPurposes(e, file);
 
 const knownPurposes = onceFor((e: Expr, file: FileFacts): Purpose | undefined => {
   const { sinks, open, isCut } = traceForward(file, purposes, [[e, []]]);
-  // A value that a comparison chose, and that is kept, was decided by it.
+  // If a comparison selects a value that is then stored, the comparison counts as a decision.
   const has = (purpose: Purpose) => sinks.some(({ found }) => found === purpose) || (purpose === 'decides' && open.some(isChosen));
   return (['decides', 'waits'] as const).find(has) ?? (open.length > 0 || isCut ? undefined : 'shown');
 });
 
 const comparisons: ReadonlySet<string> = new Set(['<', '>', '<=', '>=', '==', '!=', '===', '!==', 'in', 'not in']);
-/** Whose result is made of both sides, or is one of them. */
+/** Operators whose result is computed from both operands, or is one of them. */
 const carrying: ReadonlySet<string> = new Set(['+', '-', '*', '/', '||', '&&']);
 
-/** The value of the call is that of its argument, in another form. */
+/** Matches functions that return their argument in another form: rounded, converted, formatted or put into a map. */
 const passes =
   /^(?:Kernel\.(?:abs|ceil|div|floor|inspect|max|min|rem|round|to_string|trunc)|Float\.(?:ceil|floor|round|to_string)|Integer\.(?:floor_div|to_string)|System\.convert_time_unit|:erlang\.(?:convert_time_unit|float_to_binary)|String\.\w+|Enum\.join|Map\.(?:put|merge)|Keyword\.(?:put|merge))$/;
 const shows = /^(?:Logger|IO|:logger|:io|:telemetry)\./;
@@ -59,7 +60,10 @@ function makesText(file: FileFacts, e: Expr): boolean {
   return !!def && resultsOfFunction(def).every(isTextLike);
 }
 
-/** A comparison that chooses between texts, whether something is logged, or between numbers that are shown, shows. */
+/**
+ * Classifies a comparison. It is `shown` if it only selects a string or controls logging. If it selects between computed values, returns
+ * the branching expression to trace further.
+ */
 function ofCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part[] {
   let condition = comparison;
   let branch = parentOf(file, condition);
@@ -75,7 +79,7 @@ function ofCondition(file: FileFacts, comparison: Expr): Purpose | readonly Part
   return bodies.every(isComputed) ? [[branch, []]] : 'decides';
 }
 
-/** Nothing else is done there than to compute a value. */
+/** Whether the body only computes a value: all its calls are known conversions. */
 function isComputed(body: Expr): boolean {
   return callsBelow(body).every((e) => passes.test(calledName(e)));
 }

@@ -6,15 +6,15 @@ import { comparisonsIn, differencesIn, isReading, type Operation } from './clock
 import { isOrderingGuard } from './match-specs';
 import { isDuration, isRecorded, type Trace, traceOf } from './time-flow';
 
-/** An operation of which one side is the current wall-clock time, possibly moved by a duration. */
+/** An operation with the current wall-clock time, possibly plus or minus a duration, as one operand. */
 export interface TimeCheck extends Operation {
   readonly now: Expr;
   readonly time: Expr;
-  /** Of `time`. */
+  /** The origins of `time`. */
   readonly trace: Trace;
 }
 
-/** Differences first. The guards of ETS match specifications, `{:<, :"$1", cutoff}`, are comparisons too. */
+/** Returns the file's differences, then its comparisons, including ETS match specification guards such as `{:<, :"$1", cutoff}`. */
 export const operationsIn = onceFor((file: FileFacts): readonly Operation[] => [
   ...differencesIn(file),
   ...comparisonsIn(file),
@@ -33,7 +33,7 @@ export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
     const [ofLeft, ofRight] = [freshness(file, left), freshness(file, right)];
     const [now, time] = ofLeft >= ofRight ? [left, right] : [right, left];
     if (Math.max(ofLeft, ofRight) === 0 || (ofLeft === ofRight && !isDifference)) continue;
-    // What is compared with the clock itself is a time, even if it is named like a duration.
+    // A value compared directly with the current time is a timestamp, even if it is named like a duration.
     const isCompared = !isDifference && Math.max(ofLeft, ofRight) === 2;
     if (isDuration(file, time, !isCompared)) continue;
     checks.set(expr, { ...operation, now, time, trace: traceOf(file, time) });
@@ -41,7 +41,10 @@ export const timeChecksIn = onceFor((file: FileFacts): readonly TimeCheck[] => {
   return [...checks.values()];
 });
 
-/** 2 for a reading that was not stored, 1 for one that is moved by a duration, 0 for anything else. */
+/**
+ * Ranks how likely an operand is "now": 2 for a wall-clock reading that was never stored, 1 for such a reading plus or minus a duration,
+ * else 0.
+ */
 function freshness(file: FileFacts, e: Expr): number {
   if (isReading(file, e, 'wall')) return 2;
   if (isReading(file, e, 'wall', { shifted: true })) return 1;
@@ -50,12 +53,12 @@ function freshness(file: FileFacts, e: Expr): number {
   return !isRecorded(trace) || trace.isStored ? 0 : trace.shifts.size > 0 ? 1 : 2;
 }
 
-/** The readings of either clock that a value may be. */
+/** Returns both the wall-clock and the monotonic readings of a trace. */
 export const readingsOf = ({ readings, monotonic }: Trace): readonly Call[] => [...readings, ...monotonic];
 
 const tracesOf = (file: FileFacts, { left, right }: Operation): readonly Trace[] => [traceOf(file, left), traceOf(file, right)];
 
-/** The operations in which each reading takes part; moving it by a duration is none. */
+/** Maps each clock reading to the operations that use it. Subtracting a duration does not count. */
 const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonly Operation[]> => {
   const found = new Map<Call, Operation[]>();
   for (const operation of operationsIn(file)) {
@@ -65,10 +68,13 @@ const operationsByReading = onceFor((file: FileFacts): ReadonlyMap<Call, readonl
   return found;
 });
 
-/** An edit of more operations than this is not offered. */
+/** No edit is offered if it would have to change more operations than this. */
 const groupLimit = 40;
 
-/** The operations that share a reading with `start` or with `readings`, directly or through another one, and their operands. */
+/**
+ * Collects the operations that transitively share a clock reading with `start` or `readings`, and the traces of their operands. Undefined
+ * if there are too many.
+ */
 export function connectedTo(file: FileFacts, start: readonly Operation[], readings: readonly Call[] = []) {
   const operations = new Map(start.map((operation) => [operation.expr, operation]));
   const own = (operation: Operation) => tracesOf(file, operation).flatMap(readingsOf);
@@ -84,7 +90,7 @@ export function connectedTo(file: FileFacts, start: readonly Operation[], readin
   return { operations: all, traces: all.flatMap((operation) => tracesOf(file, operation)), readings: [...reached] };
 }
 
-/** Names the recorded time of a check, for `Finding.about`: its field and the readings that set it. */
+/** Returns a key for `Finding.about` that identifies the checked time by its field and the readings that set it. */
 export function recordedTimeOf(file: FileFacts, { expr, trace }: TimeCheck): string {
   const [field = ''] = trace.fields.keys();
   const readings = [...trace.readings].map(({ id }) => id).sort();

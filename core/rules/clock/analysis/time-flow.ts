@@ -1,6 +1,6 @@
 /**
- * What the tracer is told about times: readings are the sources, and a duration shifts a time. Fields are matched by name within a module, because its
- * callers hold its records and pass them back.
+ * Configures the data-flow tracer for times: clock readings are the sources, and adding or subtracting a duration is a "shift". Fields are
+ * matched by name within a module, because callers hold the module's records and pass them back.
  */
 
 import { fieldWritesIn } from '../../../analysis/summaries/field-writes';
@@ -26,31 +26,31 @@ import { doesAny } from '../../../libraries/functions';
 import { matchSpecColumn, selectedBy } from './match-specs';
 
 export interface Trace {
-  /** The wall-clock readings that the value may be; a call of a helper such as `now()` counts as one. */
+  /** The wall-clock readings that the value may come from. A call of a helper such as `now()` counts as a reading. */
   readonly readings: Set<Call>;
-  /** The monotonic readings that it may be; they also set `isUnknown`. */
+  /** The monotonic readings that the value may come from. Finding one also sets `isUnknown`. */
   readonly monotonic: Set<Call>;
-  /** The additions and subtractions of a duration on the way. */
+  /** The expressions that add a duration to the time or subtract one. */
   readonly shifts: Set<Expr>;
-  /** Literal numbers that stand in for a time, such as the 0 of `Map.get(seen, peer, 0)`. */
+  /** Integer literals used in place of a time, such as the 0 in `Map.get(seen, peer, 0)`. */
   readonly defaults: Set<Expr>;
-  /** The fields on the way, each with what it is read from. */
+  /** The fields that the time passes through, each mapped to the value it is read from. */
   readonly fields: Map<string, Part>;
-  /** Public functions on the way, to which other modules may pass other times. */
+  /** The public functions that take the time as a parameter. Other modules may pass them other times. */
   readonly publicFunctions: Set<FunctionDef>;
-  /** It was stored on the way, and not only passed as an argument. */
+  /** Whether the time passes through a data structure, store or message, rather than only through arguments. */
   isStored: boolean;
-  /** It may come from a message, a parser or a function of another module. */
+  /** Whether the time may come from a message, a parser or another module's function. */
   isExternal: boolean;
-  /** A client of the module's server may pass it in a call. */
+  /** Set if the time may arrive in a `handle_call` request. */
   isRequested?: true;
-  /** It may come from something that cannot be followed. */
+  /** Whether the time may come from a source that cannot be traced. */
   isUnknown: boolean;
 }
 
-/** A trace that visits more than this is given up. */
+/** `traceOf` gives up after visiting this many values. */
 const partLimit = 1000;
-/** So is one through a field with more writers than this. */
+/** `traceOf` gives up on a field that is written in more places than this. */
 const writerLimit = 28;
 const nestingLimit = 20;
 
@@ -74,7 +74,7 @@ export function traceOf(file: FileFacts, e: Expr): Trace {
   }
 }
 
-/** One trace of several values. */
+/** Traces several values and merges the results into one trace. */
 export function traceAll(file: FileFacts, parts: readonly Part[], limit = Number.POSITIVE_INFINITY): Trace {
   const tracer = new TimeFlow(limit);
   traceBack(file, tracer, parts);
@@ -88,7 +88,7 @@ export const readingsIn = (file: FileFacts, exprs: readonly Expr[]): ReadonlySet
 /** Whether the traced time may be one of these readings. */
 export const isAmong = ({ readings }: Trace, others: ReadonlySet<Call>): boolean => [...readings].some((reading) => others.has(reading));
 
-/** The call that reads the wall clock, where `e` is one, converts one to Unix time, or calls a helper that does no more. */
+/** Returns the call that yields wall-clock time if `e` is a clock reading, `to_unix` of one, or a call of a helper that only does that. */
 export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
   if (e.kind !== 'call') return undefined;
   const value = e.args.length === 0 ? definitionOf(file, e) : e;
@@ -100,7 +100,10 @@ export function wallReadingIn(file: FileFacts, e: Expr): Call | undefined {
 
 const durationName = /(?:^|_)(?:ttl|timeout|interval|duration|margin|skew|drift|grace|period|window)(?:_|$)/;
 
-/** Whether a value that is not traced to a clock is a constant, a setting, or else `byName` named like a duration. */
+/**
+ * Whether the value is a duration: it has no wall-clock origin and is a constant, a setting, a `:timer` call or, if `byName` is set, named
+ * like a duration.
+ */
 export function isDuration(file: FileFacts, e: Expr, byName = true): boolean {
   if (traceOf(file, e).readings.size > 0) return false;
   if (e.kind === 'binary' && e.operator === '+') return isDuration(file, e.left, byName) && isDuration(file, e.right, byName);
@@ -108,11 +111,11 @@ export function isDuration(file: FileFacts, e: Expr, byName = true): boolean {
   return (byName && 'name' in e && durationName.test(e.name)) || comesOnlyFrom(file, e, 'constant', 'setting');
 }
 
-/** `date |> DateTime.add(ttl) |> DateTime.to_unix()`: the conversion counts as a part of the shift. */
+/** Whether the call is the `to_unix` in `date |> DateTime.add(ttl) |> DateTime.to_unix()`, which is treated as part of the shift. */
 export const convertsShiftedDate = ({ name, args: [date] }: Call): boolean =>
   name === 'to_unix' && date?.kind === 'call' && doesAny(date, 'shifts time');
 
-/** The time that `e` moves by a duration: `now` of `now + ttl` and of `DateTime.add(now, ttl)`. */
+/** Returns the time that `e` shifts by a duration: `now` for `now + ttl` or `DateTime.add(now, ttl)`. */
 export function shiftedTime(file: FileFacts, e: Expr): Expr | undefined {
   if (e.kind === 'call') return doesAny(e, 'shifts time') || convertsShiftedDate(e) ? e.args[0] : undefined;
   if (e.kind !== 'binary' || (e.operator !== '+' && e.operator !== '-')) return undefined;
@@ -123,7 +126,7 @@ export function shiftedTime(file: FileFacts, e: Expr): Expr | undefined {
 
 const standardModules = /^(?:Kernel|Enum|Stream|Map|MapSet|List|Keyword|Process|Agent|System|:ets|:erlang|:timer|:queue|:persistent_term)$/;
 
-/** Whether the call stays within this VM and knows no formats. */
+/** Whether the call is to a standard library module that is assumed to neither leave the VM nor parse or serialize data. */
 export const isStandard = (call: Call): boolean => standardModules.test(call.module ?? '');
 
 class TimeFlow implements Flow<never> {
@@ -140,7 +143,7 @@ class TimeFlow implements Flow<never> {
   };
   readonly frames = 0;
   readonly limit: number;
-  /** Fields whose writers are already pending. */
+  /** Fields whose writes have already been queued for tracing. */
   private readonly visited = new Set<string>();
 
   constructor(limit: number) {
@@ -175,7 +178,7 @@ class TimeFlow implements Flow<never> {
     if (port?.[0].kind === 'message' && def?.name === 'handle_call') this.trace.isRequested = true;
     if (kind === 'parameter' && def) {
       if (def.kind === 'defp' || isWildcard(path)) return [];
-      // A module that builds a collection of times gets the same collection back from its callers.
+      // Assume that a collection parameter is one this module built and returned earlier.
       if (path.length > 0) return each(recordingResults(def.module, file), path);
       if (!def.clauses.some(({ defaults }) => defaults.has(parameterAt(file, e)?.index ?? -1))) this.trace.publicFunctions.add(def);
     }
@@ -190,7 +193,7 @@ class TimeFlow implements Flow<never> {
     return [];
   }
 
-  /** What the module writes to the last field of the path. */
+  /** Returns the values that the module writes to the last field in `path`. */
   private ofField(file: FileFacts, e: Expr, path: Selectors): readonly Part[] {
     const [field = '', ...rest] = path.slice(lastFieldIn(path));
     const [name, module] = [field.slice(1), moduleOf(file, e)];
@@ -220,7 +223,7 @@ class TimeFlow implements Flow<never> {
     }
     if (clockOf(call) === 'monotonic' && path.length === 0) this.trace.monotonic.add(call);
     if (doesAny(call, 'shifts time', 'subtracts time') || convertsShiftedDate(call)) return this.ofShift(file, call, path);
-    // A date with another minute or second is not the time that was read.
+    // `Map.put` on a date changes a part such as its minute, so the result is no longer a clock reading.
     if (path.length === 0 && calledName(call) === 'Map.put') return this.end('isUnknown');
     if (calledName(call) === 'GenServer.call') return this.end('isExternal');
     return path[0] === everything && /^:ets\.select/.test(calledName(call))
@@ -231,7 +234,7 @@ class TimeFlow implements Flow<never> {
 
 const lastFieldIn = (path: Selectors): number => path.map((selector) => selector[0]).lastIndexOf('.');
 
-/** Text keys come from a parser. */
+/** Whether the value is read from a map by a string key, which indicates parsed external data. */
 function isUnderTextKey(file: FileFacts, e: Expr): boolean {
   const at = bindingOf(file, e)?.at;
   const holder = at ? parentOf(file, at) : e;
@@ -240,7 +243,10 @@ function isUnderTextKey(file: FileFacts, e: Expr): boolean {
   return (holder?.kind === (at ? 'pair' : 'access') && 'key' in holder && holder.key.kind === 'string') === true;
 }
 
-/** What `put_in` and its like write, by the last field on their way; each with the way from that field on. */
+/**
+ * Groups the values written by `put_in`, `update_in` and `Map.update` by the last field in their access path. Each value comes with the
+ * path from that field on.
+ */
 const updatesIn = onceFor((module: ModuleDef, file: FileFacts) => {
   const writes = callsTo(file, ['Map.update', 'Map.update!', 'Kernel.put_in', 'Kernel.update_in'], module).flatMap((call) => {
     const way = call.module === 'Map' ? underKey(call.args[1]) : (accessPathOf(call)?.[1] ?? []);
@@ -250,7 +256,7 @@ const updatesIn = onceFor((module: ModuleDef, file: FileFacts) => {
   return groupBy(writes, ([, way]) => way[0]);
 });
 
-/** What the public functions of a module return, without its callbacks. */
+/** Returns the result expressions of the module's public functions, excluding callbacks. */
 export const publicResultsOf = ({ functions }: ModuleDef): readonly Expr[] =>
   functions.filter(({ kind, callback }) => kind === 'def' && callback === undefined).flatMap(resultsOfFunction);
 

@@ -29,9 +29,9 @@ import type { Place } from '../../../text/positions';
 import { readingsReturnedBy } from './escapes';
 import type { TimeCheck } from './time-checks';
 import { isAmong, publicResultsOf, readingsIn, type Trace } from './time-flow';
-/** What shows that a recorded time gets to another VM in the hands of its module's callers. Monotonic time means nothing there. */
+/** Finds evidence that a module's callers carry a recorded time to another VM, where monotonic time would be meaningless. */
 
-/** The place that shows it, if there is one. */
+/** Returns a location that shows the time may leave the VM, if there is one. */
 export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: ProjectFacts | undefined): Related | undefined {
   const module = moduleOf(file, at);
   if (!module) return undefined;
@@ -39,7 +39,7 @@ export function travelOf(file: FileFacts, at: Expr, trace: Trace, project: Proje
   const makers = module.functions.filter(
     ({ kind, clauses }) => kind === 'def' && clauses.some((clause) => isAmong(trace, readingsReturnedBy(clause, file))),
   );
-  // The functions that an Agent is given read the clock of their caller too.
+  // An Agent counts as well: the functions passed to it may use a time read on the caller's node.
   const isAsked = makers.some(({ callback }) => callback) || usesAgent(module, file);
   return (
     here('The time is a field of a public struct.', publicFieldIn(file, module, trace, makers)) ??
@@ -62,7 +62,10 @@ const remoteServersIn = (file: FileFacts): readonly string[] =>
 
 const usesAgent = onceFor((module: ModuleDef, file: FileFacts) => callsIn(file, module).some((call) => call.module === 'Agent'));
 
-/** A struct is private where its file sets the time and never returns it, or where it has an opaque type. */
+/**
+ * Finds an expression that uses the time as a field of a public struct. A struct of this file is private if the time is set but never
+ * returned, or the file has an `@opaque` type.
+ */
 function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }: Trace, makers: readonly FunctionDef[]): Expr | undefined {
   const isState = readings.size > 0 && makers.length === 0;
   const isPrivate = (name: string) => findModule(file, name) && (isState || /^[ \t]*@opaque /m.test(file.text));
@@ -75,7 +78,10 @@ function publicFieldIn(file: FileFacts, module: ModuleDef, { fields, readings }:
   });
 }
 
-/** Where a caller sends or stores what one of the `makers` returns, or has another node run one of them or the check. */
+/**
+ * Finds where a caller sends or stores the result of one of `makers` (the functions that return the time), or runs one of them or `check`
+ * on another node.
+ */
 function sentBy(code: Code, makers: readonly FunctionDef[], check: FunctionDef | undefined): Related | undefined {
   const names = [...makers, check].flatMap((def) => (def?.kind === 'def' && !def.callback ? fullNameOf(def) : []));
   const remote = firstFound(names, (name) =>
@@ -105,7 +111,10 @@ const leaving = defineOnward<Place>('times that leave the VM', {
   },
 });
 
-/** Where a lease that callers hold names a node as its holder: it is compared with `node()`, or made with it. */
+/**
+ * For a lease that the module's callers hold, finds evidence that its holder is a node: the lease is built with a node name, or the module
+ * compares against `node()`.
+ */
 export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Related | undefined {
   const module = moduleOf(file, expr);
   if (!module || trace.publicFunctions.size + trace.fields.size === 0 || functionClauseOf(file, expr)?.def.callback) return undefined;
@@ -115,7 +124,7 @@ export function holderNodeOf(file: FileFacts, { expr, trace }: TimeCheck): Relat
   return holder && { message: 'The holder is a node, so other nodes see the lease.', range: holder.range };
 }
 
-/** The first field that holds a node, in the maps where these writes stand. */
+/** Returns the first pair whose value may be a node name, in the maps that contain these writes. */
 const nodeWrittenWith = onceFor((writes: readonly Expr[], file: FileFacts): Expr | undefined =>
   firstFound(writes, (write) => enclosing(file, write, 'map')?.pairs.find(({ value }) => mayComeFrom(file, value, 'this-node', 'nodes'))),
 );
@@ -124,5 +133,5 @@ const comparedNodeIn = onceFor((module: ModuleDef, file: FileFacts) =>
   callsIn(file, module).find((call) => namesThisNode(call) && isCompared(file, call)),
 );
 
-/** The readings in what the public functions of a module return. */
+/** Returns the clock readings contained in the results of the module's public functions. */
 export const heldReadings = onceFor((module: ModuleDef, file: FileFacts): ReadonlySet<Call> => readingsIn(file, publicResultsOf(module)));

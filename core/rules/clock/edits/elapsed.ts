@@ -16,7 +16,7 @@ import { travelOf } from '../analysis/travels';
 import { switchBothEnds } from './monotonic';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 
-/** Replaces a measurement whose readings are all taken in its function, and used for nothing else. */
+/** Switches a measurement to monotonic time, if all its readings are taken in the same function and used for nothing else. */
 export function useMonotonicTime(file: FileFacts, start: Operation): Fix | undefined {
   const [differences, readings] = [new Set([start]), new Set<Call>()];
   for (const { expr, left, right } of differences) {
@@ -40,7 +40,7 @@ export function useMonotonicTime(file: FileFacts, start: Operation): Fix | undef
   return rewrite.isComplete ? { title: 'Measure with System.monotonic_time', edits: rewrite.edits() } : undefined;
 }
 
-/** The differences of two readings of the wall clock, by either side. */
+/** Maps both operands of each wall-clock difference to that difference. */
 const elapsedBySide = onceFor((file: FileFacts) => {
   const elapsed = differencesIn(file).filter((difference) => isWallElapsed(file, difference));
   return new Map(elapsed.flatMap((d) => [[d.left, d] as const, [d.right, d] as const]).reverse());

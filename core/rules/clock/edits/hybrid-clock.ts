@@ -17,10 +17,10 @@ import { commentAbove } from './monotonic';
 import { integerUnitOf } from './monotonic-rewrite';
 
 const title = 'Use a hybrid logical clock';
-/** An edit of more writes than this is not offered. */
+/** The suggestion is not offered for more writes than this. */
 const writeLimit = 20;
 
-/** `writes` are the wall-clock values that the module puts into the compared part. */
+/** `part` is the field or tuple element that holds the timestamp, and `writes` are the wall-clock values written to it. */
 export function hybridClockSuggestions(file: FileFacts, comparison: Operation, part: Step, writes: readonly Expr[]): readonly Suggestion[] {
   if (writes.length > writeLimit) return [];
   const tieBreak = breakTies(file, comparison, writes);
@@ -28,7 +28,7 @@ export function hybridClockSuggestions(file: FileFacts, comparison: Operation, p
     const previous = previousOf(file, write, part);
     return previous === undefined ? [] : [laterThan(file, write, previous)];
   });
-  // Beside updates, a literal is the first version of a value.
+  // If some writes update an existing copy, assume the others create the first version, and leave them unchanged.
   if (updates.length > 0) return suggestFix(title, ...updates, ...tieBreak);
   const [write] = writes;
   const own = write && functionClauseOf(file, write);
@@ -49,7 +49,7 @@ interface Previous {
   readonly mayBeNil: boolean;
 }
 
-/** The time of the copy that a write replaces, where the write shows that copy. */
+/** Returns code that reads the timestamp of the copy being overwritten, if that copy is accessible at the write. */
 function previousOf(file: FileFacts, write: Expr, part: Step): Previous | undefined {
   const holder = parentOf(file, write);
   const outer = holder && parentOf(file, holder);
@@ -81,7 +81,10 @@ function laterThan(file: FileFacts, write: Expr, { code, mayBeNil }: Previous): 
   return replace(write.range, `Enum.max([${now}, ${module}.add(${mayBeNil ? `${code} || ${epoch}` : code}, 1, :microsecond)], ${module})`);
 }
 
-/** With equal times every node has to pick the same copy: by the node that wrote it, or else by the term itself. */
+/**
+ * Adds a tie-breaker so that all nodes pick the same copy when timestamps are equal: the `node` field if there is one, otherwise the whole
+ * term.
+ */
 function breakTies(file: FileFacts, { expr, left, right }: Operation, writes: readonly Expr[]): readonly TextEdit[] {
   if (expr.kind !== 'binary' || left.kind !== 'field' || right.kind !== 'field') return [];
   const hasNode = writes.every((write) => keywordValue(parentOf(file, parentOf(file, write) ?? write), 'node'));

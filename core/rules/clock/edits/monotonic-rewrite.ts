@@ -21,17 +21,23 @@ const microseconds: Readonly<Record<string, number>> = {
   day: 8.64e10,
 };
 
-/** The unit of a reading that is an integer, as the code for it: `:millisecond`, or nothing for the native one. Undefined for a date. */
+/**
+ * Returns the unit of an integer clock reading as Elixir code, such as `:millisecond`. Empty for the native unit, undefined if the reading
+ * is a date.
+ */
 export function integerUnitOf(file: FileFacts, reading: Call): string | undefined {
   const call = wallReadingIn(file, reading);
   if (!call || !/^(?:system_time|os_time|to_unix)$/.test(call.name)) return undefined;
   const unit = call.args[call.name === 'to_unix' ? 1 : 0];
   if (!unit) return call.name === 'to_unix' ? ':second' : '';
-  // Erlang takes `:milli_seconds` and the like, of which Elixir warns.
+  // Normalize names such as `:milli_seconds`, which Erlang accepts but Elixir warns about.
   return textOf(file, unit.range).replace(/^:(milli|micro|nano|)_?seconds$/, ':$1second');
 }
 
-/** The code for a unit at another place. A variable of another function is replaced by its value; undefined where that is not one constant. */
+/**
+ * Returns code for `unit` that is valid at `place`. A variable from another function is replaced by its value; undefined if that is not a
+ * single constant.
+ */
 export function unitCodeAt(file: FileFacts, unit: Expr, place: Expr): string | undefined {
   if (!hasPart(unit, 'variable') || functionClauseOf(file, unit) === functionClauseOf(file, place)) return textOf(file, unit.range);
   const values = new Set(originsOf(file, unit).map((origin) => (origin.kind === 'constant' ? constantOf(file, origin.at) : undefined)));
@@ -59,10 +65,10 @@ const operators: Readonly<Record<string, string>> = {
 
 const predicates: Readonly<Record<string, string>> = { 'before?': '<', 'after?': '>' };
 
-/** Collects replacements that may be nested in each other. `isComplete` turns false where something has no translation. */
+/** Collects possibly nested replacements. `isComplete` becomes false if an expression has no monotonic equivalent. */
 export class MonotonicRewrite {
   isComplete = true;
-  /** What dates become. */
+  /** The unit of the integers that replace date structs, such as `millisecond`. */
   readonly unit: string;
   private readonly file: FileFacts;
   private readonly replacements = new Map<Expr, () => string>();
@@ -95,7 +101,7 @@ export class MonotonicRewrite {
     return this.outermost([...this.replacements.keys()]).map((e) => replace(e.range, this.code(e)));
   }
 
-  /** The code of an expression with the replacements in it. */
+  /** Returns the source of `e` with all replacements applied. */
   code(e: Expr): string {
     const own = this.replacements.get(e);
     if (own) return own();
@@ -114,7 +120,7 @@ export class MonotonicRewrite {
       .filter(({ range }) => range.start >= end && (end = range.end) >= 0);
   }
 
-  /** The code of an operand, in parentheses unless it binds at least as tightly as `tight`. */
+  /** Returns the code of an operand, in parentheses if it has an operator that does not match `tight`. */
   private operand(e: Expr, tight: RegExp): string {
     const code = this.code(e);
     const isShift = e.kind === 'call' && /^(?:add|to_unix)$/.test(e.name) && !wallReadingIn(this.file, e) && this.replacements.has(e);
@@ -127,7 +133,7 @@ export class MonotonicRewrite {
     return (microseconds[unitOfCall(call) ?? ''] ?? 1) / (microseconds[this.unit] ?? 1);
   }
 
-  /** `time`, moved as `shift` moves its own time. */
+  /** Returns code that applies the addition or subtraction in `shift` to `time`. */
   shifted(time: string, shift: Expr | undefined): string {
     if (shift?.kind === 'binary') {
       const amount = shiftedTime(this.file, shift) === shift.left ? shift.right : shift.left;
@@ -176,7 +182,7 @@ export class MonotonicRewrite {
     else this.isComplete = false;
   }
 
-  /** `case DateTime.compare(a, b) do :lt -> …; _ -> … end` branches on a boolean. */
+  /** Rewrites `case DateTime.compare(a, b) do :lt -> …; _ -> … end` as a `case` on `a < b`. */
   private branches({ subject, clauses }: Expr & { kind: 'case' }, joined: (operator: string) => string): void {
     const [first, second] = clauses.map(({ patterns }) => patterns[0]);
     const operator = first?.kind === 'atom' ? operators[`== ${first.value}`] : undefined;
@@ -196,10 +202,10 @@ function operatorOf(test: Expr | undefined): string | undefined {
   return operators[`${test.operator.slice(0, 2)} ${atoms.sort().join()}`];
 }
 
-/** As `mix format` writes it. */
+/** Formats an integer as `mix format` does, with underscores from six digits on. */
 const numeral = (value: number): string => (value < 1e5 ? `${value}` : value.toLocaleString('en-US').replaceAll(',', '_'));
 
-/** Arithmetic in the place of `e`, in parentheses where an operator or a pipe would take it apart. */
+/** Wraps `text`, the arithmetic that replaces `e`, in parentheses if a surrounding operator or pipe needs them. */
 export function parenthesised(file: FileFacts, e: Expr, text: string): string {
   const parent = parentOf(file, e);
   const tight =

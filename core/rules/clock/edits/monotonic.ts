@@ -20,10 +20,13 @@ import { heldReadings, travelOf } from '../analysis/travels';
 import { integerUnitOf, MonotonicRewrite } from './monotonic-rewrite';
 import { retyped } from './typespecs';
 
-/** Before every monotonic time, and known at compile time. */
+/** A compile-time constant that is smaller than any monotonic time. */
 const longAgo = '-Integer.pow(2, 63)';
 
-/** A fix where the module owns the time; otherwise, for a lease, a template with a second field. None for a time that is shared. */
+/**
+ * Suggests switching writers and readers if the module owns the time. Failing that, a lease gets a template that adds a monotonic field.
+ * Empty if the time may leave the VM.
+ */
 export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project: ProjectFacts | undefined): readonly Suggestion[] {
   if (travelOf(file, check.expr, check.trace, project)) return [];
   const suggestion =
@@ -31,7 +34,7 @@ export function monotonicSuggestions(file: FileFacts, check: TimeCheck, project:
   return suggestion ? [suggestion] : [];
 }
 
-/** Changes every reading that meets this operation, directly or through another one. */
+/** Switches every reading used by this operation, or by operations that share readings with it, to monotonic time. */
 export function switchBothEnds(file: FileFacts, start: Operation, project: ProjectFacts | undefined): Suggestion | undefined {
   const module = moduleOf(file, start.expr);
   const group = connectedTo(file, [start]);
@@ -43,7 +46,7 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   const exposed = exposedReadings(module, file);
   const shifts = new Set(traces.flatMap((trace) => [...trace.shifts]));
   const isUnix = [...shifts].some((e) => e.kind === 'call' && convertsShiftedDate(e));
-  // Callers may hold an integer and pass it back, but a date must stay one.
+  // A time returned to callers can be switched if it is an integer, but a date struct must keep its type.
   const isHeldDate = (reading: Call) => !isUnix && integerUnitOf(file, reading) === undefined && heldReadings(module, file).has(reading);
   if (!first || [...readings].some((reading) => exposed.has(reading) || isHeldDate(reading))) return undefined;
   const rewrite = new MonotonicRewrite(file, operations, shifts);
@@ -64,7 +67,7 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
   }
   const title = 'Record and check this time with the monotonic clock';
   const types = retyped(file, module, operations, traces, helpers);
-  // The tests are not among the sources of a project.
+  // The project's tests are not analysed, so warn that they may write to the table too.
   const table = traces.flatMap((trace) => placesHolding(file, module, trace)).find(({ kind, name }) => kind === 'table' && name);
   const caveat = table && 'Tests that put times into the ETS table must use the monotonic clock too.';
   return rewrite.isComplete && types
@@ -75,7 +78,10 @@ export function switchBothEnds(file: FileFacts, start: Operation, project: Proje
 const matchesZero = (file: FileFacts, module: ModuleDef): boolean =>
   exprsIn(file, module).some((e) => e.kind === 'integer' && e.value === 0 && patternIds(file).has(e.id));
 
-/** The time that an operand moves by durations, through variables, and the shifts on the way. */
+/**
+ * Strips added and subtracted durations from `e`, following variables, and returns the underlying time. Appends the stripped expressions to
+ * `shifts`.
+ */
 function baseOf(file: FileFacts, e: Expr, shifts: Expr[]): Expr {
   const value = isOnlyUse(file, e) ? definitionOf(file, e, 1) : e;
   const time = shiftedTime(file, value);
@@ -94,7 +100,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
   const { readings, shifts: moved } = traceOf(file, now);
   const [reading] = readings;
   const isInGuard = statementOf(file, check.expr).kind === 'clause';
-  // A parameter that is only used here changes where it is read: in its default, or in the callers.
+  // If `now` is a variable used only here, change the clock calls that supply it: the default argument, or those in the callers.
   const isParameter = isOnlyUse(file, now);
   if (!module || !reading || moved.size > 0 || (now.kind === 'variable' && isInGuard && !isParameter)) return undefined;
   if (isParameter && [...readings].some((each) => exposedReadings(module, file).has(each) || !isOnlyCheckedBy(file, each, check)))
@@ -113,7 +119,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
   const helper = now.kind === 'call' ? calledFunction(file, now) : undefined;
   const isOnlyForThis = helper && onlyCallOf(file, helper);
   const replaced = isParameter ? [...readings] : [(isOnlyForThis && wallReadingIn(file, definitionOf(file, now))) || now];
-  // A unit in a variable means nothing in another function.
+  // A variable holding the unit would be out of scope in another function.
   if (hasPart(reading, 'variable') && replaced.some((e) => functionClauseOf(file, e) !== functionClauseOf(file, reading))) return undefined;
   for (const e of replaced) rewrite.set(e, rewrite.clock(reading));
   const field = `${name}_monotonic`;
@@ -139,7 +145,7 @@ function readMonotonicField(file: FileFacts, check: TimeCheck, project: ProjectF
 const isOnlyCheckedBy = (file: FileFacts, reading: Call, { expr }: TimeCheck): boolean =>
   connectedTo(file, [], [reading])?.operations.every((operation) => operation.expr === expr) ?? false;
 
-/** A comment above the line on which the statement around `e` begins. */
+/** Returns an edit that inserts a comment above the statement containing `e`. */
 export function commentAbove(file: FileFacts, e: Expr, comment: string): TextEdit {
   const { start } = statementOf(file, e).range;
   const indentation = indentationAt(file.text, start);

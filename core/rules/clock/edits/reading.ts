@@ -29,7 +29,7 @@ const usedAsNative = onceFor(
     ),
 );
 
-/** The readings of a module that are compared with a time which it receives or loads. */
+/** Returns the monotonic readings that the module compares with a received or loaded time. */
 const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] =>
   operationsIn(file)
     .filter(({ expr }) => moduleOf(file, expr) === module)
@@ -40,7 +40,10 @@ const readersIn = onceFor((module: ModuleDef, file: FileFacts): readonly Call[] 
     }),
 );
 
-/** The likelier unit first. Withheld where a reading is also used in native units, or meets a time that is recorded elsewhere. */
+/**
+ * Suggests a unit for the clock calls, the likelier unit first. Empty if a reading is also used in native units, or is compared with a time
+ * recorded elsewhere.
+ */
 export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, duration: number): readonly Suggestion[] {
   const sides = [...ingredientsOf(file, mixed)].filter((e): e is Call => e.kind === 'call' && wallReadingIn(file, e) === clock);
   const connected = connectedTo(file, [], [clock, ...sides]);
@@ -59,8 +62,8 @@ export function unitSuggestions(file: FileFacts, mixed: Expr, clock: Call, durat
 }
 
 /**
- * Switches a stored time, and the module's comparisons with what it loads, to system time. Withheld where that spoils a local measurement, misses a
- * reader in another file, or may time a heartbeat: a failure detector must not compare the wall clocks of two nodes.
+ * Suggests system time for a stored time and for the readings compared with it after loading. Empty if that would break a local
+ * measurement, miss a reader in another file, or affect a possible heartbeat: a failure detector must not compare two nodes' wall clocks.
  */
 export function systemTimeSuggestions(file: FileFacts, value: Expr, write: Call, project: ProjectFacts | undefined): readonly Suggestion[] {
   const module = moduleOf(file, value);

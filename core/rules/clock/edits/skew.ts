@@ -1,4 +1,4 @@
-/** A margin for clock skew: the remedy for a lease that several nodes read, and that therefore has to stay in wall-clock time. */
+/** Suggests a clock skew margin for a lease that several nodes read, and that must therefore stay in wall-clock time. */
 
 import { definitionOf, dependenciesOf } from '../../../analysis/values/data-flow';
 import { constantOf, numberOf } from '../../../analysis/values/evaluation/evaluate';
@@ -17,7 +17,7 @@ import type { TimeCheck } from '../analysis/time-checks';
 import { shiftedTime, traceOf, wallReadingIn } from '../analysis/time-flow';
 import { integerUnitOf, parenthesised } from './monotonic-rewrite';
 
-/** One second in each unit, and the suffix of a variable in that unit. */
+/** For each time unit: the value of one second, and the suffix for variable names. */
 const margins: Readonly<Record<string, readonly [number, string]>> = {
   ':second': [1, 's'],
   ':millisecond': [1_000, 'ms'],
@@ -54,7 +54,10 @@ export function skewSuggestions(file: FileFacts, check: TimeCheck, project: Proj
 
 const skewSetting = 'max_clock_skew';
 
-/** The margin by which the check moves the current time: the template's setting, or at most a second, since no lease is that short. */
+/**
+ * Finds a skew margin applied to the current time in the check: the `max_clock_skew` setting, or a constant of at most one second (too
+ * short to be the lease duration).
+ */
 export function marginIn(file: FileFacts, check: Expr): Expr | undefined {
   return firstFound(dependenciesOf(file, check), (e) => {
     const time = shiftedTime(file, e);

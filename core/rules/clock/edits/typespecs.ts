@@ -1,4 +1,7 @@
-/** Keeps `@type` and `@spec` true when a time becomes monotonic: an integer, and usually negative. Types are not in the IR. */
+/**
+ * Updates `@type` and `@spec` when a time becomes monotonic, and so a usually negative integer. Works on the text, because types are not in
+ * the IR.
+ */
 
 import { parameterBehind } from '../../../analysis/values/bindings';
 import { calledFunction, callingClausesOf } from '../../../analysis/values/data-flow';
@@ -13,14 +16,17 @@ import { integerUnitOf } from './monotonic-rewrite';
 interface TimeType {
   readonly range: Range;
   readonly isDate: boolean;
-  /** The function whose `@spec` has it. */
+  /** The function name, if the type occurs in a `@spec`. */
   readonly spec: string | undefined;
   readonly isResult: boolean;
-  /** The last key before it: `seen` of `seen: %{node() => DateTime.t()}`. */
+  /**
+   * The nearest key before the type: `seen` in `seen: %{node() => DateTime.t()}`. `isDirect` if the type is not nested within the key's
+   * value.
+   */
   readonly key: { readonly name: string; readonly isDirect: boolean } | undefined;
 }
 
-/** With the lines that continue it. */
+/** Matches a type or spec attribute, including its continuation lines. */
 const typespec = /^([ \t]*)@(typep?|opaque|spec) (\w+[?!]?).*(?:\r?\n\1[ \t}\])].*)*/gm;
 const timeType =
   /(?:\b(?:Naive)?(?:Date)?Time\.t|:(?:erlang|os)\.timestamp|\b(non_neg|pos)_integer)\b(?:\(\))?|%(?:Naive)?(?:Date)?Time\{\}/g;
@@ -41,7 +47,10 @@ const timeTypesIn = onceFor((module: ModuleDef, file: FileFacts): readonly TimeT
   ),
 );
 
-/** Retypes the fields that hold the time, and the results of the clock `helpers`. Undefined if another type may describe it too. */
+/**
+ * Returns edits that change the type of the time's fields, and in the specs of `helpers`, to `integer()`. Undefined if some other type may
+ * also describe the time.
+ */
 export function retyped(
   file: FileFacts,
   module: ModuleDef,
@@ -54,7 +63,7 @@ export function retyped(
   const isField = (name: string): boolean => traces.some(({ fields }) => fields.has(name));
   const hasFields = traces.some(({ fields }) => fields.size > 0);
   const operands = operations.flatMap(({ left, right }) => [left, right]);
-  // An unsigned integer is more often a count or a duration, so it is suspect only where the time is a parameter.
+  // `pos_integer` and `non_neg_integer` usually mean a count or duration, so consider them only where the time is a parameter.
   const passing = functionsAround(file, isDate ? [...readings, ...operands] : operands.filter((e) => parameterBehind(file, e)));
   const isChanged = ({ key, spec }: TimeType): boolean => (key?.isDirect ? isField(key.name) : helpers.includes(spec ?? ''));
   const mayDescribe = (type: TimeType): boolean => {
@@ -67,7 +76,9 @@ export function retyped(
   return types.filter(isChanged).map(({ range }) => replace(range, 'integer()'));
 }
 
-/** The names of the functions that hold the expressions, are given them, or call those that hold them. */
+/**
+ * Returns the names of the functions that contain the expressions, of their callers, and of the functions the expressions are passed to.
+ */
 function functionsAround(file: FileFacts, exprs: readonly Expr[]): ReadonlySet<string> {
   const defs = exprs.flatMap((e) => {
     const [own, parent] = [functionClauseOf(file, e)?.def, parentOf(file, e)];

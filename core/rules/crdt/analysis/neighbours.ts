@@ -1,4 +1,4 @@
-/** `delta_crdt`: which replicas are told of which. */
+/** Finds which `delta_crdt` replicas are set as neighbours of which. */
 
 import { bindingOf } from '../../../analysis/values/bindings';
 import { definitionOf } from '../../../analysis/values/data-flow';
@@ -7,15 +7,15 @@ import { callsTo, type FileFacts, onceFor } from '../../../elixir/facts';
 import { type Call, type Expr, keywordValue } from '../../../elixir/ir';
 import { startsIn } from '../../../project/sites';
 
-/** `DeltaCrdt.set_neighbours(crdt, neighbours)`, with the neighbours where they are written out. */
+/** A call of `DeltaCrdt.set_neighbours(crdt, neighbours)`. */
 export interface Neighbours {
   readonly call: Call;
   readonly crdt: Expr;
-  /** Undefined for a list that is computed. */
+  /** Undefined unless the neighbours are a list literal. */
   readonly neighbours: Extract<Expr, { kind: 'list' }> | undefined;
 }
 
-/** Every call that sets neighbours, in the order of the text. */
+/** Returns the `set_neighbours` calls in source order. */
 export function neighboursIn(file: FileFacts): readonly Neighbours[] {
   return callsTo(file, ['DeltaCrdt.set_neighbours/2']).flatMap((call) => {
     const [crdt, given] = call.args;
@@ -24,7 +24,7 @@ export function neighboursIn(file: FileFacts): readonly Neighbours[] {
   });
 }
 
-/** Which replica of this node an expression stands for, the same for each mention: one that is started in the file; undefined for any other. */
+/** Returns an id for the replica that `e` refers to, equal for all references to it. Undefined unless this file starts the replica. */
 export function localReplica(file: FileFacts, e: Expr): string | undefined {
   const value = definitionOf(file, e);
   const named = constantOf(file, value);

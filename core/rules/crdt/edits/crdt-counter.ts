@@ -13,14 +13,14 @@ import { freshName } from '../../../lint/edits/names';
 import { removeStatement } from '../../../lint/edits/statements';
 import type { Suggestion } from '../../../lint/rule';
 
-/** For `put(crdt, key, get(crdt, key) + amount)`. The other readers in the module get the sum. */
+/** Rewrites `put(crdt, key, get(crdt, key) + amount)`, and makes the module's other reads sum the per-replica keys. */
 export function counterSuggestions(file: FileFacts, read: Call, write: Call): readonly Suggestion[] {
   const [crdt, key, value, timeout] = write.args;
   if (write.name !== 'put' || read.name !== 'get' || !crdt || !key || !value || timeout) return [];
   if (value.kind !== 'binary' || !/^[+-]$/.test(value.operator) || !read.args[1] || !sameValue(file, key, read.args[1])) return [];
   const old = definitionOf(file, value.left);
   if (old !== withDefault(file, read)) return [];
-  // Code that also decides by the old value needs more than a sum that lags.
+  // Give up if the old value has other uses: a decision cannot rely on an eventually consistent sum.
   const assignment = statementOf(file, old);
   const removal = isOnlyUse(file, value.left) && assignment === parentOf(file, old) && removeStatement(file, assignment);
   if (value.left.kind === 'variable' && !removal) return [];
@@ -55,7 +55,7 @@ export function counterSuggestions(file: FileFacts, read: Call, write: Call): re
 
 const accesses = ['get', 'put', 'delete', 'merge', 'drop', 'take', 'to_map', 'read', 'mutate'].map((name) => `DeltaCrdt.${name}`);
 
-/** `get(…) || 0`, else the call. */
+/** Returns the enclosing `get(…) || 0` if there is one, otherwise the call itself. */
 function withDefault(file: FileFacts, get: Call): Expr {
   const parent = parentOf(file, get);
   return parent?.kind === 'binary' && parent.operator === '||' && parent.right.kind === 'integer' && parent.right.value === 0

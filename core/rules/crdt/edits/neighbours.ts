@@ -1,4 +1,4 @@
-/** Sets all neighbours of a delta CRDT in one call, and those of both of two replicas. */
+/** Edits for delta CRDT neighbours: set them all in one call, or make a one-way link mutual. */
 
 import { bindingsUsedIn, usesOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { statementOf } from '../../../analysis/values/result-branches';
@@ -13,7 +13,7 @@ import type { Finding, Suggestion } from '../../../lint/rule';
 import { contains, indentationAt, type TextEdit } from '../../../text/positions';
 import { localReplica, type Neighbours } from '../analysis/neighbours';
 
-/** `only` is the one element of the list that `call` is given. */
+/** `only` is the single element of the neighbour list passed to `call`. */
 export function allNeighboursSuggestions(file: FileFacts, call: Call, only: Expr): readonly Suggestion[] {
   const edits = contains(call.range, only.range) ? (afterLoop(file, call, only) ?? ofAllNodes(file, call, only)) : undefined;
   return suggestFix('Pass all neighbours in one call', ...(edits ?? []));
@@ -28,7 +28,7 @@ function setAll(file: FileFacts, call: Call, replaced: Expr, list: string): Text
   );
 }
 
-/** The loop that ends with the call collects the neighbours instead. */
+/** Rewrites a loop that ends with `call` to collect the neighbours, and moves the call after the loop. */
 function afterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
   let loop = parentOf(file, call);
   if (loop?.kind === 'block' && loop.body.at(-1) === call) loop = parentOf(file, loop);
@@ -42,7 +42,7 @@ function afterLoop(file: FileFacts, call: Call, only: Expr): readonly TextEdit[]
   return [setAll(file, call, loop, codeOf(file, range, [replace(call.range, codeOf(file, only.range)), ...toMap]))];
 }
 
-/** In a clause for `{:nodeup, node}`: the same element for every connected node. */
+/** In a `{:nodeup, node}` clause, builds the neighbour list from all of `Node.list()` instead of from that one node. */
 function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[] | undefined {
   const node = bindingsUsedIn(file, only).find(({ at }) => tagOf(parentOf(file, at)) === 'nodeup');
   if (!node || statementOf(file, call) !== call) return undefined;
@@ -53,7 +53,10 @@ function ofAllNodes(file: FileFacts, call: Call, only: Expr): readonly TextEdit[
 
 type ByReplica = ReadonlyMap<string | undefined, readonly Neighbours[]>;
 
-/** A suggestion only for an empty list, a list in another function, and a call that is not alone on its lines. */
+/**
+ * Adds this replica to the neighbours of each `missing` one. Returns a suggestion instead of a fix if their list is empty or in another
+ * clause, or if a call must be added next to one that is not a statement on its own lines.
+ */
 export function mirrorEdits(
   file: FileFacts,
   byReplica: ByReplica,

@@ -16,7 +16,7 @@ const isScript: Selection = ({ path }) => path.endsWith('.exs');
 
 const foldersOf = (path: string): readonly string[] => path.split('/').slice(0, -1);
 
-/** Whether the call may run a migration. Without a call: whether the `Ecto.Migrator` child may. */
+/** Returns a predicate for the migrations that `run` may run. An undefined `run` means the `Ecto.Migrator` child process. */
 export function migrationsRunBy(file: FileFacts, run: Call | undefined, project: ProjectFacts): Selection {
   const [repo, source] = run?.args ?? [];
   if (!run || !source || run.args.length < 4) return ofRepo(constantOf(file, repo), project);

@@ -1,4 +1,4 @@
-/** Whether a repo connects through a transaction pooler, as far as the project shows it. */
+/** Detects from a project's config and code whether a repo connects through a transaction pooler. */
 
 import { entrySetBy, type Makeup, makeupOf, merged } from '../../../analysis/calls/value-composition';
 import { collect, type FileFacts, functionClauseOf, moduleOf } from '../../../elixir/facts';
@@ -9,7 +9,10 @@ import { isInProduction } from '../../../project/environment';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import { startsIn } from '../../../project/sites';
 
-/** The repo's `prepare: :unnamed`, unless it is the only sign of a pooler and the application's own `LISTEN` contradicts it. `isNamed`: its address names a pooler. */
+/**
+ * Returns the repo's `prepare: :unnamed` setting, which suggests a pooler. `isNamed` is set if the address suggests one too. Without that,
+ * returns undefined if the application itself uses `LISTEN` at the repo's address.
+ */
 export function poolerOf(project: ProjectFacts, repo: string | undefined): (ConfigEntry & { readonly isNamed: boolean }) | undefined {
   const settings = project.config.filter((entry) => entry.keys.length === 2 && entry.keys[0] === repo && isInProduction(entry));
   const unnamed = settings.find(({ keys, value }) => keys[1] === 'prepare' && isAtom(value, 'unnamed'));
@@ -38,7 +41,7 @@ const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string 
     if (!listeners.includes(started)) return [];
     const module = moduleOf(file, e);
     const given = makeupOf(file, options);
-    // Options that a callback takes from its state were put there by another function of the module.
+    // Options taken from a callback's state were set elsewhere in the module, so search all its functions.
     const clauses =
       given.isGiven && functionClauseOf(file, e)?.def.name.startsWith('handle_') ? module?.functions.flatMap((def) => def.clauses) : [];
     const all = merged([given, ...(clauses ?? []).map(({ clause }) => makeupOf(file, [clause.body]))]);
@@ -46,7 +49,7 @@ const listenerOptionsIn = (file: FileFacts): readonly { readonly within: string 
     return { within: module?.name, options: { ...all, ownKeys } };
   });
 
-/** Whether each value of an option in the file is put together from the settings of a repo, as a URL may be. */
+/** Whether every value of the option `key` in the file is built from a repo's hostname and port, as a URL may be. */
 function isBuiltFromRepo(file: FileFacts, key: string): boolean {
   const values = collect(file.exprs, (e) => {
     const [name, value] = entrySetBy(e);

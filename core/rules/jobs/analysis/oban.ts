@@ -1,4 +1,4 @@
-/** What a project's files say about Oban: its plugins, its queues, and its workers. */
+/** Reads Oban's plugins, queues and workers from a project's files. */
 
 import { resultsOfFunction } from '../../../analysis/values/data-flow';
 import { evaluate } from '../../../analysis/values/evaluation/evaluate';
@@ -10,7 +10,9 @@ import { bitOf, environmentsOfPath, runsInProduction } from '../../../project/en
 import type { ConfigEntry } from '../../../project/project';
 import type { Place } from '../../../text/positions';
 
-/** The options of a plugin in those of Oban: an empty list where it has none; undefined where it is not there. */
+/**
+ * Looks up a plugin's options in Oban's options. Returns an empty list for a plugin without options, and undefined if it is not configured.
+ */
 export function optionsOfPlugin(oban: Value, plugin: Plugin): Value | undefined {
   const service = lookUp(oban, plugin.key);
   if (service?.kind === 'module' || service?.kind === 'tuple') return optionsIfNamed(service, plugin);
@@ -34,7 +36,7 @@ export function moduleIn(value: Value): string | undefined {
 
 export const isDisabled = (value: Value): boolean => value.kind === 'atom' && (value.value === 'false' || value.value === 'nil');
 
-/** Of the settings of one instance, or of one repo: whether it is this option. */
+/** Returns a predicate that picks the option `name` from the config entries of one Oban instance or repo. */
 export const isSetting =
   (name: string) =>
   ({ keys }: ConfigEntry): boolean =>
@@ -49,10 +51,10 @@ function blocksForever(unique: Value): boolean {
   return states?.kind !== 'list' || states.items.some((state) => keyOf(state) === 'executing');
 }
 
-/** Whether the file says anything of production. */
+/** Whether the file applies to the production environment. */
 export const isProduction = (path: string): boolean => (environmentsOfPath(path) & bitOf('prod')) !== 0;
 
-/** Every keyword list of the file that gives Oban its plugins in production: of `config`, of a child, of a function. */
+/** Returns the keyword lists that may configure Oban's plugins in production, whether in `config`, a child spec or a function. */
 export function obanOptionsIn(file: FileFacts): readonly Value[] {
   return collect(file.exprs, (e): Value[] => {
     const gives = e.kind === 'list' && (keywordPair(e, 'plugins') ?? keywordPair(e, 'lifeline') ?? keywordPair(e, 'cron'));
@@ -60,14 +62,13 @@ export function obanOptionsIn(file: FileFacts): readonly Value[] {
   });
 }
 
-/** Whether a setting holds a crontab. */
 export function hasCrontab({ value }: ConfigEntry): boolean {
   return [...descendants(value)].some((e) => isAtom(e, 'crontab'));
 }
 
 const units: Readonly<Record<string, number>> = { second: 1_000, minute: 60_000, hour: 3_600_000, day: 86_400_000, week: 604_800_000 };
 
-/** Milliseconds of a number, or of `{5, :minutes}`. */
+/** Converts a period, either a number or a tuple such as `{5, :minutes}`, to milliseconds. */
 export function periodOf(value: Value | undefined): number | undefined {
   if (value?.kind === 'number') return value.value;
   const [amount, unit] = value?.kind === 'tuple' ? value.items : [];
@@ -77,12 +78,12 @@ export function periodOf(value: Value | undefined): number | undefined {
 
 export interface Worker {
   readonly name: string;
-  /** A job that was tried once is discarded, not started again. */
+  /** Whether `max_attempts` is 1, so that an interrupted job is discarded instead of retried. */
   readonly hasOneAttempt: boolean;
   readonly isUnique: boolean;
-  /** A job that stays `executing` keeps all later ones out. */
+  /** Whether a job stuck in `executing` blocks its duplicates indefinitely. */
   readonly isUniqueForEver: boolean;
-  /** How long a job may run, where `timeout/1` says so: the longest of its numbers. */
+  /** The longest timeout that `timeout/1` returns, if the worker defines it. */
   readonly timeout: (Place & { readonly milliseconds: number }) | undefined;
 }
 

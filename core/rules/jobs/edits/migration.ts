@@ -28,17 +28,19 @@ export function migrationLockSuggestions(project: ProjectFacts): readonly Sugges
   if (!disabled.some(({ path }) => /concurrent/i.test(project.textOf(path) ?? '')))
     return suggestFix({ title: 'Remove @disable_migration_lock', caveat: 'Check that no index is built concurrently.' }, ...removals);
   const repos = project.code.gather(['Ecto.Repo'], writableReposIn);
-  // The setting would also apply to the other databases that are migrated through a dynamic repository.
+  // The advisory lock setting would also apply to any other databases migrated through a dynamic repo.
   const migratesOthers = project.code.filesWith(['dynamic_repo', 'Migrator']).length > 0;
   if (repos.length === 0 || migratesOthers || isBefore(project, 'ecto_sql', '3.9')) return [];
   const settings = repos.map(({ name, app, isPostgres }) => (isPostgres && app ? lockSetting(project, app, name) : undefined));
   return suggestFix('Migrate under an advisory lock', ...settings, ...removals);
 }
 
-/** For all environments: under Ecto's default lock, a concurrent index without the attribute would hang. */
+/**
+ * Sets the advisory lock for all environments: under Ecto's default lock, a concurrent index without `@disable_migration_lock` would hang.
+ */
 function lockSetting(project: ProjectFacts, app: string, repo: string): SuggestedEdit | undefined {
   const settings = project.config.filter(({ keys }) => keys.length === 2 && keys[0] === repo);
-  // Behind a transaction pooler (`prepare: :unnamed`) a session's lock does not hold.
+  // Keep an existing lock setting. Session-level locks do not work behind a transaction pooler (`prepare: :unnamed`).
   if (settings.some(({ keys, value }) => keys[1] === 'migration_lock' || (keys[1] === 'prepare' && isAtom(value, 'unnamed'))))
     return undefined;
   const everywhere = project.config.filter(({ path, conditions }) => path === 'config/config.exs' && conditions === 0);

@@ -9,14 +9,14 @@ import type { Suggestion } from '../../../lint/rule';
 import type { ConfigEntry, ProjectFacts } from '../../../project/project';
 import { isDisabled, isSetting, type Worker } from '../analysis/oban';
 
-/** Half as long again as the slowest job may take, so that it has timed out by then. */
+/** Returns code for 1.5 times the slowest job's timeout (`slowest`, in ms), so that a job times out before it is rescued. */
 function rescueAfter(slowest: number, asTuple = false): string {
   const minutes = Math.ceil((slowest * 1.5) / 60_000);
   if (asTuple) return `{${minutes}, :minutes}`;
   return minutes % 60 === 0 ? `:timer.hours(${minutes / 60})` : `:timer.minutes(${minutes})`;
 }
 
-/** `lists` are the `plugins:` that production may have. */
+/** Suggests adding or enabling Lifeline. `lists` are the `plugins:` settings that may apply in production. */
 export function withLifeline(
   project: ProjectFacts,
   settings: readonly ConfigEntry[],
@@ -24,7 +24,7 @@ export function withLifeline(
   workers: readonly Worker[],
 ): readonly Suggestion[] {
   const isPro = settings.some(({ keys, value }) => keys[1] === 'engine' && value.kind === 'alias' && value.name.startsWith('Oban.Pro.'));
-  // At least the plugin's own default of an hour.
+  // 40 minutes times 1.5 gives at least the plugin's default of one hour.
   const slowest = Math.max(40 * 60_000, ...workers.map(({ timeout }) => timeout?.milliseconds ?? 0));
   const plugin = isPro ? 'Oban.Pro.Plugins.DynamicLifeline' : `{Oban.Plugins.Lifeline, rescue_after: ${rescueAfter(slowest)}}`;
   const disabled = settings.filter((entry) => isSetting('lifeline')(entry) && isDisabled(entry.evaluated)).at(-1);
@@ -45,7 +45,10 @@ export function withLifeline(
   );
 }
 
-/** `given` is the value of `rescue_after`; `options` are the plugin's, or its name where it has none. */
+/**
+ * Suggests raising `rescue_after`, whose current value is `given`. `options` is the plugin's option list, or its module name if it has no
+ * options.
+ */
 export function withLaterRescue(file: FileFacts, options: Expr, given: Expr | undefined, slowest: number): readonly Suggestion[] {
   const title = 'Raise rescue_after above the longest timeout';
   const period = rescueAfter(slowest, given?.kind === 'tuple');

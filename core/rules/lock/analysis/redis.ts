@@ -1,4 +1,4 @@
-/** Redis commands in a file, as the lists in which clients take them: `["SET", key, value, "NX"]`. */
+/** Parses Redis commands written as list literals, such as `["SET", key, value, "NX"]`. */
 
 import { sameValue } from '../../../analysis/values/data-flow';
 import { collect, type FileFacts, parentOf } from '../../../elixir/facts';
@@ -6,10 +6,10 @@ import { type Expr, type List, stringValue } from '../../../elixir/ir';
 
 export interface RedisCommand {
   readonly list: List;
-  /** In capitals: `SET`. */
+  /** The command name in upper case, such as `SET`. */
   readonly verb: string;
   readonly key: Expr;
-  /** What follows the key. */
+  /** The arguments after the key. */
   readonly rest: readonly Expr[];
 }
 
@@ -29,7 +29,7 @@ const verbs: ReadonlySet<string> = new Set([
   'PEXPIREAT',
 ]);
 
-/** Every command of the file that reads, sets, deletes, expires or runs a script, in the order of the text. */
+/** Returns the file's commands that read, set, delete or expire a key, or run a script, in source order. */
 export function redisCommandsIn(file: FileFacts): readonly RedisCommand[] {
   return collect(file.exprs, commandOf);
 }
@@ -46,7 +46,7 @@ export function setsOnce({ verb, rest }: RedisCommand): boolean {
   return verb === 'SETNX' || (verb === 'SET' && rest.some((e) => optionOf(e) === 'NX'));
 }
 
-/** Whether a key that is set expires: by the command, or by another one of the same pipeline; undefined where it cannot be told. */
+/** Whether the key gets a TTL from this command or another one in the same pipeline. Undefined if the options are not all known. */
 export function expires(file: FileFacts, command: RedisCommand): boolean | undefined {
   const options = command.verb === 'SET' ? command.rest.slice(1) : [];
   if (options.some((e) => /^(?:EX|PX|EXAT|PXAT|KEEPTTL)$/.test(optionOf(e) ?? ''))) return true;
@@ -56,7 +56,7 @@ export function expires(file: FileFacts, command: RedisCommand): boolean | undef
   return command.list.tail || options.some((e) => optionOf(e) === undefined && e.kind !== 'integer') ? undefined : false;
 }
 
-/** Whether two commands name the same key, also where they stand in different functions. */
+/** Whether two key expressions have the same value or the same source text. The text comparison also works across functions. */
 export function isSameKey(file: FileFacts, a: Expr, b: Expr): boolean {
   const spelled = (e: Expr | string): string => {
     if (typeof e === 'string') return e;

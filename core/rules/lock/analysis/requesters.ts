@@ -13,7 +13,10 @@ const identities = defineFlow('identities', {
   from: (file, e) => e.kind === 'call' && comesOnlyFrom(file, e, 'self', 'reference', 'this-node'),
 });
 
-/** What the project passes decides. The requester's name counts only where that is unknown. */
+/**
+ * Whether all callers use the same requester in the lock id. Decided by the values the project passes; falls back on the requester's name
+ * if those are unknown.
+ */
 export function sharesRequester(file: FileFacts, call: Call, code: Code | undefined): boolean {
   const requester = tupleItems(call.args[0] && definitionOf(file, call.args[0]), 2)[1];
   if (!requester) return false;

@@ -1,4 +1,4 @@
-/** Releases a lock of `:global`, and handles its refusal. */
+/** Suggestions that release a `:global` lock, or handle a failure to acquire it. */
 
 import { definitionOf, resultsOf } from '../../../analysis/values/data-flow';
 import { endsFunction, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
@@ -11,7 +11,10 @@ import { tabStop } from '../../../lint/suggestion';
 import type { ProjectFacts } from '../../../project/project';
 import { mayBeDeleted } from './requester';
 
-/** For `set_lock` as the subject of a `case` or the condition of an `if`. None where that only reports the lock: the work is done elsewhere. */
+/**
+ * Suggests a release for a `set_lock` that a `case` or `if` tests. Empty if the success branch only logs or returns, since the work is then
+ * done elsewhere.
+ */
 export function releaseSuggestions(file: FileFacts, call: Call): readonly Suggestion[] {
   const parent = parentOf(file, call);
   const held = parent?.kind === 'case' ? parent.clauses.find(({ patterns }) => !isAtom(patterns[0], 'false'))?.body : undefined;
@@ -22,7 +25,7 @@ export function releaseSuggestions(file: FileFacts, call: Call): readonly Sugges
 
 function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonly Expr[], code: string): string | undefined {
   if (!id || !work.flatMap(callsBelow).some(({ module }) => module !== 'Logger')) return undefined;
-  // The id is evaluated again, and has to be the same.
+  // `del_lock` evaluates the lock id again, so give up if it could yield a different value.
   if (callsBelow(id).some((part) => !/^(?:self|node)$/.test(part.name) && definitionOf(file, part) === part)) return undefined;
   return elixir`
     try do
@@ -32,13 +35,13 @@ function withRelease(file: FileFacts, { args: [id, nodes] }: Call, work: readonl
     end`;
 }
 
-/** Whether something else ends the lock: a `del_lock`, or the end of a process that may hold it for life. */
+/** Whether the lock may be released by a `del_lock`, or by the exit of a process that holds it for its lifetime. */
 export function isReleasedElsewhere(file: FileFacts, call: Call, project: ProjectFacts | undefined): boolean {
   const module = moduleOf(file, call);
   return mayBeDeleted(file, call, project) || !module || isProcess(module);
 }
 
-/** `logged` is the branch that only logs the refusal, if there is one. */
+/** Suggests handling a failure to acquire the lock. `logged` is the existing branch that only logs the failure, if any. */
 export function refusalSuggestions(
   file: FileFacts,
   call: Call,
@@ -50,7 +53,8 @@ export function refusalSuggestions(
   const statement = statementOf(file, call);
   const failure = failureAt(file, statement, ':locked', 'Could not acquire the lock');
   const parent = parentOf(file, call);
-  // The complaint is a crash here, so the new clause does not raise. A callback has no result for a failure.
+  // For a `case`, the reported problem is a crash, so the new clause must return an error instead of raising. A callback has no such return
+  // value.
   const isCallback = functionClauseOf(file, call)?.def.callback !== undefined && endsFunction(file, statement);
   if (!logged && parent?.kind === 'case') {
     const takesError = !isCallback && resultsOf(parent).some((e) => /^(?:ok|error)$/.test(atomOrTagOf(e) ?? ''));
@@ -61,7 +65,7 @@ export function refusalSuggestions(
   const work = (needsRelease && withRelease(file, call, statementsAfter(file, statement), rest.code)) || rest.code;
   if (!logged)
     return suggestTemplate(title, replaceCode(file, rest.range, caseOn(file, call, [clauseOf(refusal, failure), clauseOf(success, work)])));
-  // Only `unless lock, do: log`, in any spelling.
+  // Rewrite only `unless lock, do: log` and equivalent one-branch forms.
   const isOnlyBranch = statement.kind === 'if' && (!statement.consequent || !statement.alternative);
   if (!isOnlyBranch || losesComment(file, statement.range, [logged.range])) return [];
   const clauses = [clauseOf('true', work), clauseOf('false', `${codeOf(file, logged.range)}\n${failure}`)];

@@ -16,7 +16,7 @@ import { expires, type RedisCommand } from '../analysis/redis';
 const openTtl = (file: FileFacts, project: ProjectFacts | undefined): OpenValue =>
   openValue(file, project, 'lock_ttl', 'a TTL in milliseconds that is longer than the work');
 
-/** Items at the end of a command, each on a line of its own where the list has its items so. */
+/** Appends arguments to a command, one per line if the list is laid out that way. */
 function appendItems(file: FileFacts, { list }: RedisCommand, items: readonly string[]): TextEdit | undefined {
   const edit = appendItem(file, list, '');
   return edit && { ...edit, newText: edit.newText + items.join(edit.newText) };
@@ -26,7 +26,7 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: 
   const ttl = openTtl(file, project);
   const title = { title: 'Add a TTL to the lock', caveat: ttl.request };
   if (lock.verb === 'SET') return suggestTemplate(title, appendItems(file, lock, ['"PX"', ttl.code]));
-  // `SET … NX` returns "OK" and nil where `SETNX` returns 1 and 0, so every test of the reply has to be in sight.
+  // `SET … NX` returns "OK" or nil where `SETNX` returns 1 or 0, so every check of the reply must be found and updated.
   const [call, verb] = [parentOf(file, lock.list), lock.list.items[0]];
   if (call?.kind !== 'call' || !verb) return [];
   const tests = usesOfValue(file, call).flatMap((use): readonly (Expr | undefined)[] => {
@@ -43,7 +43,7 @@ export function expirySuggestions(file: FileFacts, lock: RedisCommand, project: 
   return suggestTemplate(title, replace(verb.range, '"SET"'), appendItems(file, lock, ['"NX"', '"PX"', ttl.code]), ...replies);
 }
 
-/** For a `SET` after a `GET`, sent with `Redix.command/2`. */
+/** Suggests adding `NX` to a `SET` that follows a `GET`, and checking the reply. Supports `Redix.command` and `Redix.command!`. */
 export function setOnceSuggestions(file: FileFacts, write: RedisCommand, project: ProjectFacts | undefined): readonly Suggestion[] {
   const ttl = expires(file, write) ? undefined : openTtl(file, project);
   const call = parentOf(file, write.list);
@@ -61,7 +61,10 @@ export function setOnceSuggestions(file: FileFacts, write: RedisCommand, project
   return suggestTemplate({ title: 'Take the lock with NX', caveat: ttl?.request }, replaceCode(file, rest.range, code));
 }
 
-/** None without a token to compare: every holder stores the same value, or the releasing function is not given it. */
+/**
+ * Suggests releasing the lock with a compare-and-delete script. Empty if there is no token to compare: all holders store the same value, or
+ * it is not in scope at the release.
+ */
 export function compareAndDeleteSuggestions(file: FileFacts, release: RedisCommand, lock: RedisCommand): readonly Suggestion[] {
   const [[token], own, call] = [lock.rest, functionClauseOf(file, release.list), parentOf(file, release.list)];
   if (token?.kind !== 'variable' || !own || !call || release.rest.length > 0 || isSigil(file, release.list)) return [];

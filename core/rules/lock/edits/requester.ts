@@ -14,9 +14,10 @@ import type { ProjectFacts } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
 /**
- * Makes both values the resource, for all that take the same lock. Not where somebody else may lock the same resource with another requester: he would
- * no longer be kept out. Nor where a lock of `set_lock` may be given back by another process, or the retries end: callers would see `:aborted` for
- * the first time.
+ * Rewrites the lock id `{a, b}` to `{{a, b}, self()}` at all its uses in the file. Returns undefined if:
+ * - other code may lock the same resource with another requester, and would no longer be excluded;
+ * - the id is used with `set_lock` or `del_lock`, as another process may release the lock;
+ * - retries are limited, as callers would start to see `:aborted`.
  */
 export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): Fix | undefined {
   const written = textOf(file, pair.range);
@@ -37,7 +38,7 @@ export function requesterFix(file: FileFacts, pair: Tuple, project: ProjectFacts
   return { title: 'Use self() as the requester', edits };
 }
 
-/** The same edit at every use of the id in the file, where it changes what callers have to do. None if other code locks the same resource. */
+/** Suggests the edit of `requesterFix` for cases where callers may have to adapt. Empty if other code locks the same resource. */
 export function requesterSuggestions(file: FileFacts, pair: Tuple, project: ProjectFacts | undefined): readonly Suggestion[] {
   const resource = resourceOf(file, pair);
   const isSame = (other: Shape) => other !== undefined && overlap(other, resource);
@@ -84,7 +85,9 @@ const releasesIn = onceFor((file: FileFacts): readonly Shape[] =>
   callsTo(file, [':global.del_lock']).map(({ args: [id] }) => resourceOf(file, id)),
 );
 
-/** Whether some `del_lock` may be for the resource of this `set_lock`. One in a file that does not parse may be for any. */
+/**
+ * Whether a `del_lock` may release the resource of this `set_lock`. A `del_lock` in a file that does not parse may release any resource.
+ */
 export function mayBeDeleted(file: FileFacts, { args: [id] }: Call, project: ProjectFacts | undefined): boolean {
   const released = [...releasesIn(file), ...(project?.code.gatherCalling(':global.del_lock', releasesIn) ?? [])];
   if (released.length === 0) return project?.code.mayCall(':global.del_lock') === true;

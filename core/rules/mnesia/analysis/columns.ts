@@ -1,4 +1,4 @@
-/** Rows that are written back after they were read: which of their columns are new, and which are copied. */
+/** Determines which columns are set and which are copied when a row is read and written back. */
 
 import { pathOf } from '../../../analysis/values/bindings';
 import { definitionOf, dependsOn } from '../../../analysis/values/data-flow';
@@ -6,8 +6,8 @@ import { type FileFacts, functionClauseOf } from '../../../elixir/facts';
 import type { Call, Expr } from '../../../elixir/ir';
 
 /**
- * The columns that a write sets to something of its own, where it copies all others from the row that was read; undefined where a column is
- * computed from that row, or it is not seen.
+ * Returns the indexes of the columns set independently of the read, provided that all others are copied unchanged. Undefined if a column is
+ * computed from the old row, or the new row cannot be analysed.
  */
 export function columnsSet(file: FileFacts, row: Expr, read: Call): readonly number[] | undefined {
   const set = new Set<number>();
@@ -29,7 +29,7 @@ export function columnsSet(file: FileFacts, row: Expr, read: Call): readonly num
   return [...set];
 }
 
-/** A variable that the same position of a pattern binds. */
+/** Whether `e` is a variable bound at position `index` of a tuple pattern. */
 export function isColumn(file: FileFacts, e: Expr, index: number): boolean {
   const last = pathOf(file, e).at(-1);
   return last?.step === 'tuple' && last.index === index;

@@ -1,4 +1,4 @@
-/** Claims: a row is written because a dirty read found it missing or free, and whoever finds it taken is refused. */
+/** Finds claims: a row is written because a dirty read found it missing or free, and callers that find it taken are refused. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { Site } from '../../../analysis/stores/helper-calls';
@@ -42,7 +42,7 @@ function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: re
     const [won, lost] = [resultsOf(body), others.filter((each) => !writes(each)).flatMap(resultsOf)];
     const row = new Set(write.call.args.flatMap((arg) => [...dependenciesOf(file, arg)]));
     const isWork = (call: Call): boolean => call !== write.call && call.module !== ':mnesia' && !isPureCall(code, call) && !clockOf(call);
-    // Memoisation: the loser returns what is stored, and the winner what it has computed.
+    // Memoisation is not a claim: a hit returns the stored value, and a miss returns the computed one.
     const isMemo =
       lost.some((e) => atomOrTagOf(e) !== 'error' && dependsOn(file, e, read.call)) &&
       won.some((e) => e !== write.call && [...dependenciesOf(file, e)].some((each) => row.has(each) && each.kind !== 'variable'));
@@ -58,7 +58,7 @@ function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: re
       if (tag === undefined) return calledName(e) === 'Kernel.raise';
       return isResultUsed(file, branch) && !shrugs.test(tag) && !won.some((each) => atomOrTagOf(each) === tag);
     };
-    // Seeding: every caller writes the same row.
+    // Require a row that varies by caller. If all callers write the same row, they are only seeding data.
     return (
       lost.some(refuses) &&
       [...row].some((e) => (e.kind === 'variable' && !boundTo(file, e)) || /^Kernel\.(?:self|node)$/.test(calledName(e)))
@@ -67,10 +67,10 @@ function isClaim(code: Code, file: FileFacts, read: Site, write: Site, items: re
   return false;
 }
 
-/** Results that say only that there was nothing to do. */
+/** Matches result atoms that mean "nothing to do" rather than a refusal. */
 const shrugs = /^(?:ok|nil|noop|skip(?:ped)?|ignored?|exists|unchanged)$/;
 
-/** `[{:seat, id, nil}] -> write({:seat, id, user})`. */
+/** Whether the clause matches an atom in a column and overwrites it, as in `[{:seat, id, nil}] -> write({:seat, id, user})`. */
 function takesFreeRow(file: FileFacts, read: Site, branch: Expr, within: Expr, items: readonly Expr[]): boolean {
   const isOnRead = branch.kind === 'case' && (boundTo(file, branch.subject) ?? branch.subject) === read.operation;
   const [pattern] = isOnRead && within.kind === 'clause' ? within.patterns : [];
@@ -78,7 +78,10 @@ function takesFreeRow(file: FileFacts, read: Site, branch: Expr, within: Expr, i
   return columns.some((column, at) => at > 1 && column.kind === 'atom' && !sameTerm(file, column, items[at] ?? column));
 }
 
-/** `[]`, `[_]` for some rows, an atom, `{tag`, a number, or `?` for a value that is neither `nil` nor `false`. */
+/**
+ * An abstract value: `[]`, `[_]` (a non-empty list), an atom, `{tag` (a tagged tuple), a number, or `?` (any truthy value). Undefined means
+ * unknown.
+ */
 type Known = string | undefined;
 
 const truthOf = (value: Known): boolean | undefined => (value === undefined ? undefined : value !== 'nil' && value !== 'false');
@@ -91,7 +94,7 @@ function literalOf(e: Expr): Known {
   return e.kind === 'tuple' ? `{${atomOrTagOf(e)}` : undefined;
 }
 
-/** The value of an expression when the read returns `rows`. */
+/** Evaluates `e` abstractly, assuming that the read returns `rows`. */
 function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined): Known {
   const of = (part: Expr | undefined): Known => knownOf(file, read, rows, part);
   if (e === read.operation) return rows;
@@ -123,7 +126,7 @@ function knownOf(file: FileFacts, read: Site, rows: Known, e: Expr | undefined):
   }
 }
 
-/** What functions return for no rows or `nil`, and for anything else. */
+/** For each function: its result for `[]` or `nil`, then its result for any other argument. */
 const questions: Readonly<Record<string, readonly [string, string]>> = {
   'Enum.empty?': ['true', 'false'],
   'Enum.any?': ['false', 'true'],
@@ -137,7 +140,7 @@ const negation = (truth: boolean | undefined): boolean | undefined => (truth ===
 const matches = ({ patterns, guard }: Pick<Clause, 'patterns' | 'guard'>, value: Known): boolean | undefined =>
   value === undefined ? undefined : clauseMatches({ patterns }, value, literalOf) && (guard ? undefined : true);
 
-/** Whether this branch runs. */
+/** Whether the part `within` of `branch` runs when expressions are evaluated with `of`. Undefined if unknown. */
 function isTaken(branch: Expr, within: Expr, of: (e: Expr | undefined) => Known): boolean | undefined {
   if (branch.kind === 'if' && within !== branch.condition)
     return within === branch.consequent ? truthOf(of(branch.condition)) : negation(truthOf(of(branch.condition)));

@@ -12,12 +12,12 @@ import type { ProjectFacts } from '../../../project/project';
 import { columnsSet, isColumn } from './columns';
 
 export interface MnesiaTable {
-  /** `:mnesia.create_table/2`, `Memento.Table.create/2`. */
+  /** The call of `:mnesia.create_table/2` or `Memento.Table.create/2`. */
   readonly created: Call;
   readonly name: Expr;
-  /** The options, where they are written out. */
+  /** Undefined unless the options are a list literal. */
   readonly options: Expr | undefined;
-  /** `disc_copies: nodes` and the like. */
+  /** The replica options, such as `disc_copies: nodes`. */
   readonly copies: readonly Pair[];
 }
 
@@ -32,7 +32,7 @@ export function tablesIn(file: FileFacts): readonly MnesiaTable[] {
   });
 }
 
-/** Also those in Erlang's style, `{:disc_copies, nodes}`. */
+/** Returns the options as pairs, including Erlang-style tuples such as `{:disc_copies, nodes}`. */
 function entriesOf(options: Expr | undefined): readonly Pair[] {
   return (options?.kind === 'list' ? options.items : []).flatMap((item): readonly Pair[] => {
     if (item.kind === 'pair') return [item];
@@ -44,18 +44,21 @@ function entriesOf(options: Expr | undefined): readonly Pair[] {
 export const optionOf = ({ options }: MnesiaTable, name: string): Expr | undefined =>
   entriesOf(options).find(({ key }) => isAtom(key, name))?.value;
 
-/** Whether the option of the table is `true`. */
+/** Whether the table has the option, with a value not known to be `false` or `nil`. */
 export function isOn(file: FileFacts, table: MnesiaTable, option: string): boolean {
   const value = optionOf(table, option);
   return value !== undefined && !/^:(?:false|nil)$/.test(constantOf(file, value) ?? '');
 }
 
-/** Nodes add copies as they appear, and nothing removes one. Once node names change, the dead copies outvote the living. */
+/**
+ * Whether nodes add table copies dynamically and nothing removes them. When node names change, copies on dead nodes come to outnumber the
+ * live ones.
+ */
 export function keepsDeadCopies(code: Code): boolean {
   return code.gatherCalling(':mnesia.add_table_copy', copiesAddedIn).length > 0 && !code.mayCall(':mnesia.del_table_copy');
 }
 
-/** Those for a node that the code does not name. */
+/** Returns the ranges of the `add_table_copy` calls whose node is not a constant. */
 const copiesAddedIn = (file: FileFacts) =>
   callsTo(file, [':mnesia.add_table_copy/3']).flatMap(({ args: [, node], range }) => (constantOf(file, node) ? [] : range));
 
@@ -63,36 +66,36 @@ const copiesAddedIn = (file: FileFacts) =>
 export interface RowUpdate {
   readonly read: Call;
   readonly write: Call;
-  /** `dirty`: nothing guards either; `outside`: the write is in a transaction, and what it depends on was read before. */
+  /** `dirty`: no transaction protects the read or the write. `outside`: the write is in a transaction that does not cover the read. */
   readonly kind: 'dirty' | 'outside';
-  /** The row is not computed from the one that was read: it is written because that was missing or free. */
+  /** Set if the row is written because the read found it missing or free, instead of being computed from the old row. */
   readonly isClaim?: true;
   readonly table: Expr | undefined;
   readonly record: Expr;
-  /** The columns that it sets to values of its own, where it copies all others. */
+  /** The indexes of the columns set independently of the read, if all others are copied unchanged. */
   readonly sets?: readonly number[] | undefined;
-  /** Where `read` or `write` calls a helper: the operations of Mnesia in it. */
+  /** If `read` or `write` calls a helper, the Mnesia calls inside that helper. */
   readonly helped: readonly Call[];
 }
 
 export interface RowRead extends Site {
   readonly table: Expr | undefined;
-  /** Absent where rows are looked up by something else. */
+  /** Undefined for a lookup by index or pattern. */
   readonly key: Expr | undefined;
 }
 
 interface RowWrite extends Site {
   readonly record: Expr;
-  /** Of a record that is written as a tuple. */
+  /** The elements of the record if it is a tuple literal, otherwise empty. */
   readonly items: readonly Expr[];
-  /** Around the operation, unless that is dirty: a dirty write is one even in a transaction. */
+  /** The enclosing transaction. Undefined for a dirty write, which a transaction does not protect. */
   readonly transaction: Call | undefined;
 }
 
 const readsByKey = ['dirty_read', 'read', 'wread'].map((name) => `:mnesia.${name}`);
 const readsByValue = [':mnesia.dirty_index_read/3', ':mnesia.dirty_match_object/2', ':mnesia.dirty_select/2'];
 
-/** By the call that runs them. */
+/** Returns the file's row reads, keyed by the Mnesia call or by the call of the helper that wraps it. */
 export const rowReads = onceFor((file: FileFacts): ReadonlyMap<Expr, RowRead> => {
   const sites = callsTo(file, [...readsByKey, ...readsByValue]).flatMap((call) => sitesOf(file, call));
   return new Map(
@@ -107,7 +110,7 @@ export const rowReads = onceFor((file: FileFacts): ReadonlyMap<Expr, RowRead> =>
   );
 });
 
-/** Those that are dirty, or in a transaction that does not read again. */
+/** Returns the file's row writes, except those protected by a transaction that also reads. */
 export const rowWrites = (file: FileFacts): readonly RowWrite[] =>
   callsTo(file, [':mnesia.dirty_write', ':mnesia.write']).flatMap((operation) => {
     const written = operation.args[operation.args.length === 1 ? 0 : 1];
@@ -131,7 +134,7 @@ export const updateOf = (read: RowRead, write: RowWrite): RowUpdate => ({
   helped: [read, write].flatMap(({ call, operation }) => (call === operation ? [] : operation)),
 });
 
-/** Updates of rows that can get lost, in the order of their writes. */
+/** Returns the row updates that can be lost, ordered by their write. */
 export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
   const reads = rowReads(file);
   return collect(reads.size > 0 ? rowWrites(file) : [], (write) => {
@@ -144,24 +147,30 @@ export function rowUpdates(file: FileFacts): readonly RowUpdate[] {
   });
 }
 
-/** Whether nothing that the other updates of the same table do is undone by this one: it sets values of its own, and they set no column that it copies. */
+/**
+ * Whether this update cannot undo other updates of the table: its new values do not depend on the read, and no other update sets a column
+ * that it copies.
+ */
 export function isAlone(file: FileFacts, { write, sets, table }: RowUpdate, updates: readonly RowUpdate[]): boolean {
   const undone = updates.filter((other) => other.write !== write && !other.sets?.every((column) => sets?.includes(column)));
   return sets !== undefined && !undone.some((other) => !table || !other.table || sameTerm(file, table, other.table));
 }
 
-/** Whether the record is the row that was read, with something computed from that. */
+/** Whether the write stores the same row that was read, with a value derived from the read. */
 function changesRow(file: FileFacts, read: RowRead, { operation, record, items, given }: RowWrite): boolean {
   const [table, key, ...values] = items;
   const named = operation.args.length > 1 ? operation.args.map(given)[0] : table;
   if (named && !(read.table && sameTerm(file, named, read.table))) return false;
   if (isMadeFrom(file, boundTo(file, record) ?? record, read.call)) return true;
-  // `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`
+  // The key may also be taken from the row itself: `[{:accounts, id, balance}] = :mnesia.dirty_read(…)`.
   const isSameKey = key && ((read.key && sameTerm(file, read.key, key)) || (isColumn(file, key, 1) && dependsOn(file, key, read.call)));
   return isSameKey === true && values.some((value) => dependsOn(file, value, read.call));
 }
 
-/** A call that is given the row, or a part of it: `put_elem(row, 2, value)`, `account(row, balance: 0)`. With another key it is another row. */
+/**
+ * Whether `value` is a call that modifies the row that was read, such as `put_elem(row, 2, value)` or `account(row, balance: 0)`. Changing
+ * the key makes it a different row.
+ */
 function isMadeFrom(file: FileFacts, value: Expr, read: Call): boolean {
   if (value.kind !== 'call' || value.args[0] === undefined || !dependsOn(file, value.args[0], read)) return false;
   for (let at: Expr = value; at.kind === 'call' && at.name === 'put_elem' && at.args[0]; at = definitionOf(file, at.args[0])) {
@@ -175,7 +184,7 @@ export function sameTerm(file: FileFacts, a: Expr, b: Expr): boolean {
   return sameValue(file, a, b) || sameValue(file, definitionOf(file, a), definitionOf(file, b));
 }
 
-/** The call itself, to tell two transactions apart: a summary has only their names. */
+/** Returns the enclosing transaction call. Unlike the names in a summary, the call distinguishes two transactions. */
 export const transactionAround = (file: FileFacts, e: Expr): Call | undefined =>
   callsAround(file, e).find((call) => doesAny(call, 'isolates') && !isExempt(call));
 

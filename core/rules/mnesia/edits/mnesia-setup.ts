@@ -26,7 +26,7 @@ function useConfiguredNodes(file: FileFacts, project: ProjectFacts | undefined, 
   return visible && configured ? replace(visible.range, configured) : undefined;
 }
 
-/** For all of the tables at once, because only the first of a project is reported. */
+/** Suggests `majority: true` for all the tables in one edit, because the rule reports only a project's first table. */
 export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tables: readonly MnesiaTable[]): readonly Suggestion[] {
   const majority = unique(
     tables.flatMap((table) => {
@@ -41,7 +41,7 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
   if (majority.length === 0) return [];
   const copies = tables.flatMap((table) => table.copies.map(({ value }) => value));
   const thirdNode = openValue(file, project, 'third_mnesia_node', 'the name of the third node');
-  // A majority of two is both: a single node that is down would stop all writes.
+  // With two replicas a majority needs both, so one node going down would stop all writes.
   const third = unique(
     tables.flatMap(({ copies: [only, more] }) => {
       const nodes = only && !more ? definitionOf(file, only.value) : undefined;
@@ -57,7 +57,7 @@ export function majoritySuggestions(file: FileFacts, project: ProjectFacts, tabl
     : 'A table that exists already needs `:mnesia.change_table_majority/2`.';
   const caveat = hasThreeReplicas ? remaining : `${needsThreeReplicas} ${remaining}`;
   const configured = unique(copies.flatMap((nodes) => useConfiguredNodes(file, project, nodes) ?? []));
-  // A node that boots alone is a majority of the nodes that it sees.
+  // Replicas must not come from the visible nodes: a node that boots alone would be its own majority.
   if (configured.length === 0)
     return copies.some((nodes) => replaceableNodeList(file, nodes))
       ? []
@@ -71,11 +71,11 @@ function listedNodes(file: FileFacts, nodes: Expr): readonly Expr[] {
   return list.kind === 'list' ? list.items : [];
 }
 
-/** For the replica that the `add_table_copy/3` at `callee` adds: that function takes no options. */
+/** Suggests calling `change_table_majority` before the `add_table_copy/3` at `callee`, which takes no options itself. */
 export function changeMajoritySuggestions(file: FileFacts, callee: Range): readonly Suggestion[] {
   const call = callsTo(file, [':mnesia.add_table_copy/3']).find((each) => each.callee.start === callee.start);
   const [table] = call?.args ?? [];
-  // A table in a variable is one of several, and the others may get no copy here.
+  // A non-constant name may refer to several tables, and not all of them may get a copy here.
   if (!call || !table || constantOf(file, table) === undefined) return [];
   const code = `:mnesia.change_table_majority(${codeOf(file, table.range)}, true)`;
   return suggestTemplate(
@@ -87,10 +87,13 @@ export function changeMajoritySuggestions(file: FileFacts, callee: Range): reado
   );
 }
 
-/** Tables may share their options or their nodes. */
+/** Removes duplicate edits, which occur when tables share an option list or node list. */
 const unique = (edits: readonly TextEdit[]): readonly TextEdit[] => [...new Map(edits.map((edit) => [edit.range.start, edit])).values()];
 
-/** Moving the start is not enough: as a dependency, Mnesia is started before the application. */
+/**
+ * Suggests stopping Mnesia while the schema is created. Moving the start call would not be enough: as a dependency, Mnesia starts before
+ * the application.
+ */
 export function stopFirstSuggestions(file: FileFacts, start: Call, create: Call): readonly Suggestion[] {
   const [starting, creating] = [statementOf(file, start), statementOf(file, create)];
   if (!isWholeOf(creating, create)) return [];

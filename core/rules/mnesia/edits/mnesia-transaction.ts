@@ -39,7 +39,10 @@ export function transactionSuggestions(code: Code, file: FileFacts, update: RowU
   return edits ? suggestFix('Read and write in one transaction, with a write lock', ...edits, ...outside) : [];
 }
 
-/** A helper with other callers must keep working outside of a transaction, so its code takes the place of the call. */
+/**
+ * Makes the Mnesia operation in a helper transactional. A helper with other callers must keep working outside a transaction, so it is
+ * inlined instead.
+ */
 function helperEdits(file: FileFacts, { read, write }: RowUpdate, operation: Call): readonly TextEdit[] | undefined {
   const own = functionClauseOf(file, operation);
   const edits = own && lockingEdits([own.clause.body], operation);
@@ -85,7 +88,7 @@ function transactionEdits(
   const statements = activity ? undefined : sectionOf(file, [read, write])?.statements;
   if (!statements) return undefined;
   const wrapped = () => wrapInTransaction(code, file, statements, read, write, inlined);
-  // A transaction in one branch becomes a nested one, which returns what it did before.
+  // Wrapping a claim nests the transaction in its branch, which does not change that transaction's result.
   return transaction ? (moveIntoTransaction(file, statements, read, transaction) ?? (isClaim && wrapped())) : wrapped();
 }
 
@@ -94,7 +97,7 @@ const rangeOf = (file: FileFacts, statements: readonly Expr[]): Range => ({
   end: endOfLastLine(file, (statements.at(-1) as Expr).range),
 });
 
-/** What follows the write stays outside, because Mnesia may run a transaction several times. */
+/** Wraps the statements in a transaction. Side effects after the write stay outside, because Mnesia may retry a transaction. */
 function wrapInTransaction(
   code: Code,
   file: FileFacts,
@@ -170,7 +173,10 @@ const transactional: Readonly<Record<string, readonly [name: string, takesLock?:
   'dirty_all_keys/1': ['all_keys'],
 };
 
-/** Makes every dirty operation transactional. Undefined where one has no such form, or where code that is new to a transaction must not be retried. */
+/**
+ * Makes every dirty operation transactional. Undefined if one has no transactional form, or if the code is newly moved into a transaction
+ * (`isNew`) and is unsafe to retry.
+ */
 function lockingEdits(code: readonly Expr[], read: Call, isNew = true): readonly TextEdit[] | undefined {
   const edits: TextEdit[] = [];
   for (const e of code.flatMap((each) => [...descendants(each)])) {

@@ -1,4 +1,4 @@
-/** Who is told what through PubSub: the topics that a process subscribes to, and the messages that are broadcast to them. */
+/** Finds the PubSub topics that a process subscribes to, and the messages broadcast to them. */
 
 import {
   type CallSite,
@@ -22,14 +22,17 @@ import { apart, step } from '../../../elixir/step-budget';
 import { broadcastWords, functionsWhere, namesOf } from '../../../libraries/functions';
 import type { LibraryFunction } from '../../../libraries/library';
 
-/** What is sent: `{:changed, user}` as `:changed/2`, a lone atom as `:changed/0`, and of `Endpoint.broadcast` the event. */
+/**
+ * The shape of a broadcast message: a tag and tuple size (2 for `{:changed, user}`, 0 for a bare atom), the event name of an
+ * `Endpoint.broadcast`, or a struct.
+ */
 export type Message = { readonly tag: string; readonly size: number } | { readonly event: string } | { readonly struct: string };
 
 export interface Broadcast {
   readonly topic: string;
   readonly server?: string | undefined;
   readonly message: Message;
-  /** Where it is called with all that is known. */
+  /** The call at which both the topic and the message are known. This may be a caller of the function that broadcasts. */
   readonly at: CallSite;
 }
 
@@ -39,27 +42,27 @@ export interface Subscription {
   readonly at: CallSite;
 }
 
-/** The PubSub server that a call names before its topic, where it is written there. */
+/** Returns the PubSub server passed before the topic, if it is a literal module name. */
 const serverOf = (args: readonly Term[], { topic }: LibraryFunction): string | undefined =>
   topic === 1 && args[0]?.constant?.includes('.') ? args[0].constant : undefined;
 
-/** Two servers have their own subscribers, whatever the topic. */
+/** Whether the broadcast and the subscription may use the same PubSub server. Topics are not shared between servers. */
 export const mayReach = ({ server }: Broadcast, { server: other }: Subscription): boolean => !server || !other || server === other;
 
-/** Functions that stand between who knows the topic and PubSub. */
+/** The maximum number of calls followed between PubSub and the code that supplies the topic. */
 const depth = 3;
 
 const unknown: Term = { from: [] };
 
 function topicOf(code: Code, term: Term): string | undefined {
   const [maker, other] = term.answerOf === undefined ? [] : code.functionsNamed(term.answerOf);
-  // What a function of several arguments makes may be any number of topics: `Topics.of(:user, id)`.
+  // Do not resolve topic helpers with several arguments, such as `Topics.of(:user, id)`: they may build many different topics.
   const { constant, template } = (maker && !other && maker.arity < 2 && maker.answer) || term;
   const topic = template?.replace(/\{\w+\}/g, '*');
   return constant ?? (/^\*+$/.test(topic ?? '') ? undefined : topic);
 }
 
-/** What the function is given for its parameters, put into a value of it. */
+/** Substitutes the call's arguments for the parameters that occur in `term`. */
 function given(term: Term, args: readonly Term[]): Term {
   if (term.parameter !== undefined) return args[term.parameter] ?? unknown;
   if (term.template !== undefined) return { ...term, template: term.template.replace(/\{(\d+)\}/g, (_, at) => textOf(args[Number(at)])) };
@@ -69,11 +72,11 @@ function given(term: Term, args: readonly Term[]): Term {
   return { ...tuple, ...(constant !== undefined && { constant }), ...(parameter !== undefined && { first: parameter }) };
 }
 
-/** What an argument adds to a text that it is put into. */
+/** Returns the text of an argument when interpolated into a topic template, or `*` if unknown. */
 const textOf = ({ constant, template, parameter }: Term = unknown): string =>
   constant?.replace(/^:/, '') ?? template ?? (parameter === undefined ? '*' : `{${parameter}}`);
 
-/** The topics that are subscribed to by the process which runs the function. */
+/** Yields the subscriptions that the process running `fn` makes, directly or through callees. */
 export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[], hops = depth): Iterable<Subscription> {
   for (const [at, each] of fn.steps.entries()) {
     step();
@@ -84,7 +87,7 @@ export function* subscriptionsOf(code: Code, fn: Summary, args?: readonly Term[]
       const topic = library.does === 'listens' ? topicOf(code, given_[library.topic ?? -1] ?? unknown) : undefined;
       if (topic !== undefined) yield { topic, server: serverOf(given_, library), at: { function: fn, at } };
     } else if (hops > 0 && subscribes(code, { function: fn, at }, hops)) {
-      // A callback that calls its own clauses subscribes to nothing more.
+      // Skip a callback's recursive calls: they add no further subscriptions.
       const callees = calleesOf(code, each).filter((callee) => callee.callback === undefined || keyOf(callee) !== keyOf(fn));
       for (const callee of callees) yield* subscriptionsOf(code, callee, given_, hops - 1);
     }
@@ -98,7 +101,7 @@ export const subscribes = searchFor(subscribeWords, (code, call) => subscribing(
 
 const byTopic = onceForName<ReadonlyMap<string, readonly Broadcast[]>>();
 
-/** All messages that the project broadcasts to a topic, as far as it is written what they are. */
+/** Returns the project's broadcasts to a topic whose message shape is statically known. */
 export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
   const all = () =>
     code
@@ -111,7 +114,7 @@ export function broadcastsTo(code: Code, topic: string): readonly Broadcast[] {
 const callersOfClause = (code: Code, at: CallSite): readonly CallSite[] =>
   callersOfFunction(code, at.function).filter((caller) => isClauseFor(at.function, stepAt(at).clause, stepAt(caller).args));
 
-/** What a call sends. Where its topic or message is a parameter, each caller sends its own. */
+/** Yields the broadcasts made by a call. If the topic or message is a parameter, yields one per caller. */
 function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
   const known = libraryOf(code, stepAt(origin));
   if (known?.does !== 'tells all nodes') return;
@@ -139,14 +142,16 @@ function* broadcastsAt(code: Code, origin: CallSite): Iterable<Broadcast> {
   }
 }
 
-/** Whether it depends on what the function is given. */
 const isOpen = (term: Term): boolean => term.parameter !== undefined || term.first !== undefined || /\{\d+\}/.test(term.template ?? '');
 
-/** `{:created, order}` or `{:order_created, order}` on the topic of that order, wherever it is inserted. */
+/**
+ * Whether the message announces a new row on that row's own topic, such as `{:created, order}` or `{:order_created, order}` on
+ * `"order:#{id}"`.
+ */
 const announcesRow = (message: Message, topic: string): boolean =>
   'tag' in message && [':created', `:${/\b(\w+):\*$/.exec(topic)?.[1]?.replace(/s$/, '')}_created`].includes(message.tag);
 
-/** A topic with the id of a row that was inserted just now has no subscribers yet. */
+/** Whether every call path to the broadcast inserts a row and updates none. A topic with a new row's id has no subscribers yet. */
 function isOfNewRow(code: Code, at: CallSite): boolean {
   const stopAt = ({ function: fn }: CallSite): boolean | undefined => {
     const doings = fn.steps.map((each) => libraryOf(code, each)?.does);
@@ -169,7 +174,10 @@ export function shapeOfMessage(message: Message): Shape {
   return message.size === 0 ? tag : [tag, ...Array(message.size - 1).fill(undefined)];
 }
 
-/** Whether a pattern seems to be meant for a message that it does not match: it has its tag and another size, or nearly its tag. */
+/**
+ * Whether a non-matching pattern looks intended for the message: it has the same tag, or one that differs only in its ending (`:update`,
+ * `:updated`).
+ */
 export function isNearMiss(pattern: Shape, message: Message): boolean {
   const tag = isTuple(pattern) ? pattern[0] : pattern;
   const stemOf = (name: string): string => name.replace(/^:|(?:e?[ds]|e)$/g, '');

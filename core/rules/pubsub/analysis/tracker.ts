@@ -13,7 +13,7 @@ const callbacks: Readonly<Record<string, readonly string[]>> = {
 /** A function of a tracker that runs on every node for each change. */
 export interface DiffCallback {
   readonly def: FunctionDef;
-  /** Its calls and the functions that it hands on, also in the functions of the file that it runs. */
+  /** The calls and function captures in the callback and in the same-file functions that it runs. */
   readonly calls: readonly (Call | Capture)[];
 }
 

@@ -9,7 +9,7 @@ import { renameCall, suggestFix } from '../../../lint/edits/code';
 import type { Suggestion } from '../../../lint/rule';
 import type { TextEdit } from '../../../text/positions';
 
-/** Also in private functions, as long as only the callback leads there. */
+/** Suggests making the broadcasts local. This includes those in private helpers, provided only the callback reaches them. */
 export function localSuggestions(file: FileFacts, callback: FunctionDef, broadcasts: readonly Call[]): readonly Suggestion[] {
   const defOf = (e: Expr) => functionClauseOf(file, e)?.def;
   const callers = sitesLeadingTo<Expr>(broadcasts, { ...inFile(file), stopAt: (call) => defOf(call) === callback || undefined });
@@ -18,7 +18,7 @@ export function localSuggestions(file: FileFacts, callback: FunctionDef, broadca
   return isOwn && edits.length === broadcasts.length ? suggestFix('Broadcast to this node only', ...edits) : [];
 }
 
-/** The local functions cannot fail, and have no name with `!`. */
+/** Renames the call to its local variant. Local variants cannot fail, so they have no `!` form. */
 export function makeLocal(file: FileFacts, call: Call): TextEdit | undefined {
   const local = libraryFunctionOf(call)?.locally;
   return local && textOf(file, call.callee).endsWith(call.name) ? renameCall(call, local) : undefined;

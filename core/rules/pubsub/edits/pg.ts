@@ -16,7 +16,10 @@ import type { ProjectFacts } from '../../../project/project';
 import { appAt } from '../../../project/project';
 import type { TextEdit } from '../../../text/positions';
 
-/** A child, because `start_pg` only takes effect in a release: under Mix the kernel runs before the configuration is read. */
+/**
+ * Adds the default scope as a supervisor child. The `start_pg` setting only works in a release: under Mix the kernel starts before the
+ * config is read.
+ */
 function startScope(file: FileFacts, project: ProjectFacts): SuggestedEdit | undefined {
   const edit = addChildren(project, appAt(project.apps, file.path)?.name, () => ['%{id: :pg, start: {:pg, :start_link, []}}']);
   return edit && placedIn(file, edit.path ?? file.path, replace(edit.range, edit.newText));
@@ -26,7 +29,9 @@ export function scopeSuggestions(file: FileFacts, project: ProjectFacts): readon
   return suggestFix("Start the default scope in the application's supervisor", startScope(file, project));
 }
 
-/** All calls of the file at once. `unstarted` is the project, if nothing in it starts the default scope. */
+/**
+ * Suggests migrating all the file's `:pg2` calls to `:pg` at once. Pass the project as `unstarted` if it does not start the default scope.
+ */
 export function migrationSuggestions(file: FileFacts, calls: readonly Call[], unstarted: ProjectFacts | undefined): readonly Suggestion[] {
   const edits = calls.map((call) => migrate(file, call));
   if (!edits.every((edit) => edit !== undefined)) return [];
@@ -38,7 +43,7 @@ export function migrationSuggestions(file: FileFacts, calls: readonly Call[], un
 }
 
 function migrate(file: FileFacts, call: Call): TextEdit | undefined {
-  // `delete` removed the members of all nodes, and `get_closest_pid` has error results that callers match.
+  // These have no equivalent in `:pg`: `delete` removed the members on all nodes, and callers match on the errors of `get_closest_pid`.
   if (call.applied || call.name === 'delete' || call.name === 'get_closest_pid') return undefined;
   if (call.name !== 'create') return replace(call.callee, `:pg.${call.name}`);
   if (leavesUnusedVariable(file, call)) return undefined;
@@ -65,7 +70,7 @@ export function onOwnNodeSuggestions(
   const args = [...call.args.slice(0, -1).map((arg) => codeOf(file, arg.range)), pid];
   const mfa = `:pg, :${call.name}, [${args.join(', ')}]`;
   const timeout = openValue(file, project, 'rpc_timeout', 'the timeout in milliseconds');
-  // Among many members one slow node must not stall the caller.
+  // Use a cast for group members, so that one slow node does not block the caller.
   const remote = areMembers ? `:erpc.cast(node(${pid}), ${mfa})` : `:erpc.call(node(${pid}), ${mfa}, ${timeout.code})`;
   const loop = elixir`
     Enum.each(${codeOf(file, pids.range)}, fn ${pid} ->

@@ -24,7 +24,7 @@ import { contains } from '../../../text/positions';
 import type { Message } from '../analysis/broadcasts';
 import { patternOf } from '../analysis/broadcasts';
 
-/** What comes before the state in a result that lets the process go on. Stages also return a list of events. */
+/** Returns the code before the state in the callback's return tuple: `:noreply`, plus an empty event list for a GenStage. */
 function replyOf(def: FunctionDef): string | undefined {
   const own = resultsOfFunction(def).find((result) => tagOf(result) === 'noreply');
   if (def.module.behaviours.some((behaviour) => /^(?:GenServer|Phoenix\.(?:LiveView|Channel))$/.test(behaviour))) return ':noreply';
@@ -45,14 +45,17 @@ export function clauseSuggestions(file: FileFacts, module: ModuleDef, messages: 
   return suggestTemplate({ title, caveat }, addFunctionClause(file, def, own.join('\n')));
 }
 
-/** `call` stands in the callback, and `to` is the `subscribe` that it leads to. */
+/** `call` is the call in the callback, and `to` is the `subscribe` call that it reaches. */
 export function subscribeOnceSuggestions(file: FileFacts, { code }: ProjectFacts, call: Call, to: CallSite): readonly Suggestion[] {
   const { path, range } = placeOf(to);
   const first = code.gatherIn(path, unsubscribeFirstIn).find(({ at }) => at === range.start)?.edit;
   return [...moveToMount(file, call), ...suggestFix('Unsubscribe from the topic first', first && placedIn(file, path, first))];
 }
 
-/** Only a topic that depends on nothing is known in `mount`, and only `handle_params` is certain to run right after it. */
+/**
+ * Suggests moving the subscription to `mount/3`. The call must use no variables, and be in `handle_params`, the only callback certain to
+ * run right after `mount`.
+ */
 function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
   const def = functionClauseOf(file, call)?.def;
   const [mount, other] = (def?.name === 'handle_params' && findFunction(def.module, 'mount', 3)?.clauses) || [];
@@ -67,7 +70,10 @@ function moveToMount(file: FileFacts, call: Call): readonly Suggestion[] {
   return suggestFix('Subscribe in mount/3', first && insertBefore(file, first, subscribe), removal);
 }
 
-/** For each `subscribe` the edit that makes it idempotent: `unsubscribe` removes every subscription of the process to the topic. */
+/**
+ * Returns, for each `subscribe`, an edit that makes it idempotent by unsubscribing first. `unsubscribe` removes all of the process's
+ * subscriptions to the topic.
+ */
 function unsubscribeFirstIn(file: FileFacts) {
   return collect(file.exprs, (call) => {
     if (call.kind !== 'call' || call.name !== 'subscribe' || call.applied || call.local) return [];

@@ -1,10 +1,10 @@
-/** Which arguments of a function a cached query, and its key, depend on. */
+/** Determines which of a function's arguments a cached query and its cache key depend on. */
 
 import { definitionOf, dependenciesOf } from '../../../analysis/values/data-flow';
 import type { FileFacts, FunctionClause } from '../../../elixir/facts';
 import { descendants, type Expr } from '../../../elixir/ir';
 
-/** What a query compares, and what `get_by` is given. */
+/** Returns the values that a query filters by at `e`: a pinned `^value`, or the keyword values of a `get_by` call. */
 export function askedFor(e: Expr): readonly Expr[] {
   if (e.kind === 'unary' && e.operator === '^') return [e.operand];
   if (e.kind !== 'call' || !/^get_by!?$/.test(e.name)) return [];
@@ -15,7 +15,7 @@ export function askedFor(e: Expr): readonly Expr[] {
 export const namesIn = (e: Expr): ReadonlySet<string> =>
   new Set([...descendants(e)].flatMap((each) => (each.kind === 'variable' ? [each.name] : [])));
 
-/** The names of the function's arguments from which a value is computed; of a pattern all names, since they are parts of one argument. */
+/** Returns the names of the parameters that `e` depends on. For a destructured parameter, returns all variables of its pattern. */
 export function argumentsBehind(file: FileFacts, { clause }: FunctionClause, e: Expr): ReadonlySet<string> {
   const inner = new Set([...dependenciesOf(file, e)].flatMap((each) => [...namesIn(definitionOf(file, each, 0))]));
   return new Set(clause.patterns.map(namesIn).flatMap((names) => ([...names].some((name) => inner.has(name)) ? [...names] : [])));

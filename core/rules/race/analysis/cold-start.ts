@@ -1,4 +1,4 @@
-/** Code that runs on every start of a process, as opposed to code behind a test that tells a first start from a restart. */
+/** Distinguishes code that runs on every start of a process from code guarded by a check for the first start. */
 
 import {
   type CallSite,
@@ -21,7 +21,7 @@ import { atomOrTagOf, type Call, type Expr, isAtom, tagOf } from '../../../elixi
 import { environmentOf, environmentsAt } from '../../../project/environment';
 import { contains, type Place, type Range } from '../../../text/positions';
 
-/** Code that only runs if a value passes a test. */
+/** A conditional branch and the values that its condition tests. */
 interface Guard {
   readonly range: Range;
   readonly tested: Makeup;
@@ -61,7 +61,7 @@ function isGuarded(code: Code, process: string, { path, range }: Place, isGivenS
     .some(({ tested, skipsProduction }) => skipsProduction || (isGivenState && tested.isGiven) || readsLastingState(code, process, tested));
 }
 
-/** What the search finds from a call in a start callback, on a path that no test for a first start guards. */
+/** Runs `search` from a call in a start callback, skipping paths guarded by a check for the first start. */
 export function findOnEveryStart(search: Search, code: Code, start: CallSite): CallSite | undefined {
   const process = start.function.module;
   const first = { site: start, hops: depth, isGivenState: false };
@@ -73,7 +73,7 @@ export function findOnEveryStart(search: Search, code: Code, start: CallSite): C
     const { args } = stepAt(site);
     const calls = args.flatMap(({ from }) => from.filter((source) => typeof source === 'string'));
     const isGivenState = readsLastingState(code, process, { ...merged([]), calls });
-    // A function with several clauses tests the state in its heads.
+    // A multi-clause function that receives lasting state is assumed to check it in its clause heads.
     return calleesOf(code, stepAt(site))
       .flatMap((fn) => (isGivenState && fn.heads.length > 1 ? [] : callSitesInFunction(fn)))
       .filter((inner) => inner.function.callback || isClauseFor(inner.function, stepAt(inner).clause, args))
@@ -82,7 +82,10 @@ export function findOnEveryStart(search: Search, code: Code, start: CallSite): C
   return someWay(first, { callers: callees, stopAt }).found?.site;
 }
 
-/** Whether the call stands in a `handle_continue/2` clause that is only asked for behind such a test, or on request. */
+/**
+ * Whether the call is in a `handle_continue/2` clause that is triggered only behind a first-start check, or from `handle_call` or
+ * `handle_cast`.
+ */
 export function isContinuedConditionally(code: Code, file: FileFacts, call: Call): boolean {
   const own = functionClauseOf(file, call);
   const tag = own?.def.name === 'handle_continue' ? atomOrTagOf(own.clause.patterns[0]) : undefined;

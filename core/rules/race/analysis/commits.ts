@@ -1,4 +1,4 @@
-/** What runs before the database has committed, and what others notice of it: caches that are cleared, messages that are sent. */
+/** Finds side effects that become visible before the database commits: cache invalidations, broadcasts and HTTP responses. */
 
 import {
   type CallSite,
@@ -35,7 +35,7 @@ import {
 import type { Unparsed } from '../../../lint/rule';
 import type { ProjectFacts } from '../../../project/project';
 
-/** `Shop.Repo.transaction`, `repo.update`. */
+/** Whether the call is on an Ecto repo, such as `Shop.Repo.transaction` or `repo.update`. */
 export function isRepo(call: Call): boolean {
   if (call.receiver) return isVariable(call.receiver, 'repo');
   return libraryModuleOf(call.module) === 'Ecto.Repo';
@@ -43,7 +43,7 @@ export function isRepo(call: Call): boolean {
 
 export const readsOneRow = (call: Call): boolean => isRepo(call) && libraryFunctions.get(`Ecto.Repo.${call.name}`)?.oneRow === true;
 
-/** `Shop.Repo.update`, as a step; of any Repo where none is named. */
+/** Whether the step is a repo call that satisfies `does`. If `repo` is given, calls on other repo modules are excluded. */
 function isWrite({ calls }: Step, does: (call: Named) => boolean, repo?: string): boolean {
   const { module, name } = splitName(calls);
   return does({ module, name }) && (module === 'repo' || (repo === undefined ? libraryModuleOf(module) === 'Ecto.Repo' : module === repo));
@@ -54,16 +54,16 @@ const changing = (call: Named): boolean => doesAny(call, 'changes rows');
 
 export interface Early {
   readonly kind: 'answered in transaction' | 'cleared in transaction' | 'told in transaction' | 'cleared before write';
-  /** The call in this file that does so, and where it ends up. */
+  /** `at` is the call in this file. `does` is the invalidation or broadcast that it reaches. */
   readonly at: Call;
   readonly does?: CallSite;
-  /** What the transaction runs. */
+  /** The body of the transaction. */
   readonly body?: Expr;
-  /** The last write that comes after the call, outside of a transaction. */
+  /** For `cleared before write`: the clause's last database write. */
   readonly write?: Call | undefined;
 }
 
-/** Tables and processes of OTP hold much that is no copy of a row. */
+/** Matches Erlang modules and `GenServer`, whose tables and state often hold data other than cached rows. */
 const ofOtp = /^:|^GenServer/;
 const cacheWords = wordsFor(modulesThat('clears cache').filter((module) => !ofOtp.test(module)));
 
@@ -76,7 +76,7 @@ const clearsOwn = searchFor(
   (code, step, at) => {
     const name = libraryOf(code, step)?.does === 'clears cache' ? cacheChangedBy(code, at) : undefined;
     const cache = name === undefined ? undefined : contentsOf(code, name);
-    // Who looks into it drops what has expired.
+    // Ignore a delete in a clause that also reads the cache: it only evicts expired entries.
     return (
       cache !== undefined &&
       !cache.expiring &&
@@ -87,20 +87,20 @@ const clearsOwn = searchFor(
 );
 const broadcasts = searchFor(broadcastWords, (code, step) => libraryOf(code, step)?.does === 'tells all nodes');
 const tells = searchFor(broadcastWords, (code, step, at) => step.args.at(-1)?.onlyNames === true && broadcasts(code, at, 0) !== undefined);
-/** Writes to a row. */
+/** Searches for a repo call that inserts, updates or deletes rows. */
 export const writes = searchFor(/[Rr]epo/, (_, step) => isWrite(step, writing));
 const changes = searchFor(/epo\.\w*(?:update|delete)/, (_, step) => isWrite(step, changing));
 
 const heldSearches = onceForName<Search>();
 
-/** The writes that a transaction of this Repo holds back. */
+/** Returns a search for the writes that stay uncommitted during a transaction of `repo`. */
 const heldBy = (code: Code, repo: string, does: typeof writing): Search =>
   heldSearches(code, `${repo} ${does === writing}`, () => searchFor(/[Rr]epo/, (_, step) => isWrite(step, does, repo)));
 
-/** To follow every call costs time, and most projects have no such cache. */
+/** Finds a cache invalidation reached from `e`. Skips the costly search if the project mentions no cache library, as most do not. */
 const clearedBy = (code: Code, file: FileFacts, e: Expr) => (cacheWords.some(code.mentions) ? findIn(clears, code, file, e) : undefined);
 
-/** Stands in every file that has a transaction. */
+/** Text prefilter that matches every file containing a transaction. */
 export const transactionText = /[Rr]epo\.transact|\bMulti\b/;
 
 export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts): boolean {
@@ -109,20 +109,20 @@ export function mayBeEarly({ text, reaches }: Unparsed, { code }: ProjectFacts):
   return cacheWords.some(code.mentions) && reaches([clears.word, transactionText.test(text) ? writes.word : changes.word]);
 }
 
-/** Caches that are cleared, and others that are told to look, while the database still shows the old row. */
+/** Returns the cache invalidations, broadcasts and responses that happen while other connections still see the old row. */
 export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): readonly Early[] {
   const code = codeAround(file, project);
   const found = [...clearedBeforeWrite(file, code)];
   const reported = new Set(found.map(({ at }) => functionClauseOf(file, at)?.def));
   for (const { body, steps, repo } of transactionsIn(file)) {
-    // A message that only names a row is the stronger evidence.
+    // Prefer a broadcast that only identifies a row, since its receivers have to query the database.
     const telling = findIn(tells, code, file, body) ? tells : broadcasts;
     for (const at of statementsIn(body)) {
       if (isAnswer(at) && findIn(heldBy(code, repo, writing), code, file, body)) found.push({ kind: 'answered in transaction', body, at });
       const does = clearedBy(code, file, at) ?? findIn(clearsOwn, code, file, at);
       const told = does ? undefined : findIn(telling, code, file, at);
       if (!does && !told) continue;
-      // A row that is new was in no cache.
+      // Inserts do not matter for an invalidation: a new row cannot be cached yet.
       const matters = does ? changing : writing;
       const isHeld = (e: Expr | undefined) => e && findIn(heldBy(code, repo, matters), code, file, e);
       const writesInStep = (step: Call) => (step.name === 'run' ? isHeld(step.args[2]) : matters(step));
@@ -135,11 +135,11 @@ export function tooEarly(file: FileFacts, project: ProjectFacts | undefined): re
   return found;
 }
 
-/** Sends the response: `render(conn, :show)`, `json(conn, …)`. */
+/** Whether the call sends the HTTP response, such as `render(conn, :show)` or `json(conn, …)`. */
 export const isAnswer = ({ name, args: [conn] }: Call): boolean =>
   /^(?:send_resp|send_file|send_download|render|json|text|html|redirect)$/.test(name) && conn !== undefined && isConnection(conn);
 
-/** `conn`, also where something was done to it: `conn |> put_status(201)`. */
+/** Whether `e` is `conn`, or a pipeline that starts with it, such as `conn |> put_status(201)`. */
 const isConnection = (e: Expr): boolean =>
   isVariable(e, 'conn') || (e.kind === 'call' && e.args[0] !== undefined && isConnection(e.args[0]));
 
@@ -147,11 +147,11 @@ export interface Transaction {
   readonly body: Expr;
   /** The steps of the `Ecto.Multi` that the body belongs to. */
   readonly steps: readonly Call[];
-  /** Empty where it is not known. */
+  /** The repo module, or an empty string if unknown. */
   readonly repo: string;
 }
 
-/** Those of a file; a function that several of them are given by its name, `&forget/2`, counts once. */
+/** Returns the file's transactions, one per body: a capture such as `&forget/2` passed to several of them counts once. */
 function transactionsIn(file: FileFacts): Iterable<Transaction> {
   const bodyOf = (fun: Capture): Expr | undefined => {
     const module = moduleOf(file, fun);
@@ -162,7 +162,7 @@ function transactionsIn(file: FileFacts): Iterable<Transaction> {
   ).values();
 }
 
-/** What a transaction runs: of `Repo.transaction(fn -> … end)` and of `Ecto.Multi.run(multi, :name, fn repo, changes -> … end)`. */
+/** Parses `Repo.transaction(fn -> … end)` or `Ecto.Multi.run(multi, :name, fn repo, changes -> … end)`. Empty for other calls. */
 export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Capture) => Expr | undefined): readonly Transaction[] {
   const isStep = call.module === 'Ecto.Multi' && call.name === 'run';
   const fun = isStep ? call.args[2] : isTransaction(call) ? call.args[0] : undefined;
@@ -178,7 +178,6 @@ export function transactionOf(file: FileFacts, call: Call, bodyOf?: (fun: Captur
 
 const isTransaction = (call: Call): boolean => isRepo(call) && /^transact(?:ion(?:_\w+)?)?$/.test(call.name);
 
-/** The outermost calls in the code. */
 export function statementsIn(code: Expr): readonly Call[] {
   return code.kind === 'call' ? [code] : children(code).flatMap(statementsIn);
 }
@@ -190,7 +189,7 @@ function clearedBeforeWrite(file: FileFacts, code: Code): readonly Early[] {
       const calls = statementsIn(clause.body);
       const clearing = calls.flatMap((at) => {
         const does = clearedBy(code, file, at);
-        // What writes a row of its own clears the cache for that one.
+        // A call that also writes a row is invalidating for that write, not for a later one.
         return does && !findIn(writes, code, file, at) && !clearsOwnEntry(at, does) ? { at, does, cache: cacheChangedBy(code, does) } : [];
       });
       const writing =
@@ -214,20 +213,23 @@ interface Clearing {
   readonly does: CallSite;
 }
 
-/** A function that deletes a fixed key does so for itself, whatever it is given. */
+/** Whether the call reaches a helper that deletes a constant key, which is unrelated to the call's arguments. */
 function clearsOwnEntry(at: Call, does: CallSite): boolean {
   const [, key] = stepAt(does).args;
   return !isCall(does, at) && key?.constant !== undefined;
 }
 
-/** Whether the later one does the same: through the same function, or for the same cache. */
+/** Whether `late` repeats the invalidation `early`: it reaches the same call, or clears the same cache. */
 function clearsAgain(file: FileFacts, early: Clearing, late: Clearing): boolean {
   if (early.does.function === late.does.function && early.does.at === late.does.at) return true;
   const [cache, other] = [early, late].map(({ does, at }) => (isCall(does, at) ? at.args[0] : undefined));
   return cache !== undefined && other !== undefined && sameValue(file, cache, other);
 }
 
-/** Those that the callee names, and the one that its first argument is built from: `Visit |> where(…) |> Repo.delete_all()`. */
+/**
+ * Returns the schemas that a write changes: those its callee names, and the source of its first argument, as in `Visit |> where(…) |>
+ * Repo.delete_all()`.
+ */
 function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet<string> {
   const site = callSiteOf(file, write);
   const named = [schemaOf(file, write.args[0]) ?? ''];
@@ -236,7 +238,7 @@ function schemasChangedBy(code: Code, file: FileFacts, write: Call): ReadonlySet
 
 const schemasHeld = onceForName<readonly string[]>();
 
-/** False if the schemas of the write and those that fill the cache are known, and differ. */
+/** Whether the cache may hold rows that the write changes. False only if the schemas of both are known and disjoint. */
 function mayHoldRowsOf(code: Code, file: FileFacts, cache: string | undefined, write: Call): boolean {
   const schemasRead = (fn: Summary) => [...schemasIn(code, fn, new Set(['reads rows']))];
   const held = cache ? schemasHeld(code, cache, () => [...new Set(contentsOf(code, cache).fillers.flatMap(schemasRead))]) : [];
@@ -245,14 +247,14 @@ function mayHoldRowsOf(code: Code, file: FileFacts, cache: string | undefined, w
   return written.size === 0 || held.some((schema) => written.has(schema));
 }
 
-/** Whether what both are given comes from the same variable. */
+/** Whether the arguments of the two calls derive from a common variable. */
 function ofOneThing(file: FileFacts, a: Call, b: Call): boolean {
   const behind = bindingsBehind(b, file);
   return [...bindingsBehind(a, file)].some((binding) => behind.has(binding));
 }
 
 const bindingsBehind = onceFor((call: Call, file: FileFacts): ReadonlySet<Binding> => {
-  // A row that only refers to the thing is another one: `where: role.user_id == ^id`.
+  // Skip foreign key comparisons such as `role.user_id == ^id`: they select a different row than `id` does.
   const refers = (e: Expr) => e.kind === 'binary' && [e.left, e.right].some((side) => side.kind === 'field' && side.name.endsWith('_id'));
   const parts = [...reachedFrom(call.args, (e) => (refers(e) ? [] : inputsOf(file, e)))];
   return new Set(parts.flatMap((e) => (e.kind === 'variable' && !behaviourTaking(e) && bindingOf(file, e)) || []));

@@ -1,4 +1,4 @@
-/** What the requests of an endpoint need of the other children, and what those need of the endpoint. */
+/** Finds dependencies, in both directions, between an endpoint and the other children of its supervisor. */
 
 import {
   type CallSite,
@@ -37,7 +37,7 @@ export function servedBy(code: Code, { module, plug }: Spec): string | undefined
 /** A module that an endpoint, a router or a socket names. */
 interface Route extends Place {
   readonly macro: string;
-  /** As it is written: the alias of a `scope` comes before it. */
+  /** The module name as written, without the alias prefix of an enclosing `scope`. */
   readonly to: string;
 }
 
@@ -80,7 +80,7 @@ export function servedFrom(code: Code, module: string): Served {
   return { module, routes, paths };
 }
 
-/** `request`, `LiveView` or `connection`, if the endpoint runs the function for one. */
+/** Returns `request`, `LiveView` or `connection` if the endpoint runs `fn` on behalf of such a client. */
 function clientOf({ module, routes, paths }: Served, fn: Summary): string | undefined {
   if (fn.name === '') return paths.has(fn.path) ? 'request' : undefined;
   const per = /^(?:on_mount|connect)$/.test(fn.name) ? 'connection' : knownBehaviours.get(fn.behaviour ?? '')?.per;
@@ -92,7 +92,7 @@ function clientOf({ module, routes, paths }: Served, fn: Summary): string | unde
 export interface Use extends Place {
   /** The name of the process or table. */
   readonly name: string;
-  /** An endpoint or an application is of little use without it. */
+  /** Whether the child is essential: a repo, PubSub, or a job queue that requests use. */
   readonly isVital: boolean;
 }
 
@@ -124,13 +124,14 @@ export function useOf(project: ProjectFacts, served: Served, spec: Spec): Use | 
     if (looksFirst(fn)) return [];
     const at = fn.steps.findIndex((call) => isUse(call) && !isPrepared(call));
     if (at >= 0) return [[fn, placeOf({ function: fn, at })]];
-    // A function that only builds `{:via, Registry, {Name, key}}`.
+    // A function that only builds `{:via, Registry, {Name, key}}` also counts as a use.
     const isVia = /Registry$/.test(spec.module) && fn.answer?.constant === ':via' && fn.names.includes(name);
     return isVia ? [[fn, { path: fn.path, range: fn.places.name }]] : [];
   });
   const isRepo = usesOneOf(code, spec.module, web.repos);
   const isJobs = spec.module === web.jobsChild || usesOneOf(code, spec.module, [web.jobsChild]);
-  // Sockets are closed at once, but a request may run until the web server's drain ends.
+  // For a job queue, look for a use in a request first: on shutdown sockets close at once, but requests run until the web server has
+  // drained.
   return firstFound(isJobs ? [true, false] : [false], (onlyRequests) => {
     const isClient = (fn: Summary): boolean => (onlyRequests ? clientOf(served, fn) === 'request' : clientOf(served, fn) !== undefined);
     const place = firstRunFor(code, uses, isClient);
@@ -147,11 +148,13 @@ function pubSubOf({ config }: ProjectFacts, endpoint: string): string | undefine
 
 export const looksFirst = ({ steps }: Summary): boolean => steps.some(({ calls }) => /(?:^|\.)whereis$/.test(calls));
 
-/** A call of a server that is not there exits, and the others raise. */
+/**
+ * Whether the caller survives a missing process. `GenServer` and `Agent` calls exit and need `catch`; others raise, so `rescue` is enough.
+ */
 const isPrepared = (call: Step): boolean =>
   runsElsewhere(call) || call.under.includes('catch') || (call.under.includes('rescue') && !/^(?:GenServer|Agent)\./.test(call.calls));
 
-/** The place in the first of the functions that a client runs, on a way that is not prepared for a missing process. */
+/** Returns the first of `uses` that a client reaches along a call path that does not handle a missing process. */
 function firstRunFor(code: Code, uses: readonly (readonly [Summary, Place])[], isClient: (fn: Summary) => boolean): Place | undefined {
   const isUnprepared = (site: CallSite): boolean =>
     !runsElsewhere(stepAt(site)) && !stepAt(site).under.includes('catch') && !looksFirst(site.function);
@@ -186,7 +189,7 @@ export function needsEndpoint(project: ProjectFacts, served: Served, { module, m
 const workersIn = ({ modules }: FileFacts): readonly string[] =>
   modules.filter(({ uses }) => uses.some(({ module }) => module.endsWith('Worker'))).map(({ name }) => name);
 
-/** Whether it needs no other child. */
+/** Whether the child is assumed to depend on no other child: a repo, or a library's child other than the job queue. */
 export const standsAlone = (code: Code, { module }: Spec): boolean =>
   code.defines(module) ? usesOneOf(code, module, web.repos) : module !== web.jobsChild;
 

@@ -1,4 +1,4 @@
-/** ETS: rows that are moved on from the state in which they were read, whatever their state is by then. */
+/** Finds ETS claims: a row is read in one state and then set to another, even if its state has changed in between. */
 
 import type { Code } from '../../../analysis/summaries/project-code';
 import { pathOf } from '../../../analysis/values/bindings';
@@ -18,7 +18,7 @@ export interface Claim {
 
 const reading = ['select', 'match', 'match_object', 'tab2list', 'lookup'].map((name) => `:ets.${name}`);
 
-/** How many of the reads before a write may be the one that it relies on. */
+/** The number of reads before a write that are considered as its source. */
 const maxReads = 6;
 
 export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
@@ -34,7 +34,7 @@ export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
       const columns = rowWrittenBy(code, file, write)?.columns;
       return statesAskedFor(file, read, write).some(([at, state]) => {
         const [old, value] = [constantOf(file, state), columns?.get(at)];
-        // By its key a row is claimed only if it gets an owner, or if the caller learns who won.
+        // After a lookup by key, the write is a claim only if it stores an owner, or the caller learns whether it won.
         if (read.name === 'lookup' && constantOf(file, value) !== undefined && !tellsWinner(clause.clause.body)) return false;
         return at > 0 && value && /^:(?!_$|"?\$)/.test(old ?? '') && constantOf(file, value) !== old && !dependsOn(file, value, read);
       });
@@ -45,7 +45,9 @@ export function claimsIn(code: Code, file: FileFacts): readonly Claim[] {
 
 type Test = readonly [column: number, value: Expr];
 
-/** What columns are compared with on the way to the write: in a match specification, a pattern or a condition. */
+/**
+ * Returns the values that columns are tested against between the read and the write: in a match specification, a pattern or a condition.
+ */
 function statesAskedFor(file: FileFacts, read: Call, write: Call): readonly Test[] {
   const [, given] = read.name === 'lookup' ? [] : read.args;
   const spec = given && definitionOf(file, given);

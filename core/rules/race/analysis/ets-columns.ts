@@ -1,4 +1,4 @@
-/** ETS: which column of a row a value is, and which row a call writes, also through a function that only reads or only writes it. */
+/** Determines which ETS column a value was read from, and which row a call writes. Follows helpers that wrap a single read or write. */
 
 import { findNamed } from '../../../analysis/solver/flow';
 import type { Api } from '../../../analysis/stores/lost-updates';
@@ -26,7 +26,7 @@ import {
 export interface Column {
   /** The index in the row. */
   readonly at: number;
-  /** Code for what counts as stored while the row is missing. */
+  /** Code for the default value used when the row is missing. */
   readonly missing?: string | undefined;
   readonly step?: Step | undefined;
 }
@@ -40,11 +40,11 @@ export interface Reading {
   readonly code: Code | undefined;
   readonly file: FileFacts;
   readonly read: Call;
-  /** How a default is written down. */
+  /** Converts a default value to code. Uses its source text if omitted. */
   readonly codeFor?: (e: Expr) => string | undefined;
 }
 
-/** Of the part `path` of `e`. */
+/** Returns the ETS column that the part of `e` at `path` was read from. */
 export function columnOf(reading: Reading, e: Expr | undefined, path: Path = []): Column | undefined {
   const { file, read, codeFor = (each) => textOf(file, each.range) } = reading;
   if (e === read) return columnRead(reading, path, codeFor);
@@ -66,7 +66,7 @@ export function columnOf(reading: Reading, e: Expr | undefined, path: Path = [])
       const otherwise = missing && soleStatementOf(missing.body);
       return missing && !otherwise ? undefined : withDefault(columnOf(reading, found.body, path), otherwise && partOf(otherwise, path));
     }
-    // `rows |> unwrap()`, with a clause for a row and one for none.
+    // A helper as in `rows |> unwrap()`, with one clause for a row and one for no row.
     case 'call': {
       const clauses = e.args.length === 1 ? clausesCalledBy(file, e) : [];
       const missing = missingClauseOf(clauses);
@@ -101,14 +101,14 @@ function columnRead({ code, file, read }: Reading, path: Path, codeFor: (e: Expr
   return helperOf(code, file, read, path)?.column;
 }
 
-/** The clause of a `case` on a lookup that is there for a missing row, and for nothing else. */
+/** Returns the clause that handles only the "row not found" result of a lookup. */
 export const missingClauseOf = (clauses: readonly Clause[]): Clause | undefined =>
   clauses.find(({ patterns: [pattern], guard }, at) => {
     const isRest = isUnderscored(pattern) && at > 0 && !clauses[at - 1]?.guard;
     return !guard && (isRest || isEmptyList(pattern) || /^(?:nil|error|not_found)$/.test(atomOrTagOf(pattern) ?? ''));
   });
 
-/** Code for the number that the step makes `initial` of. */
+/** Returns code for the number that becomes `initial` after the step: `0` for an initial value of 1 and a step of `+ 1`. */
 export function beforeStep(file: FileFacts, initial: Expr, { by, subtracts }: Step): string {
   const [first, amount] = [textOf(file, initial.range), textOf(file, by.range)];
   if (initial.kind === 'integer' && by.kind === 'integer') return String(initial.value + (subtracts ? by.value : -by.value));
@@ -120,10 +120,10 @@ export function beforeStep(file: FileFacts, initial: Expr, { by, subtracts }: St
 
 const etsCallsIn = onceFor((own: FunctionClause, file: FileFacts) => callsIn(file, own).filter(({ module }) => module === ':ets'));
 
-/** A call with the code of its arguments, and the part of its result that is asked about. */
+/** A helper call with its arguments as source text, and the path to the relevant part of its result. */
 type Question = Pick<Call, 'module' | 'name'> & { readonly args: readonly string[]; readonly path: Path; readonly isLocal: boolean };
 
-/** The row that the called function only reads or only writes, as code for the place of the call. */
+/** If the called function wraps a single ETS read or write, returns its table and key as code that is valid at the call site. */
 function rowsBehind(file: FileFacts, { module, name, args, path, isLocal }: Question) {
   const home = findModule(file, module);
   const [own, other] = (home && findFunction(home, name, args.length))?.clauses ?? [];
@@ -160,7 +160,7 @@ function helperOf(code: Code | undefined, file: FileFacts, call: Call, path: Pat
   return rows?.[0] as ReturnType<typeof rowsBehind>[number] | undefined;
 }
 
-/** The calls of helpers that read the row which one of the writes stores. */
+/** Returns the helper calls that read the same row as one of the writes in `direct`, and feed its value. */
 export function helperReads(code: Code, file: FileFacts, direct: Api): Api {
   return direct.flatMap(({ store, key, value }) => {
     if (!store || !key || !value) return [];
@@ -173,14 +173,14 @@ export function helperReads(code: Code, file: FileFacts, direct: Api): Api {
   });
 }
 
-/** What a call writes. */
+/** The row that an ETS call writes. */
 export interface Row {
-  /** As code. */
+  /** The table and the key, as source text. */
   readonly table: string;
   readonly key: string;
-  /** By their index in the row. */
+  /** The written values, by their index in the row. */
   readonly columns: ReadonlyMap<number, Expr>;
-  /** It replaces the whole row, or adds it. */
+  /** Whether the call inserts or replaces the whole row, rather than updating columns. */
   readonly inserts: boolean;
   /** Code for what the call returns. */
   readonly result: string;

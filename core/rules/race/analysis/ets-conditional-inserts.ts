@@ -1,4 +1,4 @@
-/** ETS: rows that are inserted because they were not there a moment ago. */
+/** Finds ETS inserts that run because an earlier lookup did not find the row. */
 
 import { sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { branchesOf, definitionOf, resultsOf, sameValue } from '../../../analysis/values/data-flow';
@@ -7,20 +7,19 @@ import { ancestorsOf, callsTo, collect, enclosing, type FileFacts } from '../../
 import { atomOrTagOf, type Call, calledName, callsBelow, conditionOf, type Expr, tupleItems } from '../../../elixir/ir';
 import { doesAny } from '../../../libraries/functions';
 
-/** A question for a row, and the insert in the branch for its absence. */
+/** A lookup (`asked`), and the insert in its "not found" branch. */
 export interface ConditionalInsert {
   readonly asked: Call;
   readonly insert: Call;
   readonly table: Expr;
   readonly key: Expr;
-  /** The code that runs where the row is absent. */
+  /** The branch that runs if the row is missing. */
   readonly absent: Expr;
-  /** The `if` or `case` around it, and its other branch. */
+  /** `choice` is the `if` or `case` that contains `absent`, and `present` is its other branch. */
   readonly choice: Expr | undefined;
   readonly present: Expr | undefined;
 }
 
-/** Every insert under a branch that was taken because the row is not there. */
 export const conditionalInserts = (file: FileFacts): readonly ConditionalInsert[] =>
   collect(callsTo(file, [':ets.member/2', ':ets.lookup/2']), (asked) => {
     const [table, key] = asked.args;
@@ -40,7 +39,7 @@ const starting =
 const startsWork = (call: Call): boolean =>
   doesAny(call, 'starts child', 'inserts job') || starting.test(calledName(call)) || /(?:^|\.)Repo\.insert!?$/.test(calledName(call));
 
-/** What goes wrong when two callers both find the row absent; undefined where the second insert changes nothing of importance. */
+/** Returns the consequence of two callers both finding the row missing, or undefined if the second insert is harmless. */
 export function harmOf(
   file: FileFacts,
   { insert, table, absent, present }: ConditionalInsert,

@@ -1,4 +1,4 @@
-/** What kind of value an ETS update changes: a counter, a rate or a collection. */
+/** Classifies the value that an ETS update changes: a counter, a rate or a collection. */
 
 import { isSumOf, type LostUpdate, sameOrAbsent } from '../../../analysis/stores/lost-updates';
 import { definitionOf, dependenciesOf, dependsOn } from '../../../analysis/values/data-flow';
@@ -6,19 +6,19 @@ import { constantOf } from '../../../analysis/values/evaluation/evaluate';
 import { ancestorsOf, type FileFacts, onceFor } from '../../../elixir/facts';
 import { calledName, descendants, type Expr, pairsOf } from '../../../elixir/ir';
 
-/** A token bucket or an average: what was read is scaled, as in `(now - last) * rate`. */
+/** Whether the update multiplies or divides the value read, as a token bucket or an average does: `(now - last) * rate`. */
 export const isRate = (file: FileFacts, { read, write }: LostUpdate): boolean =>
   [...dependenciesOf(file, write.value)].some((e) => isScaling(e) && dependsOn(file, e, read.call));
 
 const isScaling = (e: Expr): boolean => (e.kind === 'binary' ? /^[*/]$/.test(e.operator) : e.kind === 'call' && e.name === 'div');
 
-/** A counter or balance that `:ets.update_counter` can keep, or that is checked before it is written. */
+/** Whether the update is of a counter or balance: a sum that `:ets.update_counter` could maintain, or that is checked before the write. */
 export function isCounter(file: FileFacts, update: LostUpdate): boolean {
   const { read, write } = update;
   return isSumOf(file, write.value, read.call) && !isRate(file, update) && (onlyAdds(file, update) || isChecked(file, update));
 }
 
-/** Each column is a sum, or is written back as it was. */
+/** Whether every written column derives from the read and is not a map, as with sums and unchanged copies. */
 function onlyAdds(file: FileFacts, { read, write }: LostUpdate): boolean {
   const row = write.call.args[1] && definitionOf(file, write.call.args[1]);
   if (write.call.name !== 'insert' || row?.kind !== 'tuple') return true;
@@ -31,7 +31,10 @@ function isChecked(file: FileFacts, { read, write }: LostUpdate): boolean {
   return outermost !== undefined && [...descendants(outermost)].some(compares);
 }
 
-/** Whether one writer can drop what another has added: an item, an entry under the caller's key, or a field that only the other one sets. */
+/**
+ * Whether this update can overwrite another writer's addition to a collection: an item, an entry under a dynamic key, or a field that only
+ * the other writer sets.
+ */
 export function losesEntries(file: FileFacts, update: LostUpdate, all: readonly LostUpdate[]): boolean {
   const own = keysSet(update, file);
   if (own.includes(undefined)) return ![...dependenciesOf(file, update.write.value)].some((e) => calledName(e) === 'Enum.take');
@@ -41,7 +44,7 @@ export function losesEntries(file: FileFacts, update: LostUpdate, all: readonly 
   return own.length > 0 && all.some(isRival);
 }
 
-/** The keys that an update sets in the collection that it has read; undefined for a computed key and for a new item. */
+/** Returns the keys that an update sets in the collection it read. An undefined entry means a computed key or an added item. */
 const keysSet = onceFor(({ read, write }: LostUpdate, file: FileFacts): readonly (string | undefined)[] => {
   const isOld = (e: Expr | undefined): boolean => e !== undefined && dependsOn(file, e, read.call);
   const keysOf = (e: Expr) => (pairsOf(e).length > 0 ? pairsOf(e).map(({ key }) => constantOf(file, key)) : [undefined]);

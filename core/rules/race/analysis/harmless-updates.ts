@@ -17,7 +17,10 @@ export function whyHarmless(file: FileFacts, update: LostUpdate, all: readonly L
   return isFill ? 'The write fills a cache: a lost entry is computed again.' : undefined;
 }
 
-/** Names that lower the severity: of test support, of one connection, of a transaction around both calls, or of its handle. Poolboy's only checks a worker out. */
+/**
+ * Whether names suggest a lower severity: the code is test support, or both calls take a `socket`, take a transaction handle, or run in a
+ * transaction. `:poolboy.transaction` does not count, as it only checks out a worker.
+ */
 export function isNamedHarmless(file: FileFacts, { read, write }: LostUpdate): boolean {
   const fn = summaryAround(file, write.call);
   if (fn && isTestSupport(fn)) return true;
@@ -31,14 +34,17 @@ export function isNamedHarmless(file: FileFacts, { read, write }: LostUpdate): b
 
 const transactionWords = /^(?:transact(?:ion(?:al(?:ly)?)?)?|tx|txn|trx|atomic(?:ally)?)$/;
 
-/** A generation that is raised before and after the data is written: a seqlock has one writer by design. */
+/** Whether an atomic counter is written twice after one read, like the generation of a seqlock. A seqlock has a single writer by design. */
 function isSeqlock(file: FileFacts, { read }: LostUpdate, all: readonly LostUpdate[]): boolean {
   if (!/^:(?:atomics|counters)$/.test(read.call.module ?? '')) return false;
   const [first, second] = all.filter((each) => each.read.call === read.call).map(({ write }) => write.call);
   return first !== undefined && second !== undefined && precedes(file, first, second);
 }
 
-/** `fetch(key, fn -> load end)`, and what is put back comes from the fetched value alone: racing writers store the same. */
+/**
+ * Whether the read is a `fetch(key, fn -> load end)` and the written value depends on nothing else, so that racing writers store the same
+ * value.
+ */
 function isReadThrough(file: FileFacts, { read, write }: LostUpdate): boolean {
   const loader = read.call.args.at(-1);
   if (loader?.kind !== 'fn' || !/^(?:fetch|get_or|get_lazy)/.test(read.call.name)) return false;
@@ -46,7 +52,7 @@ function isReadThrough(file: FileFacts, { read, write }: LostUpdate): boolean {
   return ![...inputs].some((e) => e.kind === 'variable' && inputsOf(file, e).length === 0);
 }
 
-/** A cached map gets the entry that it was just found to lack, which a given function computes or which is returned. If that is lost, it is computed again. */
+/** Whether the write memoises a computed entry in a cached map after a miss. A lost entry is simply recomputed. */
 function isMemoFill(file: FileFacts, { read, write }: LostUpdate): boolean {
   const isMap = (e: Expr, names: RegExp): e is Call => e.kind === 'call' && e.module === 'Map' && names.test(e.name);
   const isFilled = (e: Expr): boolean => {

@@ -9,7 +9,10 @@ import { isTuple, overlap, type Shape, shapeOfPattern } from '../../../analysis/
 import { collect, type FileFacts, onceFor } from '../../../elixir/facts';
 import { libraryFunctionOf } from '../../../libraries/functions';
 
-/** Finds a query in a clause of `handle_info/2` that matches the message. `given` replaces a tag that is a parameter. */
+/**
+ * Finds a query in a `handle_info/2` clause that matches the broadcast message. `given` is the tag to assume if the broadcast takes it from
+ * a parameter.
+ */
 export function readerOf(code: Code, file: FileFacts, broadcast: CallSite, given: Shape): CallSite | undefined {
   const [{ path, range }, term] = [placeOf(broadcast), stepAt(broadcast).args.at(-1)];
   const sent = (path === file.path ? messagesIn(file) : code.gatherIn(path, messagesIn)).find(({ start }) => start === range.start)?.shape;
@@ -24,7 +27,7 @@ export function readerOf(code: Code, file: FileFacts, broadcast: CallSite, given
     });
 }
 
-/** The word by which a pattern tells a message from others: its tag, its event or its struct. */
+/** Returns the word that identifies a message: its tag, event, struct name or first map key. */
 function labelOf(shape: Shape): string | undefined {
   if (isTuple(shape)) return shape.map(labelOf).find(Boolean);
   return typeof shape === 'object' ? (labelOf(shape.fields?.event) ?? shape.name ?? Object.keys(shape.fields ?? {})[0]) : shape;

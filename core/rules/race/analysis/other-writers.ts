@@ -8,7 +8,7 @@ import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { contains, type Range } from '../../../text/positions';
 
-/** Another call of a write of the same store that is not seen to name another table or key. Start-up code aside. */
+/** Whether a call outside `section` writes to the same store, possibly to the same table and key. Ignores start-up code. */
 export function hasOtherWriter(code: Code, file: FileFacts, write: Call, section: Range): boolean {
   const site = callSiteOf(file, write);
   if (!site) return false;

@@ -1,4 +1,4 @@
-/** Ecto: what each of two requests does that have both passed a check, and what it costs that it happens twice. */
+/** Finds the side effects that run twice when two requests both pass a check on an Ecto row, and estimates their cost. */
 
 import { type CallSite, callSitesIn, libraryOf, placeOf, searchFor, stepAt } from '../../../analysis/calls/call-graph';
 import { clientOr, hasEffect } from '../../../analysis/calls/external-effects';
@@ -21,18 +21,21 @@ import { additionBy, isWorth } from './row-updates';
 
 export interface Twice {
   readonly what: string;
-  /** Nothing in the step shows that anybody loses by it: a second job may find nothing to do, another system may know the request. */
+  /** Whether the repetition may be harmless: a second job may find nothing to do, or an external system may deduplicate the request. */
   readonly isMild: boolean;
   readonly at: Call;
-  /** It adds to a field of a row. */
+  /** Set if the effect adds to a field of a row. */
   readonly isSum?: true;
-  /** It pays or delivers. */
+  /** Set if the effect makes a payment or a delivery. */
   readonly stake?: Stake;
-  /** The other system refuses it the second time. */
+  /** Whether the external system rejects the second request. */
   readonly isRefused?: boolean;
 }
 
-/** What each of two requests does that get past the test, and others notice: on the way to the update, by it, or behind it. The gravest. */
+/**
+ * Returns the most harmful effect that two requests both perform after passing the transition's check, whether before, during or after the
+ * update.
+ */
 export function doneTwice(
   file: FileFacts,
   transition: Transition,
@@ -50,7 +53,7 @@ export function doneTwice(
   return byHarm.find(({ at }) => !claimBefore(file, transition, at)) ?? byHarm[0];
 }
 
-/** What a function does that others notice each time. */
+/** Returns the clause's side effects that are observable when repeated, such as emails, jobs and payments. */
 export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: ProjectFacts | undefined): readonly Twice[] {
   const code = codeAround(file, project);
   const sites = new Map(callSitesIn(file, clause.body).map((site) => [placeOf(site).range.start, site]));
@@ -62,7 +65,7 @@ export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: 
     const does = seenByOthers(code, site);
     const changed: readonly Twice[] =
       sum && isWorth(sum) ? [{ what: `\`${sum.field}\` is changed twice`, isMild: false, at, isSum: true, stake }] : [];
-    // A charge cannot be refunded in full twice.
+    // A repeat is rejected if it has an idempotency key, or refunds or captures a charge in full.
     const isRefused =
       hasKey(file, at, /idempoten/i) ||
       (does !== undefined && /Refund\.create|\.capture$/.test(stepAt(does).calls) && !hasKey(file, at, /^amount$/));
@@ -72,7 +75,7 @@ export function noticedIn(file: FileFacts, { clause }: FunctionClause, project: 
   });
 }
 
-/** Whether the call is given such an option, field or header. */
+/** Whether the call's arguments contain an option, field or header that matches `key`. */
 const hasKey = (file: FileFacts, call: Call, key: RegExp): boolean =>
   ingredientsOf(file, call).some((e) => key.test(e.kind === 'atom' ? e.value : (stringValue(e) ?? '')));
 
@@ -80,14 +83,17 @@ const paying = /^(?:credit|debit|refund|payout|charge|deposit|withdraw|award|rew
 const idempotence = /on_conflict|exists\?|idempoten/;
 const delivering = /^(?:fulfil+(?:ment)?|ship|shipments?)$/;
 
-/** A function of the project that is named for paying or delivering, and adds a row, adds to one or asks another system each time. */
+/**
+ * Returns the stake if the callee is a project function named after paying or delivering, and every call inserts a row, increments a field
+ * or calls an external system.
+ */
 function stakeOfStep(code: Code, site: CallSite, wrapper: Call | undefined): Stake | undefined {
   const called = wrapper ? `${wrapper.module}.${wrapper.name}` : stepAt(site).calls;
   const { module, name } = splitName(called);
-  // `Credits.add` pays; `Credits.update_withdrawal` only changes a row of that context.
+  // The module name counts for `Credits.add`, but not for `Credits.update_withdrawal`, which only edits a row.
   const named = module === site.function.module || /^(?:update|change|set|mark)_/.test(name) ? name : `${lastPart(module)} ${name}`;
   const kind = hasWord(named, paying) ? 'money' : hasWord(named, delivering) ? 'stock' : undefined;
-  // `send_refund_email` tells of it.
+  // Exclude notifications about a payment, such as `send_refund_email`.
   if (!kind || hasWord(named, /^(?:e?mails?|notif\w+|log|audit|track|broadcast)$/) || !code.defines(module)) return undefined;
   const effect = accumulating(code, site);
   const mayFindItDone = code.mayReach(called, idempotence, 1);
@@ -124,26 +130,29 @@ function whatIs(step: Step): string {
 
 const payments = /^(?:paid|payments?|payouts?|refund(?:ed|s)?|purchases?|checkout|charged?|withdrawals?|redeem(?:ed)?|redemptions?)$/;
 
-/** The race of a transition. Where the step itself shows no loss, the row does: it is about a payment, or gets its owner. */
+/**
+ * Describes a transition as a race. If the repeated effect has no stake, derives one from the row: it is a payment, or is being assigned an
+ * owner.
+ */
 export function raceOf(file: FileFacts, project: ProjectFacts | undefined, transition: Transition, twice: Twice | undefined): Race {
   const { update, row, field, test, value = '' } = transition;
   const code = codeAround(file, project);
-  // Another field of a payment, such as `reminded_at`, is about something else.
+  // Use the surrounding names only for status fields: a payment's `reminded_at` has nothing to do with paying.
   const around = hasWord(field, /^(?:status|state|processed|completed)$/)
     ? [value, functionClauseOf(file, update)?.def.name ?? '', ...wordsOf(row, test)]
     : [];
   const isPayment = [field, ...around].some((name) => hasWord(name, payments)) && !hasWord(value, /^(?:failed|expired|cancell?ed)$/);
-  // An id that is set after the step is mostly what the step has made.
+  // An id set after the side effect is usually the id of what that effect created, not an owner.
   const setsOwner = value === '' && (field.endsWith('_id') || valuableIn(wordsIn(field)) === 'ownership');
   const isClaim = !twice || (setsOwner && twice.at !== update && precedes(file, update, twice.at));
   const ofRow: Stake | undefined = isPayment ? { kind: 'payment' } : isClaim ? { kind: 'ownership' } : undefined;
-  // One LiveView takes a double click in turn, and of a unique job there is one for the row.
+  // Some entry points cannot race with themselves: a LiveView handles a double click sequentially, and a unique job exists once per row.
   const meets = ({ function: fn }: Entry): boolean =>
     !isUniqueWorker(code, fn.module) && (twice?.stake !== undefined || !isPayment || !knownBehaviours.get(fn.behaviour ?? '')?.isProcess);
   return { write: update, field, stake: twice?.stake ?? (twice?.isRefused ? undefined : ofRow), meets };
 }
 
-/** What a duplicate row costs: it is a payment, or is inserted together with one. */
+/** Returns the stake of a duplicate row, if it is a payment or is inserted along with a payment or delivery. */
 export function stakeOfInsert(
   file: FileFacts,
   project: ProjectFacts | undefined,

@@ -17,32 +17,34 @@ import { isRepo, readsOneRow } from './commits';
 interface Search {
   readonly repo: string | undefined;
   readonly schema: string;
-  /** The columns that are searched by, where they are known. */
+  /** The columns that the lookup filters by, if known. */
   readonly columns: readonly string[] | undefined;
-  /** It searches a query, which may ask for more columns. */
+  /** Whether the lookup is on a query rather than a bare schema, and so may filter by more columns. */
   readonly isNarrowed: boolean;
-  /** The columns are those of a `where`. Such a lookup may tolerate duplicates. */
+  /** Whether the columns come from a `where` rather than from `get` or `get_by`. Such a lookup may tolerate duplicates. */
   readonly isByQuery: boolean;
   readonly absent: 'nil' | 'false';
 }
 
-/** A search for a row, and the insert of one of the same schema where it finds none. */
+/** A row lookup, and an insert into the same schema that runs if no row is found. */
 export interface ConditionalInsert extends Search {
-  /** What is written in the function: the search itself, or a function of the project that only does that. */
+  /** The lookup call: a repo call, or a project function that only wraps one. */
   readonly asked: Call;
   readonly insert: Call;
   /** The code that runs where no row is found. */
   readonly branch: Expr;
-  /** A conflict is no error that is returned: of `insert!`, and of a struct, which has no constraints that name the index. */
+  /**
+   * Whether a conflict raises instead of returning an error: with `insert!`, or with a bare struct, which declares no unique constraint.
+   */
   readonly raises: boolean;
-  /** It says what to do about a conflict, or may do so in options that are not known. */
+  /** Whether the insert has an `on_conflict` option, or unknown options that may include one. */
   readonly isUpsert: boolean;
 }
 
 export const searchText = new RegExp(String.raw`epo\.(?:${namesOf(functionsWhere(({ oneRow }) => oneRow)).join('|')}|exists)\b(?!!)`);
 export const insertText = /epo\.insert\b/;
 
-/** What holds an answer that is tested, at once or by its name. */
+/** The kinds of parent node that test a call's result, or bind it for a later test. */
 const testing: ReadonlySet<Expr['kind'] | undefined> = new Set(['case', 'match', 'arrow', 'binary', 'if', 'unary', 'call']);
 
 export function conditionalInserts(file: FileFacts, project: ProjectFacts | undefined): readonly ConditionalInsert[] {
@@ -69,7 +71,10 @@ export function conditionalInserts(file: FileFacts, project: ProjectFacts | unde
   });
 }
 
-/** The insert of a row of the schema in a helper, or in a function that it calls. A helper that looks the row up again is judged by itself. */
+/**
+ * Finds an insert into `schema` in a helper or its direct callees. Skips a helper that repeats the lookup first, since it is checked
+ * separately.
+ */
 function insertBehind(code: Code, file: FileFacts, helper: Callee, schema: string) {
   const steps = calleesOf(code, { calls: `${helper.module}.${helper.name}`, arity: helper.arity }).flatMap((fn) => fn.steps);
   const inner = steps.filter((step) => step.under.length === 0 && code.mayReach(step.calls, insertText, 0));
@@ -78,7 +83,7 @@ function insertBehind(code: Code, file: FileFacts, helper: Callee, schema: strin
   return first && 'raises' in first ? first : undefined;
 }
 
-/** For each function, the search whose result it returns, and all of its searches and inserts. */
+/** Returns, per function, the lookup whose result it returns, and all its lookups and inserts. */
 const accessesIn = (file: FileFacts) =>
   perFunction(file, (def) => {
     const [only, other] = resultsOfFunction(def).map((e) => (e.kind === 'call' && e.name === 'preload' ? e.args[0] : e));
@@ -87,10 +92,10 @@ const accessesIn = (file: FileFacts) =>
     return { search: only?.kind === 'call' && !other && isRepo(only) ? searchOf(file, only) : undefined, accesses };
   });
 
-/** What a call looks for, where it is a search of one row. */
+/** Parses a repo call that looks up a single row. */
 function searchOf(file: FileFacts, call: Call, code?: Code): Search | undefined {
   const [queryable, by] = call.args;
-  // A row with a key that is written in the code is made once and for all.
+  // Skip literal keys: such a row is created only once.
   const keys = pairsOf(by && definitionOf(file, by)).map(({ value }) => value);
   if (by && (keys.length > 0 ? keys : [by]).every(isLiteral)) return undefined;
   const absent = readsOneRow(call) && !call.name.endsWith('!') ? 'nil' : call.name === 'exists?' ? 'false' : undefined;

@@ -1,4 +1,4 @@
-/** Ecto: the checks in Elixir that decide whether a number of a row is changed, and the increments that rely on them. */
+/** Finds checks in Elixir code that guard a change to a numeric Ecto field, and the increments that rely on them. */
 
 import { calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -30,7 +30,7 @@ import {
 } from '../../../elixir/ir';
 import { isRepo } from './commits';
 
-/** The conditions on the way to a write that compare the field, themselves or in a function of the project. */
+/** Returns the conditions before a write that compare the field, directly or in a project function. */
 export function checksOf(code: Code, file: FileFacts, write: Call, field: string): readonly Expr[] {
   const exits = statementsBefore(file, write).flatMap((e) =>
     e.kind === 'if' && branchesOf(e).some(leaves) ? e.condition : e.kind === 'match' && valuesIn(e.pattern)[0] ? e.value : [],
@@ -41,13 +41,13 @@ export function checksOf(code: Code, file: FileFacts, write: Call, field: string
   return [...conditionsOf(file, write).map(([test]) => test), ...exits].filter((test) => [...partsOf(file, test)].some(compares));
 }
 
-/** Whether code ends the function or the transaction. */
+/** Whether every path through the code ends in `raise`, `throw`, `exit` or `rollback`. */
 export const leaves = (code: Expr): boolean =>
   resultsOf(code).every((e) => e.kind === 'call' && /^(?:raise|throw|rollback|exit)$/.test(e.name));
 
 const partsOf = (file: FileFacts, e: Expr): ReadonlySet<Expr> => reachedFrom([e], (at) => [...inputsOf(file, at), ...children(at)]);
 
-/** `balance` of `account.balance`, and of a variable that `%{balance: …}` binds. */
+/** Returns the field that `e` reads: `balance` for `account.balance`, or for a variable bound by `%{balance: b}`. */
 export function fieldOf(file: FileFacts, e: Expr): string | undefined {
   const last = pathOf(file, e).at(-1);
   return e.kind === 'field' ? e.name : last?.step === 'key' ? last.key : undefined;
@@ -64,25 +64,28 @@ const comparedIn = (file: FileFacts) =>
     ...new Set(clauses.flatMap((clause) => exprsIn(file, clause).flatMap((e) => fieldsComparedBy(file, e)))),
   ]);
 
-/** A comparison that holds on the way to the write, with the field on its left. */
+/** A comparison that is true whenever the write runs, normalized to have the field on the left. */
 export interface Bound {
   readonly left: Expr;
   readonly operator: string;
   readonly right: Expr;
 }
 
-/** A check that a query can make. */
+/** A check that can be moved into a query's `where`. */
 export interface Guard {
   readonly bounds: readonly Bound[];
-  /** What runs where it fails; absent for an `if` without `else`. */
+  /** The code that runs if the check fails. Undefined for an `if` without `else`. */
   readonly refusal: Expr | undefined;
-  /** The `if` that tests nothing else. */
+  /** The enclosing `if`, provided that it tests only these bounds. */
   readonly choice: If | undefined;
-  /** The code that it guards. */
+  /** The code that runs if the check passes. */
   readonly body: Expr;
 }
 
-/** Undefined unless the test is that of the nearest `if`, `cond`, `case` or function head around the write. */
+/**
+ * Parses `test` as a guard on the field. Undefined unless it belongs to the innermost `if`, `cond`, `case` or function head around the
+ * write.
+ */
 export function guardOf(file: FileFacts, write: Call, test: Expr, field: string): Guard | undefined {
   const [around] = branchesAround(file, write);
   const own = functionClauseOf(file, write);
@@ -101,7 +104,7 @@ export function guardOf(file: FileFacts, write: Call, test: Expr, field: string)
   const tested = clauses.find(({ guard, patterns }) => (branch?.kind === 'cond' ? patterns[0] : guard) === test);
   const other = tested === within && tested ? clauses[clauses.indexOf(tested) + 1] : tested;
   if (!other || within?.kind !== 'clause') return undefined;
-  // The other clause must take what this one takes, and its code must mean the same here.
+  // The fallback clause must match everything this one does, and the pattern variables it uses must be bound here too.
   const textsIn = (all: readonly Expr[]) => all.map(({ range }) => textOf(file, range));
   const asked = (clause: Clause) => (branch?.kind === 'cond' ? [] : textsIn(clause.patterns.flatMap(valuesIn)));
   const isFallback = other === tested || (branch?.kind === 'cond' ? isAtom(other.patterns[0], 'true') : !other.guard);
@@ -117,7 +120,7 @@ export function guardOf(file: FileFacts, write: Call, test: Expr, field: string)
 export const readsField = (file: FileFacts, e: Expr, field: string): boolean =>
   [...dependenciesOf(file, e)].some((part) => fieldOf(file, part) === field);
 
-/** The parts that must all be true, or false, for the condition to be. */
+/** Splits a condition into parts, each with the truth value it must have for the whole to equal `holds`. */
 export function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, boolean])[] {
   if (e.kind === 'unary' && /^(?:not|!)$/.test(e.operator)) return conjunctsOf(e.operand, !holds);
   const isSplit = e.kind === 'binary' && (holds ? /^(?:and|&&)$/ : /^(?:or|\|\|)$/).test(e.operator);
@@ -127,7 +130,7 @@ export function conjunctsOf(e: Expr, holds: boolean): readonly (readonly [Expr, 
 export const negated: Readonly<Record<string, string>> = { '<': '>=', '<=': '>', '>': '<=', '>=': '<', '==': '!=', '!=': '==' };
 export const mirrored: Readonly<Record<string, string>> = { '<': '>', '<=': '>=', '>': '<', '>=': '<=', '==': '==', '!=': '!=' };
 
-/** By what `Decimal.compare/2` is tested for, or by the name of a predicate of `Decimal`. */
+/** Maps a test on the result of `Decimal.compare/2`, or the name of a `Decimal` predicate, to the equivalent operator. */
 const ofDecimal: Readonly<Record<string, string>> = {
   ...{ '== :lt': '<', '!= :lt': '>=', '== :gt': '>', '!= :gt': '<=', 'in :eq :gt': '>=', 'in :eq :lt': '<=' },
   ...{ 'lt?': '<', 'lte?': '<=', 'gt?': '>', 'gte?': '>=' },
@@ -145,7 +148,7 @@ function boundOf(file: FileFacts, e: Expr, holds: boolean, field: string): Bound
   return readsField(file, left, field) ? { left, operator, right } : { left: right, operator: mirrored[operator] as string, right: left };
 }
 
-/** An `update_all` with `inc:` whose query lacks the check that decides whether it runs. */
+/** An `update_all` with `inc:` that is guarded by a check in Elixir, but not by the same check in its query. */
 export interface UnguardedIncrement {
   readonly update: Call;
   readonly field: string;
@@ -176,7 +179,7 @@ export const unguardedIncrements = (code: Code, file: FileFacts): readonly Ungua
         return (isInQuery ? [] : checksOf(code, file, update, field)).flatMap((test) => {
           const guard = guardOf(file, update, test, field);
           const old = [...partsOf(file, test)].find((e) => fieldOf(file, e) === field) ?? test;
-          // A step away from the limit cannot pass it.
+          // Report only changes towards the bound: adding to a balance cannot make it negative.
           const nears =
             guard?.bounds.some(({ left, operator }) => left !== old || operator === '!=' || operator.startsWith('>') === takes) ?? takes;
           return nears && rootsOf(file, old).some((root) => pinned.has(root)) ? { update, field, test, guard } : [];
@@ -187,11 +190,11 @@ export const unguardedIncrements = (code: Code, file: FileFacts): readonly Ungua
 
 const isPin = (e: Expr): boolean => e.kind === 'unary' && e.operator === '^';
 
-/** `a.balance` of a query's own variable. */
+/** Whether `e` is the column `field` of a query binding, such as `a.balance`. */
 const isColumn = (file: FileFacts, e: Expr, field: string): boolean =>
   e.kind === 'field' && e.name === field && !bindingOf(file, e.subject);
 
-/** The parameters and results that a value is made of. */
+/** Returns the sources of the variables that `e` depends on: parameter indexes and bound expressions. */
 const rootsOf = (file: FileFacts, e: Expr): readonly (Expr | number)[] =>
   [...dependenciesOf(file, e)].flatMap((part) => {
     const source = bindingOf(file, part)?.source;

@@ -1,4 +1,4 @@
-/** Ecto: code that runs only after a conditional update has changed the row, which it does for one of two requests. */
+/** Finds code that runs only after a claim: a conditional Ecto update that succeeds for just one of two concurrent requests. */
 
 import { queryClausesOf } from '../../../analysis/stores/queries';
 import { boundTo, parameterOf } from '../../../analysis/values/bindings';
@@ -24,7 +24,7 @@ import { textOf } from './row-updates';
 interface Search extends Pick<Transition, 'field' | 'value'> {
   readonly file: FileFacts;
   readonly isRow: (e: Expr) => boolean;
-  /** How many functions of the file are still entered. */
+  /** The remaining depth for following calls to functions in this file. */
   readonly hops: number;
 }
 
@@ -51,7 +51,9 @@ function followsClaim(search: Search, e: Expr, within?: Expr): Expr | undefined 
   return undefined;
 }
 
-/** `{1, _}` of the update, or `:ok` of what fails without it. */
+/**
+ * Whether the match requires a successful claim: `{1, _}` against the update's result, or `:ok` against code that fails without the claim.
+ */
 function matchesClaim(search: Search, pattern: Expr | undefined, value: Expr): boolean {
   if (isOneRow(pattern)) return needsClaim(search, value, true);
   return atomOrTagOf(pattern) === 'ok' && needsClaim(search, value);
@@ -74,7 +76,7 @@ function needsClaim(search: Search, code: Expr, isCount = false): boolean {
   return successes.length > 0 && successes.every(isAfterClaim) && ![...descendants(code)].some(maySucceedEarly);
 }
 
-/** `with nil <- cached(), do: …` returns what did not match. */
+/** Whether `e` is a `with` that may return an unmatched value that is not an error, such as `with nil <- cached(), do: …`. */
 const maySucceedEarly = (e: Expr): boolean =>
   e.kind === 'with' &&
   e.otherwise.length === 0 &&
@@ -92,7 +94,10 @@ function hasClaim(search: Search, multi: Expr | undefined): boolean {
   });
 }
 
-/** It selects the row by its id, under a condition that is false after it, and still after the later update. */
+/**
+ * Whether the call is an `update_all` that selects the row by id, under a condition that is false after this update and after the later
+ * one.
+ */
 function isClaim({ file, field, value: last, isRow }: Search, { name, args: [query, updates] }: Call): boolean {
   const set = name === 'update_all' ? keywordValue(keywordValue(updates, 'set'), field) : undefined;
   if (!set) return false;

@@ -1,4 +1,4 @@
-/** What happens to an Ecto struct between its query and the function that updates it. It reads other files, so only edits ask. */
+/** Traces an Ecto struct from its query to the function that updates it. This reads other files, so it is used only for building edits. */
 
 import { callersOfFunction } from '../../../analysis/calls/call-graph';
 import { defineFlow } from '../../../analysis/solver/flow';
@@ -59,7 +59,10 @@ function takes(def: FunctionDef, e: Call | Capture): boolean {
   return def.minArity <= arity && arity <= def.arity;
 }
 
-/** Tests the rows, the arguments that pass them and the expressions that change them. A history that is too long to follow counts as a match. */
+/**
+ * Whether `matches` holds for one of the rows, an argument that passes it, or an expression that modifies it. Also true if the trace is
+ * incomplete.
+ */
 function mayBeInHistory(code: Code, rows: readonly Located[], matches: (step: Located) => boolean): boolean {
   const keyOf = ([e, file]: Located): string => `${file.path} ${e.id}`;
   const reached = new Map(rows.map((row) => [keyOf(row), row]));
@@ -81,8 +84,10 @@ function mayBeInHistory(code: Code, rows: readonly Located[], matches: (step: Lo
 const isInMap = (path: Selectors): boolean => path.some((selector) => selector.startsWith('.'));
 
 /**
- * Finds the nearest changes of a row, and parameters, since an edit must consider more callers than the solver follows. A way through a map loses its
- * wildcard, and a new struct is then no source: a form keeps one under the same key as the stored row, and never updates it.
+ * Traces a row back to its nearest modifications. Also stops at parameters, because an edit must consider more callers than the solver
+ * follows.
+ * Once the trace passes through a map field it drops the wildcard, and struct literals no longer count: a form keeps a new struct under the
+ * same key as the stored row, but never updates it.
  */
 const changes = defineFlow('row changes', {
   frames: 8,
@@ -96,7 +101,7 @@ const changes = defineFlow('row changes', {
     if (isInMap(path) && path.at(-1) === unnamed) return [[e, path.slice(0, -1)]];
     if (e.kind === 'call' && e.name === 'preload') return each([e.args[0]], path);
     if (e.kind !== 'call' || !isRepo(e) || !/^(?:get|one|all)/.test(e.name)) return undefined;
-    // A query can select another value into a field than its column has.
+    // A query's `select` can fill a field with something other than its column's value.
     const query = ingredientsOf(file, e.args[0] ?? e, (at) => at.kind === 'unary');
     return query.filter((at) => (at.kind === 'map' ? at.base : mergedBy(at))).map((at) => [at, path]);
   },
@@ -125,7 +130,7 @@ const accessOf = (e: Expr) => (e.kind === 'call' && /^Kernel\.(?:put|update)_in$
 
 const mergedBy = (e: Expr) => (e.kind === 'call' && e.name === 'select_merge' ? e.args.at(-1) : valueOfPair(e, 'select_merge'));
 
-/** `undefined` stands for a field whose name is computed. */
+/** Returns the fields that `e` sets. An undefined entry means that any field may be set. */
 function fieldsSetBy(e: Expr): readonly (string | undefined)[] {
   const nameOf = (key: Expr | undefined) => (key?.kind === 'atom' ? key.value : undefined);
   if (e.kind === 'map' && !e.base) return e.struct ? [undefined] : [];
@@ -136,7 +141,7 @@ function fieldsSetBy(e: Expr): readonly (string | undefined)[] {
   if (/^Kernel\.(?:put|update|get_and_update|pop)_in$/.test(name)) return [accessOf(e)?.[1][0]?.match(/^\.(.+)/)?.[1]];
   if (/^(?:apply_changes|apply_action!?|put_meta)$/.test(e.name)) return [undefined];
   if (!second || !/^(?:Map\.merge|Kernel\.struct!?)$/.test(name)) return [];
-  // An earlier reload merges the columns that `__schema__/1` lists.
+  // Ignore a merge of the columns from `__schema__/1`: that is an existing reload.
   if (callsBelow(second).some((call) => call.name === '__schema__')) return [];
   return pairsOf(second).length > 0 ? pairsOf(second).map(({ key }) => nameOf(key)) : [undefined];
 }

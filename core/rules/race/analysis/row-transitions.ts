@@ -1,4 +1,4 @@
-/** Ecto: updates that move a row on from the state in which it was read, and do not ask whether it is still in it. */
+/** Finds Ecto updates that change a row's state without checking in the database that it still has the state that was read. */
 
 import { type Callee, calleeOf, described, perFunction } from '../../../analysis/summaries/descriptions';
 import { bindingOf, parameterOf } from '../../../analysis/values/bindings';
@@ -16,13 +16,13 @@ export interface Transition {
   /** The call in this file that updates the row, itself or through functions of the project. */
   readonly update: Call;
   readonly field: string;
-  /** What it is set to, where that is written in the code. */
+  /** The field's new value, if it is a literal. */
   readonly value: string | undefined;
-  /** What lets only rows in the old state pass: after the update it would not. */
+  /** The check that the row passes in its old state, and would fail after the update. */
   readonly test: Expr;
-  /** The code that only runs where the test lets the row pass. */
+  /** The code that runs only if `test` passes. */
   readonly guarded: Expr;
-  /** The query that asks for the old state. */
+  /** The query that filters by the old state, if `test` is part of one. */
   readonly read?: Call;
 }
 
@@ -34,7 +34,7 @@ export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined
       const tests = changes.length > 0 ? [...testsBefore(file, update, row)] : [];
       for (const { field, text } of changes) {
         const isRow = ({ id }: Reference): boolean => id !== undefined && sameValue(file, file.byId[id] as Expr, row);
-        // In a query each row has the field.
+        // In a query condition, treat any variable as the row.
         const isQueried = ({ id = -1 }: Reference): boolean => file.byId[id]?.kind === 'variable';
         const ends = endedBy(file, project, field, text);
         const test = tests.find(({ demand, read }) => (read ? ends(demand, isQueried, 0) : ends(demand, isRow)));
@@ -45,12 +45,14 @@ export function transitionsIn(file: FileFacts, project: ProjectFacts | undefined
   });
 }
 
-/** Which value is meant: a parameter of its function, or by its id an expression of the file that is looked at. */
+/** Identifies a value by its parameter index, or by its expression id in the file being checked. */
 type Reference = Partial<ReturnType<typeof referenceTo>>;
 
 const referenceTo = (file: FileFacts, e: Expr) => ({ id: resolve(file, e).id, parameter: parameterOf(file, resolve(file, e)) });
 
-/** What must hold of rows for code to run: that a field has a value or has not, that a function answers so, or several such things. */
+/**
+ * A condition on rows: a field has or does not have a value, a function returns a given result, or all or any of several conditions hold.
+ */
 type Demand =
   | { readonly of: Reference; readonly field: string; readonly value: string | undefined; readonly has: boolean }
   | { readonly callee: Callee; readonly args: readonly Reference[]; readonly answer: 'true' | 'false' | 'ok' }
@@ -59,7 +61,10 @@ type Demand =
 const all = (parts: readonly Demand[]): Demand => ({ needsAll: true, parts });
 const nothing = all([]);
 
-/** Whether a demand is no longer met once a field of the row is set; to what is computed where `set` is undefined, and so not to `nil`. */
+/**
+ * Returns a predicate for whether a condition becomes false once `field` is set to `set`. An undefined `set` means a computed value,
+ * assumed to be truthy.
+ */
 function endedBy(file: FileFacts, project: ProjectFacts | undefined, field: string, set: string | undefined) {
   return function ends(demand: Demand, isRow: (of: Reference) => boolean, hops = 3): boolean {
     step();
@@ -82,7 +87,7 @@ function endedBy(file: FileFacts, project: ProjectFacts | undefined, field: stri
 export const isEndedBy = (file: FileFacts, condition: Expr, field: string, set: string | undefined): boolean =>
   endedBy(file, undefined, field, set)(demandOf(file, condition, true), () => true, 0);
 
-/** What a row has passed on its way to an update, the nearest first. */
+/** Yields the checks that the row passes before the update, innermost first. */
 function* testsBefore(
   file: FileFacts,
   update: Call,
@@ -92,14 +97,14 @@ function* testsBefore(
     for (const [test, demand] of testsOf(file, branch, within, update))
       yield { test, demand, guarded: branch.kind === 'with' ? branch : within };
   }
-  // `if order.paid_at, do: Repo.rollback(:paid)`
+  // Early exits, such as `if order.paid_at, do: Repo.rollback(:paid)`.
   for (const guarded of ancestorsOf(file, update)) {
     for (const test of guarded.kind === 'block' ? exitsOf(guarded) : []) {
       if (precedes(file, test, update))
         yield { test, guarded, demand: demandOf(file, test.condition, !(test.consequent && leaves(test.consequent))) };
     }
   }
-  // Where the row comes from: `%Order{paid_at: nil} = order`, `where: is_nil(o.paid_at)`.
+  // Checks where the row is bound or loaded: `%Order{paid_at: nil} = order`, `where: is_nil(o.paid_at)`.
   const binding = bindingOf(file, row);
   const clause = functionClauseOf(file, update)?.clause;
   if (!binding || !clause) return;
@@ -131,19 +136,19 @@ function* testsOf(file: FileFacts, branch: Expr, within: Expr, update: Call): It
   }
 }
 
-/** That `e` is a field with one of the values, or with none of them. */
+/** Returns the condition that the field `e` has one of the values or, if `has` is false, none of them. */
 function among(file: FileFacts, e: Expr | undefined, values: readonly (string | undefined)[], has: boolean): Demand {
   if (e?.kind !== 'field') return nothing;
   return { needsAll: !has, parts: values.map((value) => ({ of: referenceTo(file, e.subject), field: e.name, value, has })) };
 }
 
-/** What a pattern of a row asks of its fields. */
+/** Returns the condition that a map or struct pattern puts on the row's fields. */
 function fieldsOf(pattern: Expr, of: Reference): Demand {
   const pairs = [...descendants(pattern)].flatMap((e) => (e.kind === 'map' ? e.pairs : []));
   return all(pairs.map(({ key, value }) => ({ of, field: textOf(key) ?? '', value: textOf(value), has: true })));
 }
 
-/** `:pending <- order.status`, `%{status: :pending} <- order`, `:ok <- check(order)`. */
+/** Returns the condition implied by a match: `:pending <- order.status`, `%{status: :pending} <- order` or `:ok <- check(order)`. */
 function matchOf(file: FileFacts, pattern: Expr, value: Expr): Demand {
   if (pattern.kind === 'tuple' && value.kind === 'tuple')
     return all(pattern.items.map((item, i) => (value.items[i] ? matchOf(file, item, value.items[i]) : nothing)));
@@ -157,7 +162,7 @@ function matchOf(file: FileFacts, pattern: Expr, value: Expr): Demand {
 const answering = (file: FileFacts, e: Expr, answer: 'true' | 'false' | 'ok'): Demand =>
   e.kind === 'call' && !isRepo(e) ? { callee: calleeOf(e), args: e.args.map((arg) => referenceTo(file, arg)), answer } : nothing;
 
-/** That a condition is true, or false. */
+/** Returns the condition on rows that is implied when `e` evaluates to `isTrue`. */
 function demandOf(file: FileFacts, e: Expr, isTrue: boolean): Demand {
   step();
   if (e.kind === 'field') return among(file, e, ['nil', 'false'], !isTrue);
@@ -172,7 +177,7 @@ function demandOf(file: FileFacts, e: Expr, isTrue: boolean): Demand {
   return /^[=!]==?$/.test(operator) ? among(file, field, [textOf(other)], operator.startsWith('=') === isTrue) : nothing;
 }
 
-/** What each function asks of its parameters before it gives an answer. */
+/** Returns, per function, the conditions its parameters must meet for it to return `:ok`, `true` or `false`. */
 const demandsIn = (file: FileFacts) =>
   perFunction(file, ({ clauses }) => {
     const before = (isYes: (result: Expr) => boolean): Demand => ({
@@ -194,7 +199,7 @@ const demandOfClause = (file: FileFacts, { patterns, guard, body }: Clause, isYe
     body.kind === 'if' ? demandOf(file, body.condition, body.consequent !== undefined && resultsOf(body.consequent).some(isYes)) : nothing,
   ]);
 
-/** The conditions in a block on which it is left. */
+/** Returns the block's `if` statements that have a branch which raises, throws, exits or rolls back. */
 const exitsOf = onceFor((block: Block) =>
   block.body.filter((e): e is If => e.kind === 'if' && [e.consequent, e.alternative].some((code) => code !== undefined && leaves(code))),
 );

@@ -1,4 +1,7 @@
-/** Ecto: what an update sets in which row, also where functions of the project make the changeset or do the update. */
+/**
+ * Determines which row an Ecto update changes and which fields it sets, following project functions that build the changeset or run the
+ * update.
+ */
 
 import { does } from '../../../analysis/calls/call-graph';
 import { isRunByMany } from '../../../analysis/processes/entry-points';
@@ -22,7 +25,7 @@ import { fieldOf } from './row-checks';
 
 interface Addition {
   readonly field: string;
-  /** It is calculated with a library for decimals or money. */
+  /** Whether the sum uses a decimal or money function such as `Decimal.add`. */
   readonly isMoney: boolean;
 }
 
@@ -30,13 +33,13 @@ interface Addition {
 export interface FieldUpdate extends Addition {
   readonly update: Call;
   readonly row: Expr;
-  /** The new value, where it stands in this file. */
+  /** The new value, if its expression is in this file. */
   readonly value: Expr | undefined;
-  /** Where the row is read; absent where it is handed in. */
+  /** The call that loads the row. Undefined unless it is in the same clause as the update. */
   readonly read?: Call | undefined;
 }
 
-/** Every field that an update sets to a number which this file computes from what the row held. */
+/** Returns the field updates whose new number this file computes from the field's old value. */
 export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined): readonly FieldUpdate[] {
   const code = codeAround(file, project);
   return collect(file.exprs, (update): readonly FieldUpdate[] => {
@@ -54,7 +57,10 @@ export function fieldUpdates(file: FileFacts, project: ProjectFacts | undefined)
   });
 }
 
-/** `Accounts.update(user, %{balance: user.balance - price})`. Only what can be spent is followed, and what goes up by one is a counter. */
+/**
+ * Whether the call passes a sum on a spendable field, as in `Accounts.update(user, %{balance: user.balance - price})`. `+ 1` is excluded as
+ * a mere counter.
+ */
 const handsSum = (file: FileFacts, { args: [, given] }: Call): boolean =>
   (given ? [given, ...entriesOf(file, resolve(file, given)).map(({ value }) => value)] : []).some((written) => {
     const e = resolve(file, written);
@@ -72,21 +78,24 @@ export function readOf(code: Code, file: FileFacts, row: Expr): Call | undefined
   return traceBack(file, { from }, [[row, []]]).sources[0]?.found;
 }
 
-/** What may have read a row in its function. The argument of a step of an `Ecto.Multi` was read by the steps before. */
+/**
+ * Returns the expressions that may have loaded the row: calls, and anonymous function parameters, since an `Ecto.Multi` step receives rows
+ * from earlier steps.
+ */
 export const readsOf = (file: FileFacts, row: Expr): readonly Expr[] =>
   [...dependenciesOf(file, row)].filter((e) => e.kind === 'call' || bindingOf(file, e)?.source.from === 'argument');
 
-/** As it was read: whoever made the row would not add to what it holds. */
+/** Whether the row comes from a parameter or field. It is assumed to be a loaded row, since code would not add to one it had just built. */
 const isHandedIn = (file: FileFacts, row: Expr): boolean => comesOnlyFrom(file, row, 'parameter', 'field');
 
-/** `drop.prize` was loaded with its owner. A field of an `Ecto.Multi`'s changes is the result of a step instead. */
+/** Whether the row is an association such as `drop.prize`, loaded with its parent. Excludes fields of an `Ecto.Multi` result. */
 const isAssociation = (file: FileFacts, row: Expr): boolean =>
   resolve(file, row).kind === 'field' &&
   originsOf(file, row).some(
     (origin) => origin.kind === 'call' && origin.path.at(-1)?.step === 'key' && !/^(?:insert|create|transact|new)/.test(origin.at.name),
   );
 
-/** What a call adds to a field of a row, or takes from it; of another row than the one that is given. */
+/** Returns the field that a call adds to or subtracts from, in any row other than `row`. */
 export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, project: ProjectFacts | undefined): Addition | undefined {
   const updates = updatesBy(file, call, project).filter((update) => !(row && update.row && sameValue(file, update.row, row)));
   return updates.flatMap(({ changes }) => changes).find(({ sum }) => sum)?.sum;
@@ -94,12 +103,15 @@ export function additionBy(file: FileFacts, call: Call, row: Expr | undefined, p
 
 export const spendable = ['balance', 'credit', 'credits', 'money', 'stock', 'wallet', 'tokens'];
 
-/** Whether somebody can spend it, and would miss it: money, credits, stock. */
+/** Whether the field holds something spendable, such as money, credits or stock. */
 export const isWorth = ({ field, isMoney }: Addition): boolean => isMoney || field.split('_').some((word) => spendable.includes(word));
 
 export const updateText = /(?:epo|Multi)\.update\b/;
 
-/** The updates of single rows that a call does, itself or through functions of the project. `row` and `value` are those in the caller. */
+/**
+ * Returns the single-row updates that a call performs, directly or through project functions. `row` and `value` are expressions in the
+ * caller.
+ */
 export function updatesBy(file: FileFacts, call: Call, project: ProjectFacts | undefined, depth = 2) {
   const sources = mayUpdate(call, depth) ? updateFlow.into(file, call, project?.code, ['updates', '', `${depth}`]).sources : [];
   const facts = sources.map(({ found, expr }) => ({ ...found, expr: found.isEntered ? undefined : expr }));
@@ -117,9 +129,13 @@ export function updatesBy(file: FileFacts, call: Call, project: ProjectFacts | u
 }
 
 /**
- * A path is `[part, route, detail]`, where the route of calls identifies one update. `updates` leads to each `changeset` within `detail` calls, and
- * that to its row and its `fields`. `guess` is the first argument of a function that may be out of sight. The field `detail` has a `value`, as it is
- * `written`, and a `sum` leads to the `old` rows whose field it reads.
+ * Traces a call to the updates it performs. A trace path is `[part, route, detail]`. `route` is the chain of calls that identifies one
+ * update, and `part` is the thing being searched for:
+ * - `updates`: the changesets updated within `detail` calls
+ * - `changeset`: the changeset's row; `fields`: its changes
+ * - `guess`: the row, assumed to be the first argument of a function whose source may be unavailable
+ * - `written`, `value`: the new value of the field `detail`, as written and as resolved
+ * - `sum`, `old`: arithmetic on that field, and the rows it reads the field from
  */
 const updateFlow = defineFlow('row updates', {
   crosses: ['result', 'caller'],
@@ -158,7 +174,7 @@ const updateFlow = defineFlow('row updates', {
   },
 });
 
-/** A long function is checked where it stands, and not again for each caller. */
+/** Returns the calls to follow inside a callee. Empty for a long function, which is checked once on its own instead of for each caller. */
 const followedCallsIn = onceFor(({ clauses }: FunctionDef, file: FileFacts) => {
   const calls = collect(clauses, (clause) => callsIn(file, clause));
   return clauses.length > 3 || calls.length > 100 ? [] : calls;
@@ -178,7 +194,7 @@ function changesetOf(call: Call): Expr | undefined {
   return /^update!?$/.test(call.name) && (isRepo(call) || isMulti(call)) ? call.args[isMulti(call) ? 2 : 0] : undefined;
 }
 
-/** The pairs of a map or a keyword list, in whichever branch it is built. */
+/** Returns the pairs of a map or keyword list, across all branches of `e`. */
 const entriesOf = (file: FileFacts, e: Expr) => collect(resultsOf(e), (result) => pairsOf(result === e ? e : resolve(file, result)));
 
 function changeOf(route: string, key: Expr, value: Expr | undefined): readonly Part[] {
@@ -186,7 +202,9 @@ function changeOf(route: string, key: Expr, value: Expr | undefined): readonly P
   return field === undefined ? [] : ['written', 'value', 'sum'].flatMap((part) => each([value], [part, route, field]));
 }
 
-/** `balance` of `account.balance + amount` and of `Decimal.add(account.balance, amount)`. */
+/**
+ * Returns the fields used in an arithmetic expression: `balance` for `account.balance + amount` or `Decimal.add(account.balance, amount)`.
+ */
 function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly row: Expr | undefined })[] {
   if (e.kind === 'call' && /^(?:max|min)$/.test(e.name)) return e.args.flatMap((arg) => addendsOf(file, resolve(file, arg)));
   const isMoney = e.kind === 'call' && /^(?:add|sub|subtract)!?$/.test(e.name);
@@ -197,15 +215,15 @@ function addendsOf(file: FileFacts, e: Expr): readonly (Addition & { readonly ro
   });
 }
 
-/** It answers with a row, and takes none. */
+/** Whether the call loads a row, rather than transforming one. */
 const findsRow = (call: Call): boolean => isRepo(call) || /^(?:get|fetch|find)/.test(call.name);
 
-/** Through names, but not into the calls that find a row. */
+/** Follows variables to their definitions, but stops at a variable bound to a call that loads a row. */
 export function resolve(file: FileFacts, e: Expr, hops = 12): Expr {
   const next = e.kind === 'call' || hops === 0 ? e : definitionOf(file, e, 1);
   return next === e || (e.kind === 'variable' && next.kind === 'call' && findsRow(next)) ? e : resolve(file, next, hops - 1);
 }
 
-/** `pending` of an atom or a text: the database has one for the other. */
+/** Returns the text of an atom, integer or string literal. `:pending` and `"pending"` are equal, as they are in the database. */
 export const textOf = (e: Expr): string | undefined =>
   e.kind === 'atom' ? e.value : e.kind === 'integer' ? String(e.value) : stringValue(e);

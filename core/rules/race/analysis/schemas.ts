@@ -23,7 +23,10 @@ export function protectorsOf(code: Code, file: FileFacts, row: Expr): Section['i
   };
 }
 
-/** The parameters and fields, or else the constants, by which the query around `part` selects. Empty if they are unknown. `order.` is a prefix of its fields. */
+/**
+ * Returns the parameters and fields (or else the integers) by which the query around `part` selects; empty if unknown. Each ends in a dot,
+ * so that `order.` is a prefix of `order.user_id.`.
+ */
 const keysOf = onceFor((part: Expr, file: FileFacts): readonly string[] => {
   let query = part.kind === 'call' ? part : (enclosing(file, part, 'call') ?? part);
   for (let at = parentOf(file, query); at?.kind === 'call' && at.args[0] === query; at = parentOf(file, at)) query = at;
@@ -35,7 +38,7 @@ const keysOf = onceFor((part: Expr, file: FileFacts): readonly string[] => {
   return keys.map((e) => `${textOf(file, e.range).replace('[', '.')}.`);
 });
 
-/** The table and the primary key of each schema, as its module says. */
+/** Returns, per module, the table, primary key and other details that its schema declares. */
 export const schemasDefinedIn = (file: FileFacts) =>
   perModule(file, (module) => {
     const definition = module.body.find((e): e is Call => e.kind === 'call' && /schema$/.test(e.name));
@@ -60,11 +63,11 @@ const isUnloaded = ({ name, args }: Call): boolean =>
 
 export interface PrimaryKey {
   readonly name: string;
-  /** The application makes it, as a UUID, before the row is inserted; else the database does. */
+  /** Whether the application generates the key (such as a UUID) before the insert, rather than the database. */
   readonly generated: boolean;
 }
 
-/** The primary key that the module of a schema writes down: `@primary_key {:code, :string, []}`. */
+/** Parses an explicit primary key, such as `@primary_key {:code, :string, []}`. */
 function primaryKeyOf(module: ModuleDef): PrimaryKey | undefined {
   const [key] = module.attributes.get('primary_key') ?? [];
   const [name, type, options] = tupleItems(key);

@@ -1,10 +1,10 @@
-/** What the text of a file with a lost update holds: most files that call some `put` or `update` need not be parsed. */
+/** Text prefilters for lost updates, so that most files that call some `put` or `update` need not be parsed. */
 
 import { nounOfRead, nounOfWrite, privateModules, writeVerbs } from '../../../analysis/stores/operations';
 import { groupBy } from '../../../elixir/facts';
 import { overwriting } from './stores';
 
-/** A write to a library's store, or as a message, a remote call or a Redis command. */
+/** Matches a write to a library's store, or one sent as a message, a remote call or a Redis command. */
 const writesKnownStore = new RegExp(
   [
     String.raw`[{,]\s*:(?:${writeVerbs})(?:_\w+)?!?,\s*[^:\s]|\{:(?:${writeVerbs}), :|Agent\.(?:update|cast)|"(?:H?SET|SETEX|h?set|setex)"|~w.(?:H?SET|h?set)`,
@@ -15,15 +15,18 @@ const writesKnownStore = new RegExp(
 const others = [...privateModules, 'Repo', 'Multi', 'Conn', 'Changeset'].filter((name) => /^\w+$/.test(name));
 const write = String.raw`(?:${writeVerbs})(?:_\w+)?!?\(`;
 
-/** The same, or a write to a module that may be a store, to a function of the file, or of a sum. */
+/**
+ * Matches `writesKnownStore`, a write call on a module that may be a store, the definition of a write function, or a local write call with
+ * a sum.
+ */
 export const writesStore = new RegExp(
   String.raw`${writesKnownStore.source}|\.(?=${write})(?<!\b(?:${others.join('|')})\.)|\bdefp? ${write}| ${write}.{0,200} [-+] `,
 );
 
-/** Calls and definitions, each with the last word before its dot. */
+/** Matches calls and definitions. Captures the last module segment, if any, and the function name. */
 const calls = /(?:(\b\w+|\))\.|(?<![\w.]))([a-z_]\w*)!?\(/g;
 
-/** Whether one module is called for a write and for something that may be the read of it. */
+/** Whether the text writes to a known store, or calls both a write and a possibly matching read on the same module. */
 export function mayLoseUpdate(text: string): boolean {
   if (writesKnownStore.test(text)) return true;
   const hasSum = / [-+] |\.(?:[-+]|add|sub)/.test(text);

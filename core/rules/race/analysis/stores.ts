@@ -1,4 +1,4 @@
-/** How tables, caches, agents and storage modules are read and written. */
+/** Recognizes reads and writes of ETS tables, caches, Redis and other key-value stores. */
 
 import { stepsIn } from '../../../analysis/calls/call-graph';
 import { type Api, isSumOf, type LostUpdate } from '../../../analysis/stores/lost-updates';
@@ -20,7 +20,7 @@ export function etsApi(file: FileFacts): Api {
   });
 }
 
-/** Where the table is created in this file. */
+/** Returns the `:ets.new` call that creates the table, if it is in this file. */
 export const tableOf = (file: FileFacts, table: Expr): Call | undefined => tablesCreated(file).get(nameOf(file, table))?.[0];
 
 const nameOf = (file: FileFacts, e: Expr): string | Expr => constantOf(file, e) ?? definitionOf(file, e);
@@ -29,7 +29,7 @@ const tablesCreated = onceFor((file: FileFacts) =>
   groupBy(callsTo(file, [':ets.new/2']), ({ args: [name] }) => name && nameOf(file, name)),
 );
 
-/** Whether `:ets.new` is given the option: `public`, or `heir` of `{:heir, pid, data}`. */
+/** Whether the `:ets.new` call has the option, as an atom (`:public`) or as a tuple tag (`{:heir, pid, data}`). */
 export const hasTableOption = (file: FileFacts, { args: [, options] }: Call, name: string): boolean =>
   options !== undefined && listOf(evaluate(file, options)).items.some(({ expr }) => resultsOf(expr).map(atomOrTagOf).includes(name));
 
@@ -39,7 +39,10 @@ export function isKeyedSet(file: FileFacts, table: Expr | undefined): boolean {
   return !known || !['bag', 'duplicate_bag', 'keypos'].some((option) => hasTableOption(file, known, option));
 }
 
-/** Whether any process may write to the table: a public one, or one with a name that somebody else creates. Undefined where neither is known. */
+/**
+ * Whether any process may write to the table: it is `:public`, or is a named table created in another file. Undefined if the table cannot
+ * be identified.
+ */
 export function isWritableByMany(file: FileFacts, table: Expr): boolean | undefined {
   const known = tableOf(file, table);
   if (known) return hasTableOption(file, known, 'public');
@@ -51,7 +54,7 @@ export const overwriting = functionsWhere(({ atomic }) => atomic);
 
 const keyed = functionsWhere(({ does, key, atomic }) => atomic || (does.startsWith('reads') && key !== undefined));
 
-/** The stores of libraries and of OTP that hold values under keys, beside ETS and Mnesia. */
+/** Returns the file's accesses to library and OTP key-value stores other than ETS and Mnesia, grouped by library. */
 export const libraryStores = (file: FileFacts): readonly Api[] => [
   ...[...groupBy(callsTo(file, keyed), ({ module }) => module).values()].map((calls) => calls.flatMap(accessBy)),
   [...file.calls].flatMap(([name, calls]) => (/command!?$/.test(name) ? calls.flatMap((call) => redisAccess(file, call)) : [])),
@@ -62,7 +65,7 @@ function accessBy(call: Call): Api {
   return [{ call, store: argumentOf(call, 'store'), key: argumentOf(call, 'key'), value: argumentOf(call, 'value') }];
 }
 
-/** The words of a Redis command that is given to Redix, or to the project's wrapper of it. */
+/** Parses the Redis command passed to Redix or to a project's wrapper around it. */
 export function redisCommandOf(file: FileFacts, { args }: Call): { readonly verb: string; readonly words: readonly Expr[] } | undefined {
   const list = args.map((arg) => definitionOf(file, arg)).find((arg) => arg.kind === 'list');
   const verb = list?.kind === 'list' ? stringValue(list.items[0])?.toUpperCase() : undefined;
@@ -81,11 +84,11 @@ function redisAccess(file: FileFacts, call: Call): Api {
 
 const namedTables = onceInCode<string, readonly string[]>();
 
-/** The named tables that a module makes. */
+/** Returns the constant names of the ETS tables that a module creates. */
 export const namedTablesOf = (code: Code, module: string): readonly string[] =>
   namedTables(code, module, () => stepsIn(code, module).flatMap(({ calls, args }) => (calls === ':ets.new' && args[0]?.constant) || []));
 
-/** The atomic operations that the store itself has for this update, as a message names them. */
+/** Names the store's own atomic operation for this update, for use in the finding's message. */
 export function atomicRemedyOf(file: FileFacts, { read, write }: LostUpdate): string | undefined {
   if (write.call.module === 'Agent') return '`Agent.get_and_update/3`';
   if (!/command!?$/.test(write.call.name) || !redisCommandOf(file, write.call)) return libraryFunctionOf(write.call)?.atomic;

@@ -1,4 +1,4 @@
-/** Who else writes a table of this node. */
+/** Estimates whether a node-local table has a single writer. */
 
 import { callSiteOf } from '../../../analysis/calls/call-graph';
 import { entriesOf, isRunByMany } from '../../../analysis/processes/entry-points';
@@ -8,7 +8,10 @@ import type { FileFacts } from '../../../elixir/facts';
 import type { Call } from '../../../elixir/ir';
 import { knownBehaviours } from '../../../libraries/functions';
 
-/** Whether the callers point to one owner: one server, or callbacks that the project dispatches itself, and no task or request. */
+/**
+ * Whether the write seems to run in a single process: it is reached from one server, or from callbacks of a custom behaviour, and from no
+ * task or request.
+ */
 export function mayHaveOneWriter(code: Code, file: FileFacts, write: Call): boolean {
   const entries = entriesOf(code, callSiteOf(file, write));
   if (entries.some(({ kind }) => kind === 'task') || isRunByMany(code, file, write) || isWrittenByEveryNode(code, file, write))

@@ -1,4 +1,4 @@
-/** Moves calls out of a transaction, or behind a write, so that they run once the change is visible. */
+/** Moves calls out of a transaction, or to after a write, so that they run once the change is visible. */
 
 import { findIn } from '../../../analysis/calls/call-graph';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -16,7 +16,10 @@ import { contains, type Range, type TextEdit } from '../../../text/positions';
 import { namesIn } from '../analysis/cache-keys';
 import { isRepo, writes } from '../analysis/commits';
 
-/** `moved` are statements of `body`, the function of a transaction or of a step of an `Ecto.Multi`. Withheld where they write rows themselves. */
+/**
+ * Suggests running the statements `moved` after the commit. `body` is the transaction function or `Ecto.Multi` step that contains them.
+ * Empty if they write rows themselves.
+ */
 export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, moved: readonly Call[]): readonly Suggestion[] {
   const statements = statementsOf(body);
   const holder = enclosing(file, body, 'call');
@@ -36,10 +39,13 @@ export function afterCommitSuggestions(code: Code, file: FileFacts, body: Expr, 
   return suggestToLab('Move it after the commit', replaceCode(file, statement.range, rewritten));
 }
 
-/** After the `edits`, the transaction's value matches `pattern`. Without `returned`, the last moved call gives the result. */
+/**
+ * After `edits`, the transaction returns `{:ok, pattern}`. `returned` is code for the overall result; if absent, the last moved call
+ * provides it.
+ */
 type Move = { readonly transaction: Call; readonly edits: readonly TextEdit[]; readonly pattern: string; readonly returned?: string };
 
-/** Whether a variable of the call has another value after these statements. */
+/** Whether the statements rebind a variable that the call uses. */
 function isReboundIn(file: FileFacts, call: Call, statements: readonly Expr[]): boolean {
   const names = namesIn(call);
   const patterns = statements.flatMap((e) => (e.kind === 'match' ? [...descendants(e.pattern)] : []));
@@ -78,7 +84,7 @@ function outOfFunction(file: FileFacts, transaction: Call, statements: readonly 
   return { transaction, edits: [...edits, ending], pattern: tupleCode([value, ...names]), returned: `{:ok, ${value}}` };
 }
 
-/** A step that only makes these calls leaves the pipeline, unless something reads its result. */
+/** Removes an `Ecto.Multi` step that contains only the moved calls. Undefined if its result may be read. */
 function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[]): Move | undefined {
   const [multi, name, fun] = step.args;
   const [repo, changes] = fun?.kind === 'fn' ? (fun.clauses[0]?.patterns ?? []) : [];
@@ -93,9 +99,9 @@ function outOfMulti(file: FileFacts, step: Call, kept: readonly Expr[]): Move | 
 
 const keysIn = onceFor((file: FileFacts) => groupBy(file.exprs, (e) => (e.kind === 'atom' ? e.value : e.kind === 'field' ? e.name : '')));
 
-/** Moves a statement behind the statement that holds the write. */
+/** Suggests moving the cache invalidation to after the statement that contains the write. */
 export function afterWriteSuggestions(code: Code, file: FileFacts, clear: Call, write: Call): readonly Suggestion[] {
-  // It clears what an earlier write returned, so it already follows its write: moving it would only silence the finding.
+  // An invalidation that uses an earlier write's result already follows its own write. Moving it would only hide the finding.
   const inputs = clear.args.flatMap((arg) => [...dependenciesOf(file, arg)]);
   if (inputs.some((e) => e.kind === 'call' && findIn(writes, code, file, e))) return [];
   const later = statementsAfter(file, clear);

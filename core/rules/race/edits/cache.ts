@@ -15,10 +15,10 @@ export function onOtherNodes(file: FileFacts, callee: Range): readonly Suggestio
   if (!call || call.local || call.module === 'Map') return [];
   const table = call.module === ':ets' && call.args[0] && tableOf(file, call.args[0]);
   if (call.module === ':ets' && !(table && hasTableOption(file, table, 'public') && hasTableOption(file, table, 'named_table'))) return [];
-  // The other nodes may lack a table that this one has to look for.
+  // If this code checks that the table exists, the other nodes may not have it.
   if (conditionsOf(file, call).some(([test]) => callsBelow(test).some((e) => /^:ets\.(?:whereis|info)$/.test(calledName(e))))) return [];
   const statement = statementOf(file, call);
-  // The arguments are evaluated twice.
+  // The edit evaluates the arguments twice, so they must have no calls.
   const isRepeatable = call.args.every((arg) => !hasPart(arg, 'call', 'fn'));
   if (!isRepeatable || /fetch|store/.test(call.name) || !isWholeOf(statement, call)) return [];
   const args = call.args.map((arg) => argumentCodeOf(file, arg)).join(', ');

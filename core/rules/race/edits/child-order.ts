@@ -1,4 +1,4 @@
-/** Moves children, each with its comments. */
+/** Reorders a supervisor's children, keeping each child's comments with it. */
 
 import { definitionOf } from '../../../analysis/values/data-flow';
 import { constantOf, optionsIn } from '../../../analysis/values/evaluation/evaluate';
@@ -24,7 +24,7 @@ const decidesRestarts = (file: FileFacts, list: Range): boolean =>
     return strategy === ':rest_for_one' && [...later.keys()].some(({ range }) => contains(list, range));
   });
 
-/** Puts the items of `moved` behind the one at `index`; -1 is the beginning. */
+/** Moves the items in `moved` to after the item at `index`, or to the front if `index` is -1. */
 export function moveBehind(file: FileFacts, list: List, moved: readonly Expr[], index: number): TextEdit | undefined {
   const items = itemsOf(file, list);
   const staying = (some: readonly Item[]): readonly Item[] => some.filter(({ e }) => !moved.includes(e));
@@ -32,7 +32,7 @@ export function moveBehind(file: FileFacts, list: List, moved: readonly Expr[], 
   return items && rewrite(file, list, [...staying(items.slice(0, index + 1)), ...moving, ...staying(items.slice(index + 1))]);
 }
 
-/** Takes items out of their list, and adds them to the end of all children, `root`. */
+/** Removes the items from `list` and appends them to `root`, the expression for the complete child list. */
 export function moveToEnd(file: FileFacts, list: List, moved: readonly Expr[], root: Expr): readonly (TextEdit | undefined)[] {
   const items = itemsOf(file, list) ?? [];
   const [moving, staying] = [items.filter(({ e }) => moved.includes(e)), items.filter(({ e }) => !moved.includes(e))];
@@ -64,7 +64,7 @@ export function moveToEnd(file: FileFacts, list: List, moved: readonly Expr[], r
 interface Item {
   readonly e: Expr;
   readonly code: string;
-  /** Comments and blank lines above it, and the comment behind it. */
+  /** `above` holds the comment and blank lines before the item, `behind` its trailing comment. */
   readonly above: readonly string[];
   readonly behind: string;
 }
@@ -84,7 +84,7 @@ function itemsOf(file: FileFacts, { items, range, tail, bare }: List): readonly 
     start = e.range.end + rest.length;
     return { e, code: codeOf(file, e.range), above: lines.slice(at === 0 && lines[0] ? 0 : 1, -1), behind: rest.replace(/^,/, '') };
   });
-  // An item in parentheses has a range without them.
+  // Give up on parenthesised items, whose ranges exclude the parentheses.
   const gaps = items.map((e, at) => textOf(file, { start: items[at - 1]?.range.end ?? range.start + 1, end: e.range.start }));
   return gaps.every((gap) => /^,?$/.test(gap.replace(/#.*/g, '').trim())) ? found : undefined;
 }

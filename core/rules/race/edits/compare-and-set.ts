@@ -20,20 +20,20 @@ import { contains, type TextEdit } from '../../../text/positions';
 
 export interface CompareAndSet extends Label {
   readonly class: EditClass;
-  /** What stands above the attempt. */
+  /** Returns the code or comment to place before the conditional write. */
   before(expected: string): string;
-  /** The conditional write, after `edits` within the old one. */
+  /** Returns the code of the conditional write. `edits` are to be applied inside the original write call. */
   attempt(expected: string, edits: readonly TextEdit[]): string | undefined;
-  /** The pattern of its reply to a conflict. */
+  /** The pattern that matches the write's result on a conflict. */
   readonly conflict: string;
 }
 
-/** Through the function `defined` of the store, or else one that the user has to supply. */
+/** Suggests a compare-and-set using the store's function named `defined` or, if there is none, a function that the user must add. */
 export function namedCompareAndSet(code: Code, file: FileFacts, update: NamedUpdate, defined: string | undefined): Suggestion | undefined {
   const { reading, writing, write, place } = update;
   // `save(%{record | …})` has its key inside the value.
   const keyCount = place.length === 0 && write.value.kind === 'map' && write.value.base ? 1 : place.length;
-  // A default in place of a missing key would never equal what is stored.
+  // Give up if the read takes a default: for a missing key, it would never equal the stored value.
   if (reading.args.length > keyCount || writing.args[place.length] !== write.value) return undefined;
   const [isRaft, conflict] = [writing.via === 'raft', defined ? tabStop('{:error, :conflict}') : '{:error, :conflict}'];
   const name = defined ?? writing.name.replace(/^[a-z]+/, 'compare_and_set');
@@ -58,7 +58,7 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const statement = chain ?? piped?.pipe ?? (parent?.kind === 'match' ? parent : write.call);
   const rest = statementsAfter(file, statement);
   if (!clause || statementOf(file, statement) !== statement || !isTail(file, clause, rest.at(-1) ?? statement)) return undefined;
-  // A retry repeats whatever ran before the write.
+  // A retry would repeat any side effects before the write.
   const others = effectsIn(clause, code, file).filter((call) => call !== read.call && call !== write.call && call !== piped?.pipe);
   if (others.some((call) => precedes(file, call, write.call) || isAlternative(call, write.call, rest))) return undefined;
   const retry = retryOf(file, clause);
@@ -66,7 +66,7 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   const expected = bound ?? freshName(file, read.call, 'current');
   const reads = statementOf(file, read.call);
   const around = [...ancestorsOf(file, read.call)].filter((e) => contains(reads.range, e.range));
-  // What a pattern takes apart may be `{:ok, value}`, which is not the stored value.
+  // Do not hoist a destructured read: its result may be `{:ok, value}` rather than the stored value.
   const isHoistable = around.every(
     (e) => /^(?:call|binary)$/.test(e.kind) || (e.kind === 'match' && e.value !== read.call) || e.kind === 'block',
   );
@@ -98,10 +98,10 @@ export function compareAndSetSuggestion(code: Code, file: FileFacts, update: Los
   return { ...labelOf(how), class: how.class, edits };
 }
 
-/** For a write in the last step of a `with`: the conflict becomes the first clause of its `else`. */
+/** Rewrites a write in the last step of a `with`, adding the retry as the first `else` clause. */
 function retryInElse(file: FileFacts, chain: Expr, write: Call, how: CompareAndSet, expected: string, retry: string): TextEdit | undefined {
   const attempt = how.attempt(expected, []);
-  // `{:ok, _} <-` would take a conflict in an `:ok` tuple for a success.
+  // Give up if a conflict is an `:ok` tuple, which `{:ok, _} <-` would treat as success.
   if (!attempt || chain.kind !== 'with' || chain.steps.at(-1) !== parentOf(file, write) || how.conflict.startsWith('{:ok'))
     return undefined;
   const [first] = chain.otherwise;
@@ -113,7 +113,7 @@ function retryInElse(file: FileFacts, chain: Expr, write: Call, how: CompareAndS
   return replaceCode(file, chain.range, `${how.before(expected)}\n${whole}`);
 }
 
-/** `value |> then(&Store.put(key, &1))`. */
+/** Matches a write of the form `value |> then(&Store.put(key, &1))`. */
 function pipeInto(file: FileFacts, { write }: LostUpdate): { readonly pipe: Call; readonly value: Expr } | undefined {
   const call = enclosing(file, write.call, 'call');
   const [value, fun] = call?.module === 'Kernel' && call.name === 'then' ? call.args : [];
@@ -123,7 +123,7 @@ function pipeInto(file: FileFacts, { write }: LostUpdate): { readonly pipe: Call
     : undefined;
 }
 
-/** Another write of the same kind, in a branch that would stay unconditional. */
+/** Whether `call` is the same kind of write on another branch, which the edit would leave unconditional. */
 const isAlternative = (call: Call, write: Call, rest: readonly Expr[]): boolean =>
   call.module === write.module && call.name === write.name && !rest.some((e) => contains(e.range, call.range));
 
@@ -141,7 +141,7 @@ function boundValueOf(file: FileFacts, read: Call, write: Call): string | undefi
   return nameInPattern(tagOf(held) === 'ok' ? tupleItems(held)[1] : held);
 }
 
-/** The write under another name, with the expected value before the new one. */
+/** Returns the write's code, renamed to `name` and with `expected` inserted before the new value. */
 function attemptOf(
   file: FileFacts,
   { writing, write }: NamedUpdate,

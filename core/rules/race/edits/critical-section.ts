@@ -11,17 +11,20 @@ import { exprsOf, isKnownBefore, type Section, wrap } from '../../../lint/edits/
 import type { Suggestion } from '../../../lint/rule';
 
 export interface Lock {
-  /** Code for what is locked. */
+  /** Code for the resource part of the lock id. */
   readonly resource: string;
-  /** The store is memory of this node. */
+  /** Whether the store is in this node's memory. */
   readonly isLocal: boolean;
-  /** Nothing shows that the nodes which share the store are connected. */
+  /** Set if there is no evidence that the nodes sharing the store are connected. */
   readonly mayBeApart?: boolean;
   /** A call that returns once an asynchronous write has been applied. */
   readonly barrier?: Call | undefined;
 }
 
-/** Withheld where a partition would let both sides reach a database or service, and where the function would call itself with the lock held. */
+/**
+ * Suggests wrapping the section in `:global.trans`. Undefined if both sides of a partition could reach a database or service, or if the
+ * function would recurse while holding the lock.
+ */
 export function lockSuggestion(
   code: Code,
   file: FileFacts,

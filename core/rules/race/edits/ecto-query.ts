@@ -1,4 +1,4 @@
-/** Queries in suggestions: how they call the macros of `Ecto.Query`, and name a schema. */
+/** Helpers for generating queries: how to refer to `Ecto.Query` macros and to a row's schema. */
 
 import { schemaOf } from '../../../analysis/stores/queries';
 import { described } from '../../../analysis/summaries/descriptions';
@@ -16,7 +16,10 @@ import { schemasDefinedIn } from '../analysis/schemas';
 /** The name to call, and the edits that make it available: a directive, or a private function. */
 export type Callable = { readonly name: string; readonly edits: readonly TextEdit[] };
 
-/** A new `import … only:` would narrow an import that a `use` brings. */
+/**
+ * Returns how to call an `Ecto.Query` macro. Uses the qualified name if a new `import … only:` could narrow an existing import, including
+ * one from a `use`.
+ */
 export function queryMacro(file: FileFacts, near: Expr, name: 'from' | 'lock' | 'where'): Callable {
   const module = moduleOf(file, near);
   const arity = name === 'where' ? 3 : 2;
@@ -30,7 +33,10 @@ export function queryMacro(file: FileFacts, near: Expr, name: 'from' | 'lock' | 
   return { name, edits: addDirective(file, module, `import Ecto.Query, only: [${name}: ${arity}]`) };
 }
 
-/** The schema of a row, as its pattern, its query or the function that changes it names it. `name` is code, and asks the struct where none does. */
+/**
+ * Infers a row's schema from its pattern, its query or a schema function it is passed to. `name` is code for the module, falling back on
+ * `row.__struct__`.
+ */
 export function schemaOfRow(code: Code, file: FileFacts, row: Expr) {
   const binding = bindingOf(file, row);
   const head = binding && parentOf(file, binding.at);

@@ -1,4 +1,4 @@
-/** ETS: a refill that never leaves the table empty. */
+/** Rewrites an ETS refill so that the table is never empty in between. */
 
 import { sameValue } from '../../../analysis/values/data-flow';
 import { isResultUsed, statementOf, statementsAfter } from '../../../analysis/values/result-branches';
@@ -12,7 +12,10 @@ import { contains } from '../../../text/positions';
 import { hasTableOption } from '../analysis/stores';
 import { isBareCall } from './insert-new';
 
-/** `delete_object` leaves a row alone that the insert has replaced, whatever the type and the key position of the table. */
+/**
+ * Suggests inserting the new rows, then deleting the stale ones. `delete_object` spares rows that the insert replaced, for any table type
+ * and key position.
+ */
 export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): readonly Suggestion[] {
   const cleared = statementOf(file, clear);
   const later = statementsAfter(file, cleared);
@@ -42,7 +45,7 @@ export function refillSuggestions(file: FileFacts, clear: Call, fill: Call): rea
   const [old, stale] = ['old_rows', 'stale'].map((wanted) => freshName(file, fill, wanted));
   const insert = (what: string) =>
     `${filled.kind === 'match' ? `${textOf(file, filled.pattern.range)} = ` : ''}:ets.insert(${name}, ${what})`;
-  // A `duplicate_bag` would hold an unchanged row twice.
+  // For a `duplicate_bag`, insert only the new rows: an unchanged row would be stored twice.
   const steps = hasDuplicateBag(file)
     ? [`${old} = :ets.tab2list(${name})`, `${stale} = Enum.uniq(${old}) -- ${rows}`, insert(`${rows} -- ${old}`)]
     : [`${stale} = :ets.tab2list(${name}) -- ${rows}`, insert(rows)];

@@ -17,13 +17,16 @@ export interface Increment {
   /** Code for the amount, and for the amount with its sign. */
   readonly amount: string;
   readonly signed: string;
-  /** The variable in which later code expects the new value. */
+  /** The variable from which later code reads the new value, if any. */
   readonly sum: string | undefined;
-  /** Whether anything looks at what the write returns. */
+  /** Whether the write's return value is used. */
   readonly isResultUsed: boolean;
 }
 
-/** Writes the `code` that replaces statements. A `command` returns `{:ok, sum}`, so it can also replace steps of a `with`. */
+/**
+ * Builds the `code` that replaces the statements. The optional `command` is a call returning `{:ok, sum}`, needed to replace steps of a
+ * `with`.
+ */
 type Build = (increment: Increment) => (Label & { code: string; command?: string | undefined; class?: EditClass }) | undefined;
 
 /** Undefined unless the statements from the read to the write do nothing but add to the stored number. */
@@ -55,7 +58,7 @@ export function incrementSuggestion({ file, update, section }: Subject, build: B
   return { ...labelOf(built), class: built.class ?? 'fix', edits };
 }
 
-/** The written value as the stored number plus or minus an amount. */
+/** Parses the written value as the stored number plus or minus an amount. */
 export function additionOf(file: FileFacts, { read, write }: LostUpdate) {
   const through = (e: Expr, conversions: RegExp): Expr => {
     const [inner, other] = e.kind === 'variable' || (e.kind === 'call' && conversions.test(e.name)) ? inputsOf(file, e) : [];
@@ -77,7 +80,7 @@ export function additionOf(file: FileFacts, { read, write }: LostUpdate) {
   return { ...step, sum, amount: codeOf(file, by.range), signed: amountOf(file, step), isSum: isSame(sum), isOld: isSame(stored) };
 }
 
-/** `n` of `"#{n}"`. */
+/** Returns `n` if `e` is the string `"#{n}"`. */
 function interpolatedIn(e: Expr): Expr | undefined {
   const [only, more] = e.kind === 'string' ? e.parts.filter((part) => part !== '') : [];
   return typeof only === 'object' && !more ? soleStatementOf(only) : undefined;

@@ -1,4 +1,4 @@
-/** ETS: an insert that only one process wins. */
+/** Edits that make an ETS check-then-insert atomic, so that only one process inserts the row. */
 
 import { isRunByMany } from '../../../analysis/processes/entry-points';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -28,7 +28,7 @@ import type { ConditionalInsert } from '../analysis/ets-conditional-inserts';
 import { hasOtherWriter } from '../analysis/other-writers';
 import { lockSuggestion } from './critical-section';
 
-/** `call` or `true = call`. */
+/** Whether the statement is just `call`, `true = call` or `variable = call`. */
 export const isBareCall = (statement: Expr, call: Call): boolean =>
   statement === call ||
   (statement.kind === 'match' && statement.value === call && (isAtom(statement.pattern, 'true') || statement.pattern.kind === 'variable'));
@@ -38,7 +38,7 @@ function ifInserted(file: FileFacts, insert: Call, won: string, lost: string | u
   return `if ${codeOf(file, insert.range, [renameCall(insert, 'insert_new')])} do\n  ${indented(won, '  ')}${otherwise}\nend`;
 }
 
-/** The insert takes the place of the question, where it is the first thing that its branch does. */
+/** Replaces the lookup with `:ets.insert_new`, if the insert is the first statement of its branch. */
 export function insertFirst(file: FileFacts, { asked, insert, absent, choice, present }: ConditionalInsert): Fix | undefined {
   const [first] = statementsOf(absent);
   const isTwoWay = choice?.kind === 'case' ? choice.clauses.length === 2 && !choice.clauses.some(({ guard }) => guard) : true;
@@ -56,10 +56,13 @@ export function insertFirst(file: FileFacts, { asked, insert, absent, choice, pr
   };
 }
 
-/** Whether it does no harm to make the value also when the row is there. */
+/** Whether the value can be evaluated even if the row exists: it calls only clocks and `self()`. */
 const isPlain = (value: Expr): boolean => callsBelow(value).every((call) => clockOf(call) || calledName(call) === 'Kernel.self');
 
-/** Whoever loses `insert_new` starts over and finds the row. Where the row holds what was started, only a lock helps. */
+/**
+ * Suggests `insert_new` with a retry, in which the losing process finds the row. Falls back on a lock, which is needed if the row holds the
+ * result of the work.
+ */
 export function firstInsertSuggestions(code: Code, file: FileFacts, found: ConditionalInsert): readonly Suggestion[] {
   const { asked, insert, table, key, absent, choice } = found;
   const clause = functionClauseOf(file, insert);

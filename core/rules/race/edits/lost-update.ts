@@ -1,4 +1,6 @@
-/** Chooses the remedies for a lost update: the store's own atomic operation, or else a compare-and-set, and for the lab a lock. */
+/**
+ * Chooses the suggestions for a lost update: the store's own atomic operation, or else a compare-and-set, plus a lock for the lab to try.
+ */
 
 import { callSiteOf, findIn, libraryOf, searchFor } from '../../../analysis/calls/call-graph';
 import { isOneOff, isRunByMany } from '../../../analysis/processes/entry-points';
@@ -30,7 +32,7 @@ import { requestOf } from './state-requests';
 import { updateCounter } from './update-counter';
 import { type Subject, updateFunctionSuggestion } from './update-function';
 
-/** `all` are the lost updates of the file: those that overlap, as in a transfer between two keys, need one lock together. */
+/** `all` holds all the file's lost updates. Overlapping ones, as in a transfer between two keys, must share one lock. */
 export function lostUpdateSuggestions(
   code: Code,
   file: FileFacts,
@@ -53,7 +55,7 @@ export function lostUpdateSuggestions(
   const counted = updateCounter(code, file, update, all);
   const swap = counted && !counted.caveat ? undefined : selectReplaceSuggestion(code, file, update);
   const atomic = [own, counted, swap, oneRequestSuggestion(subject, together)].flatMap((each) => each ?? []);
-  // Where the store has an atomic step that cannot be written here, a lock is still the wrong remedy.
+  // Suggest no lock if the store has an atomic operation, even if no edit for it can be generated here.
   const { call } = update.write;
   const hasAtomicStep = call.module === ':ets' ? isCounter(file, update) : atomicRemedyOf(file, update) || requestOf(code, file, call);
   if (atomic.length > 0 || (hasAtomicStep && call.module !== ':persistent_term') || readsCache(subject)) return atomic;
@@ -64,9 +66,9 @@ export function lostUpdateSuggestions(
     return [isHot ? undefined : lockFor(subject, isOneKey)].flatMap((each) => each ?? []);
   }
   const isUnknown = isNamed(update) && update.writing.via === 'function' && !call.local && !code.defines(update.writing.module);
-  // Nodes that are not connected each get the lock, and all reach a store outside of the cluster. One that the project does not define may be such.
+  // A store defined outside the project may be external. Unconnected nodes would all reach it, and each would acquire the lock.
   const mayBeApart = isUnknown && (!project || evidenceOf(project) !== 'signs');
-  // No function can be added to a dependency.
+  // The user cannot add a compare-and-set function to a dependency.
   const isOwn = !isUnknown || !project?.dependencies.has(snakeCaseOf(call.module?.split('.')[0] ?? ''));
   const optimistic = isAlone && isOwn && isNamed(update) && !isWrapped ? optimisticSuggestion(subject, update) : undefined;
   const isUnsound = isExternal(code, callSiteOf(file, call)) || (mayBeApart && !isOwn);
@@ -74,7 +76,10 @@ export function lostUpdateSuggestions(
   return [optimistic, lock].flatMap((each) => each ?? []);
 }
 
-/** Withheld where the missing function would be a local one, which does not compile, or where a database has a better operation. */
+/**
+ * Suggests a compare-and-set. If the store has none, returns undefined for a local call, which would not compile, and for an external
+ * database, which has better operations.
+ */
 function optimisticSuggestion({ code, file }: Subject, update: NamedUpdate): Suggestion | undefined {
   const { module, call } = update.writing;
   if (/^(?::(?:counters|atomics|dets)|Application)$/.test(module)) return undefined;
@@ -89,14 +94,14 @@ const caching = searchFor(
 );
 const storing = searchFor(/./, (code, step) => /rows$|^(?:writes store|asks another system)$/.test(libraryOf(code, step)?.does ?? ''));
 
-/** The read is answered from a copy on this node, and the write goes elsewhere: under a lock the copy is as stale as before. */
+/** Whether the read is served from a node-local cache of another store. A lock would not make that copy any fresher. */
 function readsCache({ code, file, update: { read, write } }: Subject): boolean {
   const [reading, writing] = [callSiteOf(file, read.call), callSiteOf(file, write.call)];
   if (!reading || !writing || !caching(code, reading)) return false;
   return [reading, writing].some((site) => storing(code, site) !== undefined || isExternal(code, site));
 }
 
-/** The arguments that say which value is written. */
+/** Returns the arguments that identify the entry being written. */
 const keysOf = (update: LostUpdate): readonly Expr[] =>
   isNamed(update) && update.place.length > 0 ? update.place : [update.write.store, update.write.key].flatMap((e) => e ?? []);
 
@@ -104,7 +109,7 @@ const asynchronous = searchFor(/async|noreply_|Task\.start|spawn/, (_, { calls }
   /_async!?$|\.(?:async|noreply)_(?!stream)|^Task\.(?:Supervisor\.)?start|^Kernel\.spawn/.test(calls),
 );
 
-/** Whether it runs for each element of a collection: in the loop itself, or in a function that a loop of this file calls. */
+/** Whether `e` is in a loop body, or in a function that a loop in this file calls. */
 function isPerElement(file: FileFacts, e: Expr): boolean {
   const isLoopBody = (part: Expr): boolean => {
     const loop = parentOf(file, part);
@@ -121,16 +126,16 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   const { call } = write;
   const backing = backingOf(code, { calls: `${call.module}.${call.name}`, arity: call.args.length });
   const isCast = backing.has('cast');
-  // A function that writes a table and also casts does not show which of the two is the write.
+  // If the function both writes a table and casts, it is unknown which of the two performs the write.
   if (isCast && backing.has('table')) return undefined;
-  // A lock orders neither a stale read nor a write that may still be on its way.
+  // A lock does not help with a possibly stale read, or with an asynchronous write that may still be in flight.
   if (/^(?:local|leader)_query$/.test(read.call.name) || (isCast && /^:(?:e?rpc|ra)$/.test(call.module ?? ''))) return undefined;
   if (findIn(asynchronous, code, file, call)) return undefined;
-  // A migration races with the application's writers, which would not take its lock.
+  // Other writers would not take the lock. This includes the application, if the code is a migration.
   if (isOneOff(file, call) || hasOtherWriter(code, file, call, section.range)) return undefined;
   // A lock for each element costs more than the loop's own work.
   if (section.statements.some((statement) => isPerElement(file, statement))) return undefined;
-  // These arrays are chosen to avoid locks.
+  // `:atomics` and `:counters` are used precisely to avoid locks.
   if (/^:(?:atomics|counters)$/.test(call.module ?? '')) return undefined;
   const isLocal = /^(?::ets|:persistent_term|Application|Registry)$/.test(call.module ?? '');
   const writing = isNamed(update) ? update.writing : undefined;
@@ -139,7 +144,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   const store = isServer ? write.store : remoteModule;
   const owner = writing?.via === 'function' && !call.local ? writtenModuleOf(file, call) : '__MODULE__';
   const known = (e: Expr | undefined) => (e && isKnownBefore(file, e, section) ? codeOf(file, e.range) : undefined);
-  // The path of `put_in(state.count, n)` means nothing outside of the agent.
+  // Lock an Agent as a whole: a key such as `state.count` is only valid inside its callback.
   const place = isOneKey && call.module !== 'Agent' ? keysOf(update) : [];
   const keys = place.filter((key) => key !== store && key !== writing?.target).map(known);
   const holder = known(store) ?? owner;
@@ -147,7 +152,7 @@ function lockFor({ code, file, update, section }: Subject, isOneKey: boolean, ma
   return lockSuggestion(code, file, section, { resource, isLocal, mayBeApart, barrier: isCast ? read.call : undefined });
 }
 
-/** The store's own operation. One with a caveat asks the user to check something. */
+/** Suggests the store's own atomic operation. The suggestion has a caveat if the user needs to verify something. */
 function atomicSuggestion(subject: Subject): Suggestion | undefined {
   const { code, file, update, section } = subject;
   const { read, write } = update;
@@ -167,7 +172,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
           if (isResultUsed || call.args.length > 3) return undefined;
           return { title: `Use ${name}`, code: `{:ok, ${sum ?? '_'}} = ${name}(${store}, ${key}, ${amount})` };
         }) ??
-        // Another process runs the transaction.
+        // Cachex runs the transaction in another process, which would change `self()`.
         (exprsOf(section).some((e) => e.kind === 'call' && e.name === 'self')
           ? undefined
           : within('Cachex.transaction!', `${store}, [${key}], fn _cache`))
@@ -200,7 +205,7 @@ function atomicSuggestion(subject: Subject): Suggestion | undefined {
   return { title: 'Read and write in one transaction of the cache', class: 'fix', edits: [wrap(file, section, transaction)] };
 }
 
-/** An `update` or `increment` that the project's store defines, unless it is itself a read and a write. */
+/** Suggests an `update` or `increment` function that the project's store defines, unless that function has the same race. */
 function ownFunction(subject: Subject, { reading, writing, place }: NamedUpdate): Suggestion | undefined {
   const { code, file } = subject;
   if (writing.args.length !== place.length + 1 || reading.args.length !== place.length || writing.name.includes('_')) return undefined;
@@ -228,7 +233,7 @@ function ownFunction(subject: Subject, { reading, writing, place }: NamedUpdate)
     const name = byOne ?? byAmount ?? defined(/^incr(?:ement)?$/);
     const args = [...place.map(({ range }) => codeOf(file, range)), ...(byOne ? [] : [byAmount ? amount : signed])];
     const title = `Use the store’s own ${subtracts ? 'decrement' : 'increment'}`;
-    // Callers get the increment's result in place of the write's.
+    // Only a template if the result is used: callers would get the increment's result instead of the write's.
     return name && !sum ? { title, caveat, class: isResultUsed ? 'template' : 'fix', code: `${name}(${args.join(', ')})` } : undefined;
   });
   return increment ?? updateFunctionSuggestion(subject, { place, update: plain, getAndUpdate: returning, caveat });

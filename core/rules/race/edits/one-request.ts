@@ -1,4 +1,4 @@
-/** Makes a get, a computation and a set one request to the GenServer or the Agent that owns the state. */
+/** Merges a get, a computation and a set into a single request to the GenServer or Agent that owns the state. */
 
 import { backingOf, isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
@@ -19,7 +19,7 @@ import { bodyOf, fill, handled, hasWord, impossible, portable, replying, type Sc
 import { type Opening, type Request, requestOf, serverOf } from './state-requests';
 import { type Subject, updateFunctionSuggestion } from './update-function';
 
-/** `updates` are those of the section: a transfer has two. */
+/** `updates` are the lost updates in the section, such as the two of a transfer. */
 export function oneRequestSuggestion(subject: Subject, updates: readonly LostUpdate[]): Suggestion | undefined {
   const { code, file, update, section: given } = subject;
   const section = branchesOf(given.statements.at(-1) as Expr)[0] ? given : withResult(file, given);
@@ -34,14 +34,14 @@ export function oneRequestSuggestion(subject: Subject, updates: readonly LostUpd
     (targetOf(request) === targetOf(write) || (!other && request.call === update.read.call && request.front !== write.front));
   if (!requests.every(isSameOwner)) return undefined;
   const generic = () => (other ? undefined : withFunction({ ...subject, section }, requests, write));
-  // A store for any value gets none of its callers' logic.
+  // For a generic key-value store, prefer passing a function over moving the caller's logic into the store.
   const isGeneric = /^(?:put|set|write|store|save)$/.test(write.call.name) && section.statements.some((e) => isWholeOf(e, write.call));
   return (isGeneric ? generic() : undefined) ?? moved({ ...subject, section }, updates, requests, write) ?? generic();
 }
 
 const block = (head: string, body: string): string => `${head} do\n  ${indented(body, '  ')}\nend`;
 
-/** The code that the process is to run. `isUpdate`: it returns only the new state. */
+/** The code to run in the owning process. `isUpdate` means that it returns only the new state, with no reply. */
 type Callback = { readonly scope: Scope; readonly body: string; readonly isUpdate?: boolean };
 
 const parameterFor = (name: string, body: string): string => (hasWord(body, name) ? name : `_${name}`);
@@ -51,7 +51,10 @@ function requestCode({ kind }: Request, target: string, message: string, { scope
   return `${name}(${[target, kind === 'Agent' ? fnOf(parameterFor(scope.state, body), body) : message, timeout ?? []].flat().join(', ')})`;
 }
 
-/** Adds the `client` function and the server's clause. `requests` begin with the write; undefined if the clause has no place. */
+/**
+ * Returns edits that add the `client` function and the `handle_call` clause, or undefined if there is nowhere to insert the clause. The
+ * first of `requests` must be the write.
+ */
 function definitions(file: FileFacts, requests: readonly Request[], message: string, { scope, body }: Callback, client?: string) {
   const { kind, afterClient } = requests[0] as Request;
   const added = ({ path, at, indentation }: Opening, code: string) =>
@@ -69,14 +72,14 @@ const suggestionOf = (request: string, edits: readonly SuggestedEdit[]): Suggest
   edits,
 });
 
-/** The section itself runs in the process. */
+/** Suggests moving the section's code into the process that owns the state. */
 function moved({ code, file, section }: Subject, updates: readonly LostUpdate[], requests: readonly Request[], write: Request) {
   const own = functionClauseOf(file, write.call)?.def;
   const last = section.statements.at(-1) as Expr;
-  // `result = if … do write end`
+  // The section may end in `result = if … do write end`.
   const bound = last.kind === 'match' && last.pattern.kind === 'variable' && branchesOf(last.value)[0] ? last : undefined;
   if (!own || (bound && section.exports.some((name) => name !== textOf(file, bound.pattern.range)))) return undefined;
-  // A store that is given its caller's struct would depend on that module at compile time.
+  // Moving the caller's struct into the store would give the store a compile-time dependency on the caller.
   const hasOwnStruct = exprsOf(section).some((e) => e.kind === 'map' && e.struct?.kind === 'alias' && e.struct.name === own.module.name);
   if (hasOwnStruct && write.home !== own.module.name) return undefined;
   const statements = bound ? [...section.statements.slice(0, -1), bound.value] : section.statements;
@@ -133,7 +136,7 @@ function moved({ code, file, section }: Subject, updates: readonly LostUpdate[],
   return suggestionOf(call, [...edits, ...withoutHelpers(file, calls, edits)]);
 }
 
-/** A store in another module gets a `get_and_update` that takes the section as a function. */
+/** Suggests adding a `get_and_update` to a store in another module, and passing it the section as a function. */
 function withFunction(subject: Subject, requests: readonly Request[], write: Request): Suggestion | undefined {
   const { code, file, update, section } = subject;
   const read = requests.find(({ call }) => call === update.read.call);
@@ -151,7 +154,7 @@ function withFunction(subject: Subject, requests: readonly Request[], write: Req
   const current = got && fill(read, read.result, readName, got.reply);
   const target = fill(write, write.target, nameOf);
   if (!got || !put || !current || !target || put.reply !== ':ok') return undefined;
-  // A branch that writes nothing stores again what it has read.
+  // A branch without a write would store the old value again, so that must be a no-op.
   const isAlways = section.statements.some((e) => isWholeOf(e, write.call));
   if (!isAlways && (put.before.length > 0 || /fetch\(|\{:/.test(current))) return undefined;
   const body = [...got.before, `{result, value} = fun.(${current})`, ...put.before, replying(write.kind, 'result', put.state)].join('\n');

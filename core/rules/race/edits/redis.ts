@@ -1,4 +1,4 @@
-/** Redis: `INCRBY` for a counter, and a script that compares and sets for any other value. */
+/** Suggestions for Redis: `INCRBY` for a counter, and a compare-and-set script for other values. */
 
 import { bindingsUsedOutside, usesOf, usesVariableBoundIn } from '../../../analysis/values/bindings';
 import { branchesOf, dependsOn } from '../../../analysis/values/data-flow';
@@ -25,7 +25,7 @@ export function redisSuggestion(subject: Subject): Suggestion | undefined {
   const list = call.args.find(({ kind }) => kind === 'list');
   const isWords = list !== undefined && isSigil(file, list);
   const [, key = '', ...rest] = words.map((word) => (isWords ? quoted(file, word) : codeOf(file, word.range)));
-  // A condition changes the reply.
+  // Give up on the options `NX`, `XX` and `GET`, which change the reply.
   if (!list || !verb || call.name.startsWith('noreply') || rest.some((word) => /^"(?:NX|XX|GET)"$/i.test(word))) return undefined;
   const send = (items: readonly string[]): string => codeOf(file, call.range, [replace(list.range, `[${items.join(', ')}]`)]);
   const place = verb === 'HSET' ? [key, rest[0] ?? ''] : [key];
@@ -74,7 +74,7 @@ interface Commands {
   readonly raises: boolean;
   readonly isHash: boolean;
   add(subtracts: boolean, amount: string): { readonly title: string; readonly command: string };
-  /** The command for the expiry that the write has set, if any. */
+  /** The command that sets the same TTL as the original write. Empty if that set none. */
   readonly expiry: readonly string[];
 }
 
@@ -90,7 +90,10 @@ function countingSuggestion(subject: Subject, commands: Commands): Suggestion | 
   return incrementSuggestion(subject, plain) ?? reservingSuggestion(subject, commands);
 }
 
-/** Where an `if` decides the write: adds first, so that each caller checks another number, and takes the amount back on a refusal. */
+/**
+ * For a write guarded by an `if`, suggests incrementing first, so that each caller checks a different total, and undoing the increment if
+ * the check fails.
+ */
 function reservingSuggestion({ file, update, section: { statements, exports } }: Subject, commands: Commands): Suggestion | undefined {
   const [{ read, write }, { raises, add, expiry }] = [update, commands];
   const [addition, steps, choice] = [additionOf(file, update), statements.slice(0, -1), statements.at(-1)];

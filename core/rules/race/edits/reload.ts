@@ -1,4 +1,4 @@
-/** Whether an edit may query a struct's row again, and with what code. The editor and `race --fix` share it. */
+/** Decides whether an edit may reload a struct's row, and generates the code. Used by both the editor and `race --fix`. */
 import { described, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
 import { reachedFrom } from '../../../analysis/values/data-flow';
@@ -16,7 +16,7 @@ const embedsIn = (file: FileFacts) =>
     return { modules: parts.flatMap((e) => (e.kind === 'alias' ? e.name : [])), hasVirtual: parts.some((e) => isAtom(e, 'virtual')) };
   });
 
-/** How a reload in the function around `near` can break a call that races with nothing. */
+/** Returns why a reload in the function around `near` could break even non-concurrent calls, or undefined if no reason is found. */
 export function harmOfReload(code: Code, file: FileFacts, near: Expr, schema: string | undefined): string | undefined {
   const def = functionClauseOf(file, near)?.def;
   const reaches = (word: RegExp) => def && code.mayReach(fullNameOf(def), word, 5);

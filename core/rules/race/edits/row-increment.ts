@@ -1,4 +1,4 @@
-/** Ecto: lets the database add to a field, with `update_all` and `inc:`. */
+/** Rewrites an Ecto update as an increment in the database, using `update_all` and `inc:`. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
 import { type Code, codeAround } from '../../../analysis/summaries/project-code';
@@ -35,10 +35,13 @@ import type { FieldUpdate } from '../analysis/row-updates';
 import { queryMacro, schemaOfRow } from './ecto-query';
 import { amountOf } from './update-counter';
 
-/** In expressions: the whole function is read for each of its updates. */
+/** The size limit of a clause, in expressions. The whole clause is scanned for each of its updates. */
 const longestFunction = 1000;
 
-/** Only for a bare `change/2` of the one field, whose `checks` a query can make. Anything else needs the row locked. */
+/**
+ * Suggests an `update_all` with `inc:`. Applies only to a bare `change/2` of the one field, with at most one check, which must translate to
+ * a `where`. Other cases need a row lock.
+ */
 export function rowIncrementSuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
@@ -94,13 +97,16 @@ export function rowIncrementSuggestions(
   return suggestFix({ title, caveat }, ...macro.edits, ...withoutLeftovers(file, replaced, kept), edit);
 }
 
-/** Of `old + by`, `old - by`, and the same with `Decimal`. */
+/** Parses `old + by`, `old - by`, `Decimal.add(old, by)` or `Decimal.sub(old, by)`. */
 function termsOf(e: Expr): readonly [old: Expr | undefined, by: Expr | undefined, subtracts: boolean] | undefined {
   const operator = e.kind === 'binary' ? e.operator : { 'Decimal.add': '+', 'Decimal.sub': '-' }[calledName(e)];
   return operator === '+' || operator === '-' ? [children(e)[0], children(e)[1], operator === '-'] : undefined;
 }
 
-/** The check as the condition of a query whose rows are named `row`. Undefined where it computes what SQL cannot, or is not about `old`. */
+/**
+ * Translates the guard into a query condition on the binding `row`. Undefined if it cannot be expressed in SQL, or checks another row than
+ * `old`.
+ */
 function conditionOfQuery(file: FileFacts, { bounds }: Guard, field: string, row: string, old?: Expr): string | undefined {
   const isOfRow = (e: Expr) =>
     e.kind === 'field' &&
@@ -122,7 +128,10 @@ function conditionOfQuery(file: FileFacts, { bounds }: Guard, field: string, row
   return conditions.flat().includes(undefined) ? undefined : conditions.map((parts) => parts.join(' ')).join(' and ');
 }
 
-/** Goes on after `counted` only if it has updated a row, and else refuses as the check does. Undefined where something has been done by then. */
+/**
+ * Builds a `case` on the `update_all` code in `counted`: it continues if a row was updated, and otherwise runs the guard's failure branch.
+ * Undefined if side effects precede the update.
+ */
 function onRowCount(
   code: Code,
   file: FileFacts,
@@ -171,7 +180,7 @@ export function guardedIncrementSuggestions(
   const [isLast, name] = [!statementsAfter(file, statement)[0], freshName(file, update, 'result')];
   if (!added || (isLast && statement.kind === 'match')) return [];
   const success = statement.kind === 'match' ? codeOf(file, statement.pattern.range) : isLast ? name : '_';
-  // The check stays where nothing else uses the row that was read.
+  // Keep the original `if` when removing it would leave the loaded row unused.
   const choice = guard.bounds.some(({ left }) => leavesUnusedVariable(file, left)) ? undefined : guard.choice;
   const edit = onRowCount(code, file, statement, { ...guard, choice }, codeOf(file, update.range, [added]), success, isLast ? name : '');
   return suggestFix('Put the check into the where', ...(own ? [] : macro.edits), edit);

@@ -24,14 +24,14 @@ import { harmOfReload, reloadCode, usesPrefixes } from './reload';
 
 const knownUses = onceFor((binding: Binding, file: FileFacts) => usesOf(file, binding));
 
-/** A transaction around more uses of the row than these holds too much of the function. */
+/** With more uses of the row than this, the transaction would cover too much of the function. */
 const mostUses = 30;
 
 export interface RowUse {
   readonly row: Expr;
   readonly update: Call;
   readonly read?: Call | undefined;
-  /** What else has to run under the lock. */
+  /** Other expressions that must run under the lock. */
   readonly guarded?: readonly Expr[];
   readonly lock?: string;
 }
@@ -39,18 +39,21 @@ export interface RowUse {
 export const actsOutside = (library: LibraryFunction | undefined): boolean =>
   /^(?:sends mail|asks another system|tells all nodes|clears cache)$/.test(library?.does ?? '');
 
-/** A function of a module that is chosen at run time, `handler.run(…)`, may do any of these. */
+/** Searches for effects outside the database. A dynamic call such as `handler.run(…)` counts, since it may do anything. */
 const outside = searchFor(/./, (code, step) => {
   const library = libraryOf(code, step);
   return library ? actsOutside(library) : /^(?:[a-z_]\w*|\?)\.|^Kernel\.apply$/.test(step.calls) && !step.calls.startsWith('repo.');
 });
 
-/** Deeper than a rule's search: a request that is missed here would run while the row is locked. */
+/** The call depth searched for effects. Deeper than in rules, because a missed request would run while the row is locked. */
 const effectDepth = 8;
 
 const inserts = searchFor(/insert/, (code, step) => libraryOf(code, step)?.does === 'inserts rows');
 
-/** Withheld for SQLite, which has no row locks. Mail, requests, broadcasts and cleared caches follow the commit; withheld where they cannot. */
+/**
+ * Suggests locking the row in a transaction, and moves mail, requests, broadcasts and cache invalidations to after the commit. Empty if
+ * they cannot be moved, and for SQLite, which has no row locks.
+ */
 export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | undefined, use: RowUse): readonly Suggestion[] {
   const { row, update, guarded = [] } = use;
   const binding = bindingOf(file, row);
@@ -58,12 +61,12 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   const given = use.read ?? (source?.from === 'value' ? source.expr : undefined);
   const read = given?.kind === 'call' && readsOneRow(given) ? given : undefined;
   const repo = [read, update].find((call) => call && isRepo(call));
-  // What a function head takes out of the row is not read again.
+  // A reload would not refresh the fields that a pattern has already extracted from the row.
   const head = binding && parentOf(file, binding.at);
   const isTakenApart = head?.kind === 'match' && hasPart(head, 'pair');
   if (!repo || project?.dependencies.has('exqlite') || project?.dependencies.has('ecto_sqlite3') || (!read && (!binding || isTakenApart)))
     return [];
-  // The read may go to a replica, which takes no lock.
+  // A read through a different repo may go to a replica, which takes no lock.
   if (read?.module && update.module && isRepo(update) && read.module !== update.module) return [];
   const uses = binding && !read ? knownUses(binding, file).filter(({ range }) => range.end <= update.range.end) : [];
   const [code, name] = [codeAround(file, project), textOf(file, row.range)];
@@ -77,7 +80,7 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   if (!section || (binding && !read && contains(section.range, binding.at.range))) return [];
 
   const around = [...ancestorsOf(file, read ?? update)].find((e) => e.kind === 'call' && transactionOf(file, e).length > 0);
-  // An earlier insert of a row that refers to this one holds a share of its key, and two such transactions would deadlock on `FOR UPDATE`.
+  // Inserting a row that references this one takes a shared lock on its key. Two such transactions would then deadlock on `FOR UPDATE`.
   const sharesKey =
     around &&
     [...descendants(around)].some((e) => e.kind === 'call' && e.range.end <= section.range.start && findIn(inserts, code, file, e));
@@ -115,7 +118,10 @@ export function rowLockSuggestions(file: FileFacts, project: ProjectFacts | unde
   return suggestFix(title, ...directives, replaceCode(file, section.range, inTransaction(file, section, prefix, reload, edits, deferral)));
 }
 
-/** Whether a call, or a local function that it runs, calls impure code of another module than Ecto's. Such code may do anything. */
+/**
+ * Whether the call reaches impure code in another module, other than Ecto, directly or through local functions. Such code may have any
+ * effect.
+ */
 function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<FunctionDef>()): boolean {
   if (!call.local) return !isRepo(call) && !isPureCall(code, call) && !call.module?.startsWith('Ecto.');
   const def = calledFunction(file, call);
@@ -124,7 +130,7 @@ function leavesModule(code: Code, file: FileFacts, call: Call, seen = new Set<Fu
   return def.clauses.some(({ clause }) => [...descendants(clause)].some((e) => e.kind === 'call' && leavesModule(code, file, e, seen)));
 }
 
-/** PostgreSQL locks no rows of such a query. */
+/** Whether `e` is a query construct with which PostgreSQL rejects `FOR UPDATE`, such as `distinct` or an outer join. */
 export const refusesLock = (e: Expr): boolean =>
   /^(?:distinct|group_by|union|(?:left|right|full)(?:_join)?)$/.test(e.kind === 'call' ? e.name : e.kind === 'atom' ? e.value : '');
 
@@ -146,13 +152,13 @@ export function lockedRead(file: FileFacts, read: Call, lock: string): { edit: T
   return { edit, directives };
 }
 
-/** `isImmediate` makes a transaction of SQLite begin as the writer. */
+/** Returns code that runs `body` in a transaction. With `isImmediate`, SQLite takes its write lock at the start. */
 export const transactionCall = (callee: string, body: string, isImmediate = false): string =>
   isImmediate
     ? `${callee}(\n  fn ->\n    ${indented(body, '    ')}\n  end,\n  mode: :immediate\n)`
     : `${callee}(fn ->\n  ${indented(body, '  ')}\nend)`;
 
-/** The section in a transaction, with the result that it had. */
+/** Returns code that runs the section in a transaction and preserves its result. */
 function inTransaction(file: FileFacts, section: Section, repo: string, reload: string, edits: readonly TextEdit[], deferral: Deferral) {
   const last = section.statements.at(-1) as Expr;
   const transaction = (code: string) => transactionCall(`${repo}transaction`, reload + code);

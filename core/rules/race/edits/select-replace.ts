@@ -21,13 +21,16 @@ import { isKeyedSet } from '../analysis/stores';
 
 const swapMissing = 'defp swap_row(table, [], row), do: :ets.insert_new(table, row)';
 
-/** The guard is for maps, which as patterns also match larger maps. */
+/** The equality guard is needed for maps: as a pattern, a map also matches larger maps. */
 const swapFound = elixir`
   defp swap_row(table, [old], row) do
     :ets.select_replace(table, [{old, [{:"=:=", :"$_", {:const, old}}], [{:const, row}]}]) == 1
   end`;
 
-/** Every insert after the lookup becomes conditional. Withheld where one cannot, or where a retry would repeat a side effect. */
+/**
+ * Suggests turning every insert after the lookup into a compare-and-swap. Undefined if one cannot be converted, or if a retry would repeat
+ * a side effect.
+ */
 export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { call: read }, write }: LostUpdate): Suggestion | undefined {
   const [clause, own] = [functionClauseOf(file, read), rowWrittenBy(code, file, write.call)];
   const retry = clause && retryOf(file, clause);
@@ -68,7 +71,7 @@ export function selectReplaceSuggestion(code: Code, file: FileFacts, { read: { c
     const hoisted = `${found} = ${codeOf(file, read.range)}\n${codeOf(file, reads.range, [replace(read.range, found), ...inner])}`;
     edits.splice(0, edits.length, ...edits.filter((edit) => !inner.includes(edit)), replaceCode(file, reads.range, hoisted));
   }
-  // The compiler warns of a clause that no call can reach.
+  // Add the clause for a missing row only if needed: the compiler warns about unreachable clauses.
   const def = findFunction(clause.def.module, 'swap_row', 3);
   const comment = '# Writes the row, unless another process has changed it since the lookup.';
   const helper = def
@@ -87,7 +90,10 @@ function rowCodeOf(file: FileFacts, { module, args: [, given] }: Call, { key, co
   return module === ':ets' && given ? codeOf(file, given.range) : `{${key}, ${values[0]?.[1]}}`;
 }
 
-/** Where only the value of the row was read: what a lookup would have returned, and the insert that makes a default that row. */
+/**
+ * For a read that returns only the value, returns code for the equivalent `:ets.lookup` result and, if the read has a default, for an
+ * `insert_new` of that default row.
+ */
 function expectedRows(reading: Reading, insert: Call, { table, key, columns }: Row): readonly (string | undefined)[] {
   const { file, read } = reading;
   const parent = parentOf(file, read);

@@ -10,7 +10,7 @@ import type { Tail } from '../../../lint/edits/deferred';
 import { contains, type TextEdit } from '../../../text/positions';
 import type { Access } from './state-requests';
 
-/** A template of the request, with the code of its call. */
+/** Fills the slots of a request's template with the call's arguments and `reply`. */
 export function fill({ given }: Access, template: string, render: (e: Expr) => string, reply?: string): string | undefined {
   return filled(template, (name) => {
     const value = name === 'reply' ? reply : given[+name];
@@ -18,7 +18,7 @@ export function fill({ given }: Access, template: string, render: (e: Expr) => s
   });
 }
 
-/** The variables of the code that is written. */
+/** The variable names used in the generated callback. */
 export interface Scope {
   readonly state: string;
   readonly from: string;
@@ -41,7 +41,7 @@ interface Handled {
   readonly state: string;
 }
 
-/** What the process does for a request. An argument that is needed twice is bound first. */
+/** Returns the code that the process runs for a request. A non-trivial argument that is used twice is first bound to a variable. */
 export function handled(request: Access, render: (e: Expr) => string, scope: Scope): Handled | undefined {
   const { handling, args = request.given.map((_, at) => slot(at)) } = request;
   const templates = [...handling.before, handling.reply, handling.state ?? ''];
@@ -76,18 +76,18 @@ interface Moving {
   readonly requests: readonly Access[];
   readonly writes: ReadonlySet<Expr>;
   readonly tails: readonly Tail[];
-  /** The reply, where later code needs variables of the section. */
+  /** Code for the section's variables that later code needs. If set, it becomes the reply. */
   readonly exports: string | undefined;
-  /** The module of the section, if it may move to another one. */
+  /** The section's module, if the code may move to another module. */
   readonly from?: string;
-  /** The attributes that it uses, by the variable that takes their value along. */
+  /** The module attributes that the section uses, keyed by the variable that will carry each value. */
   readonly attributes?: Map<string, string>;
 }
 
-/** Stands for code that cannot be written. */
+/** A marker in generated code for a part that cannot be translated. Code that contains it is discarded. */
 export const impossible = '\0';
 
-/** The edits that make a name mean the same in another module. */
+/** Returns the edits that keep an alias, attribute or call valid when `e` moves to the module `to`. */
 function requalified({ file, from, attributes }: Moving, e: Expr, to: string): readonly TextEdit[] {
   if (!from || from === to) return [];
   if (e.kind === 'alias') return [replace(e.range, e.name)];
@@ -107,7 +107,7 @@ export const portable = (moving: Moving, e: Expr, to: string): string =>
     [...descendants(e)].flatMap((part) => requalified(moving, part, to)),
   );
 
-/** The statements as the body of a callback: requests become what the process does for them, and each way out returns the state too. */
+/** Rewrites the statements as a callback body: each request is replaced by its handler's code, and every exit also returns the state. */
 export function bodyOf(moving: Moving, all: readonly Expr[], write: Access, isUpdate: boolean) {
   const { file, requests, writes, tails, exports } = moving;
   const variables = all.flatMap((e) => [...descendants(e)]).flatMap((e) => (e.kind === 'variable' && !isOfAgent(e) ? e : []));
@@ -115,7 +115,7 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Access, isUp
   const [reads, next] = all;
   const reading =
     reads?.kind === 'match' && reads.pattern.kind === 'variable' && next ? requests.find(({ call }) => call === reads.value) : undefined;
-  // `n = Agent.get(agent, & &1)` names the state.
+  // If the first statement reads the whole state, as in `n = Agent.get(agent, & &1)`, reuse its variable as the state's name.
   const isWhole = reading?.handling.before.length === 0 && reading.handling.reply === slot('state') && reading.result === slot('reply');
   const named = isWhole && reads?.kind === 'match' && writes.size === 1 ? textOf(file, reads.pattern.range) : undefined;
   const isBoundOnce = variables.filter((e) => bindingAt(file, e)?.name === named).length === 1;
@@ -138,10 +138,10 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Access, isUp
     const reply = done && fill(request, request.result, render, request.result.includes(' ') ? asOperand(done.reply) : done.reply);
     return done && reply ? { ...done, reply } : { before: [], reply: impossible, state: impossible };
   }
-  /** Of a part that is not the last of its way. */
+  /** Returns the edits that inline the requests in `e`, without turning it into a callback result. */
   function editsIn(e: Expr): readonly TextEdit[] {
     const request = requests.find(({ call }) => call === e);
-    // `value |> then(&set(key, &1))`
+    // In `value |> then(&set(key, &1))`, replace `&1` with `value`.
     const piped = boundTo(file, e);
     if (piped && writeOf(parentOf(file, piped))) return [replaceCode(file, e.range, render(piped))];
     if (!request) return [...requalified(moving, e, write.home), ...children(e).flatMap(editsIn)];
@@ -203,7 +203,7 @@ export function bodyOf(moving: Moving, all: readonly Expr[], write: Access, isUp
     const heads = [...children(e)].flatMap((part) =>
       part.kind === 'clause' ? [...part.patterns, ...(part.guard ? [part.guard] : [])] : branches.includes(part) ? [] : [part],
     );
-    // `:ok <- set(…)` as the last step that can fail.
+    // In a `with`, a write is supported only as the last `<-` step: `:ok <- set(…)`.
     const step = e.kind === 'with' ? e.steps.filter(({ kind }) => kind === 'arrow').at(-1) : undefined;
     const stepping = step?.kind === 'arrow' && isAtom(step.pattern, 'ok') ? writeOf(step.value) : undefined;
     const done = stepping && run(stepping);

@@ -1,4 +1,4 @@
-/** What a call asks of a GenServer or an Agent of the project, and what that process then does with its state, as templates. */
+/** Describes a request to one of the project's GenServers or Agents, and how the process handles it, as code templates. */
 
 import { calleeOf, described, perFunction, perModule } from '../../../analysis/summaries/descriptions';
 import type { Code } from '../../../analysis/summaries/project-code';
@@ -34,18 +34,20 @@ import { endOfLastLine, tupleCode } from '../../../lint/edits/code';
 import { requireLogger } from '../../../lint/edits/definitions';
 import { contains, indentationAt, type Range } from '../../../text/positions';
 
-/** Its slots are the arguments by their index, `state` with the keys that lead into it, `from`, and `=name` for each variable of its own. */
+/**
+ * Templates for a request's handler. The slots are argument indexes, `state` (optionally with a key path), `from`, and `=name` for each
+ * local variable.
+ */
 export interface Handling {
   readonly before: readonly string[];
   readonly reply: string;
-  /** Absent where the state stays as it is. */
+  /** The new state. Absent if there is no new state to assign. */
   readonly state?: string | undefined;
-  /** What the process calls its state, and the arguments. */
+  /** The handler's variable names for the state and for the arguments. */
   readonly stateName?: string | undefined;
   readonly names?: readonly (string | undefined)[];
 }
 
-/** Where code can be added to a file. */
 export interface Opening {
   readonly path: string;
   readonly at: number;
@@ -58,18 +60,18 @@ const openingAfter = (file: FileFacts, range: Range): Opening => ({
   indentation: indentationAt(file.text, range.start),
 });
 
-/** A read or a write of a state, as a callback can do it in place of the call. */
+/** A call that reads or writes a process's state, described so that it can be inlined into a callback. */
 export interface Access {
   readonly call: Call;
   readonly kind: 'GenServer' | 'Agent';
-  /** The module whose code names the process, and the one whose code that process runs. */
+  /** `front` is the module that sends the request, and `home` is the module whose code handles it. */
   readonly front: string;
   readonly home: string;
   /** The values for the slots of `target`, `timeout`, `args` and `result`. */
   readonly given: readonly (Expr | string | undefined)[];
-  /** The arguments of `handling`; by default those that are `given`. */
+  /** Templates for the arguments of `handling`. Defaults to the values in `given`. */
   readonly args?: readonly string[] | undefined;
-  /** What the call returns, with the slot `reply`. */
+  /** The template for the call's return value, in terms of the slot `reply`. */
   readonly result: string;
   readonly handling: Handling;
 }
@@ -77,7 +79,7 @@ export interface Access {
 export interface Request extends Access {
   readonly target: string;
   readonly timeout: string | undefined;
-  /** Behind the client function that makes the request, and behind the clauses that answer it with a reply. */
+  /** Insertion points after the client function, and after the `handle_call` clauses for the request. */
   readonly afterClient: Opening | undefined;
   readonly afterHandler?: Opening | undefined;
   readonly parameters: readonly (string | undefined)[];
@@ -85,7 +87,7 @@ export interface Request extends Access {
 
 const isRequest = (call: Call): boolean => /^(?:GenServer\.(?:call|cast)|Agent\.(?:get|update|cast))$/.test(calledName(call));
 
-/** A request that the call makes itself, or through a client function that does nothing else. */
+/** Describes the request that the call makes, directly or through a client function that does nothing else. */
 export function requestOf(code: Code, file: FileFacts, call: Call): Request | undefined {
   const isWorthReading = !isRequest(call) && (call.local || code.mayReach(`${call.module}.${call.name}`, /GenServer|Agent/, 0));
   const client = isWorthReading ? described(file, code, calleeOf(call), clientsIn) : undefined;
@@ -122,7 +124,7 @@ function sentBy(file: FileFacts, call: Call, outer: Slots) {
   };
 }
 
-/** A guard that only checks types may be left out. */
+/** Whether the clause has no guard, or one that only checks types and may be dropped when inlining. */
 const checksTypes = ({ guard }: Clause): boolean =>
   !guard ||
   [...descendants(guard)].every(
@@ -148,7 +150,7 @@ function describeClient(file: FileFacts, { clauses: [own, other] }: FunctionDef)
 
 const clientsIn = (file: FileFacts) => perFunction(file, (def) => describeClient(file, def));
 
-/** The slots of a clause whose last parameter is the state. */
+/** Maps the variables of a clause to template slots. The clause's last parameter is the state. */
 function slotsOf(file: FileFacts, clause: Clause, outer: Slots): Slots {
   const state = new Set(clause.patterns.slice(-1).flatMap((pattern) => [...descendants(pattern)]));
   return (variable) => {
@@ -193,7 +195,7 @@ function describeServer(file: FileFacts, module: ModuleDef) {
   return { handlers, logging: requireLogger(file, module) };
 }
 
-/** The reply and the new state of each way out; undefined if one is anything else, such as a reply that is sent later. */
+/** Returns the reply and new state of each of the clause's results. Undefined if any result has another form, such as a deferred reply. */
 function outcomesOf({ def, clause }: FunctionClause): readonly { at: Expr; reply: Expr | undefined; state: Expr }[] | undefined {
   const outcomes = resultsOf(clause.body).flatMap((at) => {
     const items = tupleItems(at, def.arity);
@@ -202,7 +204,7 @@ function outcomesOf({ def, clause }: FunctionClause): readonly { at: Expr; reply
   return outcomes.length === resultsOf(clause.body).length ? outcomes : undefined;
 }
 
-/** The body of the clause, to stand in another one. */
+/** Converts the clause's body to templates that can be inlined into another clause. */
 function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
   const { clause, def } = own;
   const [outcomes, items, statements] = [outcomesOf(own), tupleItems(clause.patterns[0]).slice(1), statementsOf(clause.body)];
@@ -213,7 +215,7 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
     if (binding?.source.from !== 'parameter') return undefined;
     return items.includes(binding.at) ? items.indexOf(binding.at) : 'unknown';
   });
-  // `value = …` just before `{:reply, value, state}` needs no name.
+  // Inline a `value = …` that is used only in the `{:reply, value, state}` right after it.
   const step = statements.at(-2);
   const [use, other] = step?.kind === 'match' ? usesOfPattern(file, step.pattern) : [];
   const isFolded = use !== undefined && !other && tupleItems(last).includes(use);
@@ -231,7 +233,9 @@ function inlined(file: FileFacts, own: FunctionClause): Handling | undefined {
   return [...handling.before, handling.reply, handling.state ?? ''].flatMap(slotsIn).includes('unknown') ? undefined : handling;
 }
 
-/** A call of the callback itself, where it has several clauses, guards or patterns. */
+/**
+ * Returns templates that call the callback directly, for a handler that cannot be inlined because of several clauses, guards or patterns.
+ */
 function delegated(clauses: readonly FunctionClause[]): Handling | undefined {
   const { def, clause } = clauses[0] as FunctionClause;
   if (clauses.some((each) => !outcomesOf(each))) return undefined;

@@ -17,7 +17,10 @@ import { hasTableOption } from '../analysis/stores';
 
 const placeholder = 'create_table()';
 
-/** Withheld for a table that only its owner may write, for a limit that only its loss resets, and where the file's application is not known. */
+/**
+ * Suggests creating the table at application start. Empty if the table is not public, if it holds a limit that only losing the table
+ * resets, or if the application is unknown.
+ */
 export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Call, name: string): readonly Suggestion[] {
   const root = file.path.replace(/(?:^|(?<=\/))lib\/.*/, '');
   const [start, other] = code.gather(['Application', 'start'], startsIn).filter(({ path }) => path.startsWith(`${root}lib/`));
@@ -25,14 +28,14 @@ export function tableOwnerSuggestions(code: Code, file: FileFacts, creation: Cal
   const options = creation.args[1];
   if (!start || other || !def || !options || !hasTableOption(file, creation, 'public') || limitsForEver(file)) return [];
   const isLiteral = [...descendants(options)].every(({ kind }) => /^(?:list|pair|tuple|atom|integer)$/.test(kind));
-  // The old creation stays, so it has to expect the table.
+  // The original `:ets.new` remains, so it must already cope with an existing table.
   if (conditionsOf(file, creation).length === 0 && !enclosing(file, creation, 'try')) return [];
   const [own, second] = def.clauses;
   const isPlain =
     def.kind === 'def' ||
     (own && !own.oneLine && callsIn(file, own).every((call) => call.module === ':ets' || isLogging(call) || isPureCall(code, call)));
   const isSetup = isPlain && !second && def.minArity === 0 && /^(?:ensure|init|create|setup)/.test(def.name);
-  // What follows the creation, such as the first rows, would no longer run.
+  // Code after the original `:ets.new`, such as inserting initial rows, would no longer run.
   const isAlone = statementsAfter(file, statementOf(file, creation)).flatMap(callsBelow).every(isLogging);
   if (!isSetup && !(isLiteral && isAlone)) return [];
   const { start: at } = own?.clause.range ?? creation.range;
@@ -67,7 +70,7 @@ const startsIn = (file: FileFacts) =>
       const body = first?.clause.body;
       const statement = body && statementsOf(body)[0];
       if (!statement || !first) return [];
-      // A comment stays with the statement that it describes.
+      // Insert above any leading comment, so that it stays with its statement.
       const comment = file.comments.find(
         ({ range }) =>
           range.start > first.clause.range.start &&

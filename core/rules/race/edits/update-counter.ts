@@ -1,4 +1,4 @@
-/** ETS: makes a lookup, a sum and an insert one `:ets.update_counter`. */
+/** Replaces an ETS lookup, sum and insert with a single `:ets.update_counter`. */
 
 import { isPureCall } from '../../../analysis/stores/backing';
 import type { LostUpdate } from '../../../analysis/stores/lost-updates';
@@ -31,7 +31,7 @@ import { mirrored, negated } from '../analysis/row-checks';
 import { isKeyedSet } from '../analysis/stores';
 
 export interface CounterEdit extends Suggestion {
-  /** It adds a constant, and nothing uses what was read. */
+  /** Whether the edit only adds a constant, and no other code uses the value read. */
   readonly isPlain: boolean;
 }
 
@@ -40,17 +40,17 @@ interface Counter extends Reading {
   readonly write: Call;
   readonly row: Row;
   readonly section: Section;
-  /** The columns that are added to, and those that get a value of their own. */
+  /** `sums` are the incremented columns, and `sets` are those set independently of the read. */
   readonly sums: readonly Sum[];
   readonly sets: readonly (readonly [at: number, value: Expr])[];
-  /** The first of the sums. */
+  /** The first element of `sums`. */
   readonly sum: Sum;
-  /** The `case` on the lookup that holds the write, and its clause that inserts the first row. */
+  /** `lookup` is the `case` on the read that contains the write, and `first` is its clause that inserts a missing row. */
   readonly lookup: Case | undefined;
   readonly first: Clause | undefined;
   /** The arguments of `update_counter` after the operation: the default row, or none. */
   readonly ifMissing: readonly string[];
-  /** Code for the number that the first sum starts from. */
+  /** Code for the value of the `sum` column in the default row. */
   readonly start: string | undefined;
 }
 
@@ -58,7 +58,7 @@ interface Sum extends Step {
   readonly at: number;
 }
 
-/** `all` are the lost updates of the file. Without them, or if one would undo the count, the edit is only for the lab. */
+/** `all` holds all the file's lost updates. If it is omitted, or another update could overwrite the count, the edit has class `lab`. */
 export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, all?: readonly LostUpdate[]): CounterEdit | undefined {
   const counter = counterOf(code, file, update);
   const tests = counter && testsBefore(counter);
@@ -77,7 +77,7 @@ export function updateCounter(code: Code, file: FileFacts, update: LostUpdate, a
   };
 }
 
-/** Whether no other writer undoes the count or stores a float. */
+/** Whether no other writer overwrites the count or stores a float in it. */
 function isWholeCounter({ code, file, row, sums }: Counter, all: readonly LostUpdate[]): boolean {
   const mayBeSame = (other: Row): boolean => {
     const [own, theirs] = [row, other].map(({ key }) => /^\{?:\w+/.exec(key)?.[0]);
@@ -131,10 +131,10 @@ function counterOf(code: Code, file: FileFacts, { read: { call: read }, write: {
 
 const isFractional = (e: Expr): boolean => e.kind === 'float' || (e.kind === 'binary' && e.operator === '/');
 
-/** A condition, and whether it holds on the way to the write. */
+/** A condition, and the truth value it must have for the write to run. */
 type Test = readonly [condition: Expr, holds: boolean];
 
-/** Undefined where a pattern decides whether the write happens. */
+/** Returns the conditions that guard the write within the section. Undefined if a pattern match decides whether it runs. */
 function testsBefore({ file, write, section, lookup }: Counter): readonly Test[] | undefined {
   const tests: Test[] = [];
   for (const { branch, within } of branchesAround(file, write)) {
@@ -169,7 +169,7 @@ const listed = (items: readonly string[]): string => (items.length === 1 ? items
 const adding = (counter: Counter): string =>
   counting(counter, listed(counter.sums.map((sum) => `{${sum.at + 1}, ${amountOf(counter.file, sum)}}`)));
 
-/** What is left of the write: the columns that it sets, and its result. */
+/** Returns the lines still needed after `update_counter`: an update of the other columns, and the write's result. */
 function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
   const changes = sets.map(([at, value]) => `{${at + 1}, ${codeOf(file, value.range)}}`);
   const setting = changes.length > 0 ? [`:ets.update_element(${row.table}, ${row.key}, ${listed(changes)})`] : [];
@@ -177,7 +177,7 @@ function restOfWrite({ file, write, row, sets }: Counter): readonly string[] {
   return isReturned && (setting.length === 0 || row.result !== 'true') ? [...setting, row.result] : setting;
 }
 
-/** The count takes the place of the write, and binds what later code uses. The statements that led up to the sum go. */
+/** Replaces the write with `update_counter`, binds the values that later code uses, and removes the statements that computed the sum. */
 function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
   const { file, read, write, row, section, sums, sum, lookup, first } = counter;
   const own = lookup?.clauses.find(({ body }) => contains(body.range, write.range));
@@ -206,7 +206,7 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
 
   const total = named ?? (repeated[0] && freshName(file, write, `new_${uses[0]?.name}`));
   const [result, later] = statementsAfter(file, written);
-  // `total = count; total` is the count.
+  // If the total is only returned, return the call directly instead of `total = …; total`.
   const isResult =
     !later &&
     uses.length === 1 &&
@@ -226,7 +226,7 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
     ...(isResult ? [] : repeated.map(({ range }) => replace(range, total ?? ''))),
   ];
   if (!lookup || !own) return edits;
-  // The lookup stays, to tell whether there is a row.
+  // With no clause that inserts a missing row, keep the lookup as an existence check.
   if (!first) return [...edits, ...existenceCheck(counter, own, bindings)];
 
   const isKeyBound = bindings.some((binding) => binding.name === row.key);
@@ -239,13 +239,13 @@ function countAtWrite(counter: Counter): readonly TextEdit[] | undefined {
 
 const isKnownKey = ({ file, read, row }: Counter): boolean => read.args.some(({ range }) => codeOf(file, range) === row.key);
 
-/** The pattern of the found row without the variables that nothing uses any more. */
+/** Returns edits that prefix the row pattern's now unused variables with an underscore. */
 function existenceCheck({ row }: Counter, { patterns: [pattern] }: Clause, bindings: readonly Binding[]): readonly TextEdit[] {
   const gone = bindings.filter(({ at, name }) => pattern && contains(pattern.range, at.range) && !name.startsWith('_') && name !== row.key);
   return gone.map(({ at, name }) => replace(at.range, `_${name}`));
 }
 
-/** Whether the same code follows the first insert and the write, once the sum has its first value there. */
+/** Whether the code after the initial insert equals the code after the write, with the initial value substituted for the sum. */
 function endsAlike(counter: Counter): boolean {
   const { code, file, write, sum, first } = counter;
   const [opening] = first ? statementsOf(first.body) : [];
@@ -265,18 +265,21 @@ function isSumOf(counter: Counter, e: Expr | undefined): boolean {
   return at === sum.at && step?.subtracts === sum.subtracts && sameValue(counter.file, step.by, sum.by);
 }
 
-/** Where the first call does something of its own, the `case` stays and matches on the old number. */
+/** Keeps the `case`, but matches on the counter's old value. Needed if the branch for a missing row does something different. */
 function countInCase(counter: Counter): readonly TextEdit[] | undefined {
   const { sum, sums } = counter;
   if (sums.length > 1 || sum.by.kind !== 'integer') return undefined;
   return caseOnOld(counter, undone(counter.file, adding(counter), sum), (old) => old);
 }
 
-/** A step of one towards a limit. `update_counter` stops at that limit itself, and returns the old number for the check that follows. */
+/**
+ * Rewrites a step of 1 that is guarded by a limit. `update_counter` clamps at the limit, and also returns the old value for the existing
+ * check.
+ */
 function countUpTo(counter: Counter, test: Test): readonly TextEdit[] | undefined {
   const { code, file, read, write, section, sums, sum, sets, lookup, start } = counter;
   const limit = !sums[1] && sets.length === 0 && sum.by.kind === 'integer' && sum.by.value === 1 ? limitOf(counter, test) : undefined;
-  // A missing row that is refused would be inserted.
+  // If the default is already at the limit, `update_counter` would insert a row that the original code refuses.
   if (limit === undefined || limit === start) return undefined;
   const operation = `[{${sum.at + 1}, 0}, {${sum.at + 1}, ${amountOf(file, sum)}, ${limit}, ${limit}}]`;
   if (lookup) return caseOnOld(counter, counting(counter, operation), (old) => (old === '_' ? old : `[${old}, _]`));
@@ -306,7 +309,7 @@ function limitOf(counter: Counter, [condition, holds]: Test): string | undefined
   return undefined;
 }
 
-/** Removes a write whose work the count has done, with the sum that only it used. */
+/** Removes a write that `update_counter` replaces, and any sum variable that only it used. */
 function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
   const { file, row } = counter;
   const statement = statementOf(file, write);
@@ -321,7 +324,7 @@ function withoutWrite(counter: Counter, write: Call): readonly TextEdit[] {
   return [...sums, isStatement(file, gone) ? removeWithSpaceAfter(file, gone.range) : replace(gone.range, row.result)];
 }
 
-/** The clauses of the lookup, with patterns for the old number in place of those for the row. */
+/** Rewrites the lookup's `case` to match on the counter's old value instead of on the row. */
 function caseOnOld(counter: Counter, subject: string, patternFor: (old: string) => string): readonly TextEdit[] | undefined {
   const { file, write, sum, sets, lookup, first, start } = counter;
   const opening = first && statementsOf(first.body)[0];

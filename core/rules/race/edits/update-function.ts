@@ -23,17 +23,17 @@ export interface Subject {
 }
 
 export interface UpdateFunctions {
-  /** Both return what the write returns, or else what their function does. */
+  /** The names of the store's functions. `update` returns what the write does, and `getAndUpdate` returns its callback's reply. */
   readonly update?: string | undefined;
   readonly getAndUpdate?: string | undefined;
-  /** The arguments before the function. */
+  /** The arguments that precede the callback. */
   readonly place: readonly Expr[];
-  /** Code for what the read returns where the function is given `nil`. */
+  /** Code for the read's default, used when the callback receives `nil`. */
   readonly fallback?: string | undefined;
   readonly caveat?: string;
 }
 
-/** Withheld where the code would block or crash the process that then runs it. */
+/** Returns undefined if the moved code could block or crash the store's process, which will run it. */
 export function updateFunctionSuggestion({ code, file, update, section: given }: Subject, how: UpdateFunctions): Suggestion | undefined {
   const { read, write } = update;
   const section = withResult(file, given);
@@ -42,14 +42,15 @@ export function updateFunctionSuggestion({ code, file, update, section: given }:
     e.kind === 'call' && e !== read.call && e !== write.call && (!isPureCall(code, e) || /^(?:raise|throw|exit|self)$/.test(e.name));
   if (exprsOf(section).some(isForeign) || !how.place.every((e) => isKnownBefore(file, e, section))) return undefined;
 
-  // Only `:ok` is known to be what the write returns, and a branch that is not written out must not store anything.
+  // The write's result may only be matched as `:ok`. Also give up on an implicit branch (`with`, or `if` without `else`), which must not
+  // store anything.
   const written = statementOf(file, write.call);
   if (written !== write.call && !(written.kind === 'match' && written.value === write.call && isAtom(written.pattern, 'ok')))
     return undefined;
   const isPartial = (e: Expr): boolean => e.kind === 'with' || (e.kind === 'if' && !branchesOf(e)[1]);
   if ([...branchesAround(file, written)].some(({ branch }) => contains(range, branch.range) && isPartial(branch))) return undefined;
 
-  // The function is written like that of an Agent whose state is the stored value.
+  // Generate the callback as for an Agent whose state is the stored value.
   const [state, agent] = [slot('state'), { kind: 'Agent', front: '', home: '', result: slot('reply') } as const];
   const reply = how.fallback ? `if(is_nil(${state}), do: ${how.fallback}, else: ${state})` : state;
   const get = { ...agent, call: read.call, given: [], handling: { before: [], reply, stateName: 'current' } };

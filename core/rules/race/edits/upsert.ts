@@ -35,7 +35,7 @@ export function upsertOptions(columns: readonly string[], target = atoms(columns
   return [`on_conflict: {:replace, ${atoms(columns.slice(0, 1))}}`, `conflict_target: ${target}`, 'returning: true'];
 }
 
-/** MySQL has neither a conflict target nor `RETURNING`. */
+/** Returns the edit that turns the insert into an upsert. Not possible on MySQL, which has neither a conflict target nor `RETURNING`. */
 function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: given, schema, columns = [] }: ConditionalInsert) {
   const helper = isRepo(given) ? undefined : calledFunction(file, given);
   const [insert, other] = helper ? resultsOfFunction(helper) : [given];
@@ -52,7 +52,10 @@ function upsertOf(file: FileFacts, project: ProjectFacts | undefined, { insert: 
   return spliceArguments(file, insert, 1, 1, [added.join(options && textOf(file, options.range).includes('\n') ? ',\n' : ', ')]);
 }
 
-/** An upsert lets the loser of the race go on as if it had inserted the row. Where the two branches do different things, it starts over instead. */
+/**
+ * Suggests an upsert, after which the losing request continues as if it had inserted the row. If the "found" and "not found" branches
+ * behave differently, suggests a retry instead.
+ */
 export function firstRowSuggestions(
   file: FileFacts,
   project: ProjectFacts | undefined,
